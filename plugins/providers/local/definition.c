@@ -27,11 +27,6 @@
 /* The supervisor's default for a service. */
 #define STOP_TIMEOUT_MS 5000
 
-static const struct {
-    char specifier;
-    const char *directory;
-} directories[] = { { 'c', "config" }, { 'd', "data" }, { 'l', "log" } };
-
 #define DEFINITION_FILE "node.json"
 #define RETIRED_FILE "removed.json"
 
@@ -87,10 +82,7 @@ int32_t definition_retire(const struct local *local, const char *node, struct pr
 
 static const char *directory_of(char specifier)
 {
-    for (size_t i = 0; i < ARRAY_COUNT(directories); i++)
-        if (directories[i].specifier == specifier)
-            return directories[i].directory;
-    return NULL;
+    return specifier == 'c' ? "config" : specifier == 'd' ? "data" : specifier == 'l' ? "log" : NULL;
 }
 
 static json_object *expand_string(const char *text, const char *node_directory, struct problem *problem)
@@ -126,17 +118,12 @@ static json_object *expand(json_object *json, const char *name, size_t index, co
 
 /* ---- making ---- */
 
-static int copy_member(json_object *to, json_object *from, const char *key)
-{
-    return json_set(to, key, json_ref(json_get(from, key)));
-}
-
 static json_object *provider_inputs(json_object *inputs)
 {
     static const char *const keys[] = { "access_address", "subnet", "port", "public_ip", "zone", "machine_type" };
     AUTO_JSON json_object *kept = json_object_new_object();
     for (size_t i = 0; i < ARRAY_COUNT(keys); i++)
-        if (copy_member(kept, inputs, keys[i]))
+        if (json_set(kept, keys[i], json_ref(json_get(inputs, keys[i]))))
             return NULL;
     return STEAL(kept);
 }
@@ -211,8 +198,8 @@ static json_object *assemble(const struct local *local, const struct memories_op
                    JSON_TEXT("isolation", isolation));
     bool has_namespaces = local_has_namespaces(isolation);
     int failed = set_isolation(local, definition, &names, node, has_namespaces);
-    failed |= copy_member(definition, inputs, "address");
-    failed |= json_set_int(definition, "vcpus", processors(inputs));
+    failed |=
+        json_fill(definition, JSON_REF("address", json_get(inputs, "address")), JSON_INT("vcpus", processors(inputs)));
     if (local_is_machine(isolation))
         failed |= nspawn_define(definition, inputs, names.space);
     else
@@ -324,9 +311,7 @@ static int32_t make_directories(const char *node_directory, struct problem *prob
     static const char *const names[] = { "config", "data", "log", "run" };
     for (size_t i = 0; i < ARRAY_COUNT(names); i++) {
         AUTO_FREE char *path = text_format("%s/%s", node_directory, names[i]);
-        if (!path)
-            return problem_no_memory(problem);
-        if (local_directory_make(path, problem))
+        if (path ? local_directory_make(path, problem) : problem_no_memory(problem))
             return problem->code;
     }
     return 0;

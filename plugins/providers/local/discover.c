@@ -15,10 +15,9 @@
 static int add_resource(json_object *resources, const struct local *local, const char *key, const char *type,
                         uint32_t state, json_object *outputs)
 {
-    json_object *resource = json_add_new_object(resources);
-    int failed = json_fill(resource, JSON_TEXT("deployment", local->deployment), JSON_TEXT("key", key),
-                           JSON_TEXT("type", type), JSON_TEXT("state", state_name(state)));
-    return failed | json_set_new(resource, "outputs", outputs);
+    return json_add_object(resources, JSON_TEXT("deployment", local->deployment), JSON_TEXT("key", key),
+                           JSON_TEXT("type", type), JSON_TEXT("state", state_name(state)),
+                           JSON_NEW("outputs", outputs));
 }
 
 static int add_network(json_object *resources, const struct local *local)
@@ -96,12 +95,11 @@ static int add_choice(json_object *choices, json_object *nodes, const struct loc
     AUTO_JSON json_object *definition = definition_read(local, node, &ignored);
     const char *access_address = json_get_string(json_get_object(definition, "inputs"), "access_address");
     const char *root = json_get_string(json_get_object(definition, "machine"), "root");
-    json_object *choice = definition ? json_set_new_object(nodes, node) : NULL;
     if (!definition)
         return 0; /* the state tells that it can't be read */
-    return json_set_string(choice, "address", json_get_string(definition, "address")) |
-           (access_address ? json_set_string(choice, "access_address", access_address) : 0) |
-           (root ? json_set_string(choices, "machine_root", root) : 0);
+    return json_fill(nodes, JSON_OBJECT(node, JSON_TEXT("address", json_get_string(definition, "address")),
+                                        JSON_OPTIONAL_TEXT("access_address", access_address))) |
+           json_set_optional_string(choices, "machine_root", root);
 }
 
 /* Reconstructs prepare's choices from the records. The subnets are computed again, with the same result. */

@@ -174,12 +174,10 @@ static int32_t open_instance(struct memories_call *call, const char *request, vo
         return plugin_no_memory(call);
     AUTO_FREE char *resolved = realpath(state_dir, NULL);
     local->state = text_format("%s/local", resolved ? resolved : state_dir);
-    local->deployment = deployment ? strdup(deployment) : NULL;
-    const char *name = json_get_string(document, "name");
-    local->name = name ? strdup(name) : NULL;
     local->config = json_ref(json_get_object(document, "config"));
     local->joined = json_ref(json_get_array(document, "joined"));
-    if (!local->state || (deployment && !local->deployment) || (name && !local->name)) {
+    if (!local->state || !text_keep(&local->deployment, deployment) ||
+        !text_keep(&local->name, json_get_string(document, "name"))) {
         close_instance(local);
         return plugin_no_memory(call);
     }

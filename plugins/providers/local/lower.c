@@ -60,8 +60,8 @@ static int add_namespace_inputs(const struct lowering *lowering, json_object *in
     json_object *firewall = json_get_object(json_get_object(lowering->spec, "network"), "firewall");
     int failed = admit_this_machine(lowering) | json_set_string(inputs, "cidr", json_get_string(network, "cidr"));
     json_object *subnets = json_set_new_array(inputs, "subnets");
-    json_each(json_get_array(network, "subnets"), entry) {
-        json_object *subnet = subnet_input(entry);
+    json_each(json_get_array(network, "subnets"), chosen) {
+        json_object *subnet = subnet_input(chosen);
         failed |= subnet ? json_add(subnets, subnet) : MEMORIES_NO_MEMORY;
     }
     failed |= balancer_admit(lowering->spec, lowering->choices, firewall);

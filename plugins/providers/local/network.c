@@ -223,10 +223,9 @@ static int32_t update_one(const struct local *local, const struct memories_opera
     return *record ? make(local, *record, whole, problem) : problem->code;
 }
 
-static int32_t answer(const struct batch *batch, size_t index, uint32_t state, json_object *network)
+static void answer(const struct batch *batch, size_t index, uint32_t state, json_object *network)
 {
-    json_object *outputs = network ? network_outputs(network) : NULL;
-    return plugin_operation_result(batch->call, index, state, outputs, 0);
+    plugin_operation_result(batch->call, index, state, network ? network_outputs(network) : NULL, 0);
 }
 
 /* A deployment has one network, but each operation of a batch gets its answer. */

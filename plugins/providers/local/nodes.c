@@ -77,15 +77,15 @@ json_object *node_outputs(const struct local *local, json_object *definition)
     const char *name = json_get_string(definition, "name");
     AUTO_FREE char *directory = name ? local_node_directory(local, name) : NULL;
     AUTO_FREE char *data = directory ? text_format("%s/data", directory) : NULL;
-    AUTO_JSON json_object *outputs = json_object_new_object();
-    int failed = data || !name ? json_set_string(outputs, "data_directory", data) : MEMORIES_NO_MEMORY;
-    failed |= json_fill(outputs, JSON_TEXT("instance_id", json_get_string(definition, "instance_id")),
-                        JSON_TEXT("address", address), JSON_TEXT("private_address", private_address),
-                        JSON_TEXT("public_ip", json_get_bool(inputs, "public_ip", false) ? address : NULL),
-                        JSON_TEXT("zone", json_get_string(inputs, "zone")),
-                        JSON_TEXT("machine_type", json_get_string(inputs, "machine_type")),
-                        JSON_TEXT("isolation", json_get_string(definition, "isolation")));
-    return failed ? NULL : STEAL(outputs);
+    if (name && !data)
+        return NULL;
+    return json_build(JSON_TEXT("data_directory", data),
+                      JSON_TEXT("instance_id", json_get_string(definition, "instance_id")),
+                      JSON_TEXT("address", address), JSON_TEXT("private_address", private_address),
+                      JSON_TEXT("public_ip", json_get_bool(inputs, "public_ip", false) ? address : NULL),
+                      JSON_TEXT("zone", json_get_string(inputs, "zone")),
+                      JSON_TEXT("machine_type", json_get_string(inputs, "machine_type")),
+                      JSON_TEXT("isolation", json_get_string(definition, "isolation")));
 }
 
 int32_t plugged_nodes_read(const struct local *local, struct plugged_nodes *nodes, struct problem *problem)
@@ -209,12 +209,11 @@ static struct work *works_new(const struct batch *batch)
 {
     struct work *works = calloc(batch->count, sizeof *works);
     for (size_t i = 0; works && i < batch->count; i++) {
-        works[i].node = local_node_of_key(batch->operations[i]->key);
-        if (works[i].node)
-            works[i].directory = local_node_directory(batch->local, works[i].node);
+        const char *key = batch->operations[i]->key;
+        works[i].node = local_node_of_key(key);
         if (!works[i].node)
-            problem_set(&works[i].problem, MEMORIES_INTERNAL, "\"%s\" is not a key of a node", batch->operations[i]->key);
-        else if (!works[i].directory)
+            problem_set(&works[i].problem, MEMORIES_INTERNAL, "\"%s\" is not a key of a node", key);
+        else if (!(works[i].directory = local_node_directory(batch->local, works[i].node)))
             problem_no_memory(&works[i].problem);
     }
     return works;
@@ -301,7 +300,7 @@ static void start_works(const struct batch *batch, struct work *works)
 static void answer(const struct batch *batch, struct work *works)
 {
     for (size_t i = 0; i < batch->count; i++) {
-        json_object *found = NULL;
+        AUTO_JSON json_object *found = NULL;
         struct problem *problem = &works[i].problem;
         uint32_t state = MEMORIES_STATE_BROKEN;
         if (!problem->code)
@@ -309,8 +308,8 @@ static void answer(const struct batch *batch, struct work *works)
         if (problem->code)
             problem_fail_operation(batch->call, i, problem);
         else
-            plugin_operation_result(batch->call, i, state, node_outputs(batch->local, works[i].definition), COMMANDS_POLL_MS);
-        json_object_put(found);
+            plugin_operation_result(batch->call, i, state, node_outputs(batch->local, works[i].definition),
+                                    COMMANDS_POLL_MS);
     }
 }
 

@@ -66,11 +66,10 @@ int32_t leader_move(struct cluster *cluster)
         return refuse(cluster, MEMORIES_CONFLICT, "no majority of the members is up");
     if (!cluster->leader || !cluster->agreed)
         return answer_waiting(cluster, "the members have not agreed on a leader", NULL);
-    if (successor == cluster->leader) {
-        AUTO_JSON json_object *answer =
-            json_build(JSON_BOOL("done", true), JSON_OBJECT("result", JSON_TEXT("leader_node", cluster->leader->name)));
-        return plugin_result(cluster->call, !answer ? NULL : STEAL(answer));
-    }
+    if (successor == cluster->leader)
+        return plugin_result(
+            cluster->call,
+            json_build(JSON_BOOL("done", true), JSON_OBJECT("result", JSON_TEXT("leader_node", successor->name))));
     if (!successor)
         return refuse(cluster, MEMORIES_CONFLICT, "no other voting member is healthy");
     if (successor->healthy && !successor->learner)

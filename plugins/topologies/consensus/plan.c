@@ -20,6 +20,8 @@ struct wish {
     int max_nodes;
     int client_port;
     int peer_port;
+    int heartbeat_interval_ms;
+    int election_timeout_ms;
     int count;
     const char *names[NODES_MAX];
     bool is_guarded;
@@ -126,20 +128,10 @@ static int32_t check_ports(const struct wish *wish)
                        "choose another port for one of them", "client_port and peer_port are both %d", wish->peer_port);
 }
 
-static int heartbeat_interval_ms(const struct wish *wish)
-{
-    return (int)json_get_int(wish->consensus, "heartbeat_interval_ms", ETCD_HEARTBEAT_INTERVAL_MS);
-}
-
-static int election_timeout_ms(const struct wish *wish)
-{
-    return (int)json_get_int(wish->consensus, "election_timeout_ms", ETCD_ELECTION_TIMEOUT_MS);
-}
-
 /* etcd's own rule: it refuses to start otherwise. */
 static int32_t check_timers(const struct wish *wish)
 {
-    int heartbeat = heartbeat_interval_ms(wish), election = election_timeout_ms(wish);
+    int heartbeat = wish->heartbeat_interval_ms, election = wish->election_timeout_ms;
     if (election >= 5 * heartbeat)
         return MEMORIES_OK;
     return plugin_fail(wish->spec->call, MEMORIES_INVALID, "config.consensus.election_timeout_ms",
@@ -168,16 +160,14 @@ static void warn_even(const struct wish *wish)
 
 static const char *zone_of(const struct wish *wish, int index)
 {
-    const char *zone = json_get_string(node_spec(wish, index), "zone");
-    return zone ? zone : json_get_string(wish->spec->config, "zone");
+    return json_get_string_or(node_spec(wish, index), "zone", json_get_string(wish->spec->config, "zone"));
 }
 
 static int count_in_zone(const struct wish *wish, const char *zone, int from, int to)
 {
     int count = 0;
     for (int i = from; i < to; i++)
-        if (zone && zone_of(wish, i) && !strcmp(zone_of(wish, i), zone))
-            count++;
+        count += text_equals(zone_of(wish, i), zone);
     return count;
 }
 
@@ -218,6 +208,8 @@ static int32_t read_wish(struct wish *wish, struct spec *spec)
         .storage = storage_read(spec),
         .client_port = (int)json_get_int(consensus, "client_port", CONSENSUS_CLIENT_PORT),
         .peer_port = (int)json_get_int(consensus, "peer_port", CONSENSUS_PEER_PORT),
+        .heartbeat_interval_ms = (int)json_get_int(consensus, "heartbeat_interval_ms", ETCD_HEARTBEAT_INTERVAL_MS),
+        .election_timeout_ms = (int)json_get_int(consensus, "election_timeout_ms", ETCD_ELECTION_TIMEOUT_MS),
         .count = node_specs ? (int)json_count(node_specs) : min_nodes,
     };
     if (wish->count < 1 || wish->count > NODES_MAX)
@@ -266,8 +258,8 @@ static void add_node(struct wish *wish, int index)
         .count = (size_t)wish->count,
         .client_port = wish->client_port,
         .peer_port = wish->peer_port,
-        .heartbeat_interval_ms = heartbeat_interval_ms(wish),
-        .election_timeout_ms = election_timeout_ms(wish),
+        .heartbeat_interval_ms = wish->heartbeat_interval_ms,
+        .election_timeout_ms = wish->election_timeout_ms,
         .compact_after_s = wish->storage.compact_after_s,
         .quota_mib = wish->storage.quota_mib,
         .account = wish->consensus,

@@ -287,9 +287,7 @@ static int32_t answer(struct swarm *swarm, const struct api_state *server, json_
     failed |= services_add_published(swarm, server->is_reached ? SERVER_API : NULL, document);
     failed |= copies_report(swarm, server, document);
     int32_t code = failed ? MEMORIES_OK : volumes_report(swarm, document);
-    if (code)
-        return code;
-    return plugin_result(swarm->call, failed || swarm->out_of_memory ? NULL : STEAL(document));
+    return code ? code : plugin_result(swarm->call, failed || swarm->out_of_memory ? NULL : STEAL(document));
 }
 
 int32_t swarmed_status(struct memories_call *call, const char *request)

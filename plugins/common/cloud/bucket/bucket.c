@@ -211,10 +211,9 @@ int32_t bucket_slot(void *instance, struct memories_call *call, const char *requ
     };
     AUTO_JSON json_object *result = json_object_new_object();
     struct operations operations = { 0 };
-    int32_t code = parse_operations(&bucket, json_get_array(document, "operations"),
-                                    json_set_new_array(result, "results"), &operations);
-    if (!code)
-        code = carry_out(&bucket, &operations);
+    int32_t code = FIRST_FAILURE(parse_operations(&bucket, json_get_array(document, "operations"),
+                                                  json_set_new_array(result, "results"), &operations),
+                                 carry_out(&bucket, &operations));
     for (size_t i = 0; i < operations.count; i++)
         free(operations.items[i].etag);
     return code ? code : plugin_result(call, STEAL(result));

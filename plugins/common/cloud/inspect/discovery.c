@@ -40,9 +40,8 @@ int32_t discovery_run(struct cloud *cloud, struct memories_call *call, const cha
                                    .call = call,
                                    .deployment = json_get_string(document, "deployment"),
                                    .resources = json_set_new_array(result, "resources") };
-    int32_t code = discovery.resources ? steps->locate(&discovery) : plugin_no_memory(call);
-    if (!code)
-        code = asked ? compare(&discovery, steps, asked, result) : find(&discovery, steps, result);
+    int32_t code = FIRST_FAILURE(discovery.resources ? steps->locate(&discovery) : plugin_no_memory(call),
+                                 asked ? compare(&discovery, steps, asked, result) : find(&discovery, steps, result));
     if (code)
         return code;
     return discovery.failed ? plugin_no_memory(call) : plugin_result(call, STEAL(result));

@@ -40,9 +40,9 @@ static void take_earlier(struct preparation *preparation, const struct ranges *r
     }
 }
 
-static bool is_taken(const struct preparation *preparation, struct block block)
+bool subnets_overlap(json_object *subnets, struct block block)
 {
-    json_each(chosen_subnets(preparation), entry) {
+    json_each(subnets, entry) {
         struct block subnet;
         if (block_parse(json_get_string(entry, "cidr"), &subnet) && block_overlaps(subnet, block))
             return true;
@@ -58,7 +58,7 @@ static bool find_part(const struct preparation *preparation, struct block whole,
          prefix <= preparation->terms->block_bits_most && (size_t)1 << (32 - prefix) >= nodes + hosts_kept(preparation);
          prefix++)
         for (uint32_t i = 0; i < 1U << (prefix - whole.prefix) && block_part(whole, prefix, i, part); i++)
-            if (!is_taken(preparation, *part))
+            if (!subnets_overlap(chosen_subnets(preparation), *part))
                 return true;
     return false;
 }

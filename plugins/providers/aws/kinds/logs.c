@@ -199,17 +199,14 @@ static void log_group_look(const struct snapshot *snapshot, const struct object 
 {
     json_object *tags = json_get_object(json_at(snapshot->lists[LIST_LOG_TAGS].items, 0), "tags");
     const char *user = object->outputs ? NULL : user_tag(snapshot->call, snapshot->deployment);
-    const char *creator = json_get_string(tags, TAG_DEPLOYMENT);
     json_object *group = snapshot_find(snapshot, LIST_LOG_GROUPS, "logGroupName", object_text(object, "log_group"));
-    if (!group)
-        return;
-    if (!object->outputs && (!user || !json_get(tags, user)))
+    if (!group || (!object->outputs && (!user || !json_get(tags, user))))
         return;
     observed->state = MEMORIES_STATE_READY;
     observed->outputs = object->outputs ? NULL : log_group_outputs(object, false);
     /* Another time than the wanted one is a change that update makes; none is what a creation leaves that was cut off. */
-    observed->unfinished = creator && !strcmp(creator, snapshot->deployment) &&
-                        json_get(object->inputs, "retention_days") && !json_get(group, "retentionInDays");
+    observed->unfinished = json_says(tags, TAG_DEPLOYMENT, snapshot->deployment) &&
+                           json_get(object->inputs, "retention_days") && !json_get(group, "retentionInDays");
 }
 
 static int log_group_compare(const struct snapshot *snapshot, const struct object *object, json_object *names)

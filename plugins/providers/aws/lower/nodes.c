@@ -35,10 +35,8 @@ static void add_agent(struct lowering *lowering, json_object *inputs, const stru
 {
     if (!watching->memory && !watching->log_group)
         return;
-    json_object *agent = json_set_new_object(inputs, "agent");
-    lowering->resources.failed |= json_set_bool(agent, "memory", watching->memory);
-    if (watching->log_group)
-        resources_set_text(&lowering->resources, agent, "log_group", watching->log_group);
+    lowering->resources.failed |= json_fill(inputs, JSON_OBJECT("agent", JSON_BOOL("memory", watching->memory),
+                                                                JSON_OPTIONAL_TEXT("log_group", watching->log_group)));
 }
 
 /* The user's profile is for the services too. The deployment's own is only for Amazon's agent. */
@@ -65,9 +63,7 @@ static const char *lower_data_disk(struct lowering *lowering, const struct place
     resources_set_text(&lowering->resources, inputs, "name", plugin_format(lowering->call, "%s-data", title));
     resources_set_text(&lowering->resources, inputs, "node", node->name);
     resources_set_text(&lowering->resources, inputs, "zone", json_get_string(node->choice, "zone"));
-    lowering->resources.failed |= !disk;
-    json_each_member(disk, name, value)
-        lowering->resources.failed |= json_set(inputs, name, json_ref(value));
+    lowering->resources.failed |= !disk || json_set_all(inputs, disk);
     return key;
 }
 
@@ -136,8 +132,7 @@ static void lower_node(struct lowering *lowering, const struct placed_node *node
     if (static_address)
         add_static_address(lowering, inputs, static_address);
     add_groups(lowering, inputs);
-    if (key_name)
-        resources_set_text(&lowering->resources, inputs, "key_name", key_name);
+    lowering->resources.failed |= json_set_optional_string(inputs, "key_name", key_name);
     if (watching->detailed)
         lowering->resources.failed |= json_set_bool(inputs, "detailed_monitoring", true);
     lowering_set_swap(lowering, inputs, node);

@@ -59,8 +59,7 @@ static int add_metadata_options(json_object *parameters, json_object *inputs)
 
 static int add_tag(json_object *tags, const char *key, const char *value)
 {
-    json_object *tag = json_add_new_object(tags);
-    return json_set_string(tag, "Key", key) | (value ? json_set_string(tag, "Value", value) : MEMORIES_NO_MEMORY);
+    return value ? json_add_object(tags, JSON_TEXT("Key", key), JSON_TEXT("Value", value)) : MEMORIES_NO_MEMORY;
 }
 
 /* "worker-1:0a1b2c3d,worker-2:…" in as many tags as it takes. */

@@ -23,21 +23,11 @@
 
 /* ---- In the deployment's own VPC ---- */
 
-static bool is_free(json_object *subnets, struct block block)
-{
-    json_each(subnets, subnet) {
-        struct block taken;
-        if (block_parse(json_get_string(subnet, "cidr"), &taken) && block_overlaps(taken, block))
-            return false;
-    }
-    return true;
-}
-
 /* The smallest block that AWS takes, from the end of the network, which the nodes need last. */
 static bool find_block(json_object *subnets, struct block network, struct block *block)
 {
     for (uint32_t i = 1U << (AWS_BLOCK_BITS_MOST - network.prefix); i-- > 0;)
-        if (block_part(network, AWS_BLOCK_BITS_MOST, i, block) && is_free(subnets, *block))
+        if (block_part(network, AWS_BLOCK_BITS_MOST, i, block) && !subnets_overlap(subnets, *block))
             return true;
     return false;
 }

@@ -120,9 +120,8 @@ json_object *machine_type(struct preparation *preparation, const char *name)
 bool machine_is_offered(const struct preparation *preparation, const char *type, const char *zone)
 {
     json_each(questions_items(questions_of(preparation), ASK_OFFERS), offer) {
-        const char *name = json_get_string(offer, "instanceType");
         const char *place = json_get_string(offer, "location");
-        if (name && place && !strcmp(name, type) && (!zone || !strcmp(place, zone)))
+        if (place && json_says(offer, "instanceType", type) && (!zone || !strcmp(place, zone)))
             return true;
     }
     return false;

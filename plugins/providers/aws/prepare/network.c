@@ -215,16 +215,11 @@ static bool is_of_balancer(const struct preparation *preparation, struct block b
 static bool is_taken(const struct preparation *preparation, const struct ranges *ranges, const struct range *range,
                      struct block block)
 {
-    json_each(chosen_subnets(preparation), entry) {
-        struct block subnet;
-        if (block_parse(json_get_string(entry, "cidr"), &subnet) && block_overlaps(subnet, block))
-            return true;
-    }
     array_each(ranges->items, ranges->count, other)
         if (other != range && (other->is_fixed || other->block.prefix <= AWS_BLOCK_BITS_MOST) &&
             block_overlaps(other->block, block))
             return true;
-    return is_of_balancer(preparation, block);
+    return subnets_overlap(chosen_subnets(preparation), block) || is_of_balancer(preparation, block);
 }
 
 /* The next free CIDR in the range, or else a free one in the VPC. */

@@ -296,9 +296,8 @@ static int32_t find_marked(struct discovery *discovery)
 {
     AUTO_JSON json_object *found = json_object_new_array();
     AUTO_VIEW struct view view = { 0 };
-    int32_t code = found ? list_marked(discovery, found) : plugin_no_memory(discovery->call);
-    if (!code)
-        code = add_found(discovery, found, &view);
+    int32_t code = FIRST_FAILURE(found ? list_marked(discovery, found) : plugin_no_memory(discovery->call),
+                                 add_found(discovery, found, &view));
     if (!code && discovery->deployment) {
         AUTO_JSON json_object *home = json_count(found) ? home_of(discovery, json_at(found, 0)) : NULL;
         discovery->failed |= json_set_optional_ref(discovery->choices, "home", home);

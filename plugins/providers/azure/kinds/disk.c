@@ -30,7 +30,8 @@ static const struct together disks_together = { .least = 2, .most = 400, .take =
 
 static int32_t disk_create(struct objects *objects)
 {
-    return FIRST_FAILURE(objects_create_together(objects, &disks_together), objects_create_each(objects));
+    int32_t code = objects_create_together(objects, &disks_together);
+    return code ? code : objects_create_each(objects);
 }
 
 static int disk_count_calls(struct memories_call *call, json_object *operations, json_object *calls)

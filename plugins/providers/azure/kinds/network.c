@@ -25,14 +25,11 @@ static int firewall_fill(const struct objects *objects, const struct object *obj
 static bool has_rules(json_object *wanted, json_object *seen)
 {
     size_t same = 0;
-    for (size_t i = 0; i < json_count(wanted); i++)
-        for (size_t k = 0; k < json_count(seen); k++) {
-            json_object *one = json_get_object(json_at(wanted, i), "properties");
-            json_object *other = json_get_object(json_at(seen, k), "properties");
-            bool equal =
-                is_same_id(json_get_string(json_at(wanted, i), "name"), json_get_string(json_at(seen, k), "name"));
-            json_each_member(one, name, value)
-                equal = equal && json_object_equal(json_get(other, name), value);
+    json_each(wanted, one)
+        json_each(seen, other) {
+            bool equal = is_same_id(json_get_string(one, "name"), json_get_string(other, "name"));
+            json_each_member(json_get_object(one, "properties"), name, value)
+                equal = equal && json_object_equal(json_get(json_get_object(other, "properties"), name), value);
             same += equal;
         }
     return same == json_count(wanted) && json_count(wanted) == json_count(seen);
@@ -112,14 +109,13 @@ static int network_fill(const struct objects *objects, const struct object *obje
 {
     json_object *properties = json_set_new_object(body, "properties"),
                 *subnets = json_set_new_array(properties, "subnets");
-    json_object *asked = json_get_array(object->inputs, "subnets");
     const char *firewall = json_get_string(object->inputs, "firewall"), *nat = json_get_string(object->inputs, "nat");
     int failed = json_add_string(json_set_new_array(json_set_new_object(properties, "addressSpace"), "addressPrefixes"),
                                  json_get_string(object->inputs, "cidr"));
-    for (size_t i = 0; i < json_count(asked); i++) {
+    json_each(json_get_array(object->inputs, "subnets"), asked) {
         json_object *subnet = json_add_new_object(subnets), *own = json_set_new_object(subnet, "properties");
-        failed |= json_set_string(subnet, "name", json_get_string(json_at(asked, i), "name")) |
-                  json_set_string(own, "addressPrefix", json_get_string(json_at(asked, i), "cidr")) |
+        failed |= json_set_string(subnet, "name", json_get_string(asked, "name")) |
+                  json_set_string(own, "addressPrefix", json_get_string(asked, "cidr")) |
                   json_set_bool(own, "defaultOutboundAccess", false) |
                   kind_set_link(own, "networkSecurityGroup", firewall) | kind_set_link(own, "natGateway", nat);
     }
@@ -130,8 +126,7 @@ static int network_compare(const struct object *object, json_object *seen, json_
 {
     json_object *prefixes =
         json_get_array(json_get_object(json_get_object(seen, "properties"), "addressSpace"), "addressPrefixes");
-    const char *wanted = json_get_string(object->inputs, "cidr"), *there = json_string_at(prefixes, 0);
-    return wanted && there && !strcmp(wanted, there) ? 0 : json_add_string(names, "cidr");
+    return json_says(object->inputs, "cidr", json_string_at(prefixes, 0)) ? 0 : json_add_string(names, "cidr");
 }
 
 const struct kind kind_network = {

@@ -103,14 +103,11 @@ static json_object *sources_of(const struct lowering *lowering, json_object *rul
 /* In Google's words. A protocol without ports stands for all of them. */
 static json_object *allowance_of(json_object *rule, bool ipv6)
 {
-    AUTO_JSON json_object *allowed = json_object_new_object();
-    const char *protocol = json_get_string(rule, "protocol");
+    const char *protocol = json_get_string_or(rule, "protocol", "all");
     json_object *ports = json_get_array(rule, "ports");
-    protocol = protocol ? protocol : "all";
-    int failed = json_set_string(allowed, "IPProtocol", ipv6 && !strcmp(protocol, "icmp") ? "58" : protocol);
-    if (json_count(ports) && (!strcmp(protocol, "tcp") || !strcmp(protocol, "udp")))
-        failed |= json_set(allowed, "ports", json_ref(ports));
-    return failed ? NULL : STEAL(allowed);
+    bool has_ports = json_count(ports) && (!strcmp(protocol, "tcp") || !strcmp(protocol, "udp"));
+    return json_build(JSON_TEXT("IPProtocol", ipv6 && !strcmp(protocol, "icmp") ? "58" : protocol),
+                      JSON_OPTIONAL_REF("ports", has_ports ? ports : NULL));
 }
 
 /* A shared firewall is replaced when its first rule goes, and its other ports are closed meanwhile. */

@@ -72,8 +72,7 @@ static const char *lower_disk(struct lowering *lowering, const struct placed_nod
     resources_set_text(resources, inputs, "name", resource_name(lowering->call, name, GCP_NAME_MAX));
     resources_set_text(resources, inputs, "node", node->name);
     resources_set_text(resources, inputs, "zone", json_get_string(node->choice, "zone"));
-    json_each_member(json_get(json_get(node->choice, "disks"), "data"), member, value)
-        resources->failed |= json_set(inputs, member, json_ref(value));
+    resources->failed |= json_set_all(inputs, json_get(json_get(node->choice, "disks"), "data"));
     set_label(lowering, inputs);
     return key;
 }

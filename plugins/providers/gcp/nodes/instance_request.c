@@ -60,15 +60,12 @@ static int add_interface(json_object *body, json_object *inputs)
 
 static int add_accelerators(struct memories_call *call, json_object *body, json_object *inputs, const char *zone)
 {
-    json_object *asked = json_get_array(inputs, "accelerators");
-    json_object *list = json_count(asked) ? json_set_new_array(body, "guestAccelerators") : NULL;
     int failed = 0;
-    json_each(asked, accelerator) {
-        json_object *one = json_add_new_object(list);
-        const char *name = json_get_string(accelerator, "type");
-        const char *type = instance_zonal_name(call, zone, "acceleratorTypes", name);
-        failed |= (type ? json_set_string(one, "acceleratorType", type) : MEMORIES_NO_MEMORY) |
-                  json_set_int(one, "acceleratorCount", json_get_int(accelerator, "count", 1));
+    json_each(json_get_array(inputs, "accelerators"), asked) {
+        const char *type = instance_zonal_name(call, zone, "acceleratorTypes", json_get_string(asked, "type"));
+        failed |=
+            !type || json_add_object(json_ensure_array(body, "guestAccelerators"), JSON_TEXT("acceleratorType", type),
+                                     JSON_INT("acceleratorCount", json_get_int(asked, "count", 1)));
     }
     return failed;
 }

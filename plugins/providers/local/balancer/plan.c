@@ -183,11 +183,6 @@ static int lower_member(const struct lowering *lowering, json_object *resource, 
     return failed | json_add_string(needed, node_key);
 }
 
-static int add_rule_port(json_object *ports, int64_t port)
-{
-    return json_add_format(ports, "%d", (int)port);
-}
-
 int balancer_admit(json_object *spec, json_object *choices, json_object *firewall)
 {
     json_object *wanted = json_get_object(spec, "load_balancer"), *balanced = json_get_array(wanted, "ports");
@@ -196,13 +191,13 @@ int balancer_admit(json_object *spec, json_object *choices, json_object *firewal
     json_object *rule = json_add_new_object(json_get_array(firewall, "rules"));
     int failed = json_fill(rule, JSON_TEXT("name", "memories-balancer"), JSON_TEXT("protocol", "tcp"));
     json_object *ports = json_set_new_array(rule, "ports");
-    failed |= add_rule_port(ports, json_get_int(wanted, "check_port", 0));
+    failed |= json_add_format(ports, "%d", (int)json_get_int(wanted, "check_port", 0));
     json_each(balanced, entry) {
         json_object *check = primary_check_of(entry);
-        failed |= add_rule_port(ports, json_get_int(entry, "node_port", 0));
+        failed |= json_add_format(ports, "%d", (int)json_get_int(entry, "node_port", 0));
         if (check) {
-            failed |= add_rule_port(ports, json_get_int(entry, "to", 0));
-            failed |= add_rule_port(ports, json_get_int(check, "port", 0));
+            failed |= json_add_format(ports, "%d", (int)json_get_int(entry, "to", 0));
+            failed |= json_add_format(ports, "%d", (int)json_get_int(check, "port", 0));
         }
     }
     const char *source = json_get_string(json_get_object(choices, "load_balancer"), "proxy_from");

@@ -187,9 +187,7 @@ static int32_t check_volumes(const struct check *check)
     bool *named = plugin_host->allocate(swarm->call, swarm->count);
     if (!named)
         return plugin_no_memory(swarm->call);
-    int32_t code = has_lists(swarm) ? check_notes(check, named) : MEMORIES_OK;
-    if (!code)
-        code = check_tasks(check, named);
+    int32_t code = FIRST_FAILURE(has_lists(swarm) ? check_notes(check, named) : MEMORIES_OK, check_tasks(check, named));
     json_each_while(services, service, !code)
         code = check_placement(check, named, service);
     return code;
@@ -200,9 +198,8 @@ int32_t release_check(struct swarm *swarm, const bool *leaving, json_object **lo
     const struct check check = { swarm, leaving, *losses = json_object_new_array() };
     if (!check.losses)
         return plugin_no_memory(swarm->call);
-    int32_t code = has_lists(swarm) ? check_majority(&check) : check_managers(&check);
-    if (!code)
-        code = check_volumes(&check);
+    int32_t code =
+        FIRST_FAILURE(has_lists(swarm) ? check_majority(&check) : check_managers(&check), check_volumes(&check));
     if (code || !has_lists(swarm))
         return code;
     code = check_reservations(&check, "cpus", "NanoCPUs", 1000000000, "CPUs");

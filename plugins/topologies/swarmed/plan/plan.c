@@ -42,7 +42,6 @@ static void read_wish(struct wish *wish, struct spec *spec)
     /* A small max_nodes alone asks for a small swarm. */
     if (workers > max_workers)
         workers = max_workers;
-    const char *pool = json_get_string(swarm, "address_pool");
     *wish = (struct wish){
         .spec = spec,
         .swarm = swarm,
@@ -52,7 +51,7 @@ static void read_wish(struct wish *wish, struct spec *spec)
         .max_workers = max_workers,
         .has_max = json_get(swarm, "max_nodes"),
         .engine_port = (int)json_get_int(swarm, "engine_port", ENGINE_PORT),
-        .address_pool = pool ? pool : ADDRESS_POOL,
+        .address_pool = json_get_string_or(swarm, "address_pool", ADDRESS_POOL),
         .encrypted = json_get_bool(swarm, "encrypted", false),
     };
 }
@@ -103,14 +102,6 @@ static void warn(const struct wish *wish)
                               "of one");
 }
 
-static void add_file(struct wish *wish, json_object *files, const char *path, const char *secret)
-{
-    json_object *file = json_add_new_object(files);
-    wish->spec->failed |= json_set_string(file, "path", path);
-    wish->spec->failed |= secret ? json_set_string(file, "secret", secret) : MEMORIES_NO_MEMORY;
-    wish->spec->failed |= json_set_string(file, "mode", "0600");
-}
-
 /* Whether a service with a volume may run on the node that was added last. */
 static bool may_hold_volume(struct spec *spec)
 {
@@ -139,14 +130,14 @@ static void add_node(struct wish *wish, const char *role, int number, json_objec
     json_object *package = packages_add(bootstrap, "docker.io", "dockerd");
     spec->failed |= json_add_string(json_get_array(package, "commands"), "iptables");
 
-    json_object *files = json_set_new_array(bootstrap, "files");
-    add_file(wish, files, "%c/tls/ca.crt", "secret:ca/certificate");
+    memories_kit_spec_add_secret_file(spec, "%c/tls/ca.crt", "secret:ca/certificate");
     const char *holder = manager ? plugin_format(spec->call, "node/%s", name) : "group/" WORKERS;
-    add_file(wish, files, "%c/tls/node.crt",
-             holder ? plugin_format(spec->call, "secret:%s/certificate", holder) : NULL);
-    add_file(wish, files, "%c/tls/node.key", holder ? plugin_format(spec->call, "secret:%s/key", holder) : NULL);
-    spec->failed |= json_add_object(files, JSON_TEXT("path", "%c/daemon.json"), JSON_TEXT("content", "{}\n"),
-                                    JSON_TEXT("mode", "0644"));
+    memories_kit_spec_add_secret_file(spec, "%c/tls/node.crt",
+                                      holder ? plugin_format(spec->call, "secret:%s/certificate", holder) : NULL);
+    memories_kit_spec_add_secret_file(spec, "%c/tls/node.key",
+                                      holder ? plugin_format(spec->call, "secret:%s/key", holder) : NULL);
+    spec->failed |= json_add_object(json_get(bootstrap, "files"), JSON_TEXT("path", "%c/daemon.json"),
+                                    JSON_TEXT("content", "{}\n"), JSON_TEXT("mode", "0644"));
     const struct engine engine = { .port = wish->engine_port, .is_manager = manager, .is_encrypted = wish->encrypted };
     plan_engine(spec, bootstrap, &engine);
 
@@ -154,9 +145,7 @@ static void add_node(struct wish *wish, const char *role, int number, json_objec
     spec->failed |= json_add(ports, json_object_new_int(wish->engine_port));
 
     /* What dockerd keeps at fixed places, whatever its options say. */
-    json_object *directories = json_set_new_array(bootstrap, "private_directories");
-    spec->failed |= json_add_string(directories, "/etc/docker");
-    spec->failed |= json_add_string(directories, "/var/lib/docker");
+    SPEC_ADD_WORDS(spec, json_set_new_array(bootstrap, "private_directories"), "/etc/docker", "/var/lib/docker");
 }
 
 static void add_nodes(struct wish *wish)
@@ -220,26 +209,20 @@ static void add_swarm(struct wish *wish)
         wish->spec->failed |= json_set_bool(swarm, "encrypted", true);
 }
 
-static json_object *add_group(struct wish *wish, json_object *groups, const char *role, const char *key, int count)
-{
-    json_object *group = json_set_new_object(groups, role);
-    wish->spec->failed |= json_fill(group, JSON_TEXT("config", key), JSON_INT("count", count));
-    return group;
-}
-
 /* For the core, which scales: which key holds which number, and how far it may go by itself. */
 static void add_scaling(struct wish *wish)
 {
     static const char *const keys[] = { "target_cpu_utilization", "scale_up_cooldown", "scale_down_cooldown", NULL };
     json_object *scaling = json_set_new_object(wish->spec->document, "scaling");
     json_object *groups = json_set_new_object(scaling, "groups");
-    json_object *managers = add_group(wish, groups, "manager", "swarm.manager_nodes", wish->managers);
-    wish->spec->failed |= json_set_int(managers, "min", 1) | json_set_int(managers, "max", MANAGERS_MAX);
-    json_object *workers = add_group(wish, groups, "worker", "swarm.worker_nodes", wish->workers);
-    wish->spec->failed |= json_set_int(workers, "min", wish->min_workers);
-    wish->spec->failed |= json_set_string(workers, "max_config", "swarm.max_nodes");
+    wish->spec->failed |=
+        json_fill(groups,
+                  JSON_OBJECT("manager", JSON_TEXT("config", "swarm.manager_nodes"), JSON_INT("count", wish->managers),
+                              JSON_INT("min", 1), JSON_INT("max", MANAGERS_MAX)),
+                  JSON_OBJECT("worker", JSON_TEXT("config", "swarm.worker_nodes"), JSON_INT("count", wish->workers),
+                              JSON_INT("min", wish->min_workers), JSON_TEXT("max_config", "swarm.max_nodes")));
     if (wish->has_max)
-        wish->spec->failed |= json_set_int(workers, "max", wish->max_workers);
+        wish->spec->failed |= json_set_int(json_get(groups, "worker"), "max", wish->max_workers);
     wish->spec->failed |= json_set_string(scaling, "automatic", "worker");
     wish->spec->failed |= json_take_members(scaling, json_get(wish->spec->config, "scaling"), keys);
 }

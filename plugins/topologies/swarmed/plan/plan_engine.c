@@ -51,19 +51,17 @@ static void add_dockerd(struct spec *spec, json_object *command, const char *hos
 
 static void add_command(struct spec *spec, json_object *service, const struct engine *engine, bool is_revised)
 {
-    static const char *const bounded_logs[] = { "--log-opt", "max-size=10m", "--log-opt", "max-file=3" };
     json_object *command = json_set_new_array(service, "command");
     if (is_revised || engine->is_encrypted) {
         const char *script =
             plugin_format(spec->call, "%s%s%s", engine->is_encrypted ? check_encryption : "",
                           is_revised ? choose_containerd : "", is_revised ? start_with_open_files : start_plainly);
-        const char *const shell[] = { "sh", "-c", script };
-        spec_add_words(spec, command, shell, ARRAY_COUNT(shell));
+        SPEC_ADD_WORDS(spec, command, "sh", "-c", script);
     }
     add_dockerd(spec, command,
                 plugin_format(spec->call, engine->is_manager ? "tcp://%%a:%d" : "tcp://0.0.0.0:%d", engine->port));
     if (is_revised)
-        spec_add_words(spec, command, bounded_logs, ARRAY_COUNT(bounded_logs));
+        SPEC_ADD_WORDS(spec, command, "--log-opt", "max-size=10m", "--log-opt", "max-file=3");
 }
 
 /* Where the node is not root it can't limit what its containers use, and dockerd must not try. Its launcher of rootless

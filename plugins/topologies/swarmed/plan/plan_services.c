@@ -139,9 +139,8 @@ static int32_t check_ports(struct services *services, json_object *asked, size_t
 {
     json_object *ports = json_get_array(asked, "ports");
     for (size_t i = 0; i < json_count(ports); i++) {
-        const char *protocol = json_get_string(json_at(ports, i), "protocol");
+        const char *protocol = json_get_string_or(json_at(ports, i), "protocol", "tcp");
         int64_t port = json_get_int(json_at(ports, i), "published", 0);
-        protocol = protocol ? protocol : "tcp";
         const char *key = plugin_format(services->spec->call, "%lld/%s", (long long)port, protocol);
         const char *place = plugin_format(services->spec->call, "config.services[%zu].ports[%zu].published", index, i);
         if (!key || !place)
@@ -160,11 +159,9 @@ static int32_t check_ports(struct services *services, json_object *asked, size_t
 
 static void add_ports(struct services *services, json_object *service, json_object *asked)
 {
-    json_object *ports = json_get_array(asked, "ports");
-    json_object *list = json_count(ports) ? json_set_new_array(service, "ports") : NULL;
-    json_each(ports, from) {
+    json_each(json_get_array(asked, "ports"), from) {
         int64_t published = json_get_int(from, "published", 0);
-        services->spec->failed |= json_add_object(list, JSON_INT("published", published),
+        services->spec->failed |= json_add_object(json_ensure_array(service, "ports"), JSON_INT("published", published),
                                                   JSON_INT("target", json_get_int(from, "target", published)),
                                                   JSON_TEXT("protocol", json_get_string_or(from, "protocol", "tcp")));
     }

@@ -212,16 +212,14 @@ int32_t definition_make(struct swarm *swarm, json_object *service, json_object *
 json_object *definition_essence(json_object *spec)
 {
     const char *text = label_in(spec, LABEL_DEFINITION);
-    json_object *definition = text ? json_tokener_parse(text) : NULL;
+    AUTO_JSON json_object *definition = text ? json_tokener_parse(text) : NULL;
     json_object *task = json_get_object(definition, "TaskTemplate");
-    if (!task) {
-        json_object_put(definition);
+    if (!task)
         return NULL;
-    }
     json_object_object_del(definition, "UpdateConfig");
     if (!json_count(json_get_array(json_get_object(task, "Placement"), "Constraints")))
         json_object_object_del(task, "Placement");
-    return definition;
+    return STEAL(definition);
 }
 
 bool definition_is_same(json_object *one, json_object *two)

@@ -179,9 +179,8 @@ static int32_t read_data(struct swarm *swarm, const char *service, json_object *
 {
     const char *content = json_get_string(file, "content");
     size_t bytes = content ? strlen(content) : 0;
-    int32_t code = content ? MEMORIES_OK : read_source(swarm, service, file, &content, &bytes);
-    if (!code)
-        code = files_check_size(swarm->call, service, json_get_string(file, "path"), bytes);
+    int32_t code = FIRST_FAILURE(content ? MEMORIES_OK : read_source(swarm, service, file, &content, &bytes),
+                                 files_check_size(swarm->call, service, json_get_string(file, "path"), bytes));
     if (code)
         return code;
     *data = plugin_base64(swarm->call, content, bytes, 0);

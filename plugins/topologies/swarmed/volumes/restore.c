@@ -283,9 +283,8 @@ static int32_t put_back(struct swarm *swarm, const struct restore *restore, cons
     size_t count = 0;
     if (file < 0)
         return plugin_fail_errno(swarm->call, errno, NULL, NULL, "can't read the backup's data");
-    int32_t code = list ? list_access(swarm, restore, list) : plugin_no_memory(swarm->call);
-    if (!code)
-        code = list_access(swarm, undone, list);
+    int32_t code = FIRST_FAILURE(list ? list_access(swarm, restore, list) : plugin_no_memory(swarm->call),
+                                 list_access(swarm, undone, list));
     if (list)
         count = volume_access_pack(swarm, list);
     if (!code && count) {
