@@ -82,7 +82,7 @@ static unsigned draw_head(struct progress *progress, FILE *stream, unsigned colu
 {
     static const char *const braille[] = { "⠋", "⠙", "⠹", "⠸", "⠼", "⠴", "⠦", "⠧", "⠇", "⠏" };
     static const char *const ascii[] = { "|", "/", "-", "\\" };
-    char *tail = NULL;
+    AUTO_FREE char *tail = NULL;
     size_t tail_bytes;
     FILE *tail_stream = open_memstream(&tail, &tail_bytes);
     if (!tail_stream)
@@ -111,9 +111,7 @@ static unsigned draw_head(struct progress *progress, FILE *stream, unsigned colu
         print_bar(stream, bar, find_stretch(progress, bar));
         used += bar_columns;
     }
-    used += text_fit(stream, tail, columns > used ? columns - used : 0);
-    free(tail);
-    return used;
+    return used + text_fit(stream, tail, columns > used ? columns - used : 0);
 }
 
 /* Whether the resource's key has to be printed before the text. */
@@ -170,7 +168,7 @@ static void draw_region(struct progress *progress, FILE *stream)
  */
 static void paint(struct progress *progress, const char *line, bool region)
 {
-    char *bytes = NULL;
+    AUTO_FREE char *bytes = NULL;
     size_t count = 0;
     FILE *stream = open_memstream(&bytes, &count);
     if (!stream)
@@ -186,7 +184,6 @@ static void paint(struct progress *progress, const char *line, bool region)
     fclose(stream);
     if (bytes)
         fwrite(bytes, 1, count, stderr);
-    free(bytes);
 }
 
 /* The message about the first Ctrl-C, once; otherwise NULL. */
@@ -345,8 +342,7 @@ void progress_end(struct progress *progress, bool success, const memories_error 
         pthread_join(progress->thread, NULL);
         progress->has_thread = progress->stop = false;
     }
-    free(progress->held); /* the result of the work is printed instead */
-    progress->held = NULL;
+    free(STEAL(progress->held)); /* the result of the work is printed instead */
     progress->running = false;
     print_failures(progress, error);
     if (!success || !progress->total || progress->json || (!progress->live && !progress->plain))
@@ -525,7 +521,7 @@ static void show(struct progress *progress, const struct memories_event *event)
     uint64_t gist = progress->verbose ? 0 : gist_of(event);
     if (progress->json || !worth_line(progress, event) || was_told(progress, gist))
         return;
-    char *line = line_of(progress, event, now);
+    AUTO_FREE char *line = line_of(progress, event, now);
     if (line && reason_waits(progress, event) && keep_failure(progress, line, event->text)) {
         struct memories_event brief = *event;
         brief.text = event->key;
@@ -536,15 +532,13 @@ static void show(struct progress *progress, const struct memories_event *event)
         return;
     if (can_wait(progress, event, now)) {
         free(progress->held);
-        progress->held = line;
+        progress->held = STEAL(line);
         progress->held_gist = gist;
-        return;
-    }
-    if (progress->live && progress->has_thread)
+    } else if (progress->live && progress->has_thread) {
         paint(progress, line, true);
-    else
+    } else {
         put_line(progress, line, gist, now);
-    free(line);
+    }
 }
 
 void progress_event(const struct memories_event *event, void *user_data)

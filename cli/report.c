@@ -38,10 +38,9 @@ static int exit_code_of(const struct program *program, const memories_error *err
     }
 }
 
-static void begin_line(FILE *out)
-{
-    fprintf(out, "%smemories:%s ", screen_colour(stderr, COLOUR_RED), screen_colour(stderr, COLOUR_NONE));
-}
+/* What the line of an error begins with. */
+#define ERROR_LEAD \
+    SHORT_TEXT(64, "%smemories:%s ", screen_colour(stderr, COLOUR_RED), screen_colour(stderr, COLOUR_NONE))
 
 void print_lines(FILE *stream, const char *lines)
 {
@@ -76,7 +75,7 @@ static void print_one(const memories_error *error)
     const char *request = memories_error_request_id(error), *hint = memories_error_hint(error);
     struct wrap wrap;
     FILE *out = wrap_begin(&wrap, stderr, WRAP_MESSAGE);
-    begin_line(out);
+    fputs(ERROR_LEAD, out);
     if (where) {
         fputs(screen_colour(stderr, COLOUR_BOLD), out);
         text_put(out, where);
@@ -158,12 +157,7 @@ static PRINTF_LIKE(4, 0) int report_formatted(const struct program *program, int
         print_error_json(json_build(JSON_TEXT("code", exit_code == EXIT_USAGE ? "usage" : "failed"),
                                     JSON_TEXT("message", text), JSON_OPTIONAL_TEXT("hint", hint)));
     } else {
-        struct wrap wrap;
-        FILE *out = wrap_begin(&wrap, stderr, WRAP_MESSAGE);
-        begin_line(out);
-        text_put(out, text);
-        fputc('\n', out);
-        wrap_end(&wrap);
+        text_put_line(stderr, ERROR_LEAD, text);
         if (hint)
             text_put_line(stderr, "  ", hint);
     }
@@ -177,11 +171,9 @@ int report_problem(const struct program *program, int exit_code, const char *hin
 
 int report_usage(const struct program *program, const char *format, ...)
 {
-    char hint[80];
-    if (program->command)
-        snprintf(hint, sizeof hint, "memories %s --help says how it is used", program->command->name);
-    else
-        snprintf(hint, sizeof hint, "memories --help lists the commands");
+    const char *hint = program->command
+                           ? SHORT_TEXT(80, "memories %s --help says how it is used", program->command->name)
+                           : "memories --help lists the commands";
     return VARIADIC_RESULT(format, report_formatted, program, EXIT_USAGE, hint);
 }
 
@@ -263,6 +255,12 @@ void print_check(json_object *check, const char *tail)
         snprintf(lead, sizeof lead, "%s%s:%s ", screen_colour(stdout, COLOUR_YELLOW), status ? status : "unknown",
                  screen_colour(stdout, COLOUR_NONE));
     text_format_line(stdout, lead, "%s: %s%s", name ? name : "-", text ? text : "-", tail);
+}
+
+void table_add_members(struct table *table, json_object *object, const char *const *keys)
+{
+    for (; *keys; keys++)
+        table_add(table, json_get_string(object, *keys));
 }
 
 int print_table(const struct program *program, struct table *table, int status)

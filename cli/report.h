@@ -40,6 +40,10 @@ void print_lines(FILE *stream, const char *lines);
 /* Prints "status: name: text" and `tail` for a check of the doctor or a step of a trial; the status unless it is "ok".
  */
 void print_check(json_object *check, const char *tail);
+/* Adds a cell for each of these string members. keys: ends with NULL. */
+void table_add_members(struct table *table, json_object *object, const char *const *keys);
+#define TABLE_ADD_MEMBERS(table, object, ...) \
+    table_add_members(table, object, (const char *const[]){ __VA_ARGS__, NULL })
 /* table_print, which returns the exit code here. */
 int print_table(const struct program *program, struct table *table, int status);
 /* Prints a line such as "Primary Node: primary" for each member that is not in `known` (names, with NULL at the end).

@@ -9,9 +9,7 @@
 
 static void add_size(struct table *table, json_object *member, const char *key)
 {
-    char text[32];
-    snprintf(text, sizeof text, "%.1f MiB", json_object_get_double(json_object_object_get(member, key)) / (1 << 20));
-    table_add(table, text);
+    table_add(table, SHORT_TEXT(32, "%.1f MiB", json_get_double(member, key) / (1 << 20)));
 }
 
 static int print_result(struct program *program, json_object *result)

@@ -30,9 +30,8 @@ static void print_variable(const char *name, const char *value)
     }
     printf("export %s='", name);
     for (size_t length; length = strcspn(value, "'"), value[length]; value += length + 1) {
-        char *before = strndup(value, length);
+        AUTO_FREE char *before = strndup(value, length);
         put(before ? before : "");
-        free(before);
         fputs("'\\''", stdout);
     }
     put(value);

@@ -18,7 +18,7 @@ static void print_entry(FILE *out, json_object *entry)
     const char *key = json_get_string(detail, "key"), *state = json_get_string(detail, "state");
     const char *actor = json_get_string(entry, "actor"), *message = json_get_string(error ? error : detail, "message");
     fprintf(out, "%s  ", at ? at : "-");
-    if (event && !strcmp(event, "remark") && json_get_string(detail, "program") && json_get_string(detail, "text")) {
+    if (text_equals(event, "remark") && json_get_string(detail, "program") && json_get_string(detail, "text")) {
         /* "agent: replacing node2, which has been lost for 2m" */
         text_put(out, json_get_string(detail, "program"));
         fputs(": ", out);

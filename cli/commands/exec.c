@@ -27,7 +27,7 @@ static uint32_t flags_of(const struct program *program)
 static int run_words(const struct program *program, json_object *words, bool has_input)
 {
     size_t count = json_object_array_length(words);
-    const char **command = calloc(count + 1, sizeof *command);
+    AUTO_FREE const char **command = calloc(count + 1, sizeof *command);
     if (!command)
         return report_no_memory(program);
     for (size_t i = 0; i < count; i++)
@@ -37,11 +37,9 @@ static int run_words(const struct program *program, json_object *words, bool has
         dup2(nothing, STDIN_FILENO);
     execvp(command[0], (char **)command);
     int reason = errno;
-    int code = report_problem(program, reason == ENOENT ? EXIT_NO_PROGRAM : EXIT_NOT_EXECUTABLE,
-                              reason == ENOENT ? "install it on this machine" : NULL, "can't run %s: %s", command[0],
-                              strerror(reason));
-    free(command);
-    return code;
+    return report_problem(program, reason == ENOENT ? EXIT_NO_PROGRAM : EXIT_NOT_EXECUTABLE,
+                          reason == ENOENT ? "install it on this machine" : NULL, "can't run %s: %s", command[0],
+                          strerror(reason));
 }
 
 /* Takes the library's answer over, or the error if there is none. */

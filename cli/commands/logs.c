@@ -147,15 +147,13 @@ static struct source *source_of(struct printer *printer, const char *node)
     for (printer->last = 0; printer->last < printer->source_count; printer->last++)
         if (strcmp(printer->sources[printer->last].node, node) == 0)
             return &printer->sources[printer->last];
-    struct source *more = reallocarray(printer->sources, printer->source_count + 1, sizeof *more);
-    if (!more)
+    struct source source = { .node = strdup(node) };
+    if (!source.node || !ARRAY_APPEND(printer->sources, printer->source_count, source)) {
+        free(source.node);
         return NULL;
-    printer->sources = more;
-    more[printer->last] = (struct source){ .node = strdup(node) };
-    if (!more[printer->last].node)
-        return NULL;
+    }
     printer->width = MAX(printer->width, text_columns(node));
-    return &more[printer->source_count++];
+    return &printer->sources[printer->last];
 }
 
 /* Prints so many of the bytes that are held, as a line. */
@@ -164,9 +162,7 @@ static void release(struct printer *printer, struct source *source, size_t count
     struct buffer *held = &source->held;
     print_line(printer, &(struct line){ NULL, source->node, source->log, printer->node ? NULL : source->node,
                                         (size_t)(source - printer->sources), held->data ? held->data : "", count });
-    if (held->length > count)
-        memmove(held->data, held->data + count, held->length - count);
-    buffer_truncate(held, held->length - count);
+    buffer_drop(held, count);
 }
 
 static int on_log(const char *node, const char *bytes, size_t count, void *user_data)

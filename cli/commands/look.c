@@ -20,62 +20,41 @@ static bool matches(const char *wanted, const char *found)
     return !wanted || (found && fnmatch(wanted, found, 0) == 0);
 }
 
-static bool is_listed(const struct program *program, const memories_deployment *deployment)
+static bool is_listed(const struct program *program, json_object *deployment)
 {
-    return matches(program_value(program, OPTION_LISTED_TOPOLOGY), memories_deployment_type(deployment)) &&
-           matches(program_value(program, OPTION_LISTED_PROVIDER), memories_deployment_provider(deployment)) &&
-           matches(program_value(program, OPTION_LISTED_NAME), memories_deployment_name(deployment)) &&
-           matches(program_value(program, OPTION_LISTED_STATUS), memories_deployment_status(deployment));
-}
-
-static int print_listed(struct program *program, const memories_deployment_list *list)
-{
-    AUTO_JSON json_object *all = document_read(program, memories_deployment_list_json(list));
-    AUTO_JSON json_object *listed = json_object_new_array();
-    for (size_t i = 0; all && i < memories_deployment_list_count(list); i++)
-        if (is_listed(program, memories_deployment_list_at(list, i)))
-            json_add(listed, json_ref(json_at(all, i)));
-    return all ? print_json_object(program, listed) : EXIT_FAILED;
+    return matches(program_value(program, OPTION_LISTED_TOPOLOGY), json_get_string(deployment, "type")) &&
+           matches(program_value(program, OPTION_LISTED_PROVIDER), json_get_string(deployment, "provider")) &&
+           matches(program_value(program, OPTION_LISTED_NAME), json_get_string(deployment, "name")) &&
+           matches(program_value(program, OPTION_LISTED_STATUS), json_get_string(deployment, "status"));
 }
 
 /* What a program such as the agent is doing of its own accord. */
-static void add_activity(struct table *table, const memories_deployment *deployment)
+static void add_activity(struct table *table, json_object *holder)
 {
-    AUTO_JSON json_object *json = json_tokener_parse(memories_deployment_json(deployment));
-    json_object *holder = json_object_object_get(json, "holder");
     const char *name = json_get_string(holder, "program"), *reason = json_get_string(holder, "reason");
     AUTO_FREE char *text = name && reason ? text_format("%s: %s", name, reason) : NULL;
     table_add(table, text);
 }
 
-static int print_list(const struct program *program, const memories_deployment_list *list)
+static int print_list(const struct program *program, json_object *all)
 {
     static const char *const headings[] = { "ID", "NAME", "TYPE", "PROVIDER", "STATUS", "CREATED", "ACTIVITY", NULL };
     static const int droppable[] = { 5, 3, 2, 1, -1 }; /* on a narrow terminal; id and status always stay */
-    size_t count = memories_deployment_list_count(list);
-    if (count == 0) {
-        report_advice(program, "There are no deployments; \"memories deploy FILE\" makes one.");
-        return EXIT_OK;
-    }
-    size_t first = 0;
-    while (first < count && !is_listed(program, memories_deployment_list_at(list, first)))
-        first++;
-    if (first == count) {
-        report_advice(program, "no deployment matches; \"memories list\" shows all of them");
+    AUTO_JSON json_object *listed = json_object_new_array();
+    json_each(all, one)
+        if (is_listed(program, one))
+            json_add(listed, json_ref(one));
+    if (program_has(program, OPTION_JSON))
+        return print_json_object(program, listed);
+    if (!json_count(listed)) {
+        report_advice(program, json_count(all) ? "no deployment matches; \"memories list\" shows all of them"
+                                               : "There are no deployments; \"memories deploy FILE\" makes one.");
         return EXIT_OK;
     }
     struct table *table = table_new(headings);
-    for (size_t i = first; i < count; i++) {
-        const memories_deployment *one = memories_deployment_list_at(list, i);
-        if (!is_listed(program, one))
-            continue;
-        table_add(table, memories_deployment_id(one));
-        table_add(table, memories_deployment_name(one));
-        table_add(table, memories_deployment_type(one));
-        table_add(table, memories_deployment_provider(one));
-        table_add(table, memories_deployment_status(one));
-        table_add(table, memories_deployment_created_at(one));
-        add_activity(table, one);
+    json_each(listed, one) {
+        TABLE_ADD_MEMBERS(table, one, "id", "name", "type", "provider", "status", "created_at");
+        add_activity(table, json_get(one, "holder"));
     }
     table_may_fold(table);
     table_may_drop(table, droppable);
@@ -88,9 +67,9 @@ int run_list(struct program *program)
     memories_deployment_list *list = memories_list(program->context, &error);
     if (!list)
         return report_error(program, error);
-    int code = program_has(program, OPTION_JSON) ? print_listed(program, list) : print_list(program, list);
+    AUTO_JSON json_object *all = document_read(program, memories_deployment_list_json(list));
     memories_deployment_list_free(list);
-    return code;
+    return all ? print_list(program, all) : EXIT_FAILED;
 }
 
 /* ---- show ---- */
@@ -101,9 +80,7 @@ static int print_audit(const struct program *program, json_object *audit)
     struct table *table = table_new(headings);
     json_each(audit, entry) {
         json_object *detail = json_get(entry, "detail");
-        table_add(table, json_get_string(entry, "at"));
-        table_add(table, json_get_string(entry, "event"));
-        table_add(table, json_get_string(entry, "actor"));
+        TABLE_ADD_MEMBERS(table, entry, "at", "event", "actor");
         table_add(table, detail ? json_object_to_json_string_ext(detail, JSON_C_TO_STRING_NOSLASHESCAPE) : NULL);
     }
     printf("\nAudit trail:\n");
@@ -160,13 +137,10 @@ static int print_details(const struct program *program, const memories_deploymen
     printf("Resources: %zu resource%s\n", count, count == 1 ? "" : "s");
     if (!count)
         return EXIT_OK;
-    json_object *resources = json_get_array(json, "resources");
     struct table *table = table_new(headings);
-    for (size_t i = 0; i < count; i++) {
-        table_add(table, memories_deployment_resource_key(deployment, i));
-        table_add(table, memories_deployment_resource_type(deployment, i));
-        table_add(table, memories_deployment_resource_state(deployment, i));
-        table_add(table, json_get_string(json_get(json_at(resources, i), "outputs"), "address"));
+    json_each(json_get_array(json, "resources"), resource) {
+        TABLE_ADD_MEMBERS(table, resource, "key", "type", "state");
+        table_add(table, json_get_string(json_get(resource, "outputs"), "address"));
     }
     table_may_drop(table, droppable);
     putchar('\n');
@@ -206,8 +180,7 @@ static int reveal(struct program *program, const char *name)
         return report_error(program, error);
     int code = EXIT_OK;
     if (program_has(program, OPTION_JSON)) {
-        AUTO_JSON json_object *object = json_object_new_object();
-        json_set_string(object, name, value);
+        AUTO_JSON json_object *object = json_build(JSON_TEXT(name, value));
         code = print_json_object(program, object);
     } else {
         printf("%s%s", value, *value && value[strlen(value) - 1] == '\n' ? "" : "\n");
@@ -255,11 +228,9 @@ static int print_members(const struct program *program, json_object *members)
     struct table *table = table_new(headings);
     json_each(members, member) {
         json_object *healthy = json_get(member, "healthy");
-        table_add(table, json_get_string(member, "name"));
-        table_add(table, json_get_string(member, "role"));
+        TABLE_ADD_MEMBERS(table, member, "name", "role");
         table_add(table, !healthy ? NULL : json_object_get_boolean(healthy) ? "yes" : "no");
-        table_add(table, json_get_string(member, "address"));
-        table_add(table, json_get_string(member, "message"));
+        TABLE_ADD_MEMBERS(table, member, "address", "message");
     }
     table_may_fold(table);
     table_may_drop(table, droppable);
@@ -269,9 +240,8 @@ static int print_members(const struct program *program, json_object *members)
 
 static void print_balancer(json_object *balancer)
 {
-    json_object *ports = json_get_array(balancer, "ports");
     print_field("Load Balancer", json_get_string(balancer, "address"));
-    json_each(ports, port)
+    json_each(json_get_array(balancer, "ports"), port)
         json_each_string(json_get_array(port, "endpoints"), endpoint)
             print_field("Endpoint", endpoint);
 }
@@ -282,9 +252,7 @@ static int print_gateways(const struct program *program, json_object *members)
     struct table *table = table_new(headings);
     json_each(members, member) {
         const char *message = json_get_string(member, "message");
-        table_add(table, json_get_string(member, "node"));
-        table_add(table, json_get_string(member, "health"));
-        table_add(table, json_get_string(member, "gateway"));
+        TABLE_ADD_MEMBERS(table, member, "node", "health", "gateway");
         table_add(table, message ? message : json_get_string(member, "reason"));
     }
     table_may_fold(table);
@@ -302,8 +270,7 @@ static int print_rows(const struct program *program, json_object *rows, const ch
     const int droppable[] = { columns[0][3] ? 3 : -1, -1 };
     struct table *table = table_new(columns[0]);
     json_each(rows, row)
-        for (const char *const *key = columns[1]; *key; key++)
-            table_add(table, json_get_string(row, *key));
+        table_add_members(table, row, columns[1]);
     table_may_drop(table, droppable);
     putchar('\n');
     return print_table(program, table, 1);
@@ -317,8 +284,7 @@ static int print_jobs(const struct program *program, json_object *jobs)
     json_each(jobs, job) {
         json_object *last = json_get(job, "last");
         const char *since = json_get_string(job, "running_since");
-        table_add(table, json_get_string(job, "name"));
-        table_add(table, json_get_string(job, "state"));
+        TABLE_ADD_MEMBERS(table, job, "name", "state");
         table_add(table, json_get_string(last, "result"));
         table_add(table, since ? since : json_get_string(last, "started"));
         table_add(table, json_get_string(job, "next"));
@@ -326,13 +292,6 @@ static int print_jobs(const struct program *program, json_object *jobs)
     table_may_drop(table, droppable);
     putchar('\n');
     return print_table(program, table, 2);
-}
-
-/* Prints a number, or nothing if it is unknown. */
-static void print_known(json_object *json, const char *label, const char *key, uint64_t value)
-{
-    if (json_get(json, key))
-        printf("%s: %llu\n", label, (unsigned long long)value);
 }
 
 /* Prints the warnings, and that the certificates end soon. If they have ended, the status message says so. */
@@ -400,7 +359,14 @@ static void print_archive(json_object *archive)
         text_format_line(stdout, "Archive: ", "%s; all data might be lost now", address);
 }
 
-static int print_status(struct program *program, const memories_cluster_status *status)
+/* Prints nothing if the number is unknown. */
+static void print_number(const char *label, json_object *number)
+{
+    if (number)
+        printf("%s: %llu\n", label, (unsigned long long)json_object_get_uint64(number));
+}
+
+static int print_status(struct program *program, json_object *json)
 {
     static const char *const known[] = {
         "deployment_id",
@@ -437,21 +403,17 @@ static int print_status(struct program *program, const memories_cluster_status *
         "archive",
         NULL,
     };
-    AUTO_JSON json_object *json = document_read(program, memories_cluster_status_json(status));
-    if (!json)
-        return EXIT_FAILED;
-    const char *leader = memories_cluster_status_leader(status);
     bool is_cluster = json_object_object_get_ex(json, "leader", NULL); /* null while it has none */
     if (is_cluster || !print_is_for_person())
         puts("Cluster Status:");
     else
         print_field("Deployment ID", json_get_string(json, "deployment_id"));
     if (is_cluster)
-        print_field("Leader", leader ? leader : "none");
-    print_known(json, "Term", "term", memories_cluster_status_term(status));
-    print_known(json, "Committed Index", "committed_index", memories_cluster_status_committed_index(status));
-    print_known(json, "Applied Index", "applied_index", memories_cluster_status_applied_index(status));
-    print_field("Status", memories_cluster_status_status(status));
+        print_field("Leader", json_get_string_or(json, "leader", "none"));
+    print_number("Term", json_get(json, "term"));
+    print_number("Committed Index", json_get(json, "committed_index"));
+    print_number("Applied Index", json_get(json, "applied_index"));
+    print_field("Status", json_get_string(json, "status"));
     print_field("Message", json_get_string(json, "message"));
     if (json_object_object_get_ex(json, "interrupted", NULL))
         print_interrupted(json_get_string(json, "deployment_id"));
@@ -496,10 +458,9 @@ int run_status(struct program *program)
                                           : memories_status(program->context, id, &error);
     if (!status)
         return report_error(program, error);
-    int code = program_has(program, OPTION_JSON) ? print_document(program, memories_cluster_status_json(status), NULL)
-                                                 : print_status(program, status);
-    const char *word = memories_cluster_status_status(status);
-    if (!code && program_has(program, OPTION_EXIT_CODE) && (!word || strcmp(word, "running")))
+    int code = print_document(program, memories_cluster_status_json(status), print_status);
+    if (!code && program_has(program, OPTION_EXIT_CODE) &&
+        !text_equals(memories_cluster_status_status(status), "running"))
         code = EXIT_FAILED;
     memories_cluster_status_free(status);
     return code;

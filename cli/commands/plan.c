@@ -20,9 +20,9 @@ static void print_notes(json_object *document)
     json_each(json_get_array(document, "notes"), note) {
         const char *where = json_get_string(note, "where"), *text = json_get_string(note, "text");
         const char *location = json_get_string(note, "location");
-        char lead[64];
-        snprintf(lead, sizeof lead, "memories: %s%s:%s ", screen_colour(stderr, COLOUR_YELLOW),
-                 json_get_bool(note, "warning", false) ? "warning" : "note", screen_colour(stderr, COLOUR_NONE));
+        const char *lead =
+            SHORT_TEXT(64, "memories: %s%s:%s ", screen_colour(stderr, COLOUR_YELLOW),
+                       json_get_bool(note, "warning", false) ? "warning" : "note", screen_colour(stderr, COLOUR_NONE));
         text_format_line(stderr, lead, "%s%s%s%s%s", location ? location : "", location ? ": " : "", where ? where : "",
                          where ? ": " : "", text ? text : "");
     }
@@ -32,29 +32,18 @@ static void print_notes(json_object *document)
  * Each operation stands below the last of those it waits for; that is the one that finishes last, since the plan lists
  * operations in an order that can be executed. */
 
-struct node {
-    const char *key, *type, *operation;
-    json_object *changes;
-    size_t first_child, last_child, next; /* indexes, or NONE */
-};
 #define NONE ((size_t)-1)
 
-struct tree {
-    struct node *nodes;
-    size_t count;
-    size_t first_root, last_root;
+/* Where an operation stands: indexes of others, or NONE. */
+struct node {
+    size_t parent, first_child, next;
 };
 
-static void append_child(struct tree *tree, size_t parent, size_t child)
-{
-    size_t *first = parent == NONE ? &tree->first_root : &tree->nodes[parent].first_child;
-    size_t *last = parent == NONE ? &tree->last_root : &tree->nodes[parent].last_child;
-    if (*first == NONE)
-        *first = child;
-    else
-        tree->nodes[*last].next = child;
-    *last = child;
-}
+struct tree {
+    json_object *operations;
+    struct node *nodes;
+    size_t first_root;
+};
 
 /* The last one of the operations that this one waits for. places: {key: index}. */
 static size_t parent_of(json_object *operation, json_object *places)
@@ -68,25 +57,24 @@ static size_t parent_of(json_object *operation, json_object *places)
 
 static bool tree_build(struct tree *tree, json_object *operations)
 {
-    tree->count = json_object_array_length(operations);
-    tree->nodes = calloc(tree->count + 1, sizeof *tree->nodes);
-    tree->first_root = tree->last_root = NONE;
+    size_t count = json_count(operations);
+    *tree = (struct tree){ operations, calloc(count + 1, sizeof *tree->nodes), NONE };
     AUTO_JSON json_object *places = json_object_new_object();
-    for (size_t i = 0; tree->nodes && places && i < tree->count; i++) {
-        json_object *operation = json_object_array_get_idx(operations, i);
-        struct node *node = &tree->nodes[i];
-        *node = (struct node){ .key = json_get_string(operation, "key"),
-                               .type = json_get_string(operation, "type"),
-                               .operation = json_get_string(operation, "operation"),
-                               .changes = json_get_array(operation, "changes"),
-                               .first_child = NONE,
-                               .last_child = NONE,
-                               .next = NONE };
-        append_child(tree, parent_of(operation, places), i);
-        if (node->key)
-            json_object_object_add(places, node->key, json_object_new_int64((int64_t)i));
+    if (!tree->nodes || !places)
+        return false;
+    for (size_t i = 0; i < count; i++) {
+        const char *key = json_get_string(json_at(operations, i), "key");
+        tree->nodes[i] = (struct node){ parent_of(json_at(operations, i), places), NONE, NONE };
+        if (key)
+            json_set_int(places, key, (int64_t)i);
     }
-    return tree->nodes && places;
+    for (size_t i = count; i-- > 0;) { /* backwards, since each goes before its siblings */
+        struct node *node = &tree->nodes[i];
+        size_t *first = node->parent == NONE ? &tree->first_root : &tree->nodes[node->parent].first_child;
+        node->next = *first;
+        *first = i;
+    }
+    return true;
 }
 
 struct branches {
@@ -137,14 +125,17 @@ static void tree_print_below(const struct tree *tree, size_t first, const char *
 {
     for (size_t i = first; i != NONE; i = tree->nodes[i].next) {
         const struct node *node = &tree->nodes[i];
+        json_object *operation = json_at(tree->operations, i);
         bool last = node->next == NONE;
         printf("%s%s%s %s%s%s (%s)\n", indent, last ? branches->last : branches->middle,
-               node->operation ? node->operation : "-", screen_colour(stdout, COLOUR_BOLD), node->key ? node->key : "-",
-               screen_colour(stdout, COLOUR_NONE), node->type ? node->type : "-");
+               json_get_string_or(operation, "operation", "-"), screen_colour(stdout, COLOUR_BOLD),
+               json_get_string_or(operation, "key", "-"), screen_colour(stdout, COLOUR_NONE),
+               json_get_string_or(operation, "type", "-"));
         AUTO_FREE char *deeper = text_format("%s%s", indent, last ? branches->space : branches->bar);
         if (!deeper)
             return;
-        print_changes(node->changes, deeper, node->first_child == NONE ? branches->space : branches->bar);
+        print_changes(json_get_array(operation, "changes"), deeper,
+                      node->first_child == NONE ? branches->space : branches->bar);
         tree_print_below(tree, node->first_child, deeper, branches);
     }
 }
@@ -238,13 +229,12 @@ int print_plan(struct program *program, json_object *plan)
 {
     static const struct branches unicode = { "├─ ", "└─ ", "│  ", "   " }, ascii = { "|- ", "`- ", "|  ", "   " };
     json_object *operations = json_get_array(plan, "operations");
-    size_t count = operations ? json_object_array_length(operations) : 0;
-    print_heading(plan, count);
+    print_heading(plan, json_count(operations));
     struct tree tree = { 0 };
     int code = EXIT_OK;
-    if (operations && tree_build(&tree, operations))
+    if (tree_build(&tree, operations))
         tree_print_below(&tree, tree.first_root, "", screen_unicode() ? &unicode : &ascii);
-    else if (operations)
+    else
         code = report_no_memory(program);
     free(tree.nodes);
     print_keys(plan);
@@ -280,8 +270,7 @@ static int print_calls(struct program *program, json_object *plan)
     struct table *table = table_new(headings);
     json_each(calls, call) {
         const char *count = json_object_get_string(json_get(call, "count"));
-        table_add(table, json_get_string(call, "step"));
-        table_add(table, json_get_string(call, "action"));
+        TABLE_ADD_MEMBERS(table, call, "step", "action");
         table_add(table, count ? count : "-");
     }
     if (table_print(table, -1))

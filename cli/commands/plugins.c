@@ -29,15 +29,13 @@ static void print_refusals(json_object *plugins)
 static int print_plugins(struct program *program, json_object *plugins)
 {
     static const char *const headings[] = { "KIND", "NAME", "VERSION", "ABI", "STATUS", "PATH", NULL };
-    static const char *const keys[] = { "kind", "name", "version", "abi", "status", "path", NULL };
     if (!json_count(plugins)) {
         report_advice(program, "No plugins are found; see --plugin-path in memories(1).");
         return EXIT_OK;
     }
     struct table *table = table_new(headings);
     json_each(plugins, plugin)
-        for (const char *const *key = keys; *key; key++)
-            table_add(table, json_get_string(plugin, *key));
+        TABLE_ADD_MEMBERS(table, plugin, "kind", "name", "version", "abi", "status", "path");
     table_may_fold(table);
     int code = print_table(program, table, 4);
     print_refusals(plugins);
@@ -60,8 +58,7 @@ int run_version(struct program *program)
             printf("commit %s\n", source_commit);
         return EXIT_OK;
     }
-    char abi[32];
-    snprintf(abi, sizeof abi, "%u.%u", MEMORIES_ABI_MAJOR, MEMORIES_ABI_MINOR);
+    const char *abi = SHORT_TEXT(32, "%u.%u", MEMORIES_ABI_MAJOR, MEMORIES_ABI_MINOR);
     AUTO_JSON json_object *json =
         json_build(JSON_TEXT("version", MEMORIES_VERSION), JSON_TEXT("library_version", memories_version()),
                    JSON_TEXT("abi", abi), JSON_OPTIONAL_TEXT("commit", source_commit));

@@ -38,15 +38,12 @@ static int print_found(struct program *program, json_object *list)
     json_each(list, entry) {
         json_object *resources = json_get_array(entry, "resources");
         bool is_recorded = json_get_bool(entry, "recorded", false);
-        char number[32], *nodes = nodes_text(resources);
-        snprintf(number, sizeof number, "%zu", json_count(resources));
+        AUTO_FREE char *nodes = nodes_text(resources);
         unknown += !is_recorded;
-        table_add(table, json_get_string(entry, "deployment_id"));
-        table_add(table, json_get_string(entry, "type"));
-        table_add(table, number);
+        TABLE_ADD_MEMBERS(table, entry, "deployment_id", "type");
+        table_add(table, SHORT_TEXT(32, "%zu", json_count(resources)));
         table_add(table, is_recorded ? "yes" : "no");
         table_add(table, nodes);
-        free(nodes);
     }
     table_may_fold(table);
     if (table_print(table, -1))

@@ -40,8 +40,7 @@ static void add_row(struct table *table, json_object *release, const char *label
 {
     AUTO_FREE char *what = describe(release);
     table_add(table, label);
-    table_add(table, json_get_string(release, "at"));
-    table_add(table, json_get_string(release, "actor"));
+    TABLE_ADD_MEMBERS(table, release, "at", "actor");
     table_add(table, what);
 }
 
@@ -50,12 +49,10 @@ static int print_releases(struct program *program, json_object *answer)
     static const char *const headings[] = { "RELEASE", "AT", "ACTOR", "WHAT", NULL };
     json_object *releases = json_get_array(answer, "releases"), *untried = json_object_object_get(answer, "untried");
     struct table *table = table_new(headings);
-    json_each(releases, release) {
-        char label[40];
-        snprintf(label, sizeof label, "%lld%s", (long long)json_get_int(release, "number", 0),
-                 json_object_object_get(release, "current") ? " (current)" : "");
-        add_row(table, release, label);
-    }
+    json_each(releases, release)
+        add_row(table, release,
+                SHORT_TEXT(40, "%lld%s", (long long)json_get_int(release, "number", 0),
+                           json_object_object_get(release, "current") ? " (current)" : ""));
     if (untried)
         add_row(table, untried, "(has not worked yet)");
     table_may_fold(table);

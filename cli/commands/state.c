@@ -50,8 +50,7 @@ static int print_state(struct program *program, json_object *state)
         return EXIT_OK;
     struct table *table = table_new((const char *const[]){ "ID", "NAME", "STATE", NULL });
     json_each_while(deployments, deployment, table) {
-        table_add(table, json_get_string(deployment, "id"));
-        table_add(table, json_get_string(deployment, "name"));
+        TABLE_ADD_MEMBERS(table, deployment, "id", "name");
         table_add(table, json_get_bool(deployment, "shared", false) ? "shared" : "this machine");
     }
     return print_table(program, table, -1);

@@ -109,13 +109,11 @@ static void print_offer(json_object *offer)
 /* Nothing is created without a yes, from a person or on the command line. */
 static int confirm(struct program *program, json_object *offer)
 {
-    if (program_has(program, OPTION_YES)) {
-        if (!program_has(program, OPTION_JSON) && !program_has(program, OPTION_QUIET))
-            print_offer(offer);
-        return EXIT_OK;
-    }
-    if (!program_has(program, OPTION_JSON))
+    bool is_agreed = program_has(program, OPTION_YES);
+    if (!program_has(program, OPTION_JSON) && !(is_agreed && program_has(program, OPTION_QUIET)))
         print_offer(offer);
+    if (is_agreed)
+        return EXIT_OK;
     if (!has_work(offer))
         return report_problem(program, EXIT_FAILED, "add --yes for a report of the refusals", "no stage can be tried");
     if (confirm_can_ask(program) && confirm_ask("go on?"))
@@ -128,9 +126,7 @@ static int confirm(struct program *program, json_object *offer)
 static void print_steps(json_object *found)
 {
     json_each(json_get_array(found, "steps"), step) {
-        char took[40];
-        snprintf(took, sizeof took, " (%.1f s)", (double)json_get_int(step, "ms", 0) / 1000);
-        print_check(step, took);
+        print_check(step, SHORT_TEXT(40, " (%.1f s)", (double)json_get_int(step, "ms", 0) / 1000));
         print_advice(stdout, json_get(step, "error"));
     }
 }
@@ -210,8 +206,7 @@ static int try_provider(struct program *program, const memories_config *config, 
     AUTO_JSON json_object *found = NULL;
     int code = ask(program, config, 0, &found);
     if (code != EXIT_OK) {
-        if (fd >= 0)
-            close(fd);
+        cleanup_fd(&fd);
         return code;
     }
     if (program_has(program, OPTION_JSON))

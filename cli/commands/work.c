@@ -78,9 +78,8 @@ static void print_remarks(const memories_deployment *deployment)
     AUTO_JSON json_object *json = json_tokener_parse(memories_deployment_json(deployment));
     if (json_get_object(json, "action_result"))
         print_other_fields(json_get(json, "action_result"), (const char *const[]){ NULL });
-    json_object *forgotten = json_get_array(json, "forgotten");
-    for (size_t i = 0; i < json_count(forgotten); i++)
-        print_field("Forgotten, may still exist", json_get_string(json_at(forgotten, i), "key"));
+    json_each(json_get_array(json, "forgotten"), resource)
+        print_field("Forgotten, may still exist", json_get_string(resource, "key"));
     print_unchecked_addresses(json);
 }
 
@@ -137,7 +136,7 @@ static int change(struct program *program, change_fn *function, const char *done
 {
     const struct settings *settings = &program->settings;
     unsigned count = command_arguments_max(program->command) > 2 ? settings->argument_count : 1;
-    json_object *all = count > 1 && program_has(program, OPTION_JSON) ? json_object_new_array() : NULL;
+    AUTO_JSON json_object *all = count > 1 && program_has(program, OPTION_JSON) ? json_object_new_array() : NULL;
     int code = EXIT_OK;
     for (unsigned i = 0; i < count && !interrupt_signal(); i++) {
         int one = change_one(program, function, settings->arguments[i], done, all);
@@ -147,7 +146,6 @@ static int change(struct program *program, change_fn *function, const char *done
         int printed = print_json_object(program, all);
         code = code == EXIT_OK ? printed : code;
     }
-    json_object_put(all);
     return code;
 }
 

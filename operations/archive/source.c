@@ -193,9 +193,8 @@ int backup_source_unseal(memories_backup_file *source, const char *passphrase, b
         return failed;
     AUTO_FREE char *copy = NULL;
     AUTO_JSON json_object *header = backup_stream_header(source->stream, error);
-    failed = header ? on_header(header, user_data, error) : MEMORIES_INVALID;
-    if (!failed)
-        failed = copy_unsealed(source, header, &copy, error);
+    failed = FIRST_FAILURE(header ? on_header(header, user_data, error) : MEMORIES_INVALID,
+                           copy_unsealed(source, header, &copy, error));
     end_input(source);
     return failed ? failed : backup_source_settle(source, copy, error);
 }

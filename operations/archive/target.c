@@ -152,9 +152,8 @@ int backup_target_open(struct backup_target *target, const char *name, const cha
 {
     *target = (struct backup_target)BACKUP_TARGET_INIT;
     target->name = name;
-    int failed = resolve(target, error);
-    if (!failed)
-        failed = target->path ? open_former(target, error) : check_output(target, error);
+    int failed =
+        FIRST_FAILURE(resolve(target, error), target->path ? open_former(target, error) : check_output(target, error));
     if (failed)
         return failed;
     if (target->path && target->path[strlen(target->path) - 1] == '/')

@@ -165,8 +165,7 @@ static void clean_up(struct session *session)
 static int complete_here(struct session *session, memories_error **error)
 {
     bool has_jobs = json_get(shipment_of(json_at(record_nodes(session->record), 0)), "jobs");
-    int failed = has_jobs ? node_data_step(session, "hold_jobs", error) : 0;
-    return failed ? failed : node_data_sync(session, error);
+    return FIRST_FAILURE(has_jobs ? node_data_step(session, "hold_jobs", error) : 0, node_data_sync(session, error));
 }
 
 /* Returns when the new data are on disk. After a failure nothing of them is left on the nodes. */
@@ -179,10 +178,9 @@ static int prepare(struct session *session, const struct backup_file *file, cons
     if (failed)
         return failed;
     session_say(session, MEMORIES_EVENT_PHASE, "restore", "checking the backup and preparing its data");
-    failed = restore_stage(session, file, staged, error);
-    if (!failed)
-        failed = json_get(file->header, "archive") ? fetch(session, file, staged, token, error)
-                                                   : make_and_send(session, staged, token, error);
+    failed = FIRST_FAILURE(restore_stage(session, file, staged, error),
+                           json_get(file->header, "archive") ? fetch(session, file, staged, token, error)
+                                                             : make_and_send(session, staged, token, error));
     if (!failed && is_here(session))
         failed = complete_here(session, error);
     if (failed)

@@ -159,9 +159,8 @@ static int take_phases(struct session *session, memories_error **error)
     AUTO_FREE char *staged = restore_staged_path(session);
     if (!staged)
         return error_no_memory(error);
-    int failed = pending_is_restoring(session->record, "wanted") ? stage_wanted(session, error) : 0;
-    if (!failed)
-        failed = session_quiesce(session, error);
+    int failed = FIRST_FAILURE(pending_is_restoring(session->record, "wanted") ? stage_wanted(session, error) : 0,
+                               session_quiesce(session, error));
     if (failed || pending_is_restoring(session->record, "undo"))
         return failed ? failed : put_back(session, staged, error);
     if (pending_is_restoring(session->record, "save"))

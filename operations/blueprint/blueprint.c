@@ -254,9 +254,8 @@ int blueprint_plan(const memories_context *context, const struct plugin *topolog
     failed = settle_secrets_and_care(topology, provider, schema, config, blueprint, error);
     if (failed)
         return failed;
-    failed = blueprint->read_used ? blueprint->read_used(blueprint, provider, error) : 0;
-    if (!failed)
-        failed = ask_topology(topology, provider, environment, blueprint, error);
+    failed = FIRST_FAILURE(blueprint->read_used ? blueprint->read_used(blueprint, provider, error) : 0,
+                           ask_topology(topology, provider, environment, blueprint, error));
     if (!failed && (blueprint->is_new_config || !blueprint->earlier))
         failed = needs_check(provider, blueprint, error);
     if (failed) {
@@ -325,9 +324,8 @@ static int plan_again(const struct plugin *provider, const struct call_environme
                       struct blueprint *blueprint, memories_error **error)
 {
     json_object_put(STEAL(blueprint->spec));
-    int failed = ask_topology(blueprint->topology, provider, environment, blueprint, error);
-    return failed ? failed
-                  : pin(blueprint->context, blueprint->topology, provider, environment, blueprint, NULL, error);
+    return FIRST_FAILURE(ask_topology(blueprint->topology, provider, environment, blueprint, error),
+                         pin(blueprint->context, blueprint->topology, provider, environment, blueprint, NULL, error));
 }
 
 /* Plans again if the provider has chosen other ports than the spec has. */
@@ -375,10 +373,9 @@ int blueprint_lower_again(const struct plugin *provider, void *instance, const s
                   JSON_REF("choices", blueprint->choices)) ||
         (blueprint->is_first && json_set_bool(request, "is_first", true)))
         return error_no_memory(error);
-    int failed = call_instance_document(provider, environment, "lower", provider->ops.provider.lower, instance, request,
-                                        &answer, error);
-    if (!failed)
-        failed = document_check(schema_resources, answer, provider, "resources", error);
+    int failed = FIRST_FAILURE(call_instance_document(provider, environment, "lower", provider->ops.provider.lower,
+                                                      instance, request, &answer, error),
+                               document_check(schema_resources, answer, provider, "resources", error));
     if (!failed)
         json_replace(&blueprint->resources, json_ref(json_get_array(answer, "resources")));
     if (!failed && kept_add_resources(blueprint->spec, blueprint->resources))
@@ -490,17 +487,16 @@ int blueprint_with_care(const struct plugin *topology, const struct plugin *prov
                         const memories_config *config, struct blueprint *blueprint, memories_error **error)
 {
     const struct schema *schema = config_schema(topology, provider, error);
-    int failed = schema ? config_check(config, schema, error) : MEMORIES_INTERNAL;
-    if (!failed)
-        failed = blueprint_recorded(record, blueprint, error);
+    int failed = FIRST_FAILURE(schema ? config_check(config, schema, error) : MEMORIES_INTERNAL,
+                               blueprint_recorded(record, blueprint, error));
     if (failed)
         return failed;
     json_replace(&blueprint->config, json_ref(config->config));
     blueprint->notes = json_object_new_array();
     if (!blueprint->notes)
         return error_no_memory(error);
-    failed = settle_secrets_and_care(topology, provider, schema, config, blueprint, error);
-    return failed ? failed : care_require_secrets(blueprint, error);
+    return FIRST_FAILURE(settle_secrets_and_care(topology, provider, schema, config, blueprint, error),
+                         care_require_secrets(blueprint, error));
 }
 
 int blueprint_put(const struct blueprint *blueprint, json_object *record)

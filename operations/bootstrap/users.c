@@ -139,11 +139,10 @@ int bootstrap_settle_users(json_object *spec, json_object *choices, json_object 
                 failed = note_service(ignoring, service, node);
         }
     }
-    if (!failed)
-        failed = add_notes(notes, staying, "goes on running as root",
-                           ", as an earlier version has deployed it; user: own in its configuration gives it an "
-                           "account of its own, and restarts it");
-    return failed ? failed
-                  : add_notes(notes, ignoring, "its user is recorded, not honoured",
-                              ": all services run under one account there");
+    return FIRST_FAILURE(
+        failed,
+        add_notes(notes, staying, "goes on running as root",
+                  ", as an earlier version has deployed it; user: own in its configuration gives it an "
+                  "account of its own, and restarts it"),
+        add_notes(notes, ignoring, "its user is recorded, not honoured", ": all services run under one account there"));
 }

@@ -63,9 +63,8 @@ int sweep_bundles(const char *state_dir, sweep_needed_fn *find_needed, void *use
     if (TEMP_FAILURE_RETRY(flock(lock, LOCK_SH)) || flock(lock, LOCK_EX | LOCK_NB))
         return errno == EWOULDBLOCK ? 0 : error_set_errno(error, errno, "can't lock %s", directory);
     AUTO_JSON json_object *bundles = json_object_new_object();
-    int failed = bundles ? find_needed(bundles, user_data, error) : error_no_memory(error);
-    if (!failed)
-        failed = sweep_locked(state_dir, directory, bundles, error);
+    int failed = FIRST_FAILURE(bundles ? find_needed(bundles, user_data, error) : error_no_memory(error),
+                               sweep_locked(state_dir, directory, bundles, error));
     flock(lock, LOCK_UN);
     return failed;
 }

@@ -66,10 +66,9 @@ int change_carry_out(struct session *session, const struct update *update, uint3
         return error_no_memory(error);
     session->reason = update->reason;
     AUTO_BLUEPRINT struct blueprint care = { 0 };
-    int failed = care_change_design(session, update, &care, error);
-    if (!failed)
-        failed = care.only_care ? care_change_record(session, update, &care, error)
-                                : redesign_record(session, update, flags, error);
+    int failed = FIRST_FAILURE(care_change_design(session, update, &care, error),
+                               care.only_care ? care_change_record(session, update, &care, error)
+                                              : redesign_record(session, update, flags, error));
     if (failed)
         return failed;
     session_audit(session, reasons[update->reason].word,

@@ -351,9 +351,8 @@ static int prepare_certificates(struct redesign *redesign, memories_error **erro
     const struct blueprint *blueprint = &redesign->blueprint;
     enum secrets_renewal renewal = reasons[redesign->update.reason].has_new_config ? RENEW_WIDE : RENEW_NOTHING;
     bool renewed;
-    int failed = session_issue_certificates(session, blueprint->spec, blueprint->choices, renewal, error);
-    return failed ? failed
-                  : certificates_date(session->provider, session->secrets, blueprint->resources, &renewed, error);
+    return FIRST_FAILURE(session_issue_certificates(session, blueprint->spec, blueprint->choices, renewal, error),
+                         certificates_date(session->provider, session->secrets, blueprint->resources, &renewed, error));
 }
 
 /* Whether the cluster can be changed so, unless it begins again. */
@@ -456,9 +455,8 @@ static char *full_plan_text(struct session *session, const struct update *update
 {
     struct redesign redesign = { .session = session, .update = *update };
     AUTO_JSON json_object *present = session_refresh(session, error);
-    int failed = present ? design_with_members(&redesign, error) : MEMORIES_FAILED;
-    if (!failed)
-        failed = check_change(&redesign, true, error);
+    int failed = FIRST_FAILURE(present ? design_with_members(&redesign, error) : MEMORIES_FAILED,
+                               check_change(&redesign, true, error));
     if (!failed && redesign.revokes)
         failed = certificates_expect_revocation(redesign.blueprint.resources, error);
     if (!failed && replaces_login_key(&redesign))

@@ -434,10 +434,9 @@ static int read_value(struct reader *reader, const yaml_event_t *event, unsigned
 {
     if (event->type == YAML_ALIAS_EVENT)
         return read_alias(reader, event, depth, value);
-    int failed = spend_one(reader, event->start_mark, depth);
-    if (!failed)
-        failed = event->type == YAML_SCALAR_EVENT ? read_scalar(reader, event, value)
-                                                  : read_container(reader, event, depth, value);
+    int failed = FIRST_FAILURE(spend_one(reader, event->start_mark, depth),
+                               event->type == YAML_SCALAR_EVENT ? read_scalar(reader, event, value)
+                                                                : read_container(reader, event, depth, value));
     const char *anchor = anchor_of(event);
     if (!failed && anchor && json_set(reader->anchors, anchor, json_ref(*value)))
         failed = error_no_memory(reader->error);

@@ -93,9 +93,8 @@ static int check_state_dir_name(const char *path, memories_error **error)
 static int make_state_dir(memories_context *context, memories_error **error)
 {
     AUTO_ERROR memories_error *problem = NULL;
-    int failed = check_state_dir_name(context->state_dir, &problem);
-    if (!failed)
-        failed = directory_make(context->state_dir, 0700, &problem);
+    int failed = FIRST_FAILURE(check_state_dir_name(context->state_dir, &problem),
+                               directory_make(context->state_dir, 0700, &problem));
     if (!failed)
         return 0;
     if (!memories_error_hint(problem))
@@ -151,9 +150,7 @@ int context_open_provider(memories_context *context, const memories_config *conf
     *questions = (struct provider_questions){ 0 };
     if (!config->provider)
         return error_with_hint(error, MEMORIES_INVALID, "name it: --provider aws, say", "the provider is not known");
-    int failed = context_check(context, error);
-    if (!failed)
-        failed = make_state_dir(context, error);
+    int failed = FIRST_FAILURE(context_check(context, error), make_state_dir(context, error));
     struct http_client *http = failed ? NULL : context_http(context, error);
     questions->provider = http ? context_provider(context, config->provider, config->config, error) : NULL;
     if (!questions->provider || context_settle_typed(context, config, NULL, config->provider, error))

@@ -92,10 +92,9 @@ static int ask(const struct receiver *receiver, const char *path, struct memorie
     request.identity = "deployment";
     const struct memories_http_request *requests[] = { &request };
     __attribute__((cleanup(http_responses_free))) struct http_responses responses = { 0 };
-    int failed = call_check_lease(&session->environment, error);
-    if (!failed)
-        failed = http_send(session->environment.http, session->environment.router, requests, 1, &identity,
-                           session->environment.cancel, &responses, error);
+    int failed = FIRST_FAILURE(call_check_lease(&session->environment, error),
+                               http_send(session->environment.http, session->environment.router, requests, 1, &identity,
+                                         session->environment.cancel, &responses, error));
     if (failed)
         return failed;
     const struct memories_http_response *response = responses.items;

@@ -103,9 +103,8 @@ int secrets_prepare_for(struct secrets *secrets, json_object *spec, json_object 
         names[at] = name;
         addresses[at++] = json_object_get_string(value);
     }
-    int failed = tokens_of(spec) ? tokens_make(secrets, tokens_of(spec), error) : 0;
-    if (!failed)
-        failed = tokens_follow_rotation(secrets, spec, error);
+    int failed = FIRST_FAILURE(tokens_of(spec) ? tokens_make(secrets, tokens_of(spec), error) : 0,
+                               tokens_follow_rotation(secrets, spec, error));
     if (!failed && json_get_bool(spec, "login_key", false))
         failed = login_key_prepare(secrets, error);
     if (!failed)

@@ -270,9 +270,8 @@ static int rotate_authority(const struct secrets *secrets, enum rotation step, c
                             struct pair *ca, memories_error **error)
 {
     bool is_first = step == ROTATION_TRUST || step == ROTATION_AT_ONCE;
-    int failed = is_first ? make_next(secrets, authority, error) : 0;
-    if (!failed)
-        failed = rotation_settle(secrets->directory, step, error);
+    int failed = FIRST_FAILURE(is_first ? make_next(secrets, authority, error) : 0,
+                               rotation_settle(secrets->directory, step, error));
     if (failed)
         return failed;
     *ca = read_pair(secrets, "ca");

@@ -127,9 +127,8 @@ int sites_prepare_keys(struct secrets *secrets, json_object *spec, memories_erro
     if (!json_count(orders))
         return 0;
     AUTO_FREE char *directory = text_format("%s/" SITES_DIRECTORY, secrets->directory);
-    int failed = directory ? directory_make(directory, 0700, error) : error_no_memory(error);
-    if (!failed)
-        failed = prepare_key(secrets, SITES_ACCOUNT_KEY, SITES_THUMBPRINT, NULL, error);
+    int failed = FIRST_FAILURE(directory ? directory_make(directory, 0700, error) : error_no_memory(error),
+                               prepare_key(secrets, SITES_ACCOUNT_KEY, SITES_THUMBPRINT, NULL, error));
     json_each_while(orders, order, !failed) {
         const char *id = json_get_string(order, "id");
         AUTO_FREE char *key = text_format(SITES_KEY_FORMAT, id), *request = text_format(SITES_REQUEST_FORMAT, id);

@@ -45,13 +45,11 @@ static bool choose_elsewhere(struct session *session)
                                                   .earlier = json_ref(record_spec(session->record)) };
     json_object *choices = record_choices(session->record);
     memories_config config = { .config = record_config(session->record) };
-    int failed = blueprint_plan(session->context, session->topology, session->provider, &session->environment, &config,
-                                record_membership(session->record), &blueprint, &problem);
-    if (!failed)
-        failed =
-            blueprint_lower(session->provider, session->instance, &session->environment, choices, &blueprint, &problem);
-    if (!failed)
-        failed = data_disks_keep_sizes(session, &blueprint, NULL, &problem);
+    int failed = FIRST_FAILURE(
+        blueprint_plan(session->context, session->topology, session->provider, &session->environment, &config,
+                       record_membership(session->record), &blueprint, &problem),
+        blueprint_lower(session->provider, session->instance, &session->environment, choices, &blueprint, &problem),
+        data_disks_keep_sizes(session, &blueprint, NULL, &problem));
     bool chosen = !failed && !json_equal(blueprint.choices, choices) && !leaves_data_behind(session, &blueprint);
     if (chosen) {
         session_say_new_notes(session, blueprint.notes);

@@ -194,10 +194,8 @@ static int look(struct search *search, memories_error **error)
         failed = error_no_memory(error);
     if (!failed && json_count(search->orphans))
         failed = store_resource_adopt(session->store, session->id, session->lease->fence, search->orphans, error);
-    if (!failed)
-        failed = drop_remains(session, search->orphans, error);
-    return failed ? failed
-                  : store_doubt_end(session->store, session->id, session->lease->fence, search->settled, error);
+    return FIRST_FAILURE(failed, drop_remains(session, search->orphans, error),
+                         store_doubt_end(session->store, session->id, session->lease->fence, search->settled, error));
 }
 
 /* ---- Doubts ---- */

@@ -277,10 +277,9 @@ int session_release(struct session *session, memories_error **error)
         AUTO_JSON json_object *recorded = session_refresh(session, error);
         if (!recorded)
             return MEMORIES_FAILED;
-        failed = asks_topology(session) ? release_all(session, recorded, leaving, error)
-                                        : destroy_unasked(session, recorded, leaving, error);
-        if (!failed)
-            failed = old_keys_settle(session, leaving, replaced, error);
+        failed = FIRST_FAILURE(asks_topology(session) ? release_all(session, recorded, leaving, error)
+                                                      : destroy_unasked(session, recorded, leaving, error),
+                               old_keys_settle(session, leaving, replaced, error));
     }
     if (failed || !json_count(replaced))
         return failed;

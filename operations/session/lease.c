@@ -93,10 +93,9 @@ static int explain_conflict(struct session *session, json_object *record, memori
 int session_begin(struct session *session, json_object *record, memories_error **error)
 {
     AUTO_ERROR memories_error *problem = NULL;
-    int failed = shared_place_new(session->context, record, &session->store, &problem);
-    if (!failed)
-        failed =
-            store_deployment_begin(session->store, record, store_lease_ms(session->store), &session->lease, &problem);
+    int failed = FIRST_FAILURE(
+        shared_place_new(session->context, record, &session->store, &problem),
+        store_deployment_begin(session->store, record, store_lease_ms(session->store), &session->lease, &problem));
     if (failed == MEMORIES_CONFLICT)
         return explain_conflict(session, record, STEAL(problem), error);
     if (failed)

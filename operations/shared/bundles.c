@@ -259,10 +259,9 @@ static int fetch(struct replica *replica, json_object *digests, memories_error *
         return error_move(error, error_copy(replica->trouble));
     context_say(context, MEMORIES_EVENT_PHASE, NULL, "state", "downloading files from the shared state");
     AUTO_TRANSIT struct transit transit = { 0 };
-    int failed = transit_open(&transit, context->state_dir, digests, error);
-    if (!failed)
-        failed = log_files_get(&replica->log, transit.files, transit.count, transit.directory,
-                               state_limits(replica->state), error);
+    int failed = FIRST_FAILURE(transit_open(&transit, context->state_dir, digests, error),
+                               log_files_get(&replica->log, transit.files, transit.count, transit.directory,
+                                             state_limits(replica->state), error));
     for (size_t i = 0; !failed && i < transit.count; i++)
         failed = read_archive(context, &transit.files[i], transit.intake, error);
     return failed;
@@ -363,8 +362,7 @@ int bundles_rekey(struct replica *replica, memories_error **error)
     if (!digests || transit_open(&transit, replica->state->context->state_dir, digests, error))
         return MEMORIES_FAILED;
     AUTO_FREE const char **kept = names_of(digests);
-    int failed = kept ? store_refresh(replica->store, error) : error_no_memory(error);
-    return failed ? failed
-                  : log_files_rekey(&replica->log, at, kept, count_of(digests), transit.directory,
-                                    state_limits(replica->state), error);
+    return FIRST_FAILURE(kept ? store_refresh(replica->store, error) : error_no_memory(error),
+                         log_files_rekey(&replica->log, at, kept, count_of(digests), transit.directory,
+                                         state_limits(replica->state), error));
 }

@@ -85,10 +85,9 @@ static int send_last(struct replica *replica, const struct buffer *changes, memo
     if (rows_discard(store, error) || rows_save(store, &former, error) ||
         rows_apply(store, changes->data + 1, changes->length - 1, error) || rows_confirm(store, error))
         return MEMORIES_FAILED;
-    int failed = make_payload(replica, rows_save, &whole, error);
-    if (!failed)
-        failed = log_end(&replica->log, &replica->position, replica->ending, payload_of(&whole),
-                         replica->trusted_until_ms, limits_of(replica), error);
+    int failed = FIRST_FAILURE(make_payload(replica, rows_save, &whole, error),
+                               log_end(&replica->log, &replica->position, replica->ending, payload_of(&whole),
+                                       replica->trusted_until_ms, limits_of(replica), error));
     replica->has_ended = !failed;
     if (failed && rows_load(store, former.data, former.length, NULL))
         replica->position = (struct log_position){ 0 };
@@ -126,9 +125,8 @@ static int compact(struct replica *replica, memories_error **error)
 {
     AUTO_BUFFER struct buffer whole = { 0 };
     replica->compacted_ms = clock_boot_ms();
-    int failed = make_payload(replica, rows_save, &whole, error);
-    return failed ? failed
-                  : log_compact(&replica->log, &replica->position, payload_of(&whole), limits_of(replica), error);
+    return FIRST_FAILURE(make_payload(replica, rows_save, &whole, error),
+                         log_compact(&replica->log, &replica->position, payload_of(&whole), limits_of(replica), error));
 }
 
 static bool is_long(const struct replica *replica)
@@ -201,9 +199,8 @@ static int try_flush(struct replica *replica, memories_error **error)
     }
     if (failed != MEMORIES_CONFLICT)
         return error_move(error, STEAL(problem));
-    failed = FIRST_FAILURE(read_notes(replica, limits_of(replica), error),
-                           rows_redo(replica->store, changes.data + 1, changes.length - 1, error));
-    return failed ? failed : COMMIT_OVERTAKEN;
+    return FIRST_FAILURE(read_notes(replica, limits_of(replica), error),
+                         rows_redo(replica->store, changes.data + 1, changes.length - 1, error), COMMIT_OVERTAKEN);
 }
 
 /* Every failure ends the lease: changes are gone that their callers count on. So does a late success, because the
@@ -437,9 +434,7 @@ const struct replica_ops writer_ops = {
 int replica_compact(struct replica *replica, memories_error **error)
 {
     LOCK_SCOPE(rows_lock(replica->store));
-    int failed = replica->is_holder ? flush(replica, error) : 0;
-    if (!failed)
-        failed = compact(replica, error);
+    int failed = FIRST_FAILURE(replica->is_holder ? flush(replica, error) : 0, compact(replica, error));
     return failed;
 }
 

@@ -45,10 +45,8 @@ static const struct tool_command tool_commands[] = {
         .name = "new",
         .arguments = "provider|topology NAME",
         .summary = "Write the project of a new plugin, which builds and works as it is",
-        .details = "",
         .options = { TOOL_OPTION(DIRECTORY), TOOL_OPTION(LANGUAGE), TOOL_OPTION(HELP) },
-        .arguments_min = 2,
-        .arguments_max = 2,
+        .argument_count = 2,
         .run = tool_new,
     },
     {
@@ -60,18 +58,15 @@ static const struct tool_command tool_commands[] = {
                      TOOL_OPTION(CHANGE), TOOL_OPTION(ADDRESS), TOOL_OPTION(ONLY), TOOL_OPTION(TIMEOUT),
                      TOOL_OPTION(SKIPS_OK), TOOL_OPTION(PLUGIN_PATH), TOOL_OPTION(JSON), TOOL_OPTION(TAP),
                      TOOL_OPTION(HELP) },
-        .arguments_min = 1,
-        .arguments_max = 1,
+        .argument_count = 1,
         .run = tool_check,
     },
     {
         .name = "dump",
         .arguments = "FILE",
         .summary = "Tell what a plugin's file is, without running its code",
-        .details = "",
         .options = { TOOL_OPTION(DEPS), TOOL_OPTION(SCHEMA), TOOL_OPTION(JSON), TOOL_OPTION(HELP) },
-        .arguments_min = 1,
-        .arguments_max = 1,
+        .argument_count = 1,
         .run = tool_dump,
     },
     {
@@ -81,8 +76,7 @@ static const struct tool_command tool_commands[] = {
         .details =
             "NAME is a plugin's name (local) or its file's (provider-local). FILE is a path with a slash or a dot.",
         .options = { TOOL_OPTION(PLUGIN_PATH), TOOL_OPTION(JSON), TOOL_OPTION(HELP) },
-        .arguments_min = 1,
-        .arguments_max = 1,
+        .argument_count = 1,
         .run = tool_doctor,
     },
 };
@@ -97,7 +91,7 @@ static void help_command(const struct tool_command *command)
     FILE *out = wrap_begin(&wrap, stdout, WRAP_HELP);
     fprintf(out, "Usage: memories-plugin %s [OPTION]... %s\n%s.\n", command->name, command->arguments,
             command->summary);
-    if (*command->details)
+    if (command->details)
         fprintf(out, "%s\n", command->details);
     option_table_print(TOOL_TABLE(command->options), out, "Options:", HELP_COLUMN);
     wrap_end(&wrap);
@@ -171,12 +165,12 @@ static int read_command(struct tool_request *request, int argc, char **argv)
         return TOOL_OK;
     }
     request->arguments = argv + optind;
-    request->argument_count = (unsigned)(argc - optind);
-    if (request->argument_count < command->arguments_min)
+    unsigned count = (unsigned)(argc - optind);
+    if (count < command->argument_count)
         return tool_report_usage(request, "%s needs %s", command->name, command->arguments);
-    if (request->argument_count > command->arguments_max)
+    if (count > command->argument_count)
         return tool_report_usage(request, "%s: unexpected argument \"%s\"", command->name,
-                                 request->arguments[command->arguments_max]);
+                                 request->arguments[command->argument_count]);
     return GO_ON;
 }
 

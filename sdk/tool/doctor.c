@@ -420,13 +420,9 @@ static const char *state_text(const char *state)
 static void print_problems(json_object *problems)
 {
     json_each(problems, problem) {
-        struct wrap wrap;
-        FILE *out = wrap_begin(&wrap, stdout, WRAP_MESSAGE);
-        fprintf(out, "  %s%s%s: ", screen_colour(stdout, COLOUR_RED), json_get_string(problem, "failure"),
-               screen_colour(stdout, COLOUR_NONE));
-        text_put(out, json_get_string(problem, "message"));
-        fputc('\n', out);
-        wrap_end(&wrap);
+        const char *lead = SHORT_TEXT(80, "  %s%s%s: ", screen_colour(stdout, COLOUR_RED),
+                                      json_get_string(problem, "failure"), screen_colour(stdout, COLOUR_NONE));
+        text_put_line(stdout, lead, json_get_string(problem, "message"));
         if (json_get_string(problem, "hint"))
             text_put_line(stdout, "    ", json_get_string(problem, "hint"));
     }
@@ -514,11 +510,6 @@ static int doctor_name(const struct tool_request *request, uint32_t kind, const 
     return code;
 }
 
-static bool is_path(const char *text)
-{
-    return strchr(text, '/') || strchr(text, '.');
-}
-
 /* A name can contain the kind: "provider-local", "topology-pair". */
 static const char *split_name(const char *text, uint32_t *kind)
 {
@@ -540,7 +531,7 @@ int tool_doctor(const struct tool_request *request)
     uint32_t kind;
     const char *name = split_name(subject, &kind);
     int code;
-    if (is_path(subject))
+    if (strpbrk(subject, "/."))
         code = doctor_file(request, subject, documents);
     else if (!plugin_name_is_valid(name))
         return tool_report_usage(request,

@@ -53,7 +53,7 @@ struct tool_command {
     const char *summary;   /* one sentence without a full stop */
     const char *details;   /* more sentences for --help, or "" */
     bool options[TOOL_OPTION_COUNT];
-    unsigned arguments_min, arguments_max;
+    unsigned argument_count;
     int (*run)(const struct tool_request *request);
 };
 
@@ -63,7 +63,6 @@ struct tool_request {
     bool given[TOOL_OPTION_COUNT];
     const char *values[TOOL_OPTION_COUNT]; /* NULL if the option was not given, or has no argument */
     char **arguments;
-    unsigned argument_count;
 };
 
 static inline bool tool_has(const struct tool_request *request, enum tool_option_id option)

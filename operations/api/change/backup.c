@@ -26,13 +26,16 @@ static int refuse_stopped(const struct session *session, memories_error **error)
     return MEMORIES_CONFLICT;
 }
 
-/* Adds to the error that the deployment is still stopped. */
-static int explain_off(struct session *session, memories_error *problem, memories_error **error)
+/* Adds to the error that the deployment is still stopped, or what the way back does about that. remedy: or NULL. */
+static int explain_off(struct session *session, const char *remedy, memories_error *problem, memories_error **error)
 {
     int code = memories_error_code(problem);
     memories_error *off = NULL;
-    error_set(&off, code, "what was stopped for the backup of %s could not be started again", session->id);
-    if (last_good_differs(session))
+    error_set(&off, code, "what was stopped for the backup of %s %s%s", session->id,
+              remedy ? remedy : "could not be started again", remedy ? ", but was not seen to work" : "");
+    if (remedy)
+        error_hint(&off, "look with: memories status %s; finish with: memories resume %s", session->id, session->id);
+    else if (last_good_differs(session))
         error_hint(&off,
                    "start it with: memories resume %s; if its configuration does not work, go "
                    "back to the one before with: memories update %s --rollback",
@@ -58,19 +61,6 @@ static int start_again(struct session *session, const char *status, memories_err
     return failed ? failed : session_settle(session, status, error);
 }
 
-/* Adds to the error that the way back does what this command could not. */
-static int explain_way_back(struct session *session, bool has_started, memories_error *problem, memories_error **error)
-{
-    int code = memories_error_code(problem);
-    memories_error *started = NULL;
-    error_set(&started, code, "what was stopped for the backup of %s %s, but was not seen to work", session->id,
-              has_started ? "was started again" : "is being started again in the background");
-    error_hint(&started, "look with: memories status %s; finish with: memories resume %s", session->id, session->id);
-    error_chain(error, started);
-    error_chain(error, problem);
-    return code;
-}
-
 /* A way back on the node goes first, since it needs no state. The watchdog stays until all has started. */
 static int go_on(struct session *session, struct way_back *way, const char *status, memories_error **error)
 {
@@ -82,10 +72,10 @@ static int go_on(struct session *session, struct way_back *way, const char *stat
     if (!failed)
         failed = start_again(session, status, &problem);
     bool will_start = watchdog_close(session, way, !failed);
-    if (!failed)
-        return 0;
-    return has_started || will_start ? explain_way_back(session, has_started, problem, error)
-                                     : explain_off(session, problem, error);
+    const char *remedy = has_started  ? "was started again"
+                         : will_start ? "is being started again in the background"
+                                      : NULL;
+    return failed ? explain_off(session, remedy, problem, error) : 0;
 }
 
 /* Programs may change their data at any time, so they are stopped while the data are read. The file is complete before
@@ -105,9 +95,8 @@ static int write_at_rest(struct session *session, struct backup_output *output, 
     const struct restore_method *method = restore_method_of(session);
     session->reason = is_live ? FOR_RESUME : FOR_START;
     AUTO_FREE char *status = strdup(record_status(session->record));
-    failed = status ? method->check_halt(session, error) : error_no_memory(error);
-    if (!failed)
-        failed = session_set_goal(session, NULL, "stopping", error);
+    failed = FIRST_FAILURE(status ? method->check_halt(session, error) : error_no_memory(error),
+                           session_set_goal(session, NULL, "stopping", error));
     if (failed)
         return failed;
     struct way_back *way = NULL;

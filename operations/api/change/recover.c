@@ -235,10 +235,9 @@ static int note_missing_and_more(struct recovery *recovery)
     size_t missing = 0, more;
     int failed = note_others(recovery, wanted, there, "is not there: memories resume ", " makes it", &missing);
     recovery->is_whole = !missing;
-    if (!failed)
-        failed = note_others(recovery, there, wanted, "is not in the configuration: memories update ",
-                             " FILE would remove it", &more);
-    return failed;
+    return failed ? failed
+                  : note_others(recovery, there, wanted, "is not in the configuration: memories update ",
+                                " FILE would remove it", &more);
 }
 
 /* Inputs that differ from the configuration are recorded as unknown, so that a plan shows them. */
@@ -265,15 +264,6 @@ static bool has_secrets(const struct recovery *recovery)
             if (json_get_string(file, "secret") && json_find(recovery->adopted, "node", json_get_string(node, "name")))
                 return true;
     return false;
-}
-
-static int keep_secrets(struct recovery *recovery, json_object *found)
-{
-    int failed = 0;
-    json_each_member(found, reference, text)
-        if (!failed)
-            failed = secrets_put(recovery->session->secrets, reference, json_object_get_string(text), recovery->error);
-    return failed;
 }
 
 /* Uses a node's certificate for the client, if it is valid for both sides of TLS: those of etcd's members are, and
@@ -304,7 +294,10 @@ static int recover_secrets(struct recovery *recovery, json_object *found, const 
 {
     struct session *session = recovery->session;
     *known = "none";
-    int failed = keep_secrets(recovery, found);
+    int failed = 0;
+    json_each_member(found, reference, text)
+        failed = FIRST_FAILURE(failed,
+                               secrets_put(session->secrets, reference, json_object_get_string(text), recovery->error));
     if (!failed && login_key_is_lost(session->secrets))
         failed = note(recovery, "login key",
                       text_format("is lost, and backup, restore, run, exec and logs need one: memories update %s gives "

@@ -136,7 +136,7 @@ static int rotate_login_key(struct session *session, memories_error **error)
  * nodes are switched off. */
 static int begin(struct session *session, bool authority, memories_error **error)
 {
-    AUTO_JSON json_object *detail = json_object_new_object();
+    AUTO_JSON json_object *detail = json_build(JSON_BOOL("authority", authority));
     if (is_at_once(session, authority))
         say_at_once(session);
     int failed =
@@ -144,7 +144,7 @@ static int begin(struct session *session, bool authority, memories_error **error
                       secrets_rotate(session->secrets, authority, error), shared_save_secrets(session->store, error));
     if (!failed && !record_has_goal(session->record, "stopped"))
         failed = session_set_goal(session, NULL, "rotating", error);
-    if (!failed && json_set_bool(detail, "authority", authority))
+    if (!failed && !detail)
         failed = error_no_memory(error);
     if (!failed)
         session_audit(session, "rotate", STEAL(detail));
@@ -180,10 +180,8 @@ memories_deployment *memories_rotate(memories_context *context, const char *id,
     if (!session)
         return NULL;
     session->reason = FOR_ROTATE;
-    int failed = session_enter(session, error);
-    if (!failed)
-        failed = session_refuse_deleted(session, error) || restore_refuse_pending(session, error) ||
-                 copies_require_saved(session, NULL, error) ||
+    int failed = session_enter(session, error) || session_refuse_deleted(session, error) ||
+                 restore_refuse_pending(session, error) || copies_require_saved(session, NULL, error) ||
                  check(session, options.flags & MEMORIES_ROTATE_AUTHORITY, error) ||
                  begin(session, options.flags & MEMORIES_ROTATE_AUTHORITY, error);
     /* Each step has to wait until the deployment works, so MEMORIES_NO_WAIT leaves all steps to memories_resume. */

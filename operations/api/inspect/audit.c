@@ -148,9 +148,8 @@ static int forget(struct listening *listening, json_object *journal)
         found = found || is_open(line);
         if (!found)
             from = sequence + 1;
-        else {
+        else
             failed = json_set_string(told, SHORT_TEXT(24, "%lld", (long long)sequence), json_get_string(line, "state"));
-        }
     }
     if (failed)
         return failed;
@@ -167,12 +166,8 @@ static int add_news(struct listening *listening, json_object *trail, memories_er
         return MEMORIES_FAILED;
     json_each(journal, line) {
         bool failed = false;
-        json_object *event = news_of(listening, line, &failed);
-        if (failed) {
-            json_object_put(event);
-            return error_no_memory(error);
-        }
-        if (event && json_add(trail, event))
+        AUTO_JSON json_object *event = news_of(listening, line, &failed);
+        if (failed || (event && json_add(trail, STEAL(event))))
             return error_no_memory(error);
     }
     return forget(listening, journal) ? error_no_memory(error) : 0;

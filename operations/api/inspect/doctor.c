@@ -60,10 +60,8 @@ char *memories_doctor(memories_context *context, const memories_config *given, m
 {
     context_begin(context);
     AUTO_CONFIG memories_config *config = config_copy(given, error);
-    if (!config)
-        return NULL;
     struct provider_questions questions;
-    if (context_open_provider(context, config, &questions, error))
+    if (!config || context_open_provider(context, config, &questions, error))
         return NULL;
     AUTO_JSON json_object *result = NULL;
     if (questions.provider->ops.provider.doctor) {

@@ -151,10 +151,7 @@ static int spill(struct log_merge *merge, memories_error **error)
 {
     if (open_file(merge, error))
         return MEMORIES_FAILED;
-    struct piece *more = reallocarray(merge->pieces, merge->piece_count + 1, sizeof *more);
-    AUTO_FREE char *sorted = more ? malloc(merge->length) : NULL;
-    if (more)
-        merge->pieces = more;
+    AUTO_FREE char *sorted = malloc(merge->length);
     if (!sorted)
         return error_no_memory(error);
     sort(merge);
@@ -168,7 +165,8 @@ static int spill(struct log_merge *merge, memories_error **error)
     int failed = write_piece(merge, sorted, length, error);
     if (failed)
         return failed;
-    merge->pieces[merge->piece_count++] = (struct piece){ .at = begin, .end = merge->file_bytes };
+    if (!ARRAY_APPEND(merge->pieces, merge->piece_count, (struct piece){ .at = begin, .end = merge->file_bytes }))
+        return error_no_memory(error);
     merge->length = merge->count = 0;
     return 0;
 }
@@ -331,9 +329,8 @@ int log_merge_emit(struct log_merge *merge, int64_t until_ms, memories_log_line_
         *stopped = emit_memory(merge, until_ms, on_line, user_data);
         return 0;
     }
-    int failed = merge->count ? spill(merge, error) : 0;
-    if (!failed)
-        failed = emit_file(merge, on_line, user_data, stopped, error);
+    int failed =
+        FIRST_FAILURE(merge->count ? spill(merge, error) : 0, emit_file(merge, on_line, user_data, stopped, error));
     forget_file(merge);
     return failed;
 }

@@ -266,10 +266,7 @@ static json_object *merge_metrics(struct session *session, json_object *names, c
 {
     struct merger merger;
     json_object *metrics = NULL;
-    int failed = merger_begin(&merger, names, range);
-    if (failed)
-        error_no_memory(error);
-    else if (!add_all(&merger, session, error) && !(metrics = merged(&merger)))
+    if (merger_begin(&merger, names, range) || (!add_all(&merger, session, error) && !(metrics = merged(&merger))))
         error_no_memory(error);
     for (size_t i = 0; i < ARRAY_COUNT(merger.series); i++) {
         free(merger.series[i].sums);
@@ -285,10 +282,8 @@ memories_metrics *memories_metrics_get(memories_context *context, const char *id
     context_begin(context);
     struct range range;
     AUTO_JSON json_object *wanted = metric_names(names, error);
-    if (!wanted || parse_range(start_time, end_time, period_seconds, &range, error)) {
-        error_no_memory(error); /* error_no_memory changes nothing if there is another error already */
-        return NULL;
-    }
+    if (!wanted || parse_range(start_time, end_time, period_seconds, &range, error))
+        return error_null(error); /* this changes nothing if there is another error already */
     AUTO_SESSION struct session *session = session_find(context, id, error);
     json_object *metrics = session ? merge_metrics(session, wanted, &range, error) : NULL;
     return metrics ? metrics_new(metrics, error) : NULL;

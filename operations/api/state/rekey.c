@@ -58,10 +58,9 @@ static int finish(struct state *state, const char *passphrase, memories_error **
 {
     verb_warn_if_short(state, passphrase);
     text_wipe(&state->context->state_passphrase);
-    int failed =
-        text_keep(&state->context->state_passphrase, passphrase) ? state_save(state, error) : error_no_memory(error);
-    if (!failed)
-        failed = FIRST_FAILURE(rekey_logs(state, error), team_rekey_end(state->team, state_limits(state), error));
+    int failed = FIRST_FAILURE(text_keep(&state->context->state_passphrase, passphrase) ? state_save(state, error)
+                                                                                        : error_no_memory(error),
+                               rekey_logs(state, error), team_rekey_end(state->team, state_limits(state), error));
     if (!failed)
         state_warn(state, NULL,
                    "if the shared state is lost, backups from before now open only with the former passphrase: keep "

@@ -15,13 +15,11 @@
 
 /* ---- What is asked for ------------------------------------------------------------------------------------------- */
 
-static const char form_hint[] = "write PLUGIN:SLOT:N:ERROR, as in provider-local:create:2:transient";
-
 static int refuse_form(const char *text, memories_error **error, const char *what)
 {
-    error_set(error, MEMORIES_INVALID, "%s", what);
+    error_with_hint(error, MEMORIES_INVALID, "write PLUGIN:SLOT:N:ERROR, as in provider-local:create:2:transient", "%s",
+                    what);
     error_where(error, "%s", text);
-    error_hint(error, "%s", form_hint);
     return MEMORIES_INVALID;
 }
 
@@ -88,14 +86,10 @@ void fault_request_free(struct fault_request *request)
 struct fault_request *fault_parse(const char *text, memories_error **error)
 {
     struct fault_request *request = calloc(1, sizeof *request);
-    if (request)
-        request->text = strdup(text);
-    if (request && request->text) {
-        if (!take_parts(request, error))
-            return request;
-    } else {
+    if (!request || !text_keep(&request->text, text))
         error_no_memory(error);
-    }
+    else if (!take_parts(request, error))
+        return request;
     fault_request_free(request);
     return NULL;
 }

@@ -92,9 +92,8 @@ static int fetch(struct client *client, struct memories_http_request request, co
     request.body_bytes = request.body ? (uint32_t)strlen(request.body) : 0;
     request.identity = "deployment";
     struct http_responses responses;
-    int failed = http_send(client->http, NULL, requests, 1, &identity, client->cancel, &responses, error);
-    if (!failed)
-        failed = read_reply(&request, responses.items, body, error);
+    int failed = FIRST_FAILURE(http_send(client->http, NULL, requests, 1, &identity, client->cancel, &responses, error),
+                               read_reply(&request, responses.items, body, error));
     http_responses_free(&responses);
     return failed;
 }
