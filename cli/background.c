@@ -75,30 +75,27 @@ static size_t count_resumes(struct program *program, const char *id)
     return count;
 }
 
-/* Waits until the process has begun the work, or has ended. *ended: its exit code, or -1. */
-static void await(struct program *program, const char *id, size_t resumes_before, pid_t pid, int *ended)
+/* Waits until the process has begun the work, or has ended. Returns its exit code, or -1. */
+static int await(struct program *program, const char *id, size_t resumes_before, pid_t pid)
 {
     int status = 0;
-    *ended = -1;
     while (count_resumes(program, id) == resumes_before && !interrupt_signal()) {
-        if (waitpid(pid, &status, WNOHANG) == pid) {
-            *ended = WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
-            return;
-        }
+        if (waitpid(pid, &status, WNOHANG) == pid)
+            return WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
         clock_wait(LOOK_AGAIN_MS, NULL);
     }
+    return -1;
 }
 
 int background_resume(struct program *program, const char *id)
 {
     pid_t pid;
     size_t resumes_before = count_resumes(program, id);
-    int ended, failed = start_resume(program, id, &pid);
-    char hint[256];
-    snprintf(hint, sizeof hint, "what is left to do is on record; go on with: memories resume %s", id);
+    int failed = start_resume(program, id, &pid);
+    const char *hint = SHORT_TEXT(256, "what is left to do is on record; go on with: memories resume %s", id);
     if (failed)
         return report_problem(program, EXIT_RESUMABLE, hint, "cannot go on in the background: %s", strerror(failed));
-    await(program, id, resumes_before, pid, &ended);
+    int ended = await(program, id, resumes_before, pid);
     if (ended > EXIT_OK && ended != EXIT_BUSY)
         return report_problem(program, EXIT_RESUMABLE, hint,
                               "the work in the background ended at once, with exit code %d", ended);

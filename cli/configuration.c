@@ -99,15 +99,6 @@ static int apply_secret(struct program *program, memories_config *config, const 
     return code;
 }
 
-static int apply_secrets(struct program *program, memories_config *config, const struct origin *origin)
-{
-    int code = EXIT_OK;
-    for (const char *const *secret = program_values(program, OPTION_SECRET); code == EXIT_OK && secret && *secret;
-         secret++)
-        code = apply_secret(program, config, origin, *secret);
-    return code;
-}
-
 /* Applies the command line to the configuration. Takes it over, or the error if there is none. */
 static int finish(struct program *program, memories_config *given, const struct origin *origin, memories_error *error,
                   memories_config **config)
@@ -115,7 +106,9 @@ static int finish(struct program *program, memories_config *given, const struct 
     AUTO_CONFIG memories_config *loaded = given;
     if (!loaded || apply_options(program, loaded, &error))
         return error ? report_error(program, error) : report_no_memory(program);
-    int code = apply_secrets(program, loaded, origin);
+    int code = EXIT_OK;
+    for (const char *const *next = program_values(program, OPTION_SECRET); code == EXIT_OK && next && *next; next++)
+        code = apply_secret(program, loaded, origin, *next);
     if (code == EXIT_OK)
         *config = STEAL(loaded);
     return code;

@@ -84,13 +84,10 @@ static int print_help_json(const struct program *program, const struct command *
 
 int run_help(struct program *program)
 {
-    const struct command *command = NULL;
-    if (program->settings.argument_count) {
-        const char *name = program->settings.arguments[0];
-        command = command_find(name);
-        if (!command)
-            return help_refuse_command(program, "there is no command", name);
-    }
+    const char *name = program->settings.argument_count ? program->settings.arguments[0] : NULL;
+    const struct command *command = name ? command_find(name) : NULL;
+    if (name && !command)
+        return help_refuse_command(program, "there is no command", name);
     if (program_has(program, OPTION_JSON))
         return print_help_json(program, command);
     if (command)

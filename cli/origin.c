@@ -74,11 +74,6 @@ static bool is_directory(const char *path)
     return !stat(path, &info) && S_ISDIR(info.st_mode);
 }
 
-static bool has_code(const memories_error *error, int code)
-{
-    return error && memories_error_code(error) == code;
-}
-
 /* ---- Attempts with a passphrase ---- */
 
 static void unseal(struct program *program, const char *passphrase, void *file, memories_error **error)
@@ -107,7 +102,8 @@ static void list(struct program *program, const char *passphrase, void *user_dat
 static int finish(struct program *program, struct origin *origin, passphrase_fn *attempt, memories_error *error)
 {
     bool has_another = passphrase_is_given(program) || (error && !origin->passphrase && strchr(origin->source, '/'));
-    if (!has_another || !(has_code(error, MEMORIES_DENIED) || json_get(origin->listing, "needs_passphrase")))
+    if (!has_another ||
+        !(memories_error_code(error) == MEMORIES_DENIED || json_get(origin->listing, "needs_passphrase")))
         return error ? report_error(program, error) : EXIT_OK;
     memories_error_free(error);
     return passphrase_try(program, origin->source, true, attempt, origin);
@@ -121,11 +117,11 @@ static int open_source(struct program *program, struct origin *origin)
     memories_error *as_file = NULL, *error = NULL;
     if (path_is_url(origin->source) && !origin->keys && !program_has(program, OPTION_AT)) {
         origin->file = memories_backup_file_open(program->context, origin->source, &as_file);
-        if (!has_code(as_file, MEMORIES_NOT_FOUND) && !has_code(as_file, MEMORIES_INVALID))
+        if (memories_error_code(as_file) != MEMORIES_NOT_FOUND && memories_error_code(as_file) != MEMORIES_INVALID)
             return as_file ? report_error(program, as_file) : EXIT_OK;
     }
     open_moment(program, origin->passphrase, origin, &error);
-    bool is_neither = as_file && has_code(error, MEMORIES_NOT_FOUND);
+    bool is_neither = as_file && memories_error_code(error) == MEMORIES_NOT_FOUND;
     memories_error_free(is_neither ? error : as_file);
     return finish(program, origin, open_moment, is_neither ? as_file : error);
 }

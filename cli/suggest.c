@@ -1,12 +1,14 @@
 /* suggest.c - what to tell somebody who has typed a command that there is not */
 #include <string.h>
+#include <sys/param.h>
 
 #include "cli/arguments.h"
 #include "cli/command.h"
 #include "cli/report.h"
+#include "common/base/array.h"
 
 /* What docker, kubectl, terraform and their like call our commands. */
-static const struct {
+static const struct synonym {
     const char *word;
     const char *ours[2]; /* the second may be NULL */
 } synonyms[] = {
@@ -66,13 +68,9 @@ static unsigned distance(const char *a, const char *b)
         unsigned diagonal = row[0];
         row[0] = (unsigned)i;
         for (size_t j = 1; j <= b_length; j++) {
-            unsigned best = diagonal + (a[i - 1] != b[j - 1]);
-            if (row[j] + 1 < best)
-                best = row[j] + 1;
-            if (row[j - 1] + 1 < best)
-                best = row[j - 1] + 1;
+            unsigned replaced = diagonal + (a[i - 1] != b[j - 1]);
             diagonal = row[j];
-            row[j] = best;
+            row[j] = MIN(replaced, MIN(row[j], row[j - 1]) + 1);
         }
     }
     return row[b_length];
@@ -80,19 +78,14 @@ static unsigned distance(const char *a, const char *b)
 
 int help_refuse_command(const struct program *program, const char *problem, const char *typed)
 {
-    const char *meant = NULL, *second = NULL;
+    const struct synonym *synonym = ARRAY_FIND(synonyms, ARRAY_COUNT(synonyms), word, typed);
+    const char *meant = synonym ? synonym->ours[0] : NULL, *second = synonym ? synonym->ours[1] : NULL;
     unsigned nearest = 3;
-    for (size_t i = 0; i < command_count; i++) {
+    for (size_t i = 0; !synonym && i < command_count; i++) {
         unsigned found = distance(typed, commands[i].name);
         if (found < nearest) {
             meant = commands[i].name;
             nearest = found;
-        }
-    }
-    for (size_t i = 0; i < ARRAY_COUNT(synonyms); i++) {
-        if (!strcmp(synonyms[i].word, typed)) {
-            meant = synonyms[i].ours[0];
-            second = synonyms[i].ours[1];
         }
     }
     if (second)

@@ -39,13 +39,6 @@ static void offer_each(const char *prefix, const char *typed, const char *const 
         offer(prefix, typed, *words, NULL);
 }
 
-/* Offers "status=running" and its like. */
-static void offer_conditions(const char *prefix, const char *typed)
-{
-    for (const char *const *status = awaited_statuses; *status; status++)
-        offer(prefix, typed, SHORT_TEXT(32, "status=%s", *status), NULL);
-}
-
 static void offer_commands(const char *typed)
 {
     for (size_t i = 0; i < command_count; i++)
@@ -82,8 +75,7 @@ static void offer_deployments(memories_context *context, const char *prefix, con
                  memories_deployment_type(one), memories_deployment_provider(one), memories_deployment_status(one));
         if (with_ids)
             offer(prefix, typed, memories_deployment_id(one), about);
-        if (name)
-            offer(prefix, typed, name, memories_deployment_id(one));
+        offer(prefix, typed, name, memories_deployment_id(one));
     }
     memories_deployment_list_free(list);
 }
@@ -209,7 +201,8 @@ static void offer_words(struct program *program, enum words kind, const char *pr
         offer_each(prefix, typed, listed_statuses);
         break;
     case WORDS_CONDITION:
-        offer_conditions(prefix, typed);
+        for (const char *const *status = awaited_statuses; *status; status++)
+            offer(prefix, typed, SHORT_TEXT(32, "status=%s", *status), NULL);
         break;
     case WORDS_SECRET:
         if (strchr(typed, '='))
@@ -318,12 +311,6 @@ static void offer_at_value(struct program *program, struct place place, const ch
         offer_assignments(program, "", place.part, typed);
 }
 
-static void offer_value(struct program *program, int option, const char *value)
-{
-    const char *prefix = SHORT_TEXT(64, "--%s=", option_descriptions[option].name);
-    offer_words(program, (enum words)option_descriptions[option].words, prefix, value);
-}
-
 void complete(struct program *program, int count, char **words)
 {
     static char *arguments[ARRAY_COUNT(
@@ -343,7 +330,8 @@ void complete(struct program *program, int count, char **words)
     if (place.is_value)
         offer_at_value(program, place, typed);
     else if (option != OPTION_COUNT && value)
-        offer_value(program, option, value);
+        offer_words(program, (enum words)option_descriptions[option].words,
+                    SHORT_TEXT(64, "--%s=", option_descriptions[option].name), value);
     else if (typed[0] == '-')
         offer_options(typed + strspn(typed, "-"), options_of(program));
     else if (!command)

@@ -29,13 +29,9 @@ bool read_count(const char *text, uint32_t *count)
 }
 
 /* 0 if it is not a unit. */
-static uint32_t unit_seconds(char unit)
-{
-    static const uint32_t seconds[UCHAR_MAX + 1] = {
-        ['s'] = 1, ['m'] = 60, ['h'] = 3600, ['d'] = 86400, ['w'] = 7 * 86400
-    };
-    return seconds[(unsigned char)unit];
-}
+static const uint32_t unit_seconds[UCHAR_MAX + 1] = {
+    ['s'] = 1, ['m'] = 60, ['h'] = 3600, ['d'] = 86400, ['w'] = 7 * 86400
+};
 
 /* Reads a duration such as "1h30m". *end: the first character after it. 0 if there is none. */
 static uint32_t read_duration(const char *text, const char **end)
@@ -43,8 +39,8 @@ static uint32_t read_duration(const char *text, const char **end)
     uint64_t total = 0;
     uint32_t number;
     const char *at;
-    while ((at = read_number(text, &number)) && unit_seconds(*at)) {
-        total += (uint64_t)number * unit_seconds(*at);
+    while ((at = read_number(text, &number)) && unit_seconds[(unsigned char)*at]) {
+        total += (uint64_t)number * unit_seconds[(unsigned char)*at];
         if (total > UINT32_MAX)
             return 0;
         text = at + 1;

@@ -8,6 +8,7 @@
 #include <sys/file.h>
 #include <sys/stat.h>
 
+#include "common/base/array.h"
 #include "common/base/io.h"
 #include "common/base/text.h"
 #include "core/base/cleanup.h"
@@ -138,12 +139,10 @@ static void list_large(struct intake *intake)
         if (!bundle_is_digest(object->d_name) || fstatat(intake->objects, object->d_name, &info, 0) ||
             info.st_size <= (off_t)CHUNK_BYTES)
             continue;
-        struct large_object *large = reallocarray(intake->large, intake->large_count + 1, sizeof *large);
-        if (!large)
+        struct large_object large = { .bytes = (uint64_t)info.st_size };
+        memcpy(large.sha256, object->d_name, BUNDLE_DIGEST_BYTES);
+        if (!ARRAY_APPEND(intake->large, intake->large_count, large))
             break;
-        intake->large = large;
-        large[intake->large_count].bytes = (uint64_t)info.st_size;
-        memcpy(large[intake->large_count++].sha256, object->d_name, BUNDLE_DIGEST_BYTES);
     }
     if (objects)
         closedir(objects);

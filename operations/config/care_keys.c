@@ -73,9 +73,8 @@ static int refuse_path(const memories_config *config, const char *where, const c
                        memories_error **error)
 {
     memories_error *problem = NULL;
-    error_set(&problem, MEMORIES_INVALID, "%s", why);
+    error_with_hint(&problem, MEMORIES_INVALID, hint, "%s", why);
     error_where(&problem, "%s", where);
-    error_hint(&problem, "%s", hint);
     config_locate(config, problem);
     return error_move(error, problem);
 }
@@ -117,8 +116,7 @@ int care_keys_settle(const memories_config *config, json_object *topology, json_
     json_object *backup = is_care_key("backup", topology, provider) ? json_get(config->config, "backup") : NULL;
     if (name_secrets(json_get(backup, "archive")))
         return error_no_memory(error);
-    json_object *copy = json_get_array(backup, "copy");
-    json_object *program = json_count(copy) ? json_object_array_get_idx(copy, 0) : NULL;
+    json_object *program = json_at(json_get(backup, "copy"), 0);
     const char *to = json_get_string(backup, "to");
     int failed = to && path_is_url(to) ? 0 : make_absolute(config, json_get(backup, "to"), "config.backup.to", error);
     bool is_path = json_object_is_type(program, json_type_string) &&

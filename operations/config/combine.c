@@ -21,17 +21,16 @@ struct contributor {
 /* Checks a plugin's description against the schema for descriptions before it is used. */
 static int check_description(const struct contributor *from, memories_error **error)
 {
-    memories_error *problem = NULL;
+    AUTO_ERROR memories_error *problem = NULL;
     AUTO_JSON json_object *document = json_parse(from->description_schema, "the schema of descriptions", &problem);
     AUTO_SCHEMA struct schema *schema =
         document ? schema_compile(document, "the schema of descriptions", &problem) : NULL;
     int failed = schema ? schema_require(schema, from->description, "description", &problem) : MEMORIES_INTERNAL;
     if (failed != MEMORIES_INVALID)
-        return failed ? error_move(error, problem) : 0;
+        return failed ? error_move(error, STEAL(problem)) : 0;
     error_set(error, MEMORIES_INTERNAL, "%s describes itself wrongly: %s", from->who, memories_error_message(problem));
     error_where(error, "%s", memories_error_where(problem));
     error_hint(error, "this is a defect of the plugin; docs/documents.md says what describe gives");
-    memories_error_free(problem);
     return MEMORIES_INTERNAL;
 }
 
@@ -135,25 +134,18 @@ static json_object *fixed(const char *description, const char *value)
     return json_build(JSON_TEXT("description", description), JSON_TEXT("const", value));
 }
 
-static json_object *name_schema(void)
-{
-    return json_parse("{\"description\": \"The deployment's name, to be used instead of its id\", \"type\": \"string\","
-                      " \"pattern\": \"^[a-z]([a-z0-9-]{0,61}[a-z0-9])?$\"}",
-                      "the schema of names", NULL);
-}
-
-static json_object *environments_schema(void)
-{
-    return json_parse("{\"description\": \"By name, what --env changes: provider, name and parts of config\","
-                      " \"type\": \"object\", \"additionalProperties\": {\"type\": [\"object\", \"null\"]}}",
-                      "the schema of environments", NULL);
-}
-
 static json_object *file_properties(const char *topology, const char *provider, json_object *config)
 {
+    json_object *name = json_parse("{\"description\": \"The deployment's name, to be used instead of its id\","
+                                   " \"type\": \"string\", \"pattern\": \"^[a-z]([a-z0-9-]{0,61}[a-z0-9])?$\"}",
+                                   "the schema of names", NULL);
+    json_object *environments =
+        json_parse("{\"description\": \"By name, what --env changes: provider, name and parts of config\","
+                   " \"type\": \"object\", \"additionalProperties\": {\"type\": [\"object\", \"null\"]}}",
+                   "the schema of environments", NULL);
     return json_build(JSON_NEW("topology", fixed("How the nodes form a whole", topology)),
-                      JSON_NEW("provider", fixed("Where the nodes run", provider)), JSON_NEW("name", name_schema()),
-                      JSON_NEW("config", json_ref(config)), JSON_NEW("environments", environments_schema()));
+                      JSON_NEW("provider", fixed("Where the nodes run", provider)), JSON_NEW("name", name),
+                      JSON_NEW("config", json_ref(config)), JSON_NEW("environments", environments));
 }
 
 json_object *config_schema_file(const char *topology, const char *provider, json_object *combined,

@@ -34,15 +34,16 @@ struct reader {
 
 /* ---- Errors ------------------------------------------------------------------------------------------------------ */
 
-static int fail(struct reader *reader, yaml_mark_t mark, const char *format, ...) PRINTF_LIKE(3, 4);
-
-static int fail(struct reader *reader, yaml_mark_t mark, const char *format, ...)
+/* hint: may be NULL. */
+static PRINTF_LIKE(4, 5) int fail(struct reader *reader, yaml_mark_t mark, const char *hint, const char *format, ...)
 {
     AUTO_FREE char *said = VARIADIC_TEXT(format);
     if (!said)
         return error_no_memory(reader->error);
     error_set(reader->error, MEMORIES_INVALID, "%s", said);
     error_where(reader->error, "%s:%zu:%zu", reader->name, mark.line + 1, mark.column + 1);
+    if (hint)
+        error_hint(reader->error, "%s", hint);
     return MEMORIES_INVALID;
 }
 
@@ -96,7 +97,7 @@ static bool fail_at_odd_colon(struct reader *reader, size_t line)
             key++;
         size_t length = number + 1 >= line ? key_before_odd_colon(key, (size_t)(end - key)) : 0;
         if (length) {
-            fail(reader, (yaml_mark_t){ .line = number, .column = (size_t)(key - at) },
+            fail(reader, (yaml_mark_t){ .line = number, .column = (size_t)(key - at) }, NULL,
                  "the colon or the space behind \"%.*s\" is not a plain one, so that YAML takes it for text",
                  (int)length, key);
             error_hint(reader->error, "type \"%.*s: \" again; text that shall be so needs quotes", (int)length, key);
@@ -130,18 +131,17 @@ static const char *advise_syntax(const char *problem)
 static int fail_bytes(struct reader *reader)
 {
     yaml_mark_t mark = mark_of_byte(reader, reader->yaml.problem_offset);
-    if (strcmp(reader->yaml.problem, "control characters are not allowed") != 0) {
-        fail(reader, mark, "this is not UTF-8 text");
-        error_hint(reader->error, "save it as UTF-8; older programs of Windows write another encoding, which "
-                                  "`iconv -f WINDOWS-1252 -t UTF-8` reads");
-    } else if (reader->yaml.problem_value) {
-        fail(reader, mark, "a control character stands here");
-        error_hint(reader->error, "write it as \"\\u%04x\", in double quotes", (unsigned)reader->yaml.problem_value);
-    } else {
-        fail(reader, mark, "a NUL character stands here");
-        error_hint(reader->error, "if this is UTF-16 without a byte order mark, save it as UTF-8");
-    }
-    return MEMORIES_INVALID;
+    if (strcmp(reader->yaml.problem, "control characters are not allowed") != 0)
+        return fail(reader, mark,
+                    "save it as UTF-8; older programs of Windows write another encoding, which "
+                    "`iconv -f WINDOWS-1252 -t UTF-8` reads",
+                    "this is not UTF-8 text");
+    unsigned character = (unsigned)reader->yaml.problem_value;
+    if (character)
+        return fail(reader, mark, SHORT_TEXT(64, "write it as \"\\u%04x\", in double quotes", character),
+                    "a control character stands here");
+    return fail(reader, mark, "if this is UTF-16 without a byte order mark, save it as UTF-8",
+                "a NUL character stands here");
 }
 
 static int fail_syntax(struct reader *reader)
@@ -151,22 +151,15 @@ static int fail_syntax(struct reader *reader)
         return error_no_memory(reader->error);
     if (yaml->error == YAML_READER_ERROR)
         return fail_bytes(reader);
-    if (yaml->error == YAML_SCANNER_ERROR && tab_indents(reader, yaml->problem_mark.line)) {
-        fail(reader, yaml->problem_mark, "a tab indents this line");
-        error_hint(reader->error, "YAML is indented with spaces");
-        return MEMORIES_INVALID;
-    }
+    if (yaml->error == YAML_SCANNER_ERROR && tab_indents(reader, yaml->problem_mark.line))
+        return fail(reader, yaml->problem_mark, "YAML is indented with spaces", "a tab indents this line");
     if (fail_at_odd_colon(reader, yaml->problem_mark.line))
         return MEMORIES_INVALID;
-    if (yaml->context && yaml->context_mark.line != yaml->problem_mark.line)
-        fail(reader, yaml->problem_mark, "%s (%s that began on line %zu)", yaml->problem, yaml->context,
-             yaml->context_mark.line + 1);
-    else
-        fail(reader, yaml->problem_mark, "%s", yaml->problem);
     const char *hint = advise_syntax(yaml->problem);
-    if (hint)
-        error_hint(reader->error, "%s", hint);
-    return MEMORIES_INVALID;
+    if (yaml->context && yaml->context_mark.line != yaml->problem_mark.line)
+        return fail(reader, yaml->problem_mark, hint, "%s (%s that began on line %zu)", yaml->problem, yaml->context,
+                    yaml->context_mark.line + 1);
+    return fail(reader, yaml->problem_mark, hint, "%s", yaml->problem);
 }
 
 static int next_event(struct reader *reader, yaml_event_t *event)
@@ -193,11 +186,10 @@ static int read_plain(struct reader *reader, const yaml_event_t *event, const ch
     case SCALAR_OK:
         return 0;
     case SCALAR_TOO_LARGE:
-        return fail(reader, event->start_mark, "%s is too large a number: it does not fit into 64 bits", text);
+        return fail(reader, event->start_mark, NULL, "%s is too large a number: it does not fit into 64 bits", text);
     case SCALAR_NOT_FINITE:
-        fail(reader, event->start_mark, "%s is not a number that a configuration can hold", text);
-        error_hint(reader->error, "put it into quotes if it is text");
-        return MEMORIES_INVALID;
+        return fail(reader, event->start_mark, "put it into quotes if it is text",
+                    "%s is not a number that a configuration can hold", text);
     default:
         return error_no_memory(reader->error);
     }
@@ -210,17 +202,16 @@ static int check_tag(struct reader *reader, const yaml_event_t *event, const yam
     if (!tag || reader->is_foreign)
         return 0;
     bool is_standard = !strncmp(name, standard, strlen(standard));
-    fail(reader, event->start_mark, "tags (%s%s) have no meaning in a configuration", is_standard ? "!!" : "",
-         is_standard ? name + strlen(standard) : name);
-    error_hint(reader->error, "leave the tag out; put text that looks like a number into quotes");
-    return MEMORIES_INVALID;
+    return fail(reader, event->start_mark, "leave the tag out; put text that looks like a number into quotes",
+                "tags (%s%s) have no meaning in a configuration", is_standard ? "!!" : "",
+                is_standard ? name + strlen(standard) : name);
 }
 
 /* Refuses a text with a NUL character, at which C functions would end it. */
 static int check_text(struct reader *reader, const yaml_event_t *event)
 {
     if (memchr(event->data.scalar.value, '\0', event->data.scalar.length))
-        return fail(reader, event->start_mark, "text can't hold a NUL character");
+        return fail(reader, event->start_mark, NULL, "text can't hold a NUL character");
     return 0;
 }
 
@@ -247,23 +238,19 @@ static bool is_merge_key(const yaml_event_t *key)
 static int check_key(struct reader *reader, const yaml_event_t *event, json_object *object)
 {
     if (event->type != YAML_SCALAR_EVENT)
-        return fail(reader, event->start_mark, "a key must be plain text");
+        return fail(reader, event->start_mark, NULL, "a key must be plain text");
     if (check_tag(reader, event, event->data.scalar.tag) || check_text(reader, event))
         return MEMORIES_INVALID;
     const char *key = (const char *)event->data.scalar.value;
-    if (is_merge_key(event) && !reader->is_foreign) {
-        fail(reader, event->start_mark, "merge keys (<<) are not part of YAML 1.2");
-        error_hint(reader->error, "write the keys out; &anchors and *aliases of whole values work");
-        return MEMORIES_INVALID;
-    }
+    if (is_merge_key(event) && !reader->is_foreign)
+        return fail(reader, event->start_mark, "write the keys out; &anchors and *aliases of whole values work",
+                    "merge keys (<<) are not part of YAML 1.2");
     json_object *earlier;
     if (!json_object_object_get_ex(object, key, &earlier))
         return 0;
     unsigned line = config_line(earlier);
-    fail(reader, event->start_mark, "the key `%s` is given twice", key);
-    if (line)
-        error_hint(reader->error, "it is first given on line %u", line);
-    return MEMORIES_INVALID;
+    return fail(reader, event->start_mark, line ? SHORT_TEXT(64, "it is first given on line %u", line) : NULL,
+                "the key `%s` is given twice", key);
 }
 
 /* Gives `object` the members that it lacks of a mapping, or of each in a list (yaml.org/type/merge.html). */
@@ -271,7 +258,7 @@ static int merge(struct reader *reader, yaml_mark_t mark, json_object *object, j
 {
     int failed = 0;
     if (!json_object_is_type(source, json_type_object) && !json_object_is_type(source, json_type_array))
-        return fail(reader, mark, "a merge key (<<) needs a mapping, or a list of mappings");
+        return fail(reader, mark, NULL, "a merge key (<<) needs a mapping, or a list of mappings");
     for (size_t i = 0; !failed && i < json_count(source); i++)
         failed = merge(reader, mark, object, json_object_array_get_idx(source, i));
     json_each_member(source, key, value) {
@@ -350,9 +337,9 @@ static int read_container(struct reader *reader, const yaml_event_t *event, unsi
 static int spend_one(struct reader *reader, yaml_mark_t mark, unsigned depth)
 {
     if (depth > JSON_DEPTH_MAX)
-        return fail(reader, mark, "values are nested more than %d deep", JSON_DEPTH_MAX);
+        return fail(reader, mark, NULL, "values are nested more than %d deep", JSON_DEPTH_MAX);
     if (!reader->values_left)
-        return fail(reader, mark, "there are more than %d values (aliases count with all that they stand for)",
+        return fail(reader, mark, NULL, "there are more than %d values (aliases count with all that they stand for)",
                     CONFIG_VALUES_MAX);
     reader->values_left--;
     return 0;
@@ -361,7 +348,8 @@ static int spend_one(struct reader *reader, yaml_mark_t mark, unsigned depth)
 static int spend_text(struct reader *reader, yaml_mark_t mark, size_t bytes)
 {
     if (bytes > reader->bytes_left)
-        return fail(reader, mark, "there are more than %u bytes of text (aliases count with all that they stand for)",
+        return fail(reader, mark, NULL,
+                    "there are more than %u bytes of text (aliases count with all that they stand for)",
                     CONFIG_TEXT_BYTES_MAX);
     reader->bytes_left -= bytes;
     return 0;
@@ -403,12 +391,9 @@ static int read_alias(struct reader *reader, const yaml_event_t *event, unsigned
 {
     const char *anchor = (const char *)event->data.alias.anchor;
     json_object *source;
-    if (!json_object_object_get_ex(reader->anchors, anchor, &source)) {
-        fail(reader, event->start_mark, "*%s stands for nothing: no value before it carries the anchor &%s", anchor,
-             anchor);
-        error_hint(reader->error, "text that begins with * needs quotes");
-        return MEMORIES_INVALID;
-    }
+    if (!json_object_object_get_ex(reader->anchors, anchor, &source))
+        return fail(reader, event->start_mark, "text that begins with * needs quotes",
+                    "*%s stands for nothing: no value before it carries the anchor &%s", anchor, anchor);
     int failed = spend_tree(reader, event->start_mark, source, depth);
     if (failed || !source)
         return failed;
@@ -458,7 +443,7 @@ static int expect_end(struct reader *reader)
     AUTO_EVENT yaml_event_t event = { 0 };
     int failed = FIRST_FAILURE(next_event(reader, &document_end), next_event(reader, &event));
     if (!failed && event.type != YAML_STREAM_END_EVENT)
-        failed = fail(reader, event.start_mark, "a second document begins here; a configuration is one document");
+        failed = fail(reader, event.start_mark, NULL, "a second document begins here; a configuration is one document");
     return failed;
 }
 
@@ -475,7 +460,7 @@ static int read_document(struct reader *reader, bool need_mapping, json_object *
     if (!failed && need_mapping && root.type == YAML_SCALAR_EVENT && fail_at_odd_colon(reader, root.start_mark.line))
         failed = MEMORIES_INVALID;
     if (!failed && need_mapping && root.type != YAML_MAPPING_START_EVENT)
-        failed = fail(reader, root.start_mark, "expected a mapping of keys to values (\"key: value\"), found %s",
+        failed = fail(reader, root.start_mark, NULL, "expected a mapping of keys to values (\"key: value\"), found %s",
                       root.type == YAML_SEQUENCE_START_EVENT ? "a list" : "plain text");
     if (!failed)
         failed = FIRST_FAILURE(read_value(reader, &root, 1, value), expect_end(reader));
@@ -506,16 +491,11 @@ static int read_text(const char *text, size_t bytes, const char *name, enum orig
         return MEMORIES_INVALID;
     }
     AUTO_FREE char *decoded = encoding_read(text, &bytes);
-    AUTO_FREE char *joined = NULL;
-    text = decoded;
+    bool needs_joining = decoded && is_json(decoded, bytes);
+    AUTO_FREE char *joined = needs_joining ? surrogates_join(decoded, &bytes) : NULL;
+    text = needs_joining ? joined : decoded;
     if (!text)
         return error_no_memory(error);
-    if (is_json(text, bytes)) {
-        joined = surrogates_join(text, &bytes);
-        if (!joined)
-            return error_no_memory(error);
-        text = joined;
-    }
     struct reader reader = { .text = text,
                              .bytes = bytes,
                              .name = name,

@@ -78,13 +78,9 @@ static int write_text(yaml_emitter_t *yaml, const char *text, bool is_key)
 static int write_plain(yaml_emitter_t *yaml, json_object *value)
 {
     const char *text = value ? json_object_to_json_string(value) : "null";
-    struct buffer number = { 0 };
     size_t digits = strspn(text, "-0123456789");
     bool needs_point = text[digits] == 'e' && json_object_is_type(value, json_type_double);
-    buffer_add_bytes(&number, text, digits);
-    buffer_add(&number, needs_point ? ".0" : "");
-    buffer_add(&number, text + digits);
-    AUTO_FREE char *whole = buffer_take(&number);
+    AUTO_FREE char *whole = text_format("%.*s%s%s", (int)digits, text, needs_point ? ".0" : "", text + digits);
     yaml_event_t event;
     int made = whole && yaml_scalar_event_initialize(&event, NULL, NULL, (const yaml_char_t *)whole, (int)strlen(whole),
                                                      1, 1, YAML_PLAIN_SCALAR_STYLE);
@@ -143,7 +139,7 @@ char *config_write_text(json_object *tree)
 {
     yaml_emitter_t yaml;
     yaml_event_t event;
-    struct buffer text = { 0 };
+    AUTO_BUFFER struct buffer text = { 0 };
     if (!yaml_emitter_initialize(&yaml))
         return NULL;
     yaml_emitter_set_output(&yaml, append, &text);
@@ -154,8 +150,5 @@ char *config_write_text(json_object *tree)
                  write_value(&yaml, tree) || emit(&yaml, yaml_document_end_event_initialize(&event, 1), &event) ||
                  emit(&yaml, yaml_stream_end_event_initialize(&event), &event);
     yaml_emitter_delete(&yaml);
-    if (!failed)
-        return buffer_take(&text);
-    buffer_clear(&text);
-    return NULL;
+    return failed ? NULL : buffer_take(&text);
 }

@@ -86,10 +86,7 @@ struct log *catalog_find(const struct catalog *catalog, const char *id_or_name)
 
 struct log *catalog_find_mark(const struct catalog *catalog, const char *mark)
 {
-    for (size_t i = 0; i < catalog->log_count; i++)
-        if (text_equals(catalog->logs[i].mark, mark))
-            return &catalog->logs[i];
-    return NULL;
+    return ARRAY_FIND(catalog->logs, catalog->log_count, mark, mark);
 }
 
 /* ---- What follows from the passphrase ---- */

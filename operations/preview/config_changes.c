@@ -129,9 +129,8 @@ static int reword_effect(json_object *line, json_object *keys)
     AUTO_FREE char *list = strndup(text, strcspn(text, "[:"));
     for (size_t i = 0; list && i < json_count(keys); i++) {
         const char *key = input_of(json_object_array_get_idx(keys, i)), *found = strstr(key, list);
-        if (!found || !rest_of(found, list))
-            continue;
-        return json_set_format(line, "text", "%.*s%s", (int)(found - key), key, text);
+        if (found && rest_of(found, list))
+            return json_set_format(line, "text", "%.*s%s", (int)(found - key), key, text);
     }
     return list ? 0 : MEMORIES_NO_MEMORY;
 }

@@ -183,9 +183,8 @@ static void say(struct saying *saying, const char *about, const char *name, cons
 }
 
 /* NULL if another line says the same. */
-static const char *text_at(json_object *changes, size_t index)
+static const char *text_of(json_object *line)
 {
-    json_object *line = json_object_array_get_idx(changes, index);
     return json_get_bool(line, "repeated", false) ? NULL : json_get_string(line, "text");
 }
 
@@ -199,21 +198,21 @@ static void say_files(struct session *session, json_object *line)
 
 static void say_keys(struct saying *saying, json_object *keys)
 {
-    for (size_t i = 0; i < json_count(keys); i++) {
-        if (!text_at(keys, i))
+    json_each(keys, key) {
+        if (!text_of(key))
             continue;
-        say(saying, "change", text_at(keys, i), "");
+        say(saying, "change", text_of(key), "");
         if (saying->said <= SAID_MAX)
-            say_files(saying->session, json_object_array_get_idx(keys, i));
+            say_files(saying->session, key);
     }
 }
 
 static void say_changes(struct saying *saying, const char *about, const char *name, json_object *changes)
 {
     size_t said = saying->said;
-    for (size_t i = 0; i < json_count(changes); i++)
-        if (text_at(changes, i))
-            say(saying, about, name, text_at(changes, i));
+    json_each(changes, change)
+        if (text_of(change))
+            say(saying, about, name, text_of(change));
     if (saying->said == said)
         say(saying, about, name, "");
 }

@@ -145,10 +145,7 @@ static int add_disks(json_object *disks, const char *node, const char *output)
                   json_set_int(disk, "used_percent", MAX(used, inodes)) || json_set_string(disk, "message", message) ||
                   (low && (json_set_bool(disk, "low", true) || json_set_string(disk, "usage", "unknown")));
     }
-    if (disk)
-        return failed;
-    disk = json_add_new_object(disks);
-    return json_set_string(disk, "node", node) || json_set_string(disk, "message", "unknown");
+    return disk ? failed : json_add_object(disks, JSON_TEXT("node", node), JSON_TEXT("message", "unknown"));
 }
 
 /* One warning for the low disks with one mount point, since a thousand nodes fill alike. */

@@ -39,14 +39,6 @@ static size_t append_reasons(struct buffer *text, json_object *nodes)
     return count;
 }
 
-static void append_node_options(struct buffer *text, json_object *nodes)
-{
-    json_each_member(nodes, node, program) {
-        if (program)
-            buffer_printf(text, " --node %s", node);
-    }
-}
-
 int due_restarts_warn(json_object *status, const char *id, json_object *programs)
 {
     AUTO_JSON json_object *nodes = find_due(programs, json_get(status, "members"));
@@ -59,8 +51,9 @@ int due_restarts_warn(json_object *status, const char *id, json_object *programs
     if (asked < total)
         buffer_printf(&text, ", and probably on others: %zu of %zu nodes were asked", asked, total);
     buffer_printf(&text, "; run: memories restart %s", id);
-    if (asked == total && due < total)
-        append_node_options(&text, nodes);
+    json_each_member(nodes, node, program)
+        if (program && asked == total && due < total)
+            buffer_printf(&text, " --node %s", node);
     AUTO_FREE char *warning = buffer_take(&text);
     return due ? verdict_warn(status, warning) : 0;
 }

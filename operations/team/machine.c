@@ -43,8 +43,7 @@ int sharing_put_machine(const struct session *session, struct blueprint *bluepri
         return 0;
     int64_t now_s = store_now_ms(session->store) / 1000;
     AUTO_FREE char *name = sharing_machine_name(session->context);
-    json_object *machine = blueprint->machine = json_object_new_object();
-    int failed = !name || json_set_string(machine, "name", name) || json_set_int(machine, "now_s", now_s) ||
-                 json_set_int(machine, "until_s", admitted_until_s(now_s));
-    return failed ? error_no_memory(error) : 0;
+    blueprint->machine =
+        json_build(JSON_TEXT("name", name), JSON_INT("now_s", now_s), JSON_INT("until_s", admitted_until_s(now_s)));
+    return name && blueprint->machine ? 0 : error_no_memory(error);
 }

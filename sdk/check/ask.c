@@ -43,10 +43,11 @@ static void say_finding(struct check *check, const char *severity, const char *r
     say(check, line);
 }
 
-void check_fail(struct check *check, const char *slot, const char *hint, const char *format, ...)
+bool check_fail(struct check *check, const char *slot, const char *hint, const char *format, ...)
 {
     VARIADIC_CALL(format, say_finding, check, "failure", NULL, slot, hint);
     check->failed = true;
+    return false;
 }
 
 void check_break(struct check *check, const char *rule, const char *slot, const char *hint, const char *format, ...)
@@ -57,8 +58,7 @@ void check_break(struct check *check, const char *rule, const char *slot, const 
 
 bool check_no_memory(struct check *check)
 {
-    check_fail(check, NULL, NULL, "the check itself is out of memory");
-    return false;
+    return check_fail(check, NULL, NULL, "the check itself is out of memory");
 }
 
 void check_advise(struct check *check, const char *slot, const char *hint, const char *format, ...)
@@ -95,11 +95,12 @@ static const char *hint_for_author(const memories_error *error)
     return memories_error_code(error) == MEMORIES_INTERNAL && hint && strstr(hint, "plugin's author") ? NULL : hint;
 }
 
-void check_fail_error(struct check *check, const char *slot, memories_error *error)
+bool check_fail_error(struct check *check, const char *slot, memories_error *error)
 {
     AUTO_FREE char *words = error_words(error);
     check_fail(check, slot, hint_for_author(error), "%s", words ? words : memories_error_message(error));
     memories_error_free(error);
+    return false;
 }
 
 void check_judge_error(struct check *check, const char *slot, memories_error *error)
@@ -174,24 +175,18 @@ const struct check_document_slot *check_slot(const char *name)
 json_object *check_call(struct check *check, const struct check_document_slot *slot, void *instance,
                         json_object *request, memories_error **error)
 {
-    const char *at = (const char *)&check->plugin->ops + slot->offset;
     json_object *result = NULL;
-    int failed;
-    if (slot->instance) {
-        instance_document_slot *function;
-        memcpy(&function, at, sizeof function);
-        failed = call_instance_document(check->plugin, &check->environment, slot->name, function, instance, request,
-                                        &result, error);
-    } else {
-        document_slot *function;
-        memcpy(&function, at, sizeof function);
-        failed = call_document(check->plugin, &check->environment, slot->name, function, request, &result, error);
-    }
-    if (failed)
+    union {
+        instance_document_slot *of_instance;
+        document_slot *plain;
+    } function;
+    memcpy(&function, (const char *)&check->plugin->ops + slot->offset, sizeof function);
+    if (slot->instance
+            ? call_instance_document(check->plugin, &check->environment, slot->name, function.of_instance, instance,
+                                     request, &result, error)
+            : call_document(check->plugin, &check->environment, slot->name, function.plain, request, &result, error))
         return NULL;
-    if (!result && !(result = json_object_new_object()))
-        error_no_memory(error);
-    return result;
+    return result || (result = json_object_new_object()) ? result : error_null(error);
 }
 
 bool check_has_slot(const struct check *check, const struct check_document_slot *slot)
@@ -301,10 +296,8 @@ bool check_schema(struct check *check, const char *slot, const char *schema_text
     memories_error *error = NULL;
     AUTO_JSON json_object *parsed = json_parse(schema_text, name, &error);
     AUTO_SCHEMA struct schema *schema = parsed ? schema_compile(parsed, name, &error) : NULL;
-    if (!schema) {
-        check_fail_error(check, slot, error);
-        return false;
-    }
+    if (!schema)
+        return check_fail_error(check, slot, error);
     struct problems problems = { check, slot };
     return !schema_check(schema, document, name, on_problem, &problems);
 }

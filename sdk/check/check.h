@@ -77,7 +77,7 @@ void check_report(int report, const char *format, ...) __attribute__((format(pri
  * could do something better. check_skip: why nothing could be found out. check_not_applicable: the case does not
  * concern this plugin. slot and hint may be NULL.
  */
-void check_fail(struct check *check, const char *slot, const char *hint, const char *format, ...)
+bool check_fail(struct check *check, const char *slot, const char *hint, const char *format, ...)
     __attribute__((format(printf, 4, 5)));
 void check_break(struct check *check, const char *rule, const char *slot, const char *hint, const char *format, ...)
     __attribute__((format(printf, 5, 6)));
@@ -86,7 +86,7 @@ void check_advise(struct check *check, const char *slot, const char *hint, const
 void check_skip(struct check *check, const char *format, ...) __attribute__((format(printf, 2, 3)));
 void check_not_applicable(struct check *check, const char *reason);
 /* A slot failed that should not fail: its error becomes the finding. Frees the error. */
-void check_fail_error(struct check *check, const char *slot, memories_error *error);
+bool check_fail_error(struct check *check, const char *slot, memories_error *error);
 /* The same for an error that may not be the plugin's fault. Without an account or a network the case is skipped. */
 void check_judge_error(struct check *check, const char *slot, memories_error *error);
 /* Checks that an error which was asked for is complete. Does not free it. */

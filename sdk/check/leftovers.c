@@ -76,7 +76,7 @@ int leftovers_remove(const struct check_subject *subject, struct outcome *outcom
 {
     json_object *left = outcome->left;
     struct removal removal = { subject, left };
-    struct child_end end;
+    AUTO_CHILD_END struct child_end end = { 0 };
     if (!json_object_object_length(left))
         return 0;
     int failed = child_fork(remove_left, &removal, timeout_ms, &end, error);
@@ -89,6 +89,5 @@ int leftovers_remove(const struct check_subject *subject, struct outcome *outcom
             outcome_add_failure(outcome, NULL, NULL, message, "find and delete them with the service's own tools"))
             failed = error_no_memory(error);
     }
-    child_end_clear(&end);
     return failed;
 }

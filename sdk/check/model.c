@@ -6,6 +6,7 @@
 #include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
+#include "core/engine/engine.h"
 #include "sdk/check/watch/watch.h"
 
 enum { TOKEN_DIGITS_MIN = 8 };
@@ -26,8 +27,7 @@ struct object *model_node(struct rehearsal *rehearsal, size_t number)
 /* An object without marks, such as a log group, may be shared, and outlive a deployment. */
 static bool may_be_shared(const struct check *check, const struct object *object)
 {
-    json_object *types = json_get(check->plugin->description, "resource_types");
-    return !object->is_node && !json_get_bool(json_get(types, object->type), "discovered", true);
+    return !object->is_node && !json_get_bool(engine_type_of(check->plugin, object->type), "discovered", true);
 }
 
 static void compare(struct check *check, const struct object *expected, const char *slot, const char *state,
@@ -110,11 +110,9 @@ static bool nodes_are_distinct(struct rehearsal *rehearsal)
     struct object *node;
     for (size_t i = 0; (node = model_node(rehearsal, i)); i++) {
         const char *id = node->state == MEMORIES_STATE_ABSENT ? NULL : json_get_string(node->outputs, "instance_id");
-        if (id && json_get(seen, id)) {
-            check_fail(rehearsal->check, "create", NULL, "%s and %s are one machine", json_get_string(seen, id),
-                       node->key);
-            return false;
-        }
+        if (id && json_get(seen, id))
+            return check_fail(rehearsal->check, "create", NULL, "%s and %s are one machine", json_get_string(seen, id),
+                              node->key);
         if (id)
             json_set_string(seen, id, node->key);
     }

@@ -56,15 +56,12 @@ json_object *rehearsal_resources(struct rehearsal *rehearsal)
 static json_object *spec_for(const char *deployment, json_object *planned)
 {
     AUTO_FREE char *text = json_text(planned);
-    struct buffer own = { 0 };
+    AUTO_BUFFER struct buffer own = { 0 };
     const char *from = text ? text : "";
-    for (const char *at; (at = strstr(from, CHECK_PLANNED_DEPLOYMENT)); from = at + strlen(CHECK_PLANNED_DEPLOYMENT)) {
-        buffer_add_bytes(&own, from, (size_t)(at - from));
-        buffer_add(&own, deployment);
-    }
+    for (const char *at; (at = strstr(from, CHECK_PLANNED_DEPLOYMENT)); from = at + strlen(CHECK_PLANNED_DEPLOYMENT))
+        buffer_printf(&own, "%.*s%s", (int)(at - from), from, deployment);
     buffer_add(&own, from);
-    AUTO_FREE char *whole = buffer_take(&own);
-    return text && whole ? json_parse(whole, "the spec", NULL) : NULL;
+    return text && buffer_text(&own) ? json_parse(own.data, "the spec", NULL) : NULL;
 }
 
 static json_object *idle_bootstrap(const char *node)
@@ -111,10 +108,8 @@ static bool prepare(struct rehearsal *rehearsal, json_object *earlier)
     }
     memories_error *error = NULL;
     rehearsal->spec = bootstrap_resolve(rehearsal->planned, rehearsal->choices, &error);
-    if (!rehearsal->spec) {
-        check_fail_error(check, "prepare", error);
-        return false;
-    }
+    if (!rehearsal->spec)
+        return check_fail_error(check, "prepare", error);
     rehearsal->secrets = check_secrets(check, rehearsal->deployment, rehearsal->spec, rehearsal->choices);
     rehearsal_select(rehearsal);
     return rehearsal->secrets;
@@ -185,8 +180,7 @@ static bool lower(struct rehearsal *rehearsal)
     memories_error *error = NULL;
     if (!graph_check(rehearsal->resources, json_get_object(check->plugin->description, "resource_types"), &error))
         return take_resources(rehearsal);
-    check_fail_error(check, "lower", error);
-    return false;
+    return check_fail_error(check, "lower", error);
 }
 
 bool rehearsal_begin_with(struct rehearsal *rehearsal, struct check *check, const char *name, const char *id,

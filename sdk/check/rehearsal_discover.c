@@ -3,6 +3,7 @@
 
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
+#include "core/engine/engine.h"
 #include "sdk/check/rehearsal.h"
 
 static bool add_sight(struct rehearsal *rehearsal, const struct object *object, const struct operation_answer *answer,
@@ -13,12 +14,6 @@ static bool add_sight(struct rehearsal *rehearsal, const struct object *object, 
                       JSON_TEXT("state", state_name(answer->state)), JSON_REF("outputs", answer->outputs));
 }
 
-static bool is_discovered(struct rehearsal *rehearsal, const struct object *object)
-{
-    json_object *types = json_get_object(rehearsal->check->plugin->description, "resource_types");
-    return json_get_bool(json_get_object(types, object->type), "discovered", true);
-}
-
 /* An object without tags is found like the core finds it: by its key and its inputs. */
 static bool look_up(struct rehearsal *rehearsal, json_object *found, size_t *count)
 {
@@ -26,7 +21,8 @@ static bool look_up(struct rehearsal *rehearsal, json_object *found, size_t *cou
     bool good = true;
     array_each_while(rehearsal->objects, rehearsal->count, object, good) {
         struct operation_answer answer = { 0 };
-        if (!object->inputs || is_discovered(rehearsal, object) || json_get(found, object->key))
+        bool is_discovered = json_get_bool(engine_type_of(rehearsal->check->plugin, object->type), "discovered", true);
+        if (!object->inputs || is_discovered || json_get(found, object->key))
             continue;
         good = rehearsal_batch(rehearsal, &read, &object, 1, &answer);
         if (good && !answer.error && answer.state != MEMORIES_STATE_ABSENT) {

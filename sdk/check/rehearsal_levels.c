@@ -66,12 +66,10 @@ bool rehearsal_wait(struct rehearsal *rehearsal)
     int64_t began_ms = clock_monotonic_ms();
     uint32_t wait_ms;
     for (size_t count; (count = gather_pending(rehearsal, objects, &wait_ms));) {
-        if (clock_monotonic_ms() - began_ms > rehearsal_timeout_ms(rehearsal, objects[0]->type)) {
-            check_fail(rehearsal->check, "read", "answer ready or broken in time, or raise the type's timeout_s",
-                       "%s is still pending after the %lld s that its type allows", objects[0]->key,
-                       (long long)rehearsal_timeout_ms(rehearsal, objects[0]->type) / 1000);
-            return false;
-        }
+        if (clock_monotonic_ms() - began_ms > rehearsal_timeout_ms(rehearsal, objects[0]->type))
+            return check_fail(rehearsal->check, "read", "answer ready or broken in time, or raise the type's timeout_s",
+                              "%s is still pending after the %lld s that its type allows", objects[0]->key,
+                              (long long)rehearsal_timeout_ms(rehearsal, objects[0]->type) / 1000);
         if (objects[0]->poll_after_ms > rehearsal_timeout_ms(rehearsal, objects[0]->type))
             check_break(rehearsal->check, RULE_WAITING, NULL, NULL,
                         "the poll_after_ms of %s is beyond its type's timeout_s", objects[0]->key);

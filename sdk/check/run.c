@@ -33,11 +33,10 @@ struct run {
     memories_error **error;
 };
 
-/* Runs `work` in a child as this case. *plugin: what the child said about the plugin; NULL: not wanted. */
-static int run_child(struct run *run, const struct check_case *check_case, child_work *work, void *data,
-                     json_object **plugin)
+/* Runs `work` in a child as this case. */
+static int run_child(struct run *run, const struct check_case *check_case, child_work *work, void *data)
 {
-    struct child_end end;
+    AUTO_CHILD_END struct child_end end;
     uint32_t timeout_ms = run->options->timeout_ms * (check_case->live                       ? LIVE_STEPS_MAX
                                                       : plugin_is_program(run->subject.file) ? PROGRAM_SLOWNESS
                                                                                              : 1);
@@ -46,19 +45,15 @@ static int run_child(struct run *run, const struct check_case *check_case, child
         return failed;
     struct outcome *outcome = &run->outcomes[run->count++];
     outcome->check_case = check_case;
-    if (outcome_read(outcome, &end, timeout_ms))
-        failed = error_no_memory(run->error);
-    if (!failed)
-        failed = leftovers_remove(&run->subject, outcome, run->options->timeout_ms, run->error);
+    failed = outcome_read(outcome, &end, timeout_ms)
+                 ? error_no_memory(run->error)
+                 : leftovers_remove(&run->subject, outcome, run->options->timeout_ms, run->error);
     if (!failed && child_interrupted())
         failed =
             error_set(run->error, MEMORIES_CANCELLED, "the check was interrupted in the case %s", check_case->name);
     if (check_case->live && !run->live_end &&
         (!outcome->is_complete || (outcome->skip && check_case->live != live_mark)))
         run->live_end = check_case->name;
-    if (!failed && plugin)
-        *plugin = json_ref(outcome->plugin);
-    child_end_clear(&end);
     return failed;
 }
 
@@ -93,10 +88,7 @@ static int check_options(const char *path, const struct check_options *options, 
     for (const char *at = options->only; at && *at;) {
         size_t length = strcspn(at, ",");
         AUTO_FREE char *name = strndup(at, length);
-        bool known = name && !strcmp(name, "load");
-        for (size_t i = 0; name && !known && i < check_case_count; i++)
-            known = !strcmp(name, check_cases[i].name);
-        if (!known)
+        if (!text_equals(name, "load") && !ARRAY_FIND(check_cases, check_case_count, name, name))
             return error_with_hint(error, MEMORIES_INVALID, "memories-plugin(1) lists them", "there is no case \"%s\"",
                                    name ? name : "");
         at += length + (at[length] == ',');
@@ -107,9 +99,9 @@ static int check_options(const char *path, const struct check_options *options, 
 static int run_cases(struct run *run, check_progress_fn *on_case, void *user_data)
 {
     static const struct check_case loading = { .name = "load", .rule = RULE_LOADING, .title = "it loads" };
-    AUTO_JSON json_object *plugin = NULL;
     on_case("load", user_data);
-    int failed = run_child(run, &loading, case_process_load, &run->subject, &plugin);
+    int failed = run_child(run, &loading, case_process_load, &run->subject);
+    json_object *plugin = run->outcomes[0].plugin;
     if (failed || !plugin)
         return failed;
     json_object *slots = json_ref(json_get(plugin, "slots"));
@@ -122,7 +114,7 @@ static int run_cases(struct run *run, check_progress_fn *on_case, void *user_dat
         if ((check_case->kind && check_case->kind != kind) || !is_wanted(run->options, check_case))
             continue;
         on_case(check_case->name, user_data);
-        failed = run_child(run, check_case, case_process_run, &work, NULL);
+        failed = run_child(run, check_case, case_process_run, &work);
     }
     return failed;
 }
@@ -130,11 +122,10 @@ static int run_cases(struct run *run, check_progress_fn *on_case, void *user_dat
 /* Deletes the deployments of the live cases, and then the directory that has their records. */
 static int clean_up(struct run *run)
 {
-    struct child_end end = { 0 };
+    AUTO_CHILD_END struct child_end end = { 0 };
     bool is_left = run->options->is_live &&
                    (child_fork(live_remove, &run->subject, run->options->timeout_ms * LIVE_STEPS_MAX, &end, NULL) ||
                     end.exit_code);
-    child_end_clear(&end);
     if (!is_left) {
         directory_remove(run->directory, NULL);
         return 0;
@@ -210,8 +201,7 @@ json_object *check_run(const char *file, const struct check_options *options, ch
     free(run.directory);
     json_object_put(run.subject.config);
     json_object_put(run.subject.spec);
-    if (!failed)
-        return run.document;
-    json_object_put(run.document);
-    return NULL;
+    if (failed)
+        json_object_put(STEAL(run.document));
+    return run.document;
 }

@@ -77,10 +77,8 @@ static bool plan(struct scene *scene)
     AUTO_JSON json_object *choices = choices_for(spec);
     error = NULL;
     scene->spec = choices ? bootstrap_resolve(spec, choices, &error) : NULL;
-    if (!scene->spec) {
-        check_fail_error(check, "plan", error);
-        return false;
-    }
+    if (!scene->spec)
+        return check_fail_error(check, "plan", error);
     if (add_secret_variables(scene->spec))
         return check_no_memory(check);
     scene->secrets = check_secrets(check, scene->deployment, scene->spec, choices);
@@ -227,9 +225,9 @@ static json_object *metrics_request(struct scene *scene)
 {
     static const char *const names[] = { "cpu_utilization", "memory_usage", "disk_io", "network_traffic" };
     AUTO_JSON json_object *request = check_request(scene->check, scene->rehearsal.deployment);
-    json_object *metrics = json_object_new_array();
+    json_object *metrics = json_set_new_array(request, "metrics");
     int64_t now_ms = clock_now_ms();
-    int failed = json_set(request, "metrics", metrics);
+    int failed = 0;
     for (size_t i = 0; !failed && i < ARRAY_COUNT(names); i++)
         failed = json_add_string(metrics, names[i]);
     if (failed || json_set_int(request, "start_ms", now_ms - 60000) ||
@@ -340,9 +338,8 @@ static bool judge(struct check *check, const char *slot, const struct operation_
     bool waits = memories_error_retryable(answer->error) && answer->error->retry_after_ms;
     if (!answer->error || waits || memories_error_code(answer->error) == allowed)
         return true;
-    check_fail(check, slot, NULL, "%s, it failed with %s: %s", when,
-               memories_code_name(memories_error_code(answer->error)), memories_error_message(answer->error));
-    return false;
+    return check_fail(check, slot, NULL, "%s, it failed with %s: %s", when,
+                      memories_code_name(memories_error_code(answer->error)), memories_error_message(answer->error));
 }
 
 /* A batch that was cancelled before it began may be finished at once, but must not set more and more going. */

@@ -7,7 +7,7 @@
 #include "core/loader/slot.h"
 #include "sdk/check/check.h"
 
-static const struct {
+static const struct importance {
     const char *name;
     const char *need;
     const char *without;
@@ -41,14 +41,11 @@ static const struct {
 
 static int describe_slot(json_object *entry, const struct plugin *plugin, const struct slot *slot)
 {
-    const char *need = slot->required ? "required" : "optional", *without = NULL;
-    for (size_t i = 0; i < ARRAY_COUNT(optional); i++)
-        if (!strcmp(optional[i].name, slot->name)) {
-            need = optional[i].need;
-            without = optional[i].without;
-        }
-    return json_set_string(entry, "name", slot->name) || json_set_string(entry, "need", need) ||
-           json_set_bool(entry, "present", slot_is_filled(plugin, slot)) || json_set_string(entry, "without", without);
+    const struct importance *known = ARRAY_FIND(optional, ARRAY_COUNT(optional), name, slot->name);
+    const char *need = known ? known->need : slot->required ? "required" : "optional";
+    return json_fill(entry, JSON_TEXT("name", slot->name), JSON_TEXT("need", need),
+                     JSON_BOOL("present", slot_is_filled(plugin, slot)),
+                     JSON_TEXT("without", known ? known->without : NULL));
 }
 
 json_object *check_slots(const struct plugin *plugin)

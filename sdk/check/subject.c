@@ -72,11 +72,10 @@ static int plan_spec(struct check_subject *subject, const struct check_options *
     if (failed)
         return failed;
     if (end.exit_code)
-        failed = error_set(error, MEMORIES_INVALID, "topology %s can't plan %s: %s", config->topology, config->file,
-                           *end.report ? end.report : "its process ended");
-    else if (!(subject->spec = json_parse(end.report, "the spec", error)))
-        failed = MEMORIES_INTERNAL;
-    return failed;
+        return error_set(error, MEMORIES_INVALID, "topology %s can't plan %s: %s", config->topology, config->file,
+                         *end.report ? end.report : "its process ended");
+    subject->spec = json_parse(end.report, "the spec", error);
+    return subject->spec ? 0 : MEMORIES_INTERNAL;
 }
 
 int subject_read(struct check_subject *subject, const struct check_options *options, memories_error **error)

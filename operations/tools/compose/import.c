@@ -216,8 +216,7 @@ char *compose_import(const char *base, const char *path, memories_error **error)
     begin(&import, path);
     json_object *file = import.error ? NULL : convert(&import);
     char *text = file ? answer(&import, file) : NULL;
-    if (import.error)
-        error_move(error, import.error);
+    error_move(error, import.error);
     return text;
 }
 

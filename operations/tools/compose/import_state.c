@@ -20,9 +20,8 @@ void import_fail(struct import *import, const char *key, const char *hint, const
     import_check(import, !message);
     if (import->error)
         return;
-    error_set(&import->error, MEMORIES_INVALID, "%s", message ? message : "");
+    error_with_hint(&import->error, MEMORIES_INVALID, hint, "%s", message ? message : "");
     error_where(&import->error, "%s%s%s", import->file, *key ? ": " : "", key);
-    error_hint(&import->error, "%s", hint);
 }
 
 void import_note(struct import *import, const char *key, const char *hint, const char *format, ...)

@@ -247,9 +247,8 @@ static int add_response(json_object *list, const struct memories_http_response *
 static int fill_http(json_object *line, const struct memories_http_request *const *requests, size_t count,
                      const struct memories_http_response **responses)
 {
-    json_object *asked = json_object_new_array(), *answered = json_object_new_array();
-    int failed = json_set(line, "requests", asked);
-    failed |= json_set(line, "responses", answered);
+    json_object *asked = json_set_new_array(line, "requests"), *answered = json_set_new_array(line, "responses");
+    int failed = !asked || !answered;
     for (size_t i = 0; !failed && i < count; i++)
         failed = add_request(asked, requests[i]) || (responses && add_response(answered, responses[i]));
     return failed;
@@ -436,18 +435,11 @@ static struct decorator *make_trace(const struct plugin *plugin, void *data, mem
         return error_null(error);
     }
     trace->decorator.call = trace_call;
-    trace->fd = *(int *)data;
+    trace->fd = (int)(intptr_t)data;
     return &trace->decorator;
 }
 
 int trace_plugin(const char *name, int fd, memories_error **error)
 {
-    int *kept = malloc(sizeof *kept);
-    if (!kept)
-        return error_no_memory(error);
-    *kept = fd;
-    int failed = loader_decorate(name, make_trace, kept, error);
-    if (failed)
-        free(kept);
-    return failed;
+    return loader_decorate(name, make_trace, (void *)(intptr_t)fd, error);
 }

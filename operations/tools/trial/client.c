@@ -18,8 +18,7 @@
 static int read_pem(json_object *variables, const char *name, char **pem, memories_error **error)
 {
     const char *path = json_get_string(variables, name);
-    size_t bytes;
-    *pem = path ? file_read(path, PEM_BYTES_MAX, &bytes, error) : NULL;
+    *pem = path ? file_read(path, PEM_BYTES_MAX, NULL, error) : NULL;
     return path && !*pem ? MEMORIES_FAILED : 0;
 }
 

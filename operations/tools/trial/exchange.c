@@ -66,8 +66,7 @@ static int set_action(json_object *entry, struct anonymous *anonymous, const cha
     if (!space)
         return set_text(entry, "action", anonymous, action, ANONYMOUS_TERM);
     AUTO_FREE char *path = anonymous_text(anonymous, space + 1, ANONYMOUS_SENT);
-    AUTO_FREE char *text = path ? text_format("%.*s %s", (int)(space - action), action, path) : NULL;
-    return !text || json_set_string(entry, "action", text);
+    return !path || json_set_format(entry, "action", "%.*s %s", (int)(space - action), action, path);
 }
 
 /* The others log in, ask for this machine's address, or have their credentials in the URL. */

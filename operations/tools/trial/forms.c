@@ -140,12 +140,10 @@ size_t form_host(const char *text)
                                          "*.mil",        "*.biz",   "*.info", "*.app", "*.dev",     "*.cloud",
                                          "*.internal",   "*.local", "*.corp", "*.lan", "ip-[0-9]*", NULL };
     static const char *const files[] = { "*.md", "*.sh", "*.py", "*.so", "*.gz", "*.db", NULL };
-    char name[HOST_BYTES_MAX + 1];
     size_t length = is_alphanumeric(*text) ? without_stop(text, span(text, "-_.")) : 0;
     if (!length || length > HOST_BYTES_MAX)
         return 0;
-    memcpy(name, text, length);
-    name[length] = '\0';
+    const char *name = SHORT_TEXT(HOST_BYTES_MAX + 1, "%.*s", (int)length, text);
     return form_matches(name, hosts) && !form_matches(name, files) ? length : 0;
 }
 

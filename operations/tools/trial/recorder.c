@@ -83,20 +83,11 @@ static int keep(struct recorder *recorder, json_object *entries, json_object *en
 
 /* ---- Calls of slots ---- */
 
-struct address_key {
-    char text[24];
-};
-
-static struct address_key key_of(const void *address)
-{
-    struct address_key key;
-    snprintf(key.text, sizeof key.text, "%" PRIxPTR, (uintptr_t)address);
-    return key;
-}
+#define KEY_OF(address) SHORT_TEXT(24, "%" PRIxPTR, (uintptr_t)(address))
 
 static int64_t index_of(const struct recorder *recorder, const void *address)
 {
-    return json_get_int(recorder->indexes, key_of(address).text, -1);
+    return json_get_int(recorder->indexes, KEY_OF(address), -1);
 }
 
 static int set_parsed(json_object *object, const char *name, const char *text)
@@ -135,7 +126,7 @@ static int64_t note_slot(struct recorder *recorder, const struct memories_call *
                      call->invocation->opened ? index : index_of(recorder, call->invocation->instance)) ||
         (request && json_set_new(entry, "request", anonymous_document(recorder->anonymous, request, ANONYMOUS_SENT))) ||
         share(recorder->slots, entry, "request", "same_request_as") || is_tight(recorder, entry) ||
-        keep(recorder, recorder->slots, entry) || json_set_int(recorder->indexes, key_of(call).text, index);
+        keep(recorder, recorder->slots, entry) || json_set_int(recorder->indexes, KEY_OF(call), index);
     return failed ? -1 : index;
 }
 
@@ -159,11 +150,11 @@ static void on_return(struct http_observer *observer, const struct memories_call
     void **opened = code ? NULL : call->invocation->opened;
     LOCK_SCOPE(&recorder->lock);
     int64_t index = opened ? note_slot(recorder, call, clock_monotonic_ms()) : index_of(recorder, call);
-    json_object_object_del(recorder->indexes, key_of(call).text);
+    json_object_object_del(recorder->indexes, KEY_OF(call));
     if (index >= 0)
         note_outcome(recorder, json_at(recorder->slots, (size_t)index), call, code);
     if (opened)
-        json_set_int(recorder->indexes, key_of(*opened).text, index);
+        json_set_int(recorder->indexes, KEY_OF(*opened), index);
 }
 
 /* ---- Calls to the cloud ---- */

@@ -206,13 +206,12 @@ void case_old_core(struct check *check)
  * use later what it has kept. */
 void case_borrowed(struct check *check)
 {
-    struct scene scene;
     probe.lend = true;
     probe.http = check->plugin->kind == MEMORIES_PLUGIN_TOPOLOGY ? PROBE_HTTP_RUBBISH : PROBE_HTTP_REAL;
     for (int i = 0; i < 2; i++) {
+        AUTO_SCENE struct scene scene;
         if (scene_begin(&scene, check, "borrowed"))
             scene_live(&scene, ask_all);
-        scene_end(&scene);
     }
 }
 

@@ -58,15 +58,14 @@ static bool is_of_the_core(const char *library)
 
 static void check_exports(struct check *check, const struct elf *elf)
 {
-    struct buffer others = { 0 };
+    AUTO_BUFFER struct buffer others = { 0 };
     size_t count = 0;
     for (size_t i = 0; i < elf->exported_count; i++)
         if (!strstr(elf->exported[i], "memories_plugin_query") && count++ < 5)
             buffer_printf(&others, "%s%s", count > 1 ? ", " : "", elf->exported[i]);
-    AUTO_FREE char *names = buffer_take(&others);
     if (count)
         check_advise(check, NULL, "compile with -fvisibility=hidden: two plugins may use one name for different things",
-                     "it exports %zu symbols besides its entry point: %s%s", count, names ? names : "",
+                     "it exports %zu symbols besides its entry point: %s%s", count, others.failed ? "" : others.data,
                      count > 5 ? ", …" : "");
 }
 

@@ -138,9 +138,9 @@ static bool tokens_stay_apart(struct rehearsal *rehearsal)
     const struct object *one = model_node(rehearsal, 0), *other = model_node(rehearsal, 1);
     if (!other || !one->outputs || !json_equal(one->outputs, other->outputs))
         return true;
-    check_fail(rehearsal->check, "create", "compare whole tokens, or shorten them by a hash",
-               "%s and %s are one object; their tokens share the first %d digits", one->key, other->key, SHARED_DIGITS);
-    return false;
+    return check_fail(rehearsal->check, "create", "compare whole tokens, or shorten them by a hash",
+                      "%s and %s are one object; their tokens share the first %d digits", one->key, other->key,
+                      SHARED_DIGITS);
 }
 
 void case_create_again(struct check *check)

@@ -25,9 +25,7 @@ struct trial {
 
 static bool holds(struct trial *trial, bool condition, const char *fault)
 {
-    if (!condition)
-        check_fail(trial->check, "objects", "see \"Objects\" in documents.md", "%s", fault);
-    return condition;
+    return condition || check_fail(trial->check, "objects", "see \"Objects\" in documents.md", "%s", fault);
 }
 
 static bool succeeds(struct trial *trial, memories_error *error)

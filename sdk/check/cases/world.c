@@ -73,16 +73,14 @@ _Static_assert(sizeof LONG_NAME("1") == 64, "the longest name of a node");
 static void live_side_by_side(struct check *check, const char *id, const char *other_id)
 {
     static const char *const names[] = { LONG_NAME("1"), LONG_NAME("2"), NULL };
-    struct rehearsal one, other;
-    bool good = rehearsal_begin_with(&one, check, "names", id, names) && create_all(&one);
-    if (good) {
-        if (rehearsal_begin_with(&other, check, "names", other_id, names) &&
-            (!watch_is_self_contained() || model_holds(&other, "before anything of it was created")) &&
-            create_all(&other) && model_holds(&one, "after one with a similar id was created") && destroy_all(&other))
-            model_holds(&one, "after one with a similar id was deleted");
-        rehearsal_end(&other);
-    }
-    rehearsal_end(&one);
+    AUTO_REHEARSAL struct rehearsal one;
+    if (!rehearsal_begin_with(&one, check, "names", id, names) || !create_all(&one))
+        return;
+    AUTO_REHEARSAL struct rehearsal other;
+    if (rehearsal_begin_with(&other, check, "names", other_id, names) &&
+        (!watch_is_self_contained() || model_holds(&other, "before anything of it was created")) &&
+        create_all(&other) && model_holds(&one, "after one with a similar id was created") && destroy_all(&other))
+        model_holds(&one, "after one with a similar id was deleted");
 }
 
 void case_names(struct check *check)
@@ -120,10 +118,8 @@ void case_large_batch(struct check *check)
     const char *names[LARGE_BATCH + 1] = { NULL };
     struct batch_request off = { .slot = "power", .known = true, .record = true };
     struct rehearsal rehearsal;
-    for (unsigned i = 0; i < LARGE_BATCH; i++) {
-        snprintf(texts[i], sizeof texts[i], "node%u", i + 1);
-        names[i] = texts[i];
-    }
+    for (unsigned i = 0; i < LARGE_BATCH; i++)
+        names[i] = text_write(texts[i], sizeof texts[i], "node%u", i + 1);
     bool good = rehearsal_begin(&rehearsal, check, "small") && rehearsal_is_free(&rehearsal);
     if (good && !(good = has_room(&rehearsal, names)))
         check_not_applicable(check, "prepare refuses so many nodes");
