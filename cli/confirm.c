@@ -41,8 +41,7 @@ bool confirm_ask(const char *format, ...)
         return false;
     struct wrap wrap;
     FILE *out = wrap_begin(&wrap, stderr, WRAP_MESSAGE);
-    fputs("memories: ", out);
-    text_put(out, question);
+    text_put_after(out, "memories: ", question);
     fputs(" [y/N] ", out);
     wrap_end(&wrap);
     free(question);

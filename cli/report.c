@@ -50,8 +50,7 @@ void print_lines(FILE *stream, const char *lines)
         if (!line)
             return;
         text_strip_colours(line);
-        fputs("  ", stream);
-        text_put(stream, line);
+        text_put_after(stream, "  ", line);
         fputc('\n', stream);
         lines += length + (lines[length] == '\n');
     }
@@ -77,20 +76,15 @@ static void print_one(const memories_error *error)
     FILE *out = wrap_begin(&wrap, stderr, WRAP_MESSAGE);
     fputs(ERROR_LEAD, out);
     if (where) {
-        fputs(screen_colour(stderr, COLOUR_BOLD), out);
-        text_put(out, where);
+        text_put_after(out, screen_colour(stderr, COLOUR_BOLD), where);
         fprintf(out, ":%s ", screen_colour(stderr, COLOUR_NONE));
     }
     text_put(out, memories_error_message(error));
-    if (cause) {
-        fputs(": ", out);
-        text_put(out, cause);
-    }
+    text_put_after(out, ": ", cause);
     if (memories_error_http_status(error))
         fprintf(out, " (HTTP %d)", memories_error_http_status(error));
     if (request) {
-        fputs(" (request id ", out);
-        text_put(out, request);
+        text_put_after(out, " (request id ", request);
         fputc(')', out);
     }
     fputc('\n', out);

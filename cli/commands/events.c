@@ -21,36 +21,27 @@ static void print_entry(FILE *out, json_object *entry)
     if (text_equals(event, "remark") && json_get_string(detail, "program") && json_get_string(detail, "text")) {
         /* "agent: replacing node2, which has been lost for 2m" */
         text_put(out, json_get_string(detail, "program"));
-        fputs(": ", out);
-        text_put(out, json_get_string(detail, "text"));
+        text_put_after(out, ": ", json_get_string(detail, "text"));
         fputc('\n', out);
         return;
     }
     text_put(out, event ? event : "-");
     if (key && state) {
-        fputc(' ', out);
-        text_put(out, key);
+        text_put_after(out, " ", key);
         fprintf(out, ": %s", !strcmp(state, "intent") ? "begun" : state);
     }
-    if (actor && (!key || !state || json_says(entry, "event", "action"))) {
-        fputs(" by ", out);
-        text_put(out, actor);
-    }
+    if (actor && (!key || !state || json_says(entry, "event", "action")))
+        text_put_after(out, " by ", actor);
     if (json_get(detail, "release"))
         fprintf(out, ": to release %lld", (long long)json_object_get_int64(json_get(detail, "release")));
     json_object *keys = json_get_array(detail, "changed_keys");
-    for (size_t i = 0; keys && i < json_object_array_length(keys); i++) {
-        fputs(i ? ", " : ": ", out);
-        text_put(out, json_object_get_string(json_object_array_get_idx(keys, i)));
-    }
+    for (size_t i = 0; keys && i < json_object_array_length(keys); i++)
+        text_put_after(out, i ? ", " : ": ", json_object_get_string(json_object_array_get_idx(keys, i)));
     if (!message && json_says(entry, "event", "backup"))
         message = json_get_string(detail, "file");
     if (!message && json_get(detail, "archive") && json_says(entry, "event", "restore"))
         message = json_get_string(detail, "created_at");
-    if (message) {
-        fputs(": ", out);
-        text_put(out, message);
-    }
+    text_put_after(out, ": ", message);
     fputc('\n', out);
 }
 

@@ -24,14 +24,11 @@ static void print_alike(json_object *notes, size_t first)
         json_object *other = json_object_array_get_idx(notes, i);
         if (!json_get_string(other, "key") || !says_the_same(note, other))
             continue;
-        fputs(i > first ? ", " : "", out);
-        text_put(out, json_get_string(other, "key"));
+        text_put_after(out, i > first ? ", " : "", json_get_string(other, "key"));
         json_object_object_del(other, "key");
     }
-    fputs(": ", out);
-    text_put(out, json_get_string(note, "text"));
-    fputs("\n  hint: ", out);
-    text_put(out, json_get_string(note, "hint"));
+    text_put_after(out, ": ", json_get_string(note, "text"));
+    text_put_after(out, "\n  hint: ", json_get_string(note, "hint"));
     fputc('\n', out);
     wrap_end(&wrap);
 }

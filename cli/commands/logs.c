@@ -69,8 +69,7 @@ static void print_line(struct printer *printer, const struct line *line)
     if (line->origin) {
         unsigned width = text_columns(line->origin);
         printer->width = MAX(printer->width, width);
-        fputs(screen_colour(stdout, colours[line->hue % ARRAY_COUNT(colours)]), stdout);
-        text_put(stdout, line->origin);
+        text_put_after(stdout, screen_colour(stdout, colours[line->hue % ARRAY_COUNT(colours)]), line->origin);
         text_pad(stdout, printer->width - width);
         printf(" |%s ", screen_colour(stdout, COLOUR_NONE));
     }

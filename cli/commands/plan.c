@@ -143,10 +143,8 @@ static void tree_print_below(const struct tree *tree, size_t first, const char *
 static void print_names(FILE *out, json_object *names, const char *before, const char *after)
 {
     size_t count = names ? json_object_array_length(names) : 0;
-    for (size_t i = 0; i < count; i++) {
-        fputs(i ? ", " : before, out);
-        text_put(out, json_object_get_string(json_object_array_get_idx(names, i)));
-    }
+    for (size_t i = 0; i < count; i++)
+        text_put_after(out, i ? ", " : before, json_object_get_string(json_object_array_get_idx(names, i)));
     if (count)
         fputs(after, out);
 }
@@ -173,8 +171,8 @@ static void print_restarts(FILE *out, json_object *plan)
     for (size_t i = 0; restarts && i < json_object_array_length(restarts); i++) {
         json_object *restart = json_object_array_get_idx(restarts, i), *before = turn;
         json_object_object_get_ex(restart, "turn", &turn);
-        fputs(!i ? "restart " : json_object_equal(turn, before) ? ", " : ", then ", out);
-        text_put(out, json_get_string(restart, "node"));
+        const char *lead = !i ? "restart " : json_object_equal(turn, before) ? ", " : ", then ";
+        text_put_after(out, lead, json_get_string(restart, "node"));
     }
     if (turn)
         fputc('\n', out);
@@ -209,16 +207,12 @@ static void print_keys(json_object *plan)
         puts("ship the version on record, which the nodes do not run yet");
 }
 
-static bool has_items(json_object *plan, const char *member)
-{
-    return json_count(json_get(plan, member));
-}
-
 /* Operations are those on resources. A change of services or keys needs none, and "0 operations" would deny it. */
 static void print_heading(json_object *plan, size_t operations)
 {
     const char *id = json_get_string(plan, "deployment_id");
-    bool changes = is_true(plan, "has_effect") || has_items(plan, "config_changes") || has_items(plan, "services");
+    bool changes = is_true(plan, "has_effect") || json_count(json_get(plan, "config_changes")) ||
+                   json_count(json_get(plan, "services"));
     if (operations || !print_is_for_person())
         printf("Plan for %s: %zu operation%s\n", id ? id : "-", operations, operations == 1 ? "" : "s");
     else
@@ -339,7 +333,7 @@ int run_plan(struct program *program)
     else
         code = print_plan(program, plan);
     if (code == EXIT_OK && program_has(program, OPTION_DETAILED_EXITCODE) &&
-        (has_items(plan, "operations") || is_true(plan, "has_effect")))
+        (json_count(json_get(plan, "operations")) || is_true(plan, "has_effect")))
         code = EXIT_CHANGES;
     return code;
 }

@@ -37,8 +37,7 @@ static void print_resources(FILE *stream, json_object *offer)
 {
     json_object *resources = json_get_array(offer, "resources");
     for (size_t i = 0; i < json_count(resources); i++) {
-        fputs(i ? ", " : "", stream);
-        text_put(stream, json_get_string(json_at(resources, i), "title"));
+        text_put_after(stream, i ? ", " : "", json_get_string(json_at(resources, i), "title"));
         fprintf(stream, " (%lld)", (long long)json_get_int(json_at(resources, i), "count", 0));
     }
 }
@@ -56,15 +55,11 @@ static void print_planned_stage(FILE *stream, json_object *stage)
     const char *refusal = json_get_string(json_get(stage, "error"), "message");
     fprintf(stream, "%s: %s. ", json_get_string(stage, "stage"), json_get_string(stage, "summary"));
     if (refusal) {
-        fputs("It will not be tried: ", stream);
-        text_put(stream, refusal);
+        text_put_after(stream, "It will not be tried: ", refusal);
     } else {
         text_put(stream, json_get_string(stage, "name"));
         const char *app = json_get_string(stage, "app_name");
-        if (app) {
-            fputs(" and ", stream);
-            text_put(stream, app);
-        }
+        text_put_after(stream, " and ", app);
         fputs(app ? " have: " : " has: ", stream);
         print_resources(stream, stage);
     }
@@ -93,8 +88,7 @@ static void print_offer(json_object *offer)
         json_each(stages, stage)
             print_planned_stage(stream, stage);
     } else {
-        fputs("A trial makes the deployment ", stream);
-        text_put(stream, json_get_string(offer, "name"));
+        text_put_after(stream, "A trial makes the deployment ", json_get_string(offer, "name"));
         fputs(", one node with: ", stream);
         print_resources(stream, offer);
         fputs(".\nIt stops, starts and changes it, and removes all of it again.\n", stream);

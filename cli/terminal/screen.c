@@ -158,6 +158,14 @@ void text_put(FILE *stream, const char *text)
     put_columns(stream, text, UINT_MAX);
 }
 
+void text_put_after(FILE *stream, const char *lead, const char *text)
+{
+    if (!text)
+        return;
+    fputs(lead, stream);
+    text_put(stream, text);
+}
+
 void text_put_line(FILE *stream, const char *lead, const char *text)
 {
     struct wrap wrap;

@@ -49,6 +49,8 @@ unsigned text_columns(const char *text);
 unsigned text_fit(FILE *stream, const char *text, unsigned columns);
 /* Writes a whole text, without control characters. */
 void text_put(FILE *stream, const char *text);
+/* The same behind `lead`, which is written as it is; nothing at all if the text is NULL. */
+void text_put_after(FILE *stream, const char *lead, const char *text);
 /* Writes a line of a message: `lead` as it is, then the text without control characters. On a terminal it is broken
  * between words. */
 void text_put_line(FILE *stream, const char *lead, const char *text);

@@ -82,9 +82,8 @@ static int hold_up(struct session *used, const char *user, const char *why, bool
 static int hand_over(struct session *used, bool cuts_off, memories_error **error)
 {
     AUTO_JSON json_object *users = uses_find_users(used);
-    for (size_t i = 0; i < json_count(users); i++) {
+    json_each(users, user) {
         AUTO_ERROR memories_error *problem = NULL;
-        json_object *user = json_at(users, i);
         if (!lags(user, used->record))
             continue;
         session_printf(used, MEMORIES_EVENT_PHASE, "rotate", "handing %s its password", uses_name_of(user));

@@ -47,10 +47,8 @@ static void add_finding(struct findings *findings, const char *path, const char 
 static const char *misplaced_key(const struct schema_problem *problem)
 {
     static const char *const paths[] = { "config.topology", "config.provider", "config.name" };
-    for (size_t i = 0; problem->is_unknown_key && i < ARRAY_COUNT(paths); i++)
-        if (!strcmp(problem->path, paths[i]))
-            return strchr(paths[i], '.') + 1;
-    return NULL;
+    bool is_misplaced = problem->is_unknown_key && text_is_among(problem->path, paths, ARRAY_COUNT(paths));
+    return is_misplaced ? strchr(problem->path, '.') + 1 : NULL;
 }
 
 /* A hint that knows more than the schema's, or NULL. New string. */

@@ -8,6 +8,7 @@
 #include <string.h>
 #include <yaml.h>
 
+#include "common/base/array.h"
 #include "common/base/encoding.h"
 #include "common/base/text.h"
 #include "common/base/variadic.h"
@@ -111,7 +112,7 @@ static bool fail_at_odd_colon(struct reader *reader, size_t line)
 /* The hint for an error of libyaml that people may not understand; NULL for other errors. */
 static const char *advise_syntax(const char *problem)
 {
-    static const struct {
+    static const struct advice {
         const char *problem, *hint;
     } hints[] = {
         { "mapping values are not allowed in this context", "text with a colon and a space in it needs quotes" },
@@ -122,10 +123,8 @@ static const char *advise_syntax(const char *problem)
         { "found unexpected end of stream", "a quotation mark is not closed" },
         { "found unknown escape character", "text in single quotes has no escapes" },
     };
-    for (size_t i = 0; i < ARRAY_COUNT(hints); i++)
-        if (!strcmp(problem, hints[i].problem))
-            return hints[i].hint;
-    return NULL;
+    const struct advice *advice = ARRAY_FIND(hints, ARRAY_COUNT(hints), problem, problem);
+    return advice ? advice->hint : NULL;
 }
 
 static int fail_bytes(struct reader *reader)
@@ -471,15 +470,6 @@ static int read_document(struct reader *reader, bool need_mapping, json_object *
 
 /* ---- Entry ------------------------------------------------------------------------------------------------------- */
 
-static bool is_json(const char *text, size_t bytes)
-{
-    while (bytes && isspace((unsigned char)*text)) {
-        text++;
-        bytes--;
-    }
-    return bytes && *text == '{';
-}
-
 enum origin { FROM_ARGUMENT, FROM_FILE, FROM_FOREIGN_FILE };
 
 static int read_text(const char *text, size_t bytes, const char *name, enum origin origin, json_object **value,
@@ -491,9 +481,9 @@ static int read_text(const char *text, size_t bytes, const char *name, enum orig
         return MEMORIES_INVALID;
     }
     AUTO_FREE char *decoded = encoding_read(text, &bytes);
-    bool needs_joining = decoded && is_json(decoded, bytes);
-    AUTO_FREE char *joined = needs_joining ? surrogates_join(decoded, &bytes) : NULL;
-    text = needs_joining ? joined : decoded;
+    bool is_json = decoded && decoded[strspn(decoded, " \t\n\v\f\r")] == '{';
+    AUTO_FREE char *joined = is_json ? surrogates_join(decoded, &bytes) : NULL;
+    text = is_json ? joined : decoded;
     if (!text)
         return error_no_memory(error);
     struct reader reader = { .text = text,

@@ -19,16 +19,13 @@ static char *lock_path(const memories_context *context)
 }
 
 /* A lock of the open file, unlike one of the process, survives when care_lock_is_held closes the same file. */
-static struct flock whole_file(void)
-{
-    return (struct flock){ .l_type = F_WRLCK, .l_whence = SEEK_SET };
-}
+static const struct flock whole_file = { .l_type = F_WRLCK, .l_whence = SEEK_SET };
 
 bool care_lock_is_held(const memories_context *context)
 {
     AUTO_FREE char *path = lock_path(context);
     AUTO_FD int fd = path ? open(path, O_RDONLY | O_CLOEXEC) : -1;
-    struct flock lock = whole_file();
+    struct flock lock = whole_file;
     return fd >= 0 && fcntl(fd, F_OFD_GETLK, &lock) == 0 && lock.l_type != F_UNLCK;
 }
 
@@ -70,7 +67,7 @@ int memories_care_begin(memories_context *context, memories_error **error)
     if (!path)
         return error_no_memory(error);
     AUTO_FD int fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
-    struct flock lock = whole_file();
+    struct flock lock = whole_file;
     if (fd < 0 || fcntl(fd, F_OFD_SETLK, &lock) != 0)
         return refuse(context, path, errno, error);
     context->care_lock_fd = steal_fd(&fd);

@@ -97,8 +97,7 @@ static int make_state_dir(memories_context *context, memories_error **error)
                                directory_make(context->state_dir, 0700, &problem));
     if (!failed)
         return 0;
-    if (!memories_error_hint(problem))
-        error_hint(&problem, "name another directory for what is on record: --state-dir, or MEMORIES_STATE_DIR");
+    error_hint(&problem, "name another directory for what is on record: --state-dir, or MEMORIES_STATE_DIR");
     /* MEMORIES_NOT_FOUND is only for the thing that the caller asked for */
     if (failed == MEMORIES_NOT_FOUND)
         failed = problem->code = MEMORIES_FAILED;
@@ -170,28 +169,18 @@ char *context_secrets_directory(const memories_context *context, const char *dep
     return text_format("%s/secrets/%s", context->state_dir, deployment);
 }
 
-static const char *event_name(uint32_t kind)
-{
-    static const char *const names[] = { NULL, "phase", "started", "progress", "done", "failed", "retry", "warning",
-                                         "log" };
-    return kind < ARRAY_COUNT(names) ? names[kind] : NULL;
-}
-
 static char *event_json(const struct memories_event *event, const memories_error *error)
 {
-    AUTO_JSON json_object *json = json_object_new_object();
-    json_set_string(json, "event", event_name(event->kind));
-    const struct {
-        const char *name, *value;
-    } parts[] = { { "deployment_id", event->deployment },
-                  { "operation", event->operation },
-                  { "key", event->key },
-                  { "type", event->type },
-                  { "text", event->text } };
-    for (size_t i = 0; i < ARRAY_COUNT(parts); i++)
-        json_set_optional_string(json, parts[i].name, parts[i].value);
-    json_fill(json, JSON_INT("done", event->done), JSON_INT("total", event->total),
-              JSON_NEW("progress", json_new_double(event->progress)));
+    static const char *const kinds[] = { NULL,     "phase", "started", "progress", "done",
+                                         "failed", "retry", "warning", "log" };
+    AUTO_JSON json_object *json = json_build(
+        JSON_TEXT("event", event->kind < ARRAY_COUNT(kinds) ? kinds[event->kind] : NULL),
+        JSON_OPTIONAL_TEXT("deployment_id", event->deployment), JSON_OPTIONAL_TEXT("operation", event->operation),
+        JSON_OPTIONAL_TEXT("key", event->key), JSON_OPTIONAL_TEXT("type", event->type),
+        JSON_OPTIONAL_TEXT("text", event->text), JSON_INT("done", event->done), JSON_INT("total", event->total),
+        JSON_NEW("progress", json_new_double(event->progress)));
+    if (!json)
+        return NULL;
     if (event->bytes_total)
         json_fill(json, JSON_INT("bytes_done", (int64_t)event->bytes_done),
                   JSON_INT("bytes_total", (int64_t)event->bytes_total));
@@ -208,13 +197,12 @@ void context_emit(memories_context *context, const struct memories_event *event,
     struct memories_event complete = *event;
     complete.size = sizeof complete;
     complete.text = event->text ? event->text : "";
-    pthread_mutex_lock(&context->event_lock);
+    LOCK_SCOPE(&context->event_lock);
     progress_count(&context->progress, run, &complete);
     AUTO_FREE char *text = event_json(&complete, error);
     complete.json = text;
     if (text) /* without memory an event may be lost, and the work goes on */
         context->on_event(&complete, context->user_data);
-    pthread_mutex_unlock(&context->event_lock);
 }
 
 void context_expect(memories_context *context, int64_t ahead_ms)

@@ -321,16 +321,11 @@ static int watch_answers(struct watch *watch, json_object *answer, memories_erro
 
 /* ---- Each answer ---- */
 
-static void drop_ignored(const struct watch *watch, json_object *programs)
-{
-    for (size_t i = watch->ignored ? json_count(programs) : 0; i--;)
-        if (json_get(watch->ignored, json_get_string(json_object_array_get_idx(programs, i), "node")))
-            json_object_array_del_idx(programs, i, 1);
-}
-
 static int judge(struct watch *watch, json_object *answer, json_object *programs, memories_error **error)
 {
-    drop_ignored(watch, programs);
+    for (size_t i = watch->ignored ? json_count(programs) : 0; i--;)
+        if (json_get(watch->ignored, json_get_string(json_at(programs, i), "node")))
+            json_object_array_del_idx(programs, i, 1);
     json_object *youngest = NULL;
     int64_t left_ms = 0, steady_ms = json_get_int(answer, "steady_ms", 0);
     if (!json_count(programs) && !steady_ms && json_get(answer, "watch_ms"))

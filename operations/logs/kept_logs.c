@@ -81,8 +81,7 @@ static char *write_kept(const struct session *session, const char *text, size_t 
 {
     AUTO_FREE char *directory = text_format("%s/failed", session->context->state_dir);
     AUTO_FREE char *path = directory ? text_format("%s/%s.log", directory, session->id) : NULL;
-    AUTO_ERROR memories_error *problem = NULL;
-    if (!path || directory_make(directory, 0700, &problem) || file_write(path, text, bytes, 0600, false, &problem))
+    if (!path || directory_make(directory, 0700, NULL) || file_write(path, text, bytes, 0600, false, NULL))
         return NULL;
     remove_oldest(directory);
     return STEAL(path);

@@ -75,11 +75,10 @@ static int add_topology_services(struct session *session, json_object *names, me
  * exist any more. */
 static bool has_service(json_object *names, const char *wanted)
 {
-    bool found = false;
-    json_each_member(names, name, value) {
-        found = found || log_is_of_service(wanted, name);
-    }
-    return found;
+    json_each_member(names, name, value)
+        if (log_is_of_service(wanted, name))
+            return true;
+    return false;
 }
 
 static int refuse(const struct session *session, const char *service, json_object *names, memories_error **error)

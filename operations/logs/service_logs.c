@@ -53,12 +53,9 @@ static int read_nodes(struct service_logs *services, memories_error **error)
     }
     if (log_request_write(services->wanted, request))
         return error_no_memory(error);
-    json_object_put(services->request);
-    json_object_put(services->nodes);
-    json_object_put(services->versions);
-    services->request = STEAL(request);
-    services->nodes = STEAL(chosen);
-    services->versions = STEAL(versions);
+    json_replace(&services->request, STEAL(request));
+    json_replace(&services->nodes, STEAL(chosen));
+    json_replace(&services->versions, STEAL(versions));
     return 0;
 }
 
@@ -86,25 +83,18 @@ static int ask_some(struct service_logs *services, size_t first, json_object *ne
         return error_no_memory(error);
     failed = call_document(topology, &services->environment, "service_logs", topology->ops.topology.service_logs,
                            services->request, &answer, error);
-    json_object *cursor = json_get_object(answer, "cursor");
-    if (!failed && cursor) {
-        json_each_member(cursor, name, value) {
-            /* an answer may repeat the old position of nodes that were asked in another call: only a new position
-             * counts */
-            bool is_new = !json_get(next, name) || !json_equal(value, json_get(services->cursor, name));
-            failed = failed || (is_new && json_set(next, name, json_ref(value)));
-        }
+    json_each_member(failed ? NULL : json_get_object(answer, "cursor"), name, value) {
+        /* an answer may repeat the old position of nodes that were asked in another call: only a new position counts */
+        bool is_new = !json_get(next, name) || !json_equal(value, json_get(services->cursor, name));
+        failed = failed || (is_new && json_set(next, name, json_ref(value)));
     }
     return failed;
 }
 
 int service_logs_ask(struct service_logs *services, const atomic_bool *is_stopped, memories_error **error)
 {
-    int failed = services->wanted->follow ? read_nodes(services, error) : 0;
-    if (failed)
-        return failed;
     AUTO_JSON json_object *next = json_object_new_object();
-    failed = next ? 0 : error_no_memory(error);
+    int failed = !next ? error_no_memory(error) : services->wanted->follow ? read_nodes(services, error) : 0;
     for (size_t i = 0; !failed && i < json_count(services->nodes) && !atomic_load(is_stopped); i += NODES_AT_ONCE)
         failed = ask_some(services, i, next, error);
     if (!failed)

@@ -51,10 +51,9 @@ int bootstrap_effects_add(json_object *lines, json_object *provider, json_object
     bool follows = json_get_bool(provider, "changes_bootstraps", false);
     if (!before || !after)
         return 0;
-    return add_commands(lines, follows, json_get_array(before, "commands"), json_get_array(after, "commands")) ||
-                   add_removed(lines, before, after, "files", "path",
-                               follows ? "is deleted, unless a program has changed it" : NULL, "stays on the node") ||
-                   add_removed(lines, before, after, "packages", "name", NULL, "stays installed")
-               ? MEMORIES_NO_MEMORY
-               : 0;
+    return FIRST_FAILURE(
+        add_commands(lines, follows, json_get_array(before, "commands"), json_get_array(after, "commands")),
+        add_removed(lines, before, after, "files", "path",
+                    follows ? "is deleted, unless a program has changed it" : NULL, "stays on the node"),
+        add_removed(lines, before, after, "packages", "name", NULL, "stays installed"));
 }

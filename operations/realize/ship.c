@@ -1,6 +1,7 @@
 /* ship.c - brings the nodes their shipments, see ship.h */
 #include "operations/realize/ship.h"
 
+#include "common/base/array.h"
 #include "common/base/clock.h"
 #include "common/base/text.h"
 #include "common/product/sites.h"
@@ -381,13 +382,6 @@ static void begin_early(struct delivery *delivery, json_object *nodes, json_obje
     }
 }
 
-static void end_early(struct delivery *delivery)
-{
-    for (size_t i = 0; i < SIDE_BY_SIDE_MAX; i++)
-        if (delivery->early[i])
-            early_offer_end(delivery->early[i], NULL, NULL);
-}
-
 /* Brings each node its shipment, whatever is noted. */
 static int ship_nodes(struct session *session, const struct shipping *shipping, memories_error **error)
 {
@@ -438,7 +432,9 @@ static int ship_nodes(struct session *session, const struct shipping *shipping, 
         if (!failed && (rests || (shipping->takes_turns && delivery.has_restarted)) && i + 1 < json_count(nodes))
             failed = await_turn(session, nodes, i + 1, error);
     }
-    end_early(&delivery);
+    array_each(delivery.early, SIDE_BY_SIDE_MAX, early)
+        if (*early)
+            early_offer_end(*early, NULL, NULL);
     if (failed || !is_whole)
         return failed;
     return session_set_pending(session, PENDING_SHIPPED, stamp_of(session, resources), error);

@@ -14,8 +14,7 @@ const char *kept_address_of(const struct session *session, json_object *resource
 {
     if (!resource || json_says(resource, "state", "lost"))
         return NULL;
-    json_object *type =
-        json_get(json_get(session->provider->description, "resource_types"), json_get_string(resource, "type"));
+    json_object *type = engine_type_of(session->provider, json_get_string(resource, "type"));
     const char *output = json_get_bool(type, "is_balancer", false) ? "address" : plan_static_address(type, "output");
     return json_get_string(json_get(resource, "outputs"), output);
 }

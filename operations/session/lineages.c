@@ -40,10 +40,9 @@ int lineages_keep(struct session *session, json_object *changed, memories_error 
         return 0;
     int64_t revision = session->lease ? lease_revision(session->lease->fence) : record_revision(session->record);
     int failed = store_lineages_replace(session->store, session->id, revision, session->lineages, changed, error);
-    if (failed)
-        return failed;
-    json_replace(&session->lineages, json_ref(changed));
-    return 0;
+    if (!failed)
+        json_replace(&session->lineages, json_ref(changed));
+    return failed;
 }
 
 json_object *lineages_edit(struct session *session, memories_error **error)

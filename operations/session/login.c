@@ -152,8 +152,8 @@ json_object *login_for_tunnel(json_object *node, json_object *words, void *user_
     struct session *session = user_data;
     const struct login_request asked = { node, .is_unattended = true,
                                          .is_new_machine = login_is_new_machine(session, node) };
-    AUTO_JSON json_object *request = json_object_new_object(), *answer = NULL;
-    if (json_set(request, "command", json_ref(words)))
+    AUTO_JSON json_object *request = json_build(JSON_REF("command", words)), *answer = NULL;
+    if (!request)
         return error_null(error);
     if (ask_slot(session, "tunnel", session->provider->ops.provider.tunnel, request, &asked, &answer, error))
         return NULL;

@@ -43,7 +43,6 @@ static bool is_new_warning(struct session *session, const char *text)
 static void on_plugin_log(const char *plugin, int32_t level, const char *text, void *user_data)
 {
     struct session *session = user_data;
-    (void)plugin;
     if (level > MEMORIES_LOG_WARNING)
         session_say(session, MEMORIES_EVENT_LOG, NULL, text);
     else if (is_new_warning(session, text))
@@ -68,9 +67,7 @@ static void on_engine_event(const struct engine_event *from, void *user_data)
 void session_say(struct session *session, uint32_t kind, const char *operation, const char *text)
 {
     AUTO_FREE char *filtered = filter_text(session, text ? strdup(text) : NULL);
-    struct memories_event event = { .kind = kind, .deployment = session->id, .operation = operation, .text = filtered };
-    if (filtered)
-        context_emit(session->context, &event, 0, NULL);
+    context_say(session->context, kind, session->id, operation, filtered);
 }
 
 void session_printf(struct session *session, uint32_t kind, const char *operation, const char *format, ...)
@@ -283,11 +280,10 @@ static const struct plugin *isolated_provider(struct session *session, memories_
 struct session *session_salvage(memories_context *context, json_object *record, memories_error **error)
 {
     static const struct plugin missing;
-    struct session *session = session_without_plugins(context, record_id(record), record_name(record), error);
-    if (!session || session_use_record(session, json_ref(record), error)) {
-        session_free(session);
+    AUTO_SESSION struct session *session =
+        session_without_plugins(context, record_id(record), record_name(record), error);
+    if (!session || session_use_record(session, json_ref(record), error))
         return NULL;
-    }
     const struct plugin *topology = context_topology(context, record_topology(record), record_config(record), NULL);
     const struct plugin *provider = isolated_provider(session, &session->unopened);
     session->topology = topology ? topology : &missing;
@@ -295,7 +291,7 @@ struct session *session_salvage(memories_context *context, json_object *record, 
     session_limit_silence(session, true);
     session->follows_record = provider && !open_instance(session, record_config(record), &session->unopened);
     session_limit_silence(session, false);
-    return session;
+    return STEAL(session);
 }
 
 int session_require_open(struct session *session, bool needs_topology, memories_error **error)

@@ -114,7 +114,7 @@ static json_object *ask_status(struct session *session, json_object *resources, 
                                json_object *user, memories_error **error)
 {
     AUTO_JSON json_object *request = resources ? session_topology_request(session, "status", resources, error) : NULL;
-    json_object *answer = NULL;
+    AUTO_JSON json_object *answer = NULL;
     if (!request)
         return NULL;
     if ((programs ? add_uptimes(programs, request) : json_set_bool(request, "brief", true)) ||
@@ -136,9 +136,8 @@ static json_object *ask_status(struct session *session, json_object *resources, 
             error_move(error, STEAL(problem));
         return NULL;
     }
-    if (answer && json_object_is_type(answer, json_type_object))
-        return filter_document(session, answer);
-    json_object_put(answer);
+    if (json_object_is_type(answer, json_type_object))
+        return filter_document(session, STEAL(answer));
     error_set(error, MEMORIES_INTERNAL, "topology %s: status gave no document", session->topology->name);
     return NULL;
 }

@@ -434,8 +434,7 @@ const struct replica_ops writer_ops = {
 int replica_compact(struct replica *replica, memories_error **error)
 {
     LOCK_SCOPE(rows_lock(replica->store));
-    int failed = FIRST_FAILURE(replica->is_holder ? flush(replica, error) : 0, compact(replica, error));
-    return failed;
+    return FIRST_FAILURE(replica->is_holder ? flush(replica, error) : 0, compact(replica, error));
 }
 
 static int replace_log(struct replica *replica, int64_t fence, memories_error **error)

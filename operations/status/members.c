@@ -101,13 +101,6 @@ int members_doubt(const struct session *session, json_object *resources, json_ob
 
 /* ---- Nodes without a machine ---- */
 
-static int add_missing(json_object *members, json_object *node)
-{
-    return json_add_object(members, JSON_TEXT("name", json_get_string(node, "name")), JSON_TEXT("role", "unreachable"),
-                           JSON_BOOL("healthy", false), JSON_REF("address", NULL),
-                           JSON_TEXT("message", "the node has not been created"), JSON_TEXT("state", "planned"));
-}
-
 static int tell_missing(const struct session *session, json_object *status, const char *first, size_t count)
 {
     const char *known = json_get_string(status, "message");
@@ -146,7 +139,9 @@ int members_add_missing(const struct session *session, json_object *resources, j
     json_each(nodes, node) {
         if (json_get(present, json_get_string(node, "name")))
             continue;
-        if (add_missing(members, node))
+        if (json_add_object(members, JSON_TEXT("name", json_get_string(node, "name")), JSON_TEXT("role", "unreachable"),
+                            JSON_BOOL("healthy", false), JSON_REF("address", NULL),
+                            JSON_TEXT("message", "the node has not been created"), JSON_TEXT("state", "planned")))
             return MEMORIES_NO_MEMORY;
         first = count++ ? first : json_get_string(node, "name");
     }

@@ -61,9 +61,10 @@ bool check_no_memory(struct check *check)
     return check_fail(check, NULL, NULL, "the check itself is out of memory");
 }
 
-void check_advise(struct check *check, const char *slot, const char *hint, const char *format, ...)
+bool check_advise(struct check *check, const char *slot, const char *hint, const char *format, ...)
 {
     VARIADIC_CALL(format, say_finding, check, "advice", NULL, slot, hint);
+    return true;
 }
 
 void check_skip(struct check *check, const char *format, ...)

@@ -75,13 +75,13 @@ void check_report(int report, const char *format, ...) __attribute__((format(pri
 
 /* The results of a case. check_fail: the plugin breaks the case's rule; check_break: another one. check_advise: it
  * could do something better. check_skip: why nothing could be found out. check_not_applicable: the case does not
- * concern this plugin. slot and hint may be NULL.
+ * concern this plugin. slot and hint may be NULL. A result is false for a failure, and true for advice.
  */
 bool check_fail(struct check *check, const char *slot, const char *hint, const char *format, ...)
     __attribute__((format(printf, 4, 5)));
 void check_break(struct check *check, const char *rule, const char *slot, const char *hint, const char *format, ...)
     __attribute__((format(printf, 5, 6)));
-void check_advise(struct check *check, const char *slot, const char *hint, const char *format, ...)
+bool check_advise(struct check *check, const char *slot, const char *hint, const char *format, ...)
     __attribute__((format(printf, 4, 5)));
 void check_skip(struct check *check, const char *format, ...) __attribute__((format(printf, 2, 3)));
 void check_not_applicable(struct check *check, const char *reason);

@@ -164,20 +164,12 @@ static int complete_failures(const struct outcome *outcome, const char *rule)
     return failed;
 }
 
-/* The outcome as a word, with the reason if there is one. */
-static const char *outcome_word(const struct outcome *outcome, const char **reason)
-{
-    *reason = NULL;
-    if (json_find(outcome->findings, "severity", "failure"))
-        return "failed";
-    *reason = outcome->skip ? outcome->skip : outcome->inapplicable;
-    return outcome->skip ? "skipped" : outcome->inapplicable ? "inapplicable" : "passed";
-}
-
 int outcome_record(const struct outcome *outcome, json_object *document)
 {
     const struct check_case *check_case = outcome->check_case;
-    const char *reason, *word = outcome_word(outcome, &reason);
+    bool has_failed = json_find(outcome->findings, "severity", "failure");
+    const char *reason = has_failed ? NULL : outcome->skip ? outcome->skip : outcome->inapplicable;
+    const char *word = has_failed ? "failed" : outcome->skip ? "skipped" : reason ? "inapplicable" : "passed";
     return complete_failures(outcome, check_case->rule) ||
            json_add_object(json_get(document, "cases"), JSON_TEXT("name", check_case->name),
                            JSON_TEXT("title", check_case->title), JSON_TEXT("rule", check_case->rule),

@@ -45,10 +45,8 @@ static bool resolve_inputs(struct rehearsal *rehearsal, struct object *object)
 {
     memories_error *error = NULL;
     json_object *inputs = NULL;
-    if (reference_resolve(object->lowered, outputs_of, rehearsal, &inputs, &error)) {
-        check_fail_error(rehearsal->check, "create", error);
-        return false;
-    }
+    if (reference_resolve(object->lowered, outputs_of, rehearsal, &inputs, &error))
+        return check_fail_error(rehearsal->check, "create", error);
     json_replace(&object->inputs, inputs);
     return true;
 }
@@ -145,10 +143,8 @@ static bool send_batch(struct rehearsal *rehearsal, const struct batch_request *
     rehearsal_select(rehearsal);
     memories_error *error = NULL;
     if (good && call_batch(check->plugin, &check->environment, request->slot, slot_function(check, request->slot),
-                           rehearsal->instance, pointers, count, answers, &error)) {
-        check_fail_error(check, request->slot, error);
-        good = false;
-    }
+                           rehearsal->instance, pointers, count, answers, &error))
+        good = check_fail_error(check, request->slot, error);
     for (size_t i = 0; texts && i < count; i++) {
         free(texts[i].inputs);
         free(texts[i].outputs);

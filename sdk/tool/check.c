@@ -15,12 +15,6 @@
 
 /* ---- For people -------------------------------------------------------------------------------------------------- */
 
-static void put(FILE *stream, const char *text)
-{
-    if (text)
-        text_put(stream, text);
-}
-
 static void print_heading(json_object *document)
 {
     json_object *plugin = json_get_object(document, "plugin");
@@ -79,15 +73,12 @@ static void print_finding(const char *case_name, json_object *finding)
     fprintf(out, "\n%s%s%s %s: ", screen_colour(stdout, failure ? COLOUR_RED : COLOUR_YELLOW),
             failure ? "failed" : "advice", screen_colour(stdout, COLOUR_NONE), case_name);
     if (slot) {
-        json_object *others = json_get(finding, "other_slots");
-        put(out, slot);
-        json_each_string(others, other) {
-            fputs(", ", out);
-            put(out, other);
-        }
+        text_put(out, slot);
+        json_each_string(json_get(finding, "other_slots"), other)
+            text_put_after(out, ", ", other);
         fputs(": ", out);
     }
-    put(out, json_get_string(finding, "message"));
+    text_put(out, json_get_string_or(finding, "message", ""));
     fputc('\n', out);
     wrap_end(&wrap);
     if (hint)
@@ -161,10 +152,7 @@ static void print_tap(json_object *document)
         const char *outcome = json_get_string(one, "outcome"), *reason = json_get_string(one, "reason");
         printf("%s %zu - %s: %s", strcmp(outcome, "failed") ? "ok" : "not ok", i + 1, json_get_string(one, "name"),
                json_get_string(one, "title"));
-        if (reason) {
-            fputs(" # SKIP ", stdout);
-            put(stdout, reason); /* without newlines */
-        }
+        text_put_after(stdout, " # SKIP ", reason); /* without newlines */
         putchar('\n');
         print_diagnostics(json_get_array(one, "findings"));
     }

@@ -138,14 +138,6 @@ static void print_properties(json_object *properties)
     }
 }
 
-static void print_configuration(json_object *description)
-{
-    json_object *properties = json_get_object(json_get_object(description, "schema"), "properties");
-    if (json_first_entry(properties))
-        puts("Configuration:");
-    print_properties(properties);
-}
-
 static void print_actions(const struct dump *dump)
 {
     static const char *const before_actions[] = { "1.0", "1.1", "1.2", NULL };
@@ -177,7 +169,10 @@ static int print_people(const struct dump *dump)
                 dump->unfit ? memories_error_message(dump->unfit) : "which fits");
     tool_print_field("Libraries", libraries);
     tool_print_field("Resource types", types);
-    print_configuration(dump->description);
+    json_object *properties = json_get_object(json_get_object(dump->description, "schema"), "properties");
+    if (json_first_entry(properties))
+        puts("Configuration:");
+    print_properties(properties);
     print_actions(dump);
     return TOOL_OK;
 }

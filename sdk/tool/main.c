@@ -6,15 +6,6 @@
 #include "cli/terminal/screen.h"
 #include "sdk/tool/tool.h"
 
-/* Writes everything that is buffered. If that fails, the exit code says so. */
-static int finish(int code)
-{
-    if (fflush(stdout) == 0 && !ferror(stdout))
-        return code;
-    fprintf(stderr, "memories-plugin: standard output: can't write: %s\n", strerror(errno));
-    return code == TOOL_OK ? TOOL_PROBLEM : code;
-}
-
 int main(int argc, char **argv)
 {
     screen_setup();
@@ -22,5 +13,9 @@ int main(int argc, char **argv)
     int code = tool_read(&request, argc, argv);
     if (code < 0)
         code = request.command->run(&request);
-    return finish(code);
+    /* Writes everything that is buffered. If that fails, the exit code says so. */
+    if (fflush(stdout) == 0 && !ferror(stdout))
+        return code;
+    fprintf(stderr, "memories-plugin: standard output: can't write: %s\n", strerror(errno));
+    return code == TOOL_OK ? TOOL_PROBLEM : code;
 }

@@ -51,7 +51,7 @@ struct tool_command {
     const char *name;
     const char *arguments; /* "FILE" */
     const char *summary;   /* one sentence without a full stop */
-    const char *details;   /* more sentences for --help, or "" */
+    const char *details;   /* more sentences for --help, or NULL */
     bool options[TOOL_OPTION_COUNT];
     unsigned argument_count;
     int (*run)(const struct tool_request *request);

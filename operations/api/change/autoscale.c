@@ -183,22 +183,13 @@ struct loop {
     memories_context *context;
     const char *id;
     struct memories_autoscale_options options;
-    const char *last;         /* the last reason in the audit trail: one of the literals above, or `refusal` */
+    const char *last; /* the last reason in the audit trail: one of the literals above, or `refusal` */
+    bool is_dry_run, is_once;
     bool ended;               /* the caller's on_decision has asked for the end */
     char *refusal;            /* owned: why the topology refused the last change; NULL: it accepted it */
     int64_t refused;          /* the number of nodes that it refused */
     int64_t refused_until_ms; /* the topology is not asked for this number again before that time */
 };
-
-static bool is_dry_run(const struct loop *loop)
-{
-    return loop->options.flags & MEMORIES_AUTOSCALE_DRY_RUN;
-}
-
-static bool is_once(const struct loop *loop)
-{
-    return loop->options.flags & MEMORIES_AUTOSCALE_ONCE;
-}
 
 static bool acts(const struct decision *decision)
 {
@@ -209,7 +200,7 @@ static bool acts(const struct decision *decision)
 static int record_decision(struct loop *loop, struct session *session, const struct decision *decision,
                            json_object *json, memories_error **error)
 {
-    if (is_dry_run(loop) || (!acts(decision) && loop->last == decision->reason))
+    if (loop->is_dry_run || (!acts(decision) && loop->last == decision->reason))
         return 0;
     loop->last = decision->reason;
     return store_audit_add(session->store, session->id, "autoscale", json, error);
@@ -243,11 +234,11 @@ static int act(struct loop *loop, const struct decision *decision, memories_erro
         return 0;
     int code = memories_error_code(problem);
     /* another process has changed the deployment at the same time; the next look sees the result */
-    if (code == MEMORIES_BUSY && !is_once(loop))
+    if (code == MEMORIES_BUSY && !loop->is_once)
         return 0;
     /* The nodes that would leave can't: the others have no room for their tasks, or data would be lost. This may
      * change, so the loop goes on. */
-    if (code == MEMORIES_CONFLICT && !is_once(loop)) {
+    if (code == MEMORIES_CONFLICT && !loop->is_once) {
         free(loop->refusal);
         loop->refusal = strdup(memories_error_message(problem));
         loop->refused = decision->wanted;
@@ -271,12 +262,12 @@ static int take_turn(struct loop *loop, struct session *session, memories_error 
         return failed;
     if (was_refused(loop, &decision))
         none(&decision, loop->refusal);
-    AUTO_JSON json_object *json = decision_json(&decision, is_dry_run(loop));
+    AUTO_JSON json_object *json = decision_json(&decision, loop->is_dry_run);
     AUTO_FREE char *text = json_text(json);
     failed = text ? record_decision(loop, session, &decision, json, error) : error_no_memory(error);
     if (!failed && loop->options.on_decision)
         loop->ended = loop->options.on_decision(text, loop->options.user_data) != 0;
-    return !failed && acts(&decision) && !is_dry_run(loop) ? act(loop, &decision, error) : failed;
+    return !failed && acts(&decision) && !loop->is_dry_run ? act(loop, &decision, error) : failed;
 }
 
 int memories_autoscale(memories_context *context, const char *id, const struct memories_autoscale_options *options,
@@ -289,6 +280,8 @@ int memories_autoscale(memories_context *context, const char *id, const struct m
                          "memories_autoscale_options", error) ||
         argument_flags(loop.options.flags, MEMORIES_AUTOSCALE_ONCE | MEMORIES_AUTOSCALE_DRY_RUN, error))
         return MEMORIES_INVALID;
+    loop.is_dry_run = loop.options.flags & MEMORIES_AUTOSCALE_DRY_RUN;
+    loop.is_once = loop.options.flags & MEMORIES_AUTOSCALE_ONCE;
     if (!loop.options.interval_s)
         loop.options.interval_s = INTERVAL_S;
     if (!loop.options.period_s)
@@ -296,7 +289,7 @@ int memories_autoscale(memories_context *context, const char *id, const struct m
     for (;;) {
         struct session *session = session_find(context, id, error);
         int failed = session ? take_turn(&loop, session, error) : MEMORIES_FAILED;
-        bool last = failed || loop.ended || is_once(&loop);
+        bool last = failed || loop.ended || loop.is_once;
         if (!last)
             session_wait(session, (int64_t)loop.options.interval_s * 1000);
         session_free(session);

@@ -34,15 +34,9 @@ static const char *status_under_way(const struct change *change, json_object *re
     return !strcmp(goal, "deleted") ? "deleting" : "stopping";
 }
 
-static int refuse_undelete(struct session *session, const struct change *change, memories_error **error)
-{
-    return change->goal && strcmp(change->goal, "deleted") ? session_refuse_deleted(session, error) : 0;
-}
-
 static int require_power(struct session *session, const struct change *change, memories_error **error)
 {
-    bool needs_power = change->goal && !strcmp(change->goal, "stopped");
-    if (!needs_power || session->provider->ops.provider.power)
+    if (change->reason != FOR_STOP || session->provider->ops.provider.power)
         return 0;
     return error_set(error, MEMORIES_UNSUPPORTED, "provider %s can't switch machines off", session->provider->name);
 }
@@ -67,7 +61,7 @@ static int carry_out(struct session *session, const struct change *change, uint3
         failed = FIRST_FAILURE(require_power(session, change, error),
                                deletes || change->reason == FOR_STOP ? session_lock(session, error)
                                                                      : session_enter(session, error),
-                               refuse_undelete(session, change, error));
+                               change->goal && !deletes ? session_refuse_deleted(session, error) : 0);
     if (!failed && change->reason == FOR_DELETE && !(flags & MEMORIES_ALLOW_DATA_LOSS))
         failed = uses_refuse_deletion(session, error);
     if (!failed && change->reason == FOR_STOP)

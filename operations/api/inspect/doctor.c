@@ -19,9 +19,7 @@ static int add_failure(json_object *checks, const char *provider, const memories
 {
     const char *where = memories_error_where(error);
     AUTO_FREE char *text = error_reason(error);
-    return !text || add_check(checks, where ? where : provider, "failed", text, memories_error_hint(error))
-               ? MEMORIES_NO_MEMORY
-               : 0;
+    return !text || add_check(checks, where ? where : provider, "failed", text, memories_error_hint(error));
 }
 
 /* {"provider", "well", "checks"}; new reference. */

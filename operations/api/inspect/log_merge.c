@@ -10,6 +10,7 @@
 
 #include "common/base/array.h"
 #include "common/base/clock.h"
+#include "common/base/io.h"
 #include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
@@ -52,14 +53,11 @@ struct log_merge {
 
 struct log_merge *log_merge_new(const char *directory)
 {
-    struct log_merge *merge = calloc(1, sizeof *merge);
+    AUTO_FREE struct log_merge *merge = calloc(1, sizeof *merge);
     if (!merge)
         return NULL;
     *merge = (struct log_merge){ .directory = strdup(directory), .limit = MEMORY_BYTES, .fd = -1 };
-    if (merge->directory)
-        return merge;
-    free(merge);
-    return NULL;
+    return merge->directory ? STEAL(merge) : NULL;
 }
 
 static void forget_file(struct log_merge *merge)
@@ -132,20 +130,6 @@ static int open_file(struct log_merge *merge, memories_error **error)
     return 0;
 }
 
-static int write_piece(struct log_merge *merge, const char *bytes, size_t count, memories_error **error)
-{
-    while (count) {
-        ssize_t written = TEMP_FAILURE_RETRY(pwrite(merge->fd, bytes, count, merge->file_bytes));
-        if (written <= 0)
-            return error_set_errno(error, errno, "can't write the lines that are to be put in order to %s",
-                                   merge->directory);
-        bytes += written;
-        count -= (size_t)written;
-        merge->file_bytes += written;
-    }
-    return 0;
-}
-
 /* Writes everything in memory to the file, as a sorted piece. */
 static int spill(struct log_merge *merge, memories_error **error)
 {
@@ -162,9 +146,10 @@ static int spill(struct log_merge *merge, memories_error **error)
         length += record_bytes(record);
     }
     off_t begin = merge->file_bytes;
-    int failed = write_piece(merge, sorted, length, error);
-    if (failed)
-        return failed;
+    if (write_all(merge->fd, sorted, length))
+        return error_set_errno(error, errno, "can't write the lines that are to be put in order to %s",
+                               merge->directory);
+    merge->file_bytes += (off_t)length;
     if (!ARRAY_APPEND(merge->pieces, merge->piece_count, (struct piece){ .at = begin, .end = merge->file_bytes }))
         return error_no_memory(error);
     merge->length = merge->count = 0;

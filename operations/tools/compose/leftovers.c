@@ -58,9 +58,7 @@ static const struct advice *advice_on(const char *name)
 
 static bool is_empty(json_object *value)
 {
-    if (json_object_is_type(value, json_type_object))
-        return !json_object_object_length(value);
-    return !compose_text(value) && !json_count(value);
+    return !json_first_entry(value) && !compose_text(value) && !json_count(value);
 }
 
 void leftovers_note(struct import *import, json_object *mapping, const char *key)

@@ -95,14 +95,9 @@ static enum given what_is_given(const char *name, json_object *value)
 
 static json_object *redact(const char *name, json_object *value);
 
-static json_object *redact_variables(json_object *variables)
+static json_object *redact_variable(json_object *value, const char *name, size_t index, const void *unused)
 {
-    AUTO_JSON json_object *copy = json_object_new_object();
-    json_each_member(variables, name, value) {
-        if (json_set(copy, name, value ? json_object_new_string(REDACTED) : NULL))
-            return NULL;
-    }
-    return STEAL(copy);
+    return json_object_new_string(REDACTED);
 }
 
 /* Keeps the program's name, and hides its arguments. */
@@ -119,7 +114,7 @@ static json_object *redact_member(json_object *value, const char *name, size_t i
 {
     switch (what_is_given(name, value)) {
     case GIVEN_VARIABLES:
-        return redact_variables(value);
+        return json_map(value, redact_variable, NULL);
     case GIVEN_WORDS:
         return redact_words(value);
     case GIVEN_CONTENT:
@@ -358,9 +353,8 @@ static void write_enter(const struct trace *trace, const struct invocation *invo
                         const struct memories_call *call)
 {
     AUTO_JSON json_object *line = line_new(trace, call, "enter");
-    int failed = !line || json_set_string(line, "deployment", call->environment->deployment);
-    if (!failed && invocation->request)
-        failed = set_text(line, "request", invocation->request);
+    int failed = json_set_string(line, "deployment", call->environment->deployment) ||
+                 (invocation->request && set_text(line, "request", invocation->request));
     if (!failed && invocation->operations) {
         json_object *operations = json_object_new_array();
         failed = json_set(line, "operations", operations);
@@ -401,8 +395,7 @@ static void write_leave(const struct trace *trace, const struct invocation *invo
     } else if (!failed) {
         failed = set_redacted(line, "result", call->result);
     }
-    if (!failed)
-        failed = set_error(line, call->defect ? call->defect : call->failure);
+    failed = failed || set_error(line, call->defect ? call->defect : call->failure);
     pthread_mutex_unlock(&call->lock);
     if (!failed)
         write_line(trace, line);

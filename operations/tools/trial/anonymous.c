@@ -460,8 +460,5 @@ int anonymous_replace_as_stems(struct anonymous *anonymous)
 
 int anonymous_add_fixed(struct anonymous *anonymous, json_object *fixed)
 {
-    int failed = 0;
-    json_each_member(fixed, original, instead)
-        failed |= json_set_string(anonymous->fixed, original, json_object_get_string(instead));
-    return failed;
+    return json_set_all(anonymous->fixed, fixed);
 }
