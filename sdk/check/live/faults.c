@@ -169,9 +169,9 @@ static void release_to_nobody(struct live *live, const char *name)
     json_object *node = json_find(json_get(live->scene.real, "nodes"), "name", name);
     probe_reset_counts();
     probe = (struct probe){ .is_live = true, .http = PROBE_HTTP_UNREACHABLE, .spares_node = true, .only_node = node };
-    bool is_let_go = releases(live, name);
+    bool is_done = releases(live, name);
     probe = (struct probe){ .is_live = true };
-    if (is_let_go && probe_counts().failed_requests && json_says(live_current_copy(live), "node", name))
+    if (is_done && probe_counts().failed_requests && json_says(live_current_copy(live), "node", name))
         check_fail(live->check, "release", "wait until others have taken over",
                    "it releases %s, which has the data, while no other node answers", name);
 }
