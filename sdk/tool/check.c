@@ -12,6 +12,7 @@
 #include "sdk/tool/tool.h"
 
 #define TIMEOUT_S 60
+#define LIVE_TIMEOUT_S 180 /* a rolling restart of a database is one step */
 
 /* ---- For people -------------------------------------------------------------------------------------------------- */
 
@@ -171,7 +172,9 @@ static int read_timeout(const struct tool_request *request, uint32_t *timeout_ms
 {
     const char *text = request->values[TOOL_OPTION_TIMEOUT];
     char *end = NULL;
-    unsigned long seconds = text ? strtoul(text, &end, 10) : TIMEOUT_S;
+    unsigned long seconds = text                                  ? strtoul(text, &end, 10)
+                            : tool_has(request, TOOL_OPTION_LIVE) ? LIVE_TIMEOUT_S
+                                                                  : TIMEOUT_S;
     if (text && (*text < '0' || *text > '9' || *end || !seconds || seconds > 86400))
         return tool_report_usage(request, "--timeout: \"%s\" is not a number of seconds from 1 to 86400", text);
     *timeout_ms = (uint32_t)seconds * 1000;

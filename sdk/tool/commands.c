@@ -22,7 +22,7 @@ static const struct option_description tool_options[TOOL_OPTION_COUNT] = {
     [TOOL_OPTION_LOG_IN] = { "log-in", NULL, "a provider's machines are real: look into one" },
     [TOOL_OPTION_ONLY] = { "only", "CASE[,CASE...]", "run only these cases" },
     [TOOL_OPTION_TIMEOUT] = { "timeout", "SECONDS",
-                              "how long a case, or a step of a live one, may take (default: 60)" },
+                              "how long a case, or a step of a live one, may take (default: 60; live: 180)" },
     [TOOL_OPTION_SKIPS_OK] = { "skips-ok", NULL, "skipped cases don't make it end with exit code 3" },
     [TOOL_OPTION_TAP] = { "tap", NULL, "print the Test Anything Protocol" },
     [TOOL_OPTION_DEPS] = { "deps", "[=FORM]",

@@ -63,7 +63,7 @@ void live_deploy(struct live *live)
     memories_deployment *deployment = config ? memories_deploy(live->context, config, 0, &live->error) : NULL;
     memories_config_free(config);
     reach_endpoints(live, deployment);
-    const char *problem = live_did(live, "deploy", deployment) ? live_write(live) : NULL;
+    const char *problem = live_did(live, "behind the spec's firewall, deploy", deployment) ? live_write(live) : NULL;
     if (problem)
         check_fail(check, "converge", "be done only when clients are served; or mend the command, or the `environment`",
                    "deploy has ended, and %s", problem);
@@ -181,7 +181,8 @@ static void try_reading(struct live *live, const char *name)
     json_object *nodes = json_get(request, "nodes");
     probe_reset_counts();
     AUTO_JSON json_object *usual = check_call(live->check, check_slot("act"), NULL, request, NULL);
-    json_each(usual &&probe_counts().logins == json_count(nodes) ? nodes : NULL, node) {
+    bool asks_each = usual && probe_counts().logins == json_count(nodes);
+    json_each_while(nodes, node, asks_each) {
         probe = (struct probe){ .is_live = true, .http = PROBE_HTTP_ERROR, .only_node = node };
         AUTO_JSON json_object *answer = check_call(live->check, check_slot("act"), NULL, request, NULL);
         const char *told = json_get_string(json_get(answer, "result"), json_get_string(node, "name"));

@@ -168,10 +168,10 @@ void watch_result(const struct memories_call *call, const char *json)
 /* Choices and outputs are on record, and a plugin of before ABI 1.4 knew of no schema: these get only advice. */
 static void review(const struct memories_call *call, const char *name, json_object *request, json_object *answer)
 {
-    static const char hint[] = "see documents.md; a member of your own that resembles one there has to begin with x_";
     AUTO_JSON json_object *problems = answer ? answers_review(call->plugin->kind, name, request, answer) : NULL;
     struct check aside = { .report = watched->report };
     json_each_string(problems, problem) {
+        const char *hint = strstr(problem, "did you mean") ? "or begin a name of your own with x_" : NULL;
         if (!is_new(reported, problem))
             continue;
         if (call->plugin->abi_minor < 4 || call->count || text_equals(name, "prepare"))
