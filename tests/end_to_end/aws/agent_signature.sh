@@ -20,7 +20,7 @@ apt_get() { echo installed; }
 agent=/nowhere
 END
 cloud_ask '"".join(file["content"] for file in user_data(launches[0])["write_files"])' |
-    sed -n '/^if \[ ! -x $agent \]/,/^fi/p' >>install
+    awk 'depth || /^if \[ ! -x \$agent \]/ { print; depth += ($1 == "if" && $NF != "fi") - ($1 == "fi") }' >>install
 signer() { gpg --homedir "$test_dir/keys" --batch --quiet "$@"; }
 end_signer() { gpgconf --homedir "$test_dir/keys" --kill gpg-agent; }
 mkdir -m 700 keys
