@@ -16,6 +16,7 @@ EXTRA_DIST += bench/init.sh
 EXTRA_DIST += bench/bare_debian.sh bench/wheels.py
 EXTRA_DIST += bench/delay.py bench/gateway.py bench/maps.py bench/window.py
 EXTRA_DIST += $(bench_scripts) bench/server/compare.py bench/server/contender.py bench/server/memories_server.py \
+	bench/server/text_peers.py \
 	bench/server/libraries.py bench/server/postgres.py bench/server/search.py bench/server/trials.py \
 	bench/server/workload.py
 # Of the tests: the program without processes in the background, and the plugins that answer at once.

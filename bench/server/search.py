@@ -18,6 +18,7 @@ from contender import Contender
 from libraries import Fts5, Hnswlib, cached, scan
 from memories_server import MemoriesServer, line_of
 from postgres import Postgres
+from text_peers import Xapian
 from trials import RECALL_GOAL, Answers, Trial, interleave, recall, tune_ef
 from workload import DIMENSIONS, STOP_WORDS, VERSION, Query, Workload
 
@@ -38,6 +39,7 @@ FILTERS: dict[str, dict[str, Any]] = {
 TRIVIAL, VECTOR, EXACT, TEXT = "a trivial request", "by vector, approximate", "by vector, exact", "by text"
 HYBRID, EXACT_HYBRID = "hybrid, approximate", "hybrid, exact"
 FORMER, HNSWLIB, PGVECTOR = "by vector, the former server", "by vector, hnswlib", "by vector, pgvector"
+XAPIAN = "by text, Xapian"
 METHOD = """
 CPU is the mean for a search, with a server's HTTP and its reading of ten notes, but without its client. Latencies
 include the client, which is in Python. Libraries are called within that client, and give only ids. Nothing is
@@ -160,7 +162,7 @@ class Benchmark:
 
         return list(json.loads(cached(self.vector_cache / "truth.json", build).read_text())[name])
 
-    def add(self, name: str, contender: Contender | Hnswlib | Fts5, queries: list[Query],
+    def add(self, name: str, contender: Contender | Hnswlib | Fts5 | Xapian, queries: list[Query],
             truth: Answers | None = None) -> None:
         clock = contender.processor_s if isinstance(contender, Contender) else time.thread_time
         self.trials[name] = Trial(list(map(contender.prepare, queries)), clock)
@@ -196,6 +198,7 @@ class Benchmark:
             self.add("by text, with a tag of 10 %", self.server, self.queries(5, text=True, tag="kind"))
             self.add("by text, in a box of 1 %", self.server, self.queries(5, text=True, box=0.01))
         if "text" in parts and not self.options.alone:
+            self.add(XAPIAN, Xapian(self.workload, self.cache / "xapian"), self.queries(text=True))
             fts5, whole = Fts5(self.workload, self.cache / "fts5.db"), self.queries(FTS5_SHARE, text=True)
             stripped = [Query(" ".join(word for word in str(query.text).split() if word.lower() not in STOP_WORDS))
                         for query in whole]
@@ -228,11 +231,12 @@ class Benchmark:
 
     def judge_times(self) -> None:
         whole = {name: trial.cpu_ms() for name, trial in self.trials.items()}
-        net = {name: ms if name.endswith(("hnswlib", "pgvector", "FTS5")) else ms - whole[TRIVIAL]
+        net = {name: ms if name.endswith(("hnswlib", "pgvector", "FTS5", "Xapian")) else ms - whole[TRIVIAL]
                for name, ms in whole.items()}
         for what, ours, others, goal in [
             ("approximate vector search / hnswlib", VECTOR, [HNSWLIB], "≤ 1"),
             ("approximate vector search / pgvector", VECTOR, [PGVECTOR], ""),
+            ("text search / Xapian", TEXT, [XAPIAN], "≤ 1"),
             ("text search / FTS5", "by text, whole queries", ["by text, whole queries, FTS5"], "≤ 0.01"),
             ("the same without stop words", "by text, without stop words", ["by text, without stop words, FTS5"], ""),
             ("approximate hybrid / (text + vector)", HYBRID, [TEXT, VECTOR], "≤ 1.5"),
