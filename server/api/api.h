@@ -52,7 +52,8 @@ int api_catch_up(struct request *request);
 
 struct searched {
     struct search_outcome outcome;
-    const char *warning; /* why the search went without the embedding model; or NULL */
+    const char *warning; /* why the search went by its text alone; or NULL */
+    bool is_limit_cut;
 };
 
 /* Catches up, and searches the request's space. A query with a text and no vector gets that of the model. */
@@ -87,7 +88,15 @@ int api_edit_note(struct request *request, const struct edit *edit, struct recei
 /* Stores a note under a new id, unless the space has a duplicate: the receipt is that one's then. */
 int api_add_note_once(struct request *request, const struct note *note, struct receipt *receipt);
 
+struct deletion {
+    struct filter filter;
+    bool is_dry_run;
+    int64_t max_count; /* 409 if more notes pass; INT64_MAX: any number */
+    /* The results */
+    int64_t count, revision;
+};
+
 /* Deletes the notes that pass, in as many transactions as it takes. A problem tells how many are gone. */
-int api_delete_notes(struct request *request, const struct filter *filter, int64_t *count, int64_t *revision);
+int api_delete_notes(struct request *request, struct deletion *deletion);
 
 #endif

@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "server/notes/note.h"
 
@@ -168,8 +169,17 @@ static int add_deletion(const struct note *note, void *context, struct problem *
 struct purge {
     struct listing listing;
     char last_id[NOTE_ID_BYTES_MAX + 1];
-    int64_t count, revision;
+    int64_t count, max_count, revision;
 };
+
+static int too_many_notes(int64_t count, int64_t max_count, struct problem *problem)
+{
+    problem_set(problem, 409, "too_many",
+                "%" PRId64 " memories pass the filter, but max_count is %" PRId64
+                "; check the filter with dry_run, and raise max_count if they are all meant",
+                count, max_count);
+    return problem_within(problem, "max_count");
+}
 
 static int delete_page(struct request *request, struct purge *purge)
 {
@@ -182,6 +192,8 @@ static int delete_page(struct request *request, struct purge *purge)
         purge->revision = purge->listing.revision;
     if (!deletions.count)
         return 0;
+    if (purge->count + (int64_t)deletions.count > purge->max_count) /* more were written since they were counted */
+        return too_many_notes(purge->count + (int64_t)deletions.count, purge->max_count, &request->problem);
     if (log_change(api->log, deletions.changes, deletions.count, &purge->revision, &request->problem))
         return request->problem.status;
     purge->count += (int64_t)deletions.count;
@@ -219,17 +231,38 @@ static int check_ends(const struct period *period, const char *name, struct prob
     return 0;
 }
 
-int api_delete_notes(struct request *request, const struct filter *filter, int64_t *count, int64_t *revision)
+static int check_periods(const struct filter *filter, struct problem *problem)
 {
+    for (size_t i = 0; i < filter->clause_count; i++)
+        for (size_t j = 0; j < filter->clauses[i].filter_count; j++)
+            if (check_periods(&filter->clauses[i].filters[j], problem))
+                return problem->status;
+    return FIRST_FAILURE(check_ends(filter->period, "datetime", problem),
+                         check_ends(filter->created, "created", problem),
+                         check_ends(filter->updated, "updated", problem));
+}
+
+int api_delete_notes(struct request *request, struct deletion *deletion)
+{
+    const struct api *api = request->context;
     struct problem *problem = &request->problem;
-    if (check_ends(filter->period, "datetime", problem) || check_ends(filter->created, "created", problem) ||
-        check_ends(filter->updated, "updated", problem))
+    struct summary passing = { 0 };
+    bool needs_count = deletion->is_dry_run || deletion->max_count < INT64_MAX;
+    deletion->filter.space = request->space;
+    if (check_periods(&deletion->filter, problem) || catch_up(request) ||
+        (needs_count && store_summarize(api->store, &deletion->filter, false, &passing, problem)))
         return problem->status;
-    struct purge purge = { .listing = { .filter = *filter, .limit = CHANGES_MAX } };
-    purge.listing.filter.space = request->space;
-    int status = catch_up(request) ? problem->status : delete_pages(request, &purge);
-    *count = purge.count;
-    *revision = purge.revision;
+    if (deletion->is_dry_run) {
+        deletion->count = passing.count;
+        deletion->revision = store_checkpoint(api->store).revision;
+        return 0;
+    }
+    if (passing.count > deletion->max_count)
+        return too_many_notes(passing.count, deletion->max_count, problem);
+    struct purge purge = { { .filter = deletion->filter, .limit = CHANGES_MAX }, .max_count = deletion->max_count };
+    int status = delete_pages(request, &purge);
+    deletion->count = purge.count;
+    deletion->revision = purge.revision;
     if (!status || !purge.count)
         return status;
     /* 503 would promise that nothing has changed. */

@@ -150,7 +150,7 @@ static int add_to_page(const struct note *note, void *context, struct problem *p
     return 0;
 }
 
-static int answer_page(struct request *request, struct listing *listing)
+static int answer_page(struct request *request, struct listing *listing, bool is_limit_cut)
 {
     const struct api *api = request->context;
     struct page page = { .answer = &request->answer };
@@ -163,6 +163,9 @@ static int answer_page(struct request *request, struct listing *listing)
         api_add_link(page.answer, request, "after", page.last_id);
         buffer_add(page.answer, "}");
     }
+    if (is_limit_cut)
+        buffer_printf(page.answer, "],\"warnings\":[\"the limit is cut to %d; follow the link to the next page\"",
+                      LIMIT_MAX);
     buffer_add(page.answer, "]}");
     return 0;
 }
@@ -185,7 +188,8 @@ static int list_notes(struct request *request)
                               : text_equals(name, "csv")   ? BULK_CSV
                                                            : BULK_JSON_LINES;
     bool is_bulk = name ? strcmp(name, "json") : bulk_find_format(request_header(request, "Accept"), &format);
-    return is_bulk ? bulk_export(request, format, &listing, count) : answer_page(request, &listing);
+    return is_bulk ? bulk_export(request, format, &listing, count)
+                   : answer_page(request, &listing, request_parameter(request, "limit") && count > LIMIT_MAX);
 }
 
 /* ---- Several notes at once ---- */
@@ -238,7 +242,8 @@ static int read_transaction(struct json_reader *reader, struct request *request,
     if (!json_reader_enter(reader, JSON_KIND_OBJECT))
         return not_a_transaction(&request->problem);
     for (struct json_span name; json_reader_member(reader, &name);) {
-        if (json_span_is(name, "revision") || json_span_is(name, "links") || json_span_is(name, "warnings"))
+        if (json_span_is(name, "revision") || json_span_is(name, "links") || json_span_is(name, "warnings") ||
+            json_span_is(name, "next_offset") || json_span_is(name, "exact"))
             json_reader_skip(reader, NULL);
         else if (!json_span_is(name, "memories") || transaction->count)
             return not_a_transaction(&request->problem);
@@ -320,12 +325,14 @@ static int check_deletion(struct request *request, const struct filter *filter)
 
 static int delete_notes(struct request *request)
 {
-    struct filter filter;
-    int64_t count, revision;
-    if (api_read_filter(request, (const char *[]){ "all", NULL }, &filter) || check_deletion(request, &filter) ||
-        api_catch_up(request) || api_delete_notes(request, &filter, &count, &revision))
+    struct deletion deletion = { .max_count = INT64_MAX };
+    if (api_read_filter(request, (const char *[]){ "all", "dry_run", "max_count", NULL }, &deletion.filter) ||
+        api_read_flag(request, "dry_run", &deletion.is_dry_run) ||
+        api_read_number(request, "max_count", 0, &deletion.max_count) || check_deletion(request, &deletion.filter) ||
+        api_catch_up(request) || api_delete_notes(request, &deletion))
         return request->problem.status;
-    buffer_printf(&request->answer, "{\"count\":%" PRId64 ",\"revision\":%" PRId64 "}", count, revision);
+    buffer_printf(&request->answer, "{\"count\":%" PRId64 ",\"deleted\":%" PRId64 ",\"revision\":%" PRId64 "%s}",
+                  deletion.count, deletion.count, deletion.revision, deletion.is_dry_run ? ",\"dry_run\":true" : "");
     return 0;
 }
 
@@ -352,6 +359,8 @@ static int search_notes(struct request *request)
         api_search(request, query, add_hit, &page, &searched))
         return request->problem.status;
     buffer_printf(page.answer, "],\"revision\":%" PRId64, searched.outcome.revision);
+    if (searched.outcome.next_offset)
+        buffer_printf(page.answer, ",\"next_offset\":%zu", searched.outcome.next_offset);
     api_add_caveats(page.answer, &searched);
     buffer_add(page.answer, "}");
     return 0;

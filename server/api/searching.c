@@ -1,6 +1,5 @@
 /* searching.c - a search, as all routes make it: in the request's space, and with the model's help; see api.h */
-#include <string.h>
-
+#include "common/base/cleanup.h"
 #include "server/api/api.h"
 
 /* Building an index may take minutes, so the searches that wait for one must not take the others' slots. */
@@ -9,29 +8,34 @@ static struct search_queue *queue_for(const struct api *api, const char *space)
     return search_is_behind(api->search, space) ? api->builds : api->searches;
 }
 
+static int warn(struct request *request, const char *cause, const struct problem *failure, struct searched *searched)
+{
+    AUTO_FREE char *text = text_format("this search was full-text only, since %s%s", cause, failure->message);
+    return text && arena_keep(&request->arena, text, &searched->warning) ? 0 : problem_no_memory(&request->problem);
+}
+
 int api_search(struct request *request, struct query query, hit_taker *take, void *context, struct searched *searched)
 {
     const struct api *api = request->context;
     struct problem failure;
-    *searched = (struct searched){ 0 };
+    *searched = (struct searched){ .is_limit_cut = query.is_limit_cut };
+    bool has_own_vector = query.vector;
     if (api_catch_up(request))
         return request->problem.status;
     query.filter.space = request->space;
     if (!query.has_exactness)
         query.may_approximate = api->may_approximate;
-    if (embedder_complete_query(api->embedder, &query, &request->arena, &failure)) {
-        problem_set(&failure, failure.status, failure.code,
-                    "this search was full-text only, since the embedding model gave no vector: %s", failure.message);
-        if (!(searched->warning = arena_copy(&request->arena, failure.message, strlen(failure.message))))
-            return problem_no_memory(&request->problem);
-    }
+    if (embedder_complete_query(api->embedder, &query, &request->arena, &failure) &&
+        warn(request, "the embedding model gave no vector: ", &failure, searched))
+        return request->problem.status;
     struct search_queue *queue = queue_for(api, request->space);
     struct queued_search queued;
     if (search_queue_enter(queue, request->space, &queued, &request->problem))
         return request->problem.status;
     int status = search_run(api->search, &query, take, context, &searched->outcome, &request->problem);
     search_queue_leave(queue, &queued);
-    return status;
+    const struct problem *unused = &searched->outcome.unused_vector;
+    return !status && has_own_vector && unused->status ? warn(request, "", unused, searched) : status;
 }
 
 int api_find_duplicate(struct request *request, const struct note *note, struct note *first)
@@ -50,8 +54,14 @@ void api_add_caveats(struct buffer *answer, const struct searched *searched)
 {
     if (searched->outcome.is_approximate)
         buffer_add(answer, ",\"exact\":false");
-    if (!searched->warning)
+    if (!searched->warning && !searched->is_limit_cut)
         return;
-    buffer_add_member(answer, ",\"warnings\":[", searched->warning);
+    buffer_add(answer, ",\"warnings\":[");
+    if (searched->is_limit_cut)
+        buffer_printf(answer,
+                      "\"the limit is cut: a search ends after %d hits; narrow it by a filter, or list the notes\"",
+                      LIMIT_MAX);
+    if (searched->warning)
+        buffer_add_member(answer, searched->is_limit_cut ? "," : "", searched->warning);
     buffer_add(answer, "]");
 }

@@ -14,6 +14,7 @@
 struct conversion {
     struct buffer *normal;
     struct arena *arena;
+    const struct tool *tool;
 };
 
 static struct json_span span_of(const char *text)
@@ -285,11 +286,14 @@ static void add_argument(struct conversion *conversion, const char *name, struct
 {
     if (schema.length && (!has_type(schema, "string") || is_time(name)))
         value = unquote(conversion, value);
-    if (schema.length && is_nothing(value))
+    bool is_empty = schema.length && is_nothing(value);
+    if (is_empty && (!conversion->tool->sees_empty_arguments || json_value_kind(value) == JSON_KIND_NULL))
         return;
     buffer_add_string(conversion->normal, name);
     buffer_add(conversion->normal, ":");
-    if (is_time(name))
+    if (is_empty)
+        add(conversion, span_of("\"\""));
+    else if (is_time(name))
         add_time(conversion, value);
     else if (has_type(schema, "string"))
         add_string(conversion, value, !strcmp(name, "id"));
@@ -304,11 +308,12 @@ static void add_argument(struct conversion *conversion, const char *name, struct
     buffer_add(conversion->normal, ",");
 }
 
-void arguments_normalize(struct buffer *normal, struct json_span arguments, const char *description)
+void arguments_normalize(struct buffer *normal, struct json_span arguments, const struct tool *tool)
 {
     AUTO_ARENA struct arena arena = { 0 };
-    struct conversion conversion = { normal, &arena };
-    struct json_span schemas = json_value_member(json_value_member(span_of(description), "inputSchema"), "properties");
+    struct conversion conversion = { normal, &arena, tool };
+    struct json_span schemas =
+        json_value_member(json_value_member(span_of(tool->description), "inputSchema"), "properties");
     arguments = unquote(&conversion, arguments);
     struct json_reader reader = json_value_reader(is_nothing(arguments) ? span_of("{}") : arguments);
     if (json_value_count(arguments) > ARGUMENTS_MAX || !json_reader_enter(&reader, JSON_KIND_OBJECT)) {

@@ -6,6 +6,37 @@
 #include "server/mcp/tools.h"
 #include "server/notes/members.h"
 
+#define MAX_COUNT_DEFAULT 20 /* as in tools/forget.json */
+#define EXAMPLES_MAX 10
+#define EXAMPLE_BYTES 200
+#define IS_EMPTY "this is empty, so nothing is deleted; give it a value, or leave it out"
+
+static int add_example(const struct note *note, void *context, struct problem *problem)
+{
+    struct buffer *examples = context;
+    buffer_add_member(examples, examples->length ? ",{\"id\":" : "{\"id\":", note->id);
+    buffer_add(examples, ",\"text\":");
+    excerpt_write_text(examples, note->text, &(struct excerpt){ .bytes = EXAMPLE_BYTES });
+    buffer_add(examples, "}");
+    return examples->failed ? problem_no_memory(problem) : 0;
+}
+
+/* Of the memory with this id, or else of the deletion that has been counted. */
+static int preview(struct request *request, const char *id, const struct deletion *deletion, struct buffer *result)
+{
+    const struct api *api = request->context;
+    AUTO_BUFFER struct buffer examples = { 0 };
+    struct listing listing = { .filter = deletion->filter, .limit = EXAMPLES_MAX };
+    if (log_catch_up(api->log, REVISION_LATEST, &request->problem) ||
+        (id ? store_get(api->store, request->space, id, add_example, &examples, &request->problem)
+            : store_list(api->store, &listing, add_example, &examples, &request->problem)))
+        return request->problem.status;
+    buffer_printf(
+        result, "{\"count\":%" PRId64 ",\"revision\":%" PRId64 ",\"deleted\":false,\"dry_run\":true,\"examples\":[%s]}",
+        id ? 1 : deletion->count, store_checkpoint(api->store).revision, examples.length ? examples.data : "");
+    return 0;
+}
+
 static int forget_one(struct request *request, const char *id, struct buffer *result)
 {
     const struct api *api = request->context;
@@ -22,54 +53,60 @@ static int forget_one(struct request *request, const char *id, struct buffer *re
     return 0;
 }
 
-/* A search ignores a tag without a value. Here that would delete more than is meant. */
-static int check_tags(struct json_span tags, const struct filter *filter, struct problem *problem)
+static int forget_all(struct request *request, struct json_span filter, struct deletion *deletion,
+                      struct buffer *result)
 {
-    size_t names = 0;
-    for (size_t i = 0; i < filter->tag_count; i += tags_run(filter->tags + i, filter->tag_count - i))
-        names++;
-    return names == json_value_count(tags) ? 0 : problem_invalid(problem, "tags", "each tag needs a value");
-}
-
-static int forget_all(struct request *request, struct json_span arguments, struct buffer *result)
-{
-    struct problem *problem = &request->problem;
-    struct query query;
-    int64_t count, revision;
-    if (query_parse(arguments.bytes, arguments.length, &request->arena, &query, problem) ||
-        check_tags(json_value_member(arguments, "tags"), &query.filter, problem))
-        return problem->status;
-    if (!filter_conditions(&query.filter))
-        return problem_invalid(problem, "id", "the id of a memory is required, which recall finds; or a filter");
-    if (api_delete_notes(request, &query.filter, &count, &revision))
-        return problem->status;
-    buffer_printf(result, "{\"count\":%" PRId64 ",\"revision\":%" PRId64 ",\"deleted\":%s}", count, revision,
-                  count ? "true" : "false");
+    if (filter_parse(filter, NULL, &request->arena, &deletion->filter, &request->problem) ||
+        api_delete_notes(request, deletion))
+        return request->problem.status;
+    if (deletion->is_dry_run)
+        return preview(request, NULL, deletion, result);
+    buffer_printf(result, "{\"count\":%" PRId64 ",\"revision\":%" PRId64 ",\"deleted\":%s}", deletion->count,
+                  deletion->revision, deletion->count ? "true" : "false");
     return 0;
 }
 
-/* A query or a limit would not narrow what is deleted. */
-static int check_names(struct json_span arguments, bool has_id, struct problem *problem)
+static bool is_given(const struct json_member *argument)
 {
-    static const char *const names[] = { "id", "tags", "datetime", "created", "updated", "bbox" };
-    struct json_reader reader = json_value_reader(arguments);
-    size_t count = has_id ? 1 : ARRAY_COUNT(names), index;
-    uint32_t seen = 0;
+    return argument->value.length && !json_member_is(argument, "");
+}
+
+/* Beside an id, an empty argument means nothing. Without one it may be an id or a condition that got lost, and
+ * ignoring it would delete more than is meant. */
+static int check_filter(struct json_span filter, bool has_id, struct problem *problem)
+{
+    struct json_reader reader = json_value_reader(filter);
     json_reader_enter(&reader, JSON_KIND_OBJECT);
-    for (struct json_span name; json_reader_member(&reader, &name) && json_reader_skip(&reader, NULL);)
-        if (member_find(name, names, count, &seen, &index, problem) ||
-            (index == count &&
-             problem_invalid(problem, NULL,
-                             "forget takes either an id, or any of tags, datetime, created, updated and bbox")))
-            return problem_within(problem, "%.*s", SPAN_SHOWN(name));
+    for (struct json_span name, value; json_reader_member(&reader, &name) && json_reader_skip(&reader, &value);) {
+        if (is_given(&(struct json_member){ .value = value }) != has_id)
+            continue;
+        problem_invalid(problem, NULL, has_id ? "forget takes either an id, or any of " FILTER_MEMBERS : IS_EMPTY);
+        return problem_within(problem, "%.*s", SPAN_SHOWN(name));
+    }
+    if (!has_id && !json_value_count(filter))
+        return problem_invalid(problem, "id", "the id of a memory is required, which recall finds; or a filter");
     return 0;
 }
 
 int forget_call(struct request *request, struct json_span arguments, struct buffer *result, struct buffer *png)
 {
+    JSON_MEMBERS(members, id, dry_run, max_count);
+    struct problem *problem = &request->problem;
     const char *id;
-    if (tool_read_id(json_value_member(arguments, "id"), &request->arena, &id, &request->problem) ||
-        check_names(arguments, id, &request->problem))
-        return request->problem.status;
-    return id ? forget_one(request, id, result) : forget_all(request, arguments, result);
+    if (tool_take_arguments(&arguments, members.all, &request->arena, problem))
+        return problem->status;
+    if (json_member_is(&members.id, ""))
+        return problem_invalid(problem, "id", IS_EMPTY);
+    if (tool_read_id(members.id.value, &request->arena, &id, problem) || check_filter(arguments, id, problem))
+        return problem->status;
+    struct deletion deletion = { .is_dry_run = json_member_is_boolean(&members.dry_run, true),
+                                 .max_count = is_given(&members.max_count) ? json_member_integer(&members.max_count, -1)
+                                                                           : MAX_COUNT_DEFAULT };
+    if (is_given(&members.dry_run) && json_value_kind(members.dry_run.value) != JSON_KIND_BOOLEAN)
+        return problem_invalid(problem, "dry_run", "true or false is expected");
+    if (deletion.max_count < 0)
+        return problem_invalid(problem, "max_count", "a whole number is expected, such as the count of a dry_run");
+    if (!id)
+        return forget_all(request, arguments, &deletion, result);
+    return deletion.is_dry_run ? preview(request, id, &deletion, result) : forget_one(request, id, result);
 }

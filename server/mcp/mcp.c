@@ -236,7 +236,7 @@ static void call_tool(struct call *call)
         tool++;
     AUTO_BUFFER struct buffer normal = { 0 };
     if (tool->name)
-        arguments_normalize(&normal, json_value_member(call->params, "arguments"), tool->description);
+        arguments_normalize(&normal, json_value_member(call->params, "arguments"), tool);
     struct json_span arguments = json_value_in(&normal);
 
     if (normal.failed)

@@ -1,5 +1,4 @@
 /* recall.c - the tool `recall`: a page of hits, or a piece of one memory, within a budget */
-#include <math.h>
 #include <string.h>
 #include <sys/param.h>
 
@@ -13,26 +12,15 @@
 struct recall {
     struct query query;
     const char *id, *part; /* or NULL */
-    size_t offset;
     struct arena *arena;
     struct buffer *result;
 
     struct json_span hits[RECALL_LIMIT_MAX]; /* those of the page */
     size_t hit_count, limit;
-    size_t found; /* also before the page, and one behind it */
+    size_t found; /* also one behind the page */
 };
 
 /* ---- Arguments ---- */
-
-static int read_offset(const struct json_member *member, size_t *offset, struct problem *problem)
-{
-    struct json_reader reader = json_member_reader(member);
-    double value = 0;
-    if (member->value.length && (!json_reader_double(&reader, &value) || value < 0 || value != floor(value)))
-        return problem_invalid(problem, member->name, "the next_offset of an earlier answer is expected, or 0");
-    *offset = (size_t)fmin(value, INT32_MAX);
-    return 0;
-}
 
 static int read_part(const struct json_member *member, struct recall *recall, struct problem *problem)
 {
@@ -47,11 +35,11 @@ static int read_part(const struct json_member *member, struct recall *recall, st
 
 static int read_arguments(struct json_span arguments, struct recall *recall, struct problem *problem)
 {
-    JSON_MEMBERS(members, id, part, offset);
+    JSON_MEMBERS(members, id, part);
     struct query *query = &recall->query;
     if (tool_take_arguments(&arguments, members.all, recall->arena, problem) ||
         tool_read_id(members.id.value, recall->arena, &recall->id, problem) ||
-        read_part(&members.part, recall, problem) || read_offset(&members.offset, &recall->offset, problem) ||
+        read_part(&members.part, recall, problem) ||
         query_parse(arguments.bytes, arguments.length, recall->arena, query, problem))
         return problem->status;
     if (recall->id && filter_conditions(&query->filter))
@@ -90,7 +78,7 @@ static int write_memory(const struct note *note, double score, struct arena *are
 static int answer_with_note(const struct note *note, void *context, struct problem *problem)
 {
     struct recall *recall = context;
-    struct excerpt excerpt = { MEMORIES_BYTES, .offset = recall->offset };
+    struct excerpt excerpt = { MEMORIES_BYTES, .offset = recall->query.offset };
     AUTO_BUFFER struct buffer hint = { 0 };
     struct json_span memory;
     if (write_memory(note, 0, recall->arena, &memory, problem))
@@ -119,7 +107,7 @@ static int answer_with_note(const struct note *note, void *context, struct probl
 static int take_hit(const struct hit *hit, void *context, struct problem *problem)
 {
     struct recall *recall = context;
-    if (recall->found++ < recall->offset || recall->hit_count == recall->limit)
+    if (recall->found++ == recall->limit)
         return 0;
     return write_memory(&hit->note, hit->score, recall->arena, &recall->hits[recall->hit_count++], problem);
 }
@@ -151,7 +139,7 @@ static size_t divide_budget(struct recall *recall)
 
 static const char *why_nothing(const struct recall *recall)
 {
-    if (recall->found)
+    if (recall->query.offset)
         return "There are no further memories. ";
     if (filter_conditions(&recall->query.filter))
         return "No memory fits. Try fewer filters: datetime and bbox pass only memories that have a time or a place, "
@@ -163,7 +151,7 @@ static const char *why_nothing(const struct recall *recall)
 static void answer_with_hits(struct recall *recall, const struct searched *searched)
 {
     AUTO_BUFFER struct buffer hint = { 0 };
-    size_t share = divide_budget(recall), cut_count = 0, end = recall->offset + recall->hit_count;
+    size_t share = divide_budget(recall), cut_count = 0, end = recall->query.offset + recall->hit_count;
     buffer_add(recall->result, "{\"memories\":[");
     for (size_t i = 0; i < recall->hit_count; i++) {
         struct excerpt excerpt = { share, .query = recall->query.text };
@@ -176,11 +164,13 @@ static void answer_with_hits(struct recall *recall, const struct searched *searc
     if (cut_count)
         buffer_printf(&hint, "Cut to fit: %zu of these memories. To read one whole, call recall with only its id. ",
                       cut_count);
-    if (end >= LIMIT_MAX && recall->found == LIMIT_MAX)
+    if (recall->query.limit > recall->limit)
+        buffer_printf(&hint, "The limit is cut to %d. ", RECALL_LIMIT_MAX);
+    if (end >= LIMIT_MAX)
         buffer_printf(&hint, "A search ends after %d memories: reach others by filters, such as updated. ", LIMIT_MAX);
     else if (!recall->hit_count)
         buffer_add(&hint, why_nothing(recall));
-    end_result(recall->result, end < recall->found ? end : 0, &hint);
+    end_result(recall->result, recall->hit_count < recall->found ? end : 0, &hint);
 }
 
 int recall_call(struct request *request, struct json_span arguments, struct buffer *result, struct buffer *png)
@@ -194,8 +184,10 @@ int recall_call(struct request *request, struct json_span arguments, struct buff
     if (recall.id)
         return store_get(api->store, request->space, recall.id, answer_with_note, &recall, &request->problem);
     recall.limit = MIN(recall.query.limit, RECALL_LIMIT_MAX);
-    recall.query.limit = MIN(recall.offset + recall.limit + 1, LIMIT_MAX);
-    if (api_search(request, recall.query, take_hit, &recall, &searched))
+    struct query query = recall.query;
+    query.limit = recall.limit + 1;
+    query.is_limit_cut = false; /* the hint tells that */
+    if (api_search(request, query, take_hit, &recall, &searched))
         return request->problem.status;
     answer_with_hits(&recall, &searched);
     return 0;

@@ -65,6 +65,7 @@ int remember_call(struct request *request, struct json_span arguments, struct bu
 
     buffer_add_member(result, "{\"id\":", receipt.id);
     buffer_printf(result, ",\"revision\":%" PRId64 ",\"replaced\":%s%s}", receipt.revision,
-                  receipt.existed ? "true" : "false", receipt.is_unchanged ? ",\"already_known\":true" : "");
+                  receipt.existed && !receipt.is_unchanged ? "true" : "false",
+                  receipt.is_unchanged ? ",\"already_known\":true" : "");
     return 0;
 }

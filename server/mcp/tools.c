@@ -35,7 +35,7 @@ int tool_read_id(struct json_span value, struct arena *arena, const char **id, s
 const struct tool tools[] = {
     { "remember", RIGHT_WRITE, remember_description, remember_call, .needs_worker = false },
     { "recall", RIGHT_READ, recall_description, recall_call, .needs_worker = false },
-    { "forget", RIGHT_WRITE, forget_description, forget_call, .needs_worker = false },
+    { "forget", RIGHT_WRITE, forget_description, forget_call, .sees_empty_arguments = true },
     { "look", RIGHT_READ, look_description, look_call, .needs_worker = true },
     { 0 },
 };

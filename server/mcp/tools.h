@@ -17,7 +17,8 @@ struct tool {
     enum right right;
     const char *description; /* a Tool of the protocol, as JSON: tools/NAME.json */
     tool_call *call;
-    bool needs_worker; /* a server without one does not have it */
+    bool needs_worker;         /* a server without one does not have it */
+    bool sees_empty_arguments; /* "", [] and {} come as "", and are not left out as null is */
 };
 
 /* It ends with a tool whose name is NULL. */
@@ -37,8 +38,8 @@ int tool_read_id(struct json_span value, struct arena *arena, const char **id, s
  * Models and their clients send numbers and objects as strings, and "" for nothing. What has one meaning is converted.
  * All else is passed on as it is, for the tool to refuse. docs/server/mcp.md lists the forms. */
 
-/* `arguments` is valid JSON, or empty; `description` is that of a tool. Adds one valid value to `normal`. */
-void arguments_normalize(struct buffer *normal, struct json_span arguments, const char *description);
+/* `arguments` is valid JSON, or empty. Adds one valid value to `normal`. */
+void arguments_normalize(struct buffer *normal, struct json_span arguments, const struct tool *tool);
 
 /* ---- quota.c: how many tools one request may call, and for how long: a gateway can't see that it is a batch ---- */
 

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/service/json/json_value.h"
 #include "server/notes/members.h"
 #include "server/notes/place.h"
 
@@ -81,9 +82,8 @@ int box_read(struct json_reader *reader, struct arena *arena, struct box *box, s
 
 /* ---- Searches ---- */
 
-enum { QUERY, VECTOR, MODEL, BBOX, DATETIME, CREATED, UPDATED, TAGS, LIMIT, EXACT, MEMBER_COUNT };
-static const char *const member_names[MEMBER_COUNT] = { "query",   "vector",  "model", "bbox",  "datetime",
-                                                        "created", "updated", "tags",  "limit", "exact" };
+enum { QUERY, VECTOR, MODEL, LIMIT, OFFSET, EXACT, MEMBER_COUNT };
+static const char *const member_names[MEMBER_COUNT] = { "query", "vector", "model", "limit", "offset", "exact" };
 
 static int read_any_text(struct json_reader *reader, struct arena *arena, const char **text, struct problem *problem)
 {
@@ -93,12 +93,12 @@ static int read_any_text(struct json_reader *reader, struct arena *arena, const 
     return (*text = json_span_text(string, arena, NULL)) ? 0 : problem_no_memory(problem);
 }
 
-static int read_limit(struct json_reader *reader, size_t *limit, struct problem *problem)
+static int read_count(struct json_reader *reader, int least, size_t *count, struct problem *problem)
 {
     double value;
-    if (!json_reader_double(reader, &value) || value < 1 || value != floor(value))
-        return problem_invalid(problem, NULL, "a whole number from 1 to %d is expected", LIMIT_MAX);
-    *limit = value < LIMIT_MAX ? (size_t)value : LIMIT_MAX;
+    if (!json_reader_double(reader, &value) || value < least || value != floor(value))
+        return problem_invalid(problem, NULL, "a whole number of at least %d is expected", least);
+    *count = (size_t)fmin(value, INT32_MAX);
     return 0;
 }
 
@@ -112,29 +112,9 @@ static int read_exact(struct json_reader *reader, struct query *query, struct pr
     return 0;
 }
 
-static int read_condition(size_t member, struct json_reader *reader, struct arena *arena, struct filter *filter,
-                          struct problem *problem)
-{
-    if (member == BBOX) {
-        struct box *box = arena_take(arena, 1, sizeof *box);
-        filter->box = box;
-        return box ? box_read(reader, arena, box, problem) : problem_no_memory(problem);
-    }
-    if (member == TAGS)
-        return member_read_tags(reader, arena, &filter->tags, &filter->tag_count, problem);
-    struct period *period = arena_take(arena, 1, sizeof *period);
-    const char *text;
-    *(member == CREATED ? &filter->created : member == UPDATED ? &filter->updated : &filter->period) = period;
-    return period ? member_read_time(reader, arena, &text, period, problem) : problem_no_memory(problem);
-}
-
 static int read_member(size_t member, struct json_reader *reader, struct arena *arena, struct query *query,
                        struct problem *problem)
 {
-    if (member == MEMBER_COUNT)
-        return problem_invalid(problem, NULL,
-                               "a search has no such member; it has query, vector, model, bbox, datetime, created, "
-                               "updated, tags, limit and exact");
     if (json_reader_null(reader))
         return 0;
     switch (member) {
@@ -145,30 +125,43 @@ static int read_member(size_t member, struct json_reader *reader, struct arena *
     case MODEL:
         return member_read_model(reader, arena, &query->model, problem);
     case LIMIT:
-        return read_limit(reader, &query->limit, problem);
-    case EXACT:
-        return read_exact(reader, query, problem);
+        return read_count(reader, 1, &query->limit, problem);
+    case OFFSET:
+        return read_count(reader, 0, &query->offset, problem);
     default:
-        return read_condition(member, reader, arena, &query->filter, problem);
+        return read_exact(reader, query, problem);
     }
 }
 
-static int read_query(struct json_reader *reader, struct arena *arena, struct query *query, struct problem *problem)
+/* `filter` gets the object of all other members. */
+static int read_query(struct json_reader *reader, struct arena *arena, struct query *query, struct buffer *filter,
+                      struct problem *problem)
 {
     uint32_t seen = 0;
     size_t member;
     if (!json_reader_enter(reader, JSON_KIND_OBJECT))
         return member_mismatch(reader, "an object such as {\"query\": \"hail\"}", problem);
-    for (struct json_span name; json_reader_member(reader, &name);)
+    buffer_add(filter, "{");
+    for (struct json_span name, value; json_reader_member(reader, &name);) {
         if (member_find(name, member_names, MEMBER_COUNT, &seen, &member, problem) ||
-            read_member(member, reader, arena, query, problem))
+            (member < MEMBER_COUNT && read_member(member, reader, arena, query, problem)))
             return problem_within(problem, "%.*s", SPAN_SHOWN(name));
-    return 0;
+        if (member == MEMBER_COUNT && json_reader_skip(reader, &value))
+            buffer_printf(filter, "\"%.*s\":%.*s,", SPAN_WHOLE(name), SPAN_WHOLE(value));
+    }
+    json_members_end(filter);
+    return filter->failed ? problem_no_memory(problem) : 0;
 }
 
 int query_parse(const char *json, size_t length, struct arena *arena, struct query *query, struct problem *problem)
 {
     struct json_reader reader = json_reader_of(json, length);
+    AUTO_BUFFER struct buffer filter = { 0 };
     *query = (struct query){ .model = "", .limit = QUERY_LIMIT_DEFAULT };
-    return json_reader_finish(&reader, read_query(&reader, arena, query, problem), problem);
+    if (json_reader_finish(&reader, read_query(&reader, arena, query, &filter, problem), problem))
+        return problem->status;
+    query->is_limit_cut = query->offset + query->limit > LIMIT_MAX;
+    query->limit = query->limit < LIMIT_MAX ? query->limit : LIMIT_MAX;
+    return filter_parse(json_value_in(&filter), "query, vector, model, limit, offset, exact, ", arena, &query->filter,
+                        problem);
 }

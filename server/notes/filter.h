@@ -6,7 +6,7 @@
 #include "server/notes/note.h"
 #include "server/notes/place.h"
 
-#define LIMIT_MAX 1000
+#define LIMIT_MAX 1000 /* of a page, and of all pages of one search together */
 #define QUERY_LIMIT_DEFAULT 10
 
 /* It owns nothing. Conditions that are NULL, or none, let all notes pass. */
@@ -17,12 +17,64 @@ struct filter {
     const struct tag *tags;      /* each is the value of the note's tag, or among its values */
     size_t tag_count;
     const struct period *created, *updated; /* that time of writing is known, and lies in it; days are those of UTC */
+    const struct clause *clauses;
+    size_t clause_count;
+};
+
+/* It holds if the note passes one of the filters, has one of the tags, or has a value in the range. A negated one holds
+ * for all other notes. */
+struct clause {
+    const struct filter *filters; /* each has a condition, and no space */
+    const struct tag *tags;
+    size_t filter_count, tag_count;
+    const struct range *range; /* or NULL */
+    bool is_negated;
 };
 
 static inline size_t filter_conditions(const struct filter *filter)
 {
-    return filter->tag_count + !!filter->box + !!filter->period + !!filter->created + !!filter->updated;
+    return filter->tag_count + filter->clause_count + !!filter->box + !!filter->period + !!filter->created +
+           !!filter->updated;
 }
+
+/* ---- passing.c ---- */
+
+/* A tag's value or a bound, in each form in which it can be compared. "2026" is both a number and a time. */
+struct comparand {
+    const char *text;
+    size_t length;
+    bool is_number, is_time;
+    long double number; /* exact for integers of 64 bits */
+    struct period time;
+};
+
+struct comparand comparand_of(const char *text, size_t length);
+
+/* Values of one tag. Without bounds it has them all. */
+struct range {
+    const char *name;
+    struct range_bound {
+        struct comparand value; /* its text is NULL at an open end */
+        bool is_included;
+    } lower, upper;
+};
+
+/* A bound that is a number or a time excludes the values that are not. Any other compares by bytes. */
+bool range_has(const struct range *range, const char *value, size_t length);
+
+/* Whether a note of the filter's space passes it. */
+bool filter_passes(const struct filter *filter, const struct note *note);
+
+/* ---- conditions.c ---- */
+
+#define FILTER_MEMBERS "bbox, datetime, created, updated, tags, and, or, not"
+
+/* Reads one JSON object of FILTER_MEMBERS. `others` names the members that the caller has taken out, for a message. It
+ * is NULL unless this is a search, which may have no condition, and ignores a tag without a value. */
+int filter_parse(struct json_span json, const char *others, struct arena *arena, struct filter *filter,
+                 struct problem *problem);
+
+/* ---- filter.c and period.c ---- */
 
 /* A search: the best notes of those that pass the filter. */
 struct query {
@@ -34,6 +86,8 @@ struct query {
     size_t limit;         /* 1 to LIMIT_MAX */
     bool may_approximate; /* a few of the nearest vectors may be missed, where that saves time */
     bool has_exactness;   /* the client has chosen that, so the server's default does not apply */
+    size_t offset;        /* so many of the best are left out */
+    bool is_limit_cut;    /* the client has asked for hits beyond the first LIMIT_MAX */
 };
 
 /* "west,south,east,north", or with heights, as OGC API Features writes it. */
@@ -46,6 +100,8 @@ int box_or_point_parse(const char *text, struct box *box, struct problem *proble
 /* An instant of RFC 3339, whose seconds may be left out, "now", a day, a month or a year; or "begin/end" of these with
  * ".." or nothing for an open end. */
 int period_parse(const char *text, struct period *period, struct problem *problem);
+/* The same without the cost of a message. */
+bool period_is_valid(const char *text, struct period *period);
 /* The same for the time of a note. *time, in the arena, has only whole instants and days: it does not change its
  * meaning as "now" does, and every release reads it. */
 int time_parse(const char *text, struct arena *arena, const char **time, struct period *period,
@@ -86,8 +142,7 @@ int64_t instant_now_us(void);
 /* RFC 3339, in UTC. False for an open end, and beyond the years of four digits. */
 bool instant_write(int64_t instant_us, char text[INSTANT_BYTES]);
 
-/* Reads one JSON object with query, vector, model, bbox, datetime, created, updated, tags, limit and exact. The space
- * stays NULL. */
+/* Reads one JSON object with query, vector, model, limit, offset, exact and FILTER_MEMBERS. The space stays NULL. */
 int query_parse(const char *json, size_t length, struct arena *arena, struct query *query, struct problem *problem);
 
 /* ---- parameters.c: the parameters of a query that several routes of the API have, and links that repeat them ---- */
@@ -98,8 +153,11 @@ int api_check_parameters(struct request *request, const char *const *known);
 /* A parameter that is a whole number; one that is too large is INT64_MAX. Without it the number stays as it is. */
 int api_read_number(struct request *request, const char *name, int64_t least, int64_t *number);
 
-/* Reads bbox, datetime, created, updated and tag.NAME of the query, and the request's space. Refuses parameters that
- * are neither these, nor `revision`, nor among `others`, whose last one is NULL. */
+/* A parameter that is true or false. Without it the flag stays as it is. */
+int api_read_flag(struct request *request, const char *name, bool *flag);
+
+/* Reads bbox, datetime, created, updated, tag.NAME and filter of the query, and the request's space. Refuses parameters
+ * that are neither these, nor `revision`, nor among `others`, whose last one is NULL. */
 int api_read_filter(struct request *request, const char *const *others, struct filter *filter);
 
 /* The parameter `limit`; one that is too large is cut to LIMIT_MAX. */

@@ -16,3 +16,5 @@ server_sources += %D%/vector.c
 server_sources += %D%/prompt.c
 server_sources += %D%/prompt.h
 server_sources += %D%/parameters.c
+server_sources += %D%/conditions.c
+server_sources += %D%/passing.c

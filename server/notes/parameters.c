@@ -16,14 +16,14 @@ static bool is_tag(const char *name)
 
 static bool is_of_filter(const char *name)
 {
-    return is_tag(name) ||
-           text_is_listed(name, (const char *[]){ "bbox", "datetime", "created", "updated", "revision", NULL });
+    return is_tag(name) || text_is_listed(name, (const char *[]){ "bbox", "datetime", "created", "updated", "filter",
+                                                                  "revision", NULL });
 }
 
 static int unknown_parameter(struct request *request, const char *name, bool with_filter, const char *const *others)
 {
     AUTO_BUFFER struct buffer known = { 0 };
-    buffer_add(&known, with_filter ? "bbox, datetime, created, updated, " TAG_PREFIX "NAME, revision, " : "");
+    buffer_add(&known, with_filter ? "bbox, datetime, created, updated, " TAG_PREFIX "NAME, filter, revision, " : "");
     for (; others && *others; others++)
         buffer_printf(&known, "%s, ", *others);
     if (known.failed)
@@ -63,6 +63,15 @@ int api_read_number(struct request *request, const char *name, int64_t least, in
     return 0;
 }
 
+int api_read_flag(struct request *request, const char *name, bool *flag)
+{
+    const char *text = request_parameter(request, name);
+    if (text && strcmp(text, "true") && strcmp(text, "false"))
+        return problem_invalid(&request->problem, name, "\"%.60s\" is neither true nor false", text);
+    *flag = text ? !strcmp(text, "true") : *flag;
+    return 0;
+}
+
 int api_read_limit(struct request *request, size_t otherwise, size_t *limit)
 {
     int64_t number = (int64_t)otherwise;
@@ -78,6 +87,18 @@ static int read_period(struct request *request, const char *text, const struct p
     struct period *period = arena_take(&request->arena, 1, sizeof *period);
     *condition = period;
     return period ? period_parse(text, period, &request->problem) : problem_no_memory(&request->problem);
+}
+
+static int read_json(struct request *request, const char *json, struct filter *filter)
+{
+    struct clause *clause = arena_take(&request->arena, 1, sizeof *clause);
+    struct filter *inner = arena_take(&request->arena, 1, sizeof *inner);
+    if (!clause || !inner)
+        return problem_no_memory(&request->problem);
+    *clause = (struct clause){ inner, .filter_count = 1 };
+    filter->clauses = clause;
+    filter->clause_count = 1;
+    return filter_parse((struct json_span){ json, strlen(json) }, NULL, &request->arena, inner, &request->problem);
 }
 
 static int read_condition(struct request *request, const struct parameter *parameter, struct filter *filter,
@@ -97,7 +118,7 @@ static int read_condition(struct request *request, const struct parameter *param
         return read_period(request, parameter->value, &filter->updated);
     if (is_tag(parameter->name))
         return tag_list_add_item(tags, parameter->name + strlen(TAG_PREFIX), parameter->value, problem);
-    return 0;
+    return strcmp(parameter->name, "filter") ? 0 : read_json(request, parameter->value, filter);
 }
 
 int api_read_filter(struct request *request, const char *const *others, struct filter *filter)

@@ -175,14 +175,19 @@ static struct period period_between(const struct moment *first, const struct mom
     return (struct period){ first->begins_us, last->ends_us, { first->zone, last->zone } };
 }
 
+bool period_is_valid(const char *text, struct period *period)
+{
+    struct moment first, last;
+    if (read_ends(text, &first, &last))
+        return false;
+    *period = period_between(&first, &last);
+    return true;
+}
+
 int period_parse(const char *text, struct period *period, struct problem *problem)
 {
     struct moment first, last;
-    const char *error = read_ends(text, &first, &last);
-    if (error)
-        return not_a_time(text, error, problem);
-    *period = period_between(&first, &last);
-    return 0;
+    return period_is_valid(text, period) ? 0 : not_a_time(text, read_ends(text, &first, &last), problem);
 }
 
 static void spell_out_instant(struct buffer *buffer, const struct moment *moment)

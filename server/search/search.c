@@ -1,6 +1,8 @@
 /* search.c - chooses how a query is answered, and reads the notes that are found, see search.h */
 #include "server/search/search.h"
 
+#include <sys/param.h>
+
 #include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "server/index/index.h"
@@ -113,9 +115,10 @@ static int check_model(const struct visit *visit, const struct query *query, str
     if (known.failed)
         return problem_no_memory(problem);
     return problem_invalid(problem, "vector",
-                           "no note in this space has a vector of the model \"%s\" with %zu numbers; send a query "
-                           "text, or a vector of a model that they have: %s",
-                           query->model, query->dimensions, known.data);
+                           "no note in this space has a vector of the model \"%s\" with %zu numbers; send %sa vector "
+                           "of a model that they have: %s",
+                           query->model, query->dimensions, text_or_null(query->text) ? "" : "a query text, or ",
+                           known.data);
 }
 
 /* ---- Searching ---- */
@@ -123,7 +126,7 @@ static int check_model(const struct visit *visit, const struct query *query, str
 struct findings {
     struct best best;
     int64_t numbers[LIMIT_MAX]; /* of the best, once they are sorted */
-    bool is_approximate;
+    struct search_outcome *outcome;
 };
 
 static void rank_by_writing(const struct view *view, struct best *best)
@@ -141,7 +144,7 @@ static int rank_with_vector(struct reader *reader, const struct view *view, cons
         return problem->status;
     int status = text ? rank_by_both(&comparison, text, &findings->best, problem)
                       : rank_by_vector(&comparison, &findings->best, problem);
-    findings->is_approximate = comparison.is_approximate;
+    findings->outcome->is_approximate = comparison.is_approximate;
     return status;
 }
 
@@ -175,6 +178,10 @@ static int find(const struct search *search, const struct visit *visit, const st
     else if (!(status = rank_with_vector(visit->reader, &view, query, NULL, findings, problem)) && !best->count)
         status = check_model(visit, query, problem);
     scored_sort(best->notes, best->count);
+    if (!status && query->vector && !(best->count && best->notes[0].by_vector))
+        check_model(visit, query, &findings->outcome->unused_vector);
+    if (best->count == best->limit && best->count < MIN(view.count, LIMIT_MAX))
+        findings->outcome->next_offset = best->count;
     for (size_t i = 0; i < best->count; i++)
         findings->numbers[i] = view_number(&view, best->notes[i].position);
     return status;
@@ -195,12 +202,12 @@ int search_run(struct search *search, const struct query *query, hit_taker *take
         AUTO_VISIT struct visit visit = { 0 };
         if (visit_begin(search->index, query->filter.space, &visit, problem))
             return problem->status;
-        struct findings findings = { .best.limit = query->limit };
+        *outcome = (struct search_outcome){ .revision = visit.reader->state.checkpoint.revision };
+        struct findings findings = { .best.limit = MIN(query->offset + query->limit, LIMIT_MAX), .outcome = outcome };
         int status = find(search, &visit, query, &findings, problem);
         if (snapshot_is_damaged(visit.snapshot))
             continue;
-        *outcome = (struct search_outcome){ visit.reader->state.checkpoint.revision, findings.is_approximate };
-        for (size_t i = 0; !status && i < findings.best.count; i++)
+        for (size_t i = query->offset; !status && i < findings.best.count; i++)
             status = give_hit(visit.reader, findings.numbers[i], &findings.best.notes[i], take, context, problem);
         return status;
     }

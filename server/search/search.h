@@ -28,8 +28,10 @@ struct hit {
 typedef int hit_taker(const struct hit *hit, void *context, struct problem *problem);
 
 struct search_outcome {
-    int64_t revision;    /* that was searched */
-    bool is_approximate; /* the query allowed it, and not every vector was compared */
+    int64_t revision;             /* that was searched */
+    bool is_approximate;          /* the query allowed it, and not every vector was compared */
+    size_t next_offset;           /* of the next page, which may turn out empty; 0: there is none */
+    struct problem unused_vector; /* why a search with both went by its text alone; otherwise the status is 0 */
 };
 
 /* Gives the hits, the best first. Without text and vector they are the notes that were written last. Many threads may

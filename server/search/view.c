@@ -77,16 +77,43 @@ static int keep_in_box(const struct sieve *sieve, const struct segment *segment,
     return 0;
 }
 
-static int sift(const struct sieve *sieve, struct view_part *part, struct arena *arena, struct problem *problem)
+static int keep_passing(const struct sieve *sieve, const struct segment *segment, uint64_t *slots,
+                        struct problem *problem);
+
+static int keep_by_clause(struct reader *reader, const struct clause *clause, const struct segment *segment,
+                          uint64_t *slots, struct problem *problem)
 {
-    const struct segment *segment = part->segment;
-    size_t count = segment->summary.count, words = bits_words(count);
-    uint64_t *slots = arena_take(arena, words, sizeof *slots);
-    uint32_t *ranks = arena_take(arena, words, sizeof *ranks);
-    AUTO_FREE uint64_t *marks = calloc(words, sizeof *marks);
-    if (!slots || !ranks || !marks)
+    size_t words = bits_words(segment->summary.count);
+    AUTO_FREE uint64_t *marks = calloc(2 * words, sizeof *marks);
+    if (!marks)
         return problem_no_memory(problem);
-    bits_copy(slots, part->passing, count);
+    uint64_t *undecided = marks + words;
+    for (size_t i = 0; i < clause->filter_count; i++) {
+        for (size_t word = 0; word < words; word++)
+            undecided[word] = slots[word] & ~marks[word];
+        if (keep_passing(&(struct sieve){ .reader = reader, .filter = &clause->filters[i] }, segment, undecided,
+                         problem))
+            return problem->status;
+        for (size_t word = 0; word < words; word++)
+            marks[word] |= undecided[word];
+    }
+    for (size_t i = 0; i < clause->tag_count; i++)
+        if (!inverted_mark_tag(segment, &clause->tags[i], marks))
+            return problem_no_memory(problem);
+    if (clause->range)
+        inverted_mark_range(segment, clause->range, marks);
+    for (size_t word = 0; word < words; word++)
+        slots[word] &= clause->is_negated ? ~marks[word] : marks[word];
+    return 0;
+}
+
+static int keep_passing(const struct sieve *sieve, const struct segment *segment, uint64_t *slots,
+                        struct problem *problem)
+{
+    size_t words = bits_words(segment->summary.count);
+    AUTO_FREE uint64_t *marks = calloc(words, sizeof *marks);
+    if (!marks)
+        return problem_no_memory(problem);
     if (sieve->few) {
         mark_selected(segment, sieve->few, marks);
         keep_marked(slots, marks, words);
@@ -97,7 +124,22 @@ static int sift(const struct sieve *sieve, struct view_part *part, struct arena 
         keep_marked(slots, marks, words);
     }
     facets_keep(segment, sieve->filter, slots);
-    if (sieve->filter->box && keep_in_box(sieve, segment, slots, problem))
+    for (size_t i = 0; i < sieve->filter->clause_count; i++)
+        if (keep_by_clause(sieve->reader, &sieve->filter->clauses[i], segment, slots, problem))
+            return problem->status;
+    return sieve->filter->box ? keep_in_box(sieve, segment, slots, problem) : 0;
+}
+
+static int sift(const struct sieve *sieve, struct view_part *part, struct arena *arena, struct problem *problem)
+{
+    const struct segment *segment = part->segment;
+    size_t count = segment->summary.count, words = bits_words(count);
+    uint64_t *slots = arena_take(arena, words, sizeof *slots);
+    uint32_t *ranks = arena_take(arena, words, sizeof *ranks);
+    if (!slots || !ranks)
+        return problem_no_memory(problem);
+    bits_copy(slots, part->passing, count);
+    if (keep_passing(sieve, segment, slots, problem))
         return problem->status;
     uint32_t passing = bits_rank(slots, count, ranks);
     if (passing < part->count)

@@ -67,7 +67,7 @@ static bool passes(struct page *page, int64_t number)
     AUTO_ARENA struct arena arena = { 0 };
     struct note note;
     return rows_read_indexed_note(page->database, number, false, &arena, &note) &&
-           select_passes(&page->listing->filter, &note);
+           filter_passes(&page->listing->filter, &note);
 }
 
 /* For filters that many notes pass: tries the notes of the space in the order of their ids. */

@@ -7,6 +7,7 @@
 #include "server/store/select.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 #include "common/base/array.h"
 #include "common/base/cleanup.h"
@@ -58,6 +59,19 @@ static void scan_tag(struct scan *scan, const struct tag *tag)
                        "itt", scan->space, tag->name, tag->value);
     while (next_row(scan, rows))
         keep(scan, sqlite3_column_int64(rows, 0));
+}
+
+/* The index has the values in the order of their bytes, which is not that of numbers or times. */
+static void scan_range(struct scan *scan, const struct range *range)
+{
+    sqlite3_stmt *rows =
+        database_query(scan->database,
+                       "SELECT number, value FROM tag WHERE space = ?1 AND name = ?2"
+                       " UNION ALL SELECT number, value FROM listed_tag WHERE space = ?1 AND name = ?2",
+                       "it", scan->space, range->name);
+    for (const char *value; next_row(scan, rows) && (value = database_text(scan->database, rows, 1));)
+        if (range_has(range, value, strlen(value)))
+            keep(scan, sqlite3_column_int64(rows, 0));
 }
 
 static const char created_sql[] = "SELECT number, created FROM supplement WHERE space = ? AND created BETWEEN ? AND ?";
@@ -217,14 +231,51 @@ static void intersect(struct selection *selection, const struct scan *scan)
 
 /* ---- Conditions together ---- */
 
-/* Whether the budget was enough. The conditions are numbered: the tags, and those of the others that are there. */
+/* Replaces the scan's notes by all others of its space. */
+static void complement(struct scan *scan)
+{
+    sort_numbers(scan);
+    AUTO_FREE int64_t *excluded = STEAL(scan->numbers);
+    size_t count = scan->count;
+    scan->count = scan->capacity = 0;
+    sqlite3_stmt *rows = database_query(scan->database, "SELECT number FROM note WHERE space = ?", "i", scan->space);
+    while (next_row(scan, rows)) {
+        int64_t number = sqlite3_column_int64(rows, 0);
+        if (!count || !bsearch(&number, excluded, count, sizeof number, compare_int64))
+            keep(scan, number);
+    }
+}
+
+static void scan_clause(struct scan *scan, const char *space, const struct clause *clause)
+{
+    for (size_t i = 0; i < clause->filter_count && scan->budget; i++) {
+        AUTO_SELECTION struct selection passing = { 0 };
+        struct filter inner = clause->filters[i];
+        inner.space = space;
+        spend(scan, select_within(scan->database, &inner, scan->budget, &passing) ? passing.count : SIZE_MAX);
+        for (size_t j = 0; j < passing.count; j++)
+            keep(scan, passing.numbers[j]);
+        sort_numbers(scan); /* or filters that overlap would multiply the memory */
+    }
+    for (size_t i = 0; i < clause->tag_count && scan->budget; i++)
+        scan_tag(scan, &clause->tags[i]);
+    if (clause->range)
+        scan_range(scan, clause->range);
+    if (clause->is_negated)
+        complement(scan);
+}
+
+/* Whether the budget was enough. The conditions are numbered: the tags, the clauses, and those of the others that are
+ * there. */
 static bool scan_condition(struct scan *scan, const struct filter *filter, size_t condition, size_t budget)
 {
     scan->budget = budget;
     scan->count = 0;
-    size_t other = filter->tag_count;
+    size_t other = filter->tag_count + filter->clause_count;
     if (condition < filter->tag_count)
         scan_tag(scan, &filter->tags[condition]);
+    else if (condition < other)
+        scan_clause(scan, filter->space, &filter->clauses[condition - filter->tag_count]);
     else if (filter->period && condition == other++)
         scan_period(scan, filter->period);
     else if (filter->created && condition == other++)
@@ -253,18 +304,6 @@ static bool scan_narrowest(struct scan *scan, const struct filter *filter, size_
     }
 }
 
-bool select_passes(const struct filter *filter, const struct note *note)
-{
-    for (size_t i = 0; i < filter->tag_count; i++)
-        if (!note_has_tag(note, &filter->tags[i]))
-            return false;
-    if ((filter->period && (!note->time || !period_meets(&note->period, filter->period))) ||
-        (filter->created && !period_has_writing(filter->created, note->created_us)) ||
-        (filter->updated && !period_has_writing(filter->updated, note->updated_us)))
-        return false;
-    return !filter->box || (note->place && place_meets(note->place, filter->box));
-}
-
 static void test_each_note(struct database *database, const struct filter *filter, struct selection *selection)
 {
     size_t kept = 0;
@@ -272,7 +311,7 @@ static void test_each_note(struct database *database, const struct filter *filte
         AUTO_ARENA struct arena arena = { 0 };
         struct note note;
         if (rows_read_indexed_note(database, selection->numbers[i], false, &arena, &note) &&
-            select_passes(filter, &note))
+            filter_passes(filter, &note))
             selection->numbers[kept++] = selection->numbers[i];
     }
     selection->count = kept;

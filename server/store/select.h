@@ -9,9 +9,6 @@
  * selection has its space also then, and has to be cleared in any case. */
 bool select_within(struct database *database, const struct filter *filter, size_t budget, struct selection *selection);
 
-/* Whether a note of the filter's space passes it. */
-bool select_passes(const struct filter *filter, const struct note *note);
-
 /* ---- grid.c: keys that let a B-tree find what overlaps a box or a period ----
  *
  * Things are sorted by their level, which bounds their size, and then by where they begin. Whatever of one level

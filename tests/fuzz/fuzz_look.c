@@ -24,7 +24,7 @@ static void check_normal_forms(struct json_span arguments)
         return;
     for (const struct tool *tool = tools; tool->name; tool++) {
         AUTO_BUFFER struct buffer normal = { 0 };
-        arguments_normalize(&normal, arguments, tool->description);
+        arguments_normalize(&normal, arguments, tool);
         if (!is_json(json_value_in(&normal)))
             abort();
     }

@@ -196,6 +196,20 @@ bool inverted_mark_tag(const struct segment *segment, const struct tag *tag, uin
     return true;
 }
 
+void inverted_mark_range(const struct segment *segment, const struct range *range, uint64_t *slots)
+{
+    const struct section *tags = &segment->sections[SECTION_TAGS];
+    size_t name_bytes = strlen(range->name) + 1;
+    for (size_t number = 0, count = postings_key_count(tags); number < count; number++) {
+        struct key key = postings_key(tags, number);
+        if (key.length < name_bytes || memcmp(key.bytes, range->name, name_bytes) ||
+            !range_has(range, key.bytes + name_bytes, key.length - name_bytes))
+            continue;
+        struct posting_list list = postings_list(tags, number);
+        posting_list_mark(&list, segment->summary.count, slots);
+    }
+}
+
 struct day_range inverted_days(const struct segment *segment, size_t number)
 {
     struct key key = postings_key(&segment->sections[SECTION_DAYS], number);

@@ -258,7 +258,7 @@ class InUse(unittest.TestCase):
         for same in ({}, {"tags": {"kind": ["y", "x"], "user": ["ann"]}}, {"time": "2026-05-03T16:00:00+02:00"},
                      {"place": '{"coordinates": [15.10, 48.0], "type": "Point"}'}, {"text": f" {tea['text']}\n"}):
             self.assertEqual(self.use("remember", **{**tea, **same}),
-                             {"id": "a", "revision": revision, "replaced": True, "already_known": True})
+                             {"id": "a", "revision": revision, "replaced": False, "already_known": True})
         for other in ({"tags": {"user": "x", "kind": ["ann", "y"]}}, {"time": None}, {"time": tea["time"] + "/.."},
                       {"place": {"lon": 15.1, "lat": 49}}, {"place": None}):
             self.assertNotIn("already_known", self.use("remember", **{**tea, **other}))

@@ -1,0 +1,230 @@
+/*
+ * conditions.c - reads a filter from JSON, see filter.h
+ *
+ * Filters also delete. So an empty list or filter, which a client's bug easily makes, is refused and not ignored.
+ */
+#include <string.h>
+
+#include "common/base/array.h"
+#include "common/base/cleanup.h"
+#include "common/service/json/json_value.h"
+#include "server/notes/filter.h"
+#include "server/notes/members.h"
+
+#define DEPTH_MAX 8
+#define PARTS_MAX 100   /* inner filters, and tests of tags: each may cost a pass over the space */
+#define VALUES_MAX 1000 /* that tags are compared with */
+
+struct reading {
+    struct json_reader reader;
+    struct arena *arena;
+    struct problem *problem;
+    size_t depth, parts, values;
+    struct clause pending[PARTS_MAX]; /* a stack with the clauses of the filters that are being read */
+    size_t pending_count;
+};
+
+static int read_filter(struct reading *reading, const char *others, struct filter *filter);
+
+static int spend(struct reading *reading, size_t parts, size_t values)
+{
+    if ((reading->parts += parts) > PARTS_MAX || (reading->values += values) > VALUES_MAX || reading->depth > DEPTH_MAX)
+        return problem_invalid(reading->problem, NULL,
+                               "a filter may have %d levels, %d inner filters and operators, and %d values; give the "
+                               "values of one tag as {\"in\": [...]}, or divide the request",
+                               DEPTH_MAX, PARTS_MAX, VALUES_MAX);
+    return 0;
+}
+
+/* Enters an array and counts its items. Any other value stands for a list of one. */
+static int begin_list(struct reading *reading, bool *is_array, size_t *count)
+{
+    struct json_reader *reader = &reading->reader;
+    const struct json_span rest = { reader->at, (size_t)(reader->end - reader->at) };
+    *is_array = json_reader_enter(reader, JSON_KIND_ARRAY);
+    *count = *is_array ? json_value_count(rest) : 1;
+    return *count ? 0 : problem_invalid(reading->problem, NULL, "this list is empty; fill it, or leave it out");
+}
+
+/* ---- Tags ---- */
+
+enum { EQ, IN, NE, NIN, GT, GTE, LT, LTE, EXISTS, OPERATOR_COUNT };
+static const char *const operators[OPERATOR_COUNT] = { "eq", "in", "ne", "nin", "gt", "gte", "lt", "lte", "exists" };
+
+static int not_an_operator(struct problem *problem)
+{
+    return problem_invalid(problem, NULL, "an operator is expected: eq, ne, in, nin, gt, gte, lt, lte or exists");
+}
+
+static int compare_values(const void *one, const void *other)
+{
+    return strcmp(((const struct tag *)one)->value, ((const struct tag *)other)->value);
+}
+
+static int read_values(struct reading *reading, const char *name, struct clause *clause)
+{
+    bool is_array;
+    if (begin_list(reading, &is_array, &clause->tag_count) || spend(reading, 0, clause->tag_count))
+        return reading->problem->status;
+    struct tag *tags = arena_take(reading->arena, clause->tag_count, sizeof *tags);
+    int status = (clause->tags = tags) ? 0 : problem_no_memory(reading->problem);
+    for (size_t i = 0; !status && (!is_array || json_reader_item(&reading->reader)) && i < clause->tag_count; i++) {
+        tags[i] = (struct tag){ .name = name };
+        status = member_read_scalar(&reading->reader, reading->arena, &tags[i].value, reading->problem);
+    }
+    if (!status)
+        clause->tag_count = array_sort_unique(tags, clause->tag_count, sizeof *tags, compare_values);
+    return status;
+}
+
+static int read_bound(struct reading *reading, bool is_included, struct range_bound *bound)
+{
+    const char *text;
+    if (member_read_scalar(&reading->reader, reading->arena, &text, reading->problem))
+        return reading->problem->status;
+    if (bound->value.text || !*text)
+        return problem_invalid(reading->problem, NULL, "a range takes one bound at each end, and no empty one");
+    *bound = (struct range_bound){ comparand_of(text, strlen(text)), is_included };
+    bound->value.is_time |= !strcmp(text, "now") && period_is_valid(text, &bound->value.time);
+    return 0;
+}
+
+/* Both bounds go into `bounded`, so that one value of a list has to lie between them. */
+static int read_operator(struct reading *reading, size_t which, struct range *bounded, const struct range *unbounded)
+{
+    if (which == OPERATOR_COUNT)
+        return not_an_operator(reading->problem);
+    if (which >= GT && which <= LTE)
+        return read_bound(reading, which == GTE || which == LTE, which < LT ? &bounded->lower : &bounded->upper);
+    struct clause *clause = &reading->pending[reading->pending_count++];
+    *clause = (struct clause){ .is_negated = which == NE || which == NIN };
+    if (which == IN || which == NIN || (which != EXISTS && json_reader_peek(&reading->reader) != JSON_KIND_ARRAY))
+        return read_values(reading, bounded->name, clause);
+    bool exists;
+    if (!json_reader_boolean(&reading->reader, &exists))
+        return member_mismatch(&reading->reader, which == EXISTS ? "true or false" : "one value", reading->problem);
+    *clause = (struct clause){ .range = unbounded, .is_negated = !exists };
+    return 0;
+}
+
+static int read_operators(struct reading *reading, struct json_span tag)
+{
+    struct problem *problem = reading->problem;
+    struct range *ranges = arena_take(reading->arena, 2, sizeof *ranges);
+    const char *tag_name = json_span_text(tag, reading->arena, NULL);
+    if (!ranges || !tag_name)
+        return problem_no_memory(problem);
+    ranges[0] = ranges[1] = (struct range){ .name = tag_name };
+    uint32_t seen = 0;
+    size_t which;
+    for (struct json_span name; json_reader_member(&reading->reader, &name);)
+        if (member_find(name, operators, OPERATOR_COUNT, &seen, &which, problem) || spend(reading, 1, 0) ||
+            read_operator(reading, which, &ranges[0], &ranges[1]))
+            return problem_within(problem, "%.*s", SPAN_SHOWN(name));
+    if (ranges[0].lower.value.text || ranges[0].upper.value.text)
+        reading->pending[reading->pending_count++] = (struct clause){ .range = &ranges[0] };
+    return seen ? name_check(tag_name, "a tag's name", NOTE_NAME_BYTES_MAX, problem) : not_an_operator(problem);
+}
+
+static int read_tag(struct reading *reading, struct json_span name, bool needs_value, struct tag_list *list)
+{
+    size_t before = list->count;
+    if (json_reader_enter(&reading->reader, JSON_KIND_OBJECT))
+        return read_operators(reading, name);
+    if (tag_list_read_one(list, name, &reading->reader, reading->arena, reading->problem))
+        return reading->problem->status;
+    return needs_value && list->count == before ? problem_invalid(reading->problem, NULL, "each tag needs a value")
+                                                : spend(reading, 0, list->count - before);
+}
+
+static int read_tags(struct reading *reading, bool needs_values, struct filter *filter)
+{
+    struct tag_list list = { 0 };
+    if (!json_reader_enter(&reading->reader, JSON_KIND_OBJECT))
+        return member_mismatch(&reading->reader, "an object such as {\"parcel\": \"17\"}", reading->problem);
+    for (struct json_span name; json_reader_member(&reading->reader, &name);)
+        if (read_tag(reading, name, needs_values, &list))
+            return problem_within(reading->problem, "%.*s", SPAN_SHOWN(name));
+    return tag_list_keep(&list, reading->arena, &filter->tags, &filter->tag_count, reading->problem);
+}
+
+/* ---- Filters ---- */
+
+enum { BBOX, DATETIME, CREATED, UPDATED, TAGS, AND, OR, NOT, MEMBER_COUNT };
+static const char *const members[MEMBER_COUNT] = {
+    "bbox", "datetime", "created", "updated", "tags", "and", "or", "not"
+};
+
+static int read_inner_filters(struct reading *reading, size_t member)
+{
+    bool is_array;
+    size_t count;
+    reading->depth++;
+    if (begin_list(reading, &is_array, &count) || spend(reading, count, 0))
+        return reading->problem->status;
+    if (!is_array && member == OR) /* the members of one object would all have to hold */
+        return member_mismatch(&reading->reader, "an array of filters", reading->problem);
+    struct filter *filters = arena_take(reading->arena, count, sizeof *filters);
+    if (!filters)
+        return problem_no_memory(reading->problem);
+    for (size_t i = 0; (!is_array || json_reader_item(&reading->reader)) && i < count; i++)
+        if (read_filter(reading, NULL, &filters[i]))
+            return is_array ? problem_within(reading->problem, "[%zu]", i) : reading->problem->status;
+    for (size_t i = 0, per_clause = member == AND ? 1 : count; i < count; i += per_clause)
+        reading->pending[reading->pending_count++] =
+            (struct clause){ &filters[i], .filter_count = per_clause, .is_negated = member == NOT };
+    reading->depth--;
+    return 0;
+}
+
+static int read_member(struct reading *reading, size_t member, const char *others, struct filter *filter)
+{
+    struct problem *problem = reading->problem;
+    if (member == MEMBER_COUNT)
+        return problem_invalid(problem, NULL, "a %s has no such member; it has %s" FILTER_MEMBERS,
+                               others ? "search" : "filter", others ? others : "");
+    if (json_reader_null(&reading->reader))
+        return 0;
+    if (member >= TAGS)
+        return member == TAGS ? read_tags(reading, !others, filter) : read_inner_filters(reading, member);
+    if (member == BBOX) {
+        struct box *box = arena_take(reading->arena, 1, sizeof *box);
+        filter->box = box;
+        return box ? box_read(&reading->reader, reading->arena, box, problem) : problem_no_memory(problem);
+    }
+    struct period *period = arena_take(reading->arena, 1, sizeof *period);
+    const char *text;
+    *(member == CREATED ? &filter->created : member == UPDATED ? &filter->updated : &filter->period) = period;
+    return period ? member_read_time(&reading->reader, reading->arena, &text, period, problem)
+                  : problem_no_memory(problem);
+}
+
+static int read_filter(struct reading *reading, const char *others, struct filter *filter)
+{
+    struct problem *problem = reading->problem;
+    size_t first = reading->pending_count, member;
+    uint32_t seen = 0;
+    *filter = (struct filter){ 0 };
+    if (!json_reader_enter(&reading->reader, JSON_KIND_OBJECT))
+        return member_mismatch(&reading->reader, "a filter such as {\"tags\": {\"user\": \"ann\"}}", problem);
+    for (struct json_span name; json_reader_member(&reading->reader, &name);)
+        if (member_find(name, members, MEMBER_COUNT, &seen, &member, problem) ||
+            read_member(reading, member, others, filter))
+            return problem_within(problem, "%.*s", SPAN_SHOWN(name));
+    filter->clause_count = reading->pending_count - first;
+    reading->pending_count = first;
+    if (!others && !filter_conditions(filter))
+        return problem_invalid(problem, NULL, "this filter is empty; give it any of " FILTER_MEMBERS);
+    filter->clauses =
+        (void *)arena_copy(reading->arena, &reading->pending[first], filter->clause_count * sizeof *filter->clauses);
+    return filter->clauses ? 0 : problem_no_memory(problem);
+}
+
+int filter_parse(struct json_span json, const char *others, struct arena *arena, struct filter *filter,
+                 struct problem *problem)
+{
+    struct reading reading = { .reader = json_value_reader(json), .arena = arena, .problem = problem };
+    struct json_reader syntax = reading.reader; /* is checked first, so that lists can be counted */
+    json_reader_skip(&syntax, NULL);
+    return FIRST_FAILURE(json_reader_finish(&syntax, 0, problem), read_filter(&reading, others, filter));
+}
