@@ -24,6 +24,7 @@ struct bridge {
     struct post posts[POSTS_MAX];
     struct buffer input;
     bool has_input_ended;
+    bool owes_list_change; /* the bridge has answered `initialize`, and the server may have other tools */
 };
 
 /* ---- Answers ---- */
@@ -42,17 +43,23 @@ static int print_line(struct buffer *json, struct problem *problem)
     return 0;
 }
 
-static int finish(struct bridge *bridge, struct post *post, CURLcode result, struct problem *problem)
+static int announce_server(struct bridge *bridge, struct problem *problem)
 {
-    struct problem failure;
-    if (post->attempts == 1 && bridge->options->deployment && post_is_misdirected(post, result) &&
-        !target_find(&bridge->target, bridge->options, &failure))
-        return post_send(post, bridge->transfers, &bridge->target, bridge->revision, problem);
+    AUTO_BUFFER struct buffer notification = { 0 };
+    buffer_add(&notification, "{\"jsonrpc\":\"2.0\",\"method\":\"notifications/tools/list_changed\"}");
+    bridge->owes_list_change = false;
+    return print_line(&notification, problem);
+}
 
-    if (post_check(post, result, &failure)) {
+/* Prints the server's answer, or else one for the failure, and frees the post. */
+static int respond(struct bridge *bridge, struct post *post, const struct problem *failure, struct problem *problem)
+{
+    if (failure) {
         buffer_clear(&post->answer);
-        message_add_failure(&post->answer, post->message, failure.message);
-    } else if (text_equals(message_text(post->message, "method", &post->arena), "initialize")) {
+        message_add_failure(&post->answer, post->message, failure);
+    }
+    if (text_equals(message_text(post->message, "method", &post->arena), "initialize")) {
+        bridge->owes_list_change = failure && failure->status == SERVER_IS_OFF;
         struct json_span agreed = json_value_member(json_value_in(&post->answer), "result");
         text_wipe(&bridge->revision);
         if (!text_keep(&bridge->revision, message_text(agreed, "protocolVersion", &post->arena)))
@@ -60,7 +67,23 @@ static int finish(struct bridge *bridge, struct post *post, CURLcode result, str
     }
     int status = print_line(&post->answer, problem);
     post_clear(post);
-    return status;
+    return !status && !failure && bridge->owes_list_change ? announce_server(bridge, problem) : status;
+}
+
+static int send_to_new_target(struct bridge *bridge, struct post *post, struct problem *problem)
+{
+    struct problem failure;
+    return target_find(&bridge->target, bridge->options, &failure)
+               ? respond(bridge, post, &failure, problem)
+               : post_send(post, bridge->transfers, &bridge->target, bridge->revision, problem);
+}
+
+static int finish(struct bridge *bridge, struct post *post, CURLcode result, struct problem *problem)
+{
+    struct problem failure;
+    if (post->attempts == 1 && bridge->options->deployment && post_is_misdirected(post, result))
+        return send_to_new_target(bridge, post, problem);
+    return respond(bridge, post, post_check(post, result, &failure) ? &failure : NULL, problem);
 }
 
 static int advance_posts(struct bridge *bridge, struct problem *problem)
@@ -108,7 +131,8 @@ static int take_message(struct bridge *bridge, struct json_span message, struct 
     post->message = (struct json_span){ arena_copy(&post->arena, message.bytes, message.length), message.length };
     if (!post->message.bytes)
         return problem_no_memory(problem);
-    return post_send(post, bridge->transfers, &bridge->target, bridge->revision, problem);
+    return bridge->target.url ? post_send(post, bridge->transfers, &bridge->target, bridge->revision, problem)
+                              : send_to_new_target(bridge, post, problem);
 }
 
 /* The length of the input's first line; 0 if that is not whole yet. */
@@ -187,6 +211,8 @@ int bridge_run(const struct target_options *options, struct problem *problem)
 {
     struct bridge bridge = { .options = options, .transfers = curl_multi_init() };
     int status = bridge.transfers ? target_find(&bridge.target, options, problem) : problem_no_memory(problem);
+    if (bridge.transfers && status == SERVER_IS_OFF)
+        status = 0; /* a desktop client would not start the bridge again */
     while (!status && (!bridge.has_input_ended || bridge.input.length || load_of(&bridge).busy))
         status = step(&bridge, problem);
     for (size_t i = 0; i < POSTS_MAX; i++)

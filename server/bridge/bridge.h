@@ -9,6 +9,9 @@
 #include "common/service/json/json_value.h"
 #include "common/service/support/problem.h"
 
+/* The status of a problem that may pass by itself, or by `memories start`. */
+#define SERVER_IS_OFF 503
+
 /* ---- target.c: where the bridge sends its messages, and with which token ---- */
 
 /* Each may be NULL. */
@@ -41,8 +44,9 @@ const char *message_text(struct json_span object, const char *name, struct arena
 /* Whether it is a response or a batch of them, and not the refusal of a gateway or a proxy. */
 bool message_is_response(struct json_span message);
 
-/* Adds an error as the response to a request, or to each of a batch. A notification gets none. */
-void message_add_failure(struct buffer *response, struct json_span request, const char *reason);
+/* Adds the response to a request that has failed, or to each of a batch; a notification gets none. It is an error
+ * unless the server is off. A client would then give up for good, so it gets what the server would say of itself. */
+void message_add_failure(struct buffer *response, struct json_span request, const struct problem *failure);
 
 /* Whether it is visible ASCII, and not NULL. */
 bool suits_header(const char *value);

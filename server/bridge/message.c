@@ -1,7 +1,10 @@
 /* message.c - reads and writes JSON-RPC for the bridge, see bridge.h */
 #include "server/bridge/bridge.h"
 
+#include "server/mcp/protocol.h"
+
 #define INTERNAL_ERROR (-32603)
+#define NO_CACHING "\"ttlMs\":0,\"cacheScope\":\"private\","
 
 const char *message_text(struct json_span object, const char *name, struct arena *arena)
 {
@@ -18,28 +21,58 @@ bool message_is_response(struct json_span message)
     return json_reader_skip(&reader, &first) && json_value_member(first, "jsonrpc").length;
 }
 
-static bool add_error(struct buffer *response, const char *before, struct json_span request, const char *reason)
+/* Adds the member "result" without its closing brace. False for a method that has none without the server. */
+static bool stand_in(struct buffer *response, struct json_span request, const char *reason)
+{
+    static const char *const methods[] = { "initialize", "ping", "server/discover", "tools/list", "tools/call", NULL };
+    AUTO_ARENA struct arena arena = { 0 };
+    struct json_span params = json_value_member(request, "params");
+    const char *method = message_text(request, "method", &arena);
+    bool is_modern =
+        text_equals(message_text(json_value_member(params, "_meta"), META "protocolVersion", &arena), MODERN_REVISION);
+    if (!method || !text_is_listed(method, methods))
+        return false;
+    buffer_printf(response, "\"result\":{%s", is_modern && !text_equals(method, "ping") ? MODERN_RESULT_MEMBERS : "");
+    if (text_equals(method, "initialize")) {
+        protocol_add_agreement(response, message_text(params, "protocolVersion", &arena), "{\"listChanged\":true}");
+    } else if (text_equals(method, "server/discover")) {
+        buffer_add(response, NO_CACHING);
+        protocol_add_discovery(response);
+    } else if (text_equals(method, "tools/list")) {
+        buffer_printf(response, "%s\"tools\":[%s,%s,%s]", is_modern ? NO_CACHING : "", remember_description,
+                      recall_description, forget_description);
+    } else if (text_equals(method, "tools/call")) {
+        buffer_add_member(response, "\"isError\":true,\"content\":[{\"type\":\"text\",\"text\":", reason);
+        buffer_add(response, "}]");
+    }
+    return true;
+}
+
+static bool add_response(struct buffer *response, const char *before, struct json_span request,
+                         const struct problem *failure)
 {
     struct json_span id = json_value_member(request, "id");
     if (!id.length)
         return false;
-    buffer_printf(response, "%s{\"jsonrpc\":\"2.0\",\"id\":%.*s,\"error\":{\"code\":%d,\"message\":", before,
-                  SPAN_WHOLE(id), INTERNAL_ERROR);
-    buffer_add_string(response, reason);
+    buffer_printf(response, "%s{\"jsonrpc\":\"2.0\",\"id\":%.*s,", before, SPAN_WHOLE(id));
+    if (failure->status != SERVER_IS_OFF || !stand_in(response, request, failure->message)) {
+        buffer_printf(response, "\"error\":{\"code\":%d,\"message\":", INTERNAL_ERROR);
+        buffer_add_string(response, failure->message);
+    }
     buffer_add(response, "}}");
     return true;
 }
 
-void message_add_failure(struct buffer *response, struct json_span request, const char *reason)
+void message_add_failure(struct buffer *response, struct json_span request, const struct problem *failure)
 {
     struct json_reader reader = json_value_reader(request);
     if (!json_reader_enter(&reader, JSON_KIND_ARRAY)) {
-        add_error(response, "", request, reason);
+        add_response(response, "", request, failure);
         return;
     }
     bool has_begun = false;
     for (struct json_span each; json_reader_item(&reader) && json_reader_skip(&reader, &each);)
-        has_begun |= add_error(response, has_begun ? "," : "[", each, reason);
+        has_begun |= add_response(response, has_begun ? "," : "[", each, failure);
     if (has_begun)
         buffer_add(response, "]");
 }

@@ -9,6 +9,7 @@
 #define ANSWER_BYTES_MAX ((size_t)64 << 20)
 #define CONNECT_TIMEOUT_S 10L
 #define TIMEOUT_S 300L
+#define START_ADVICE "If \"memories status\" shows it stopped, ask the user to run \"memories start\""
 
 static size_t collect(char *bytes, size_t size, size_t count, void *context)
 {
@@ -98,19 +99,18 @@ bool post_is_misdirected(const struct post *post, CURLcode result)
     return result ? !number_of(post, CURLINFO_REQUEST_SIZE) : number_of(post, CURLINFO_RESPONSE_CODE) == 401;
 }
 
-static const char *advice_for(const struct post *post, CURLcode result)
-{
-    if (result == CURLE_PEER_FAILED_VERIFICATION || result == CURLE_SSL_CACERT_BADFILE)
-        return "MEMORIES_CA_CERTIFICATE must name the deployment's certificate authority";
-    return post_is_misdirected(post, result) ? "nothing has changed. \"memories status\" tells whether it runs"
-                                             : "a change may have been made";
-}
-
 int post_check(struct post *post, CURLcode result, struct problem *problem)
 {
+    const char *cause = *post->error ? post->error : curl_easy_strerror(result);
+    if (result == CURLE_PEER_FAILED_VERIFICATION || result == CURLE_SSL_CACERT_BADFILE)
+        return problem_set(problem, 502, "no_answer",
+                           "the Memories Server gave no answer (%s); MEMORIES_CA_CERTIFICATE must name the "
+                           "deployment's certificate authority",
+                           cause);
     if (result)
-        return problem_set(problem, 502, "no_answer", "the Memories Server gave no answer (%s); %s",
-                           *post->error ? post->error : curl_easy_strerror(result), advice_for(post, result));
+        return problem_set(problem, SERVER_IS_OFF, "no_answer",
+                           "the Memories Server gave no answer (%s); %s. " START_ADVICE, cause,
+                           post_is_misdirected(post, result) ? "nothing has changed" : "a change may have been made");
     struct json_span answer = { post->answer.data, post->answer.length };
     long status = number_of(post, CURLINFO_RESPONSE_CODE);
     if (status == 202 && !answer.length)
@@ -120,6 +120,10 @@ int post_check(struct post *post, CURLcode result, struct problem *problem)
         (json_value_member(answer, "id").length || !json_value_member(post->message, "id").length))
         return 0;
     const char *reason = message_text(json_value_member(answer, "error"), "message", &post->arena);
+    if (status >= 500) /* as of a gateway whose server has yet to start */
+        return problem_set(problem, SERVER_IS_OFF, "refused",
+                           "the Memories Server answered with status %ld: %s. " START_ADVICE, status,
+                           reason ? reason : "it is not ready");
     return problem_set(problem, 502, "refused", "the Memories Server answered with status %ld: %s", status,
                        reason ? reason : "this is not MCP; check the URL, and that the server has started");
 }

@@ -28,7 +28,11 @@ static int read_deployment(const struct target_options *options, json_object **d
     if (!error)
         return *document ? 0 : problem_no_memory(problem);
     const char *hint = memories_error_hint(error);
-    problem_invalid(problem, NULL, "%s%s%s", memories_error_message(error), hint ? "; " : "", hint ? hint : "");
+    /* After a boot, the provider or the state's bucket may be out of reach for a while. */
+    bool is_mistake =
+        memories_error_code(error) == MEMORIES_NOT_FOUND || memories_error_code(error) == MEMORIES_INVALID;
+    problem_set(problem, is_mistake ? 400 : SERVER_IS_OFF, "no_deployment", "%s%s%s", memories_error_message(error),
+                hint ? "; " : "", hint ? hint : "");
     memories_error_free(error);
     return problem->status;
 }
@@ -76,8 +80,10 @@ static int find_url(struct target *target, json_object *document, const struct t
 {
     const char *base = variable_of(document, URL_VARIABLE);
     if (!base && document)
-        return problem_invalid(problem, NULL, "no Memories Server of %s is running; \"memories status %s\" says more",
-                               options->deployment, options->deployment);
+        return problem_set(problem, SERVER_IS_OFF, "no_server",
+                           "no Memories Server of %s is running, so nothing has changed; ask the user to run "
+                           "\"memories start %s\", or to see \"memories status\"",
+                           options->deployment, options->deployment);
     if (!base)
         return problem_invalid(problem, NULL,
                                "name a deployment with --deployment, or set " URL_VARIABLE " and " TOKEN_VARIABLE);

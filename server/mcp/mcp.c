@@ -11,20 +11,13 @@
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/variadic.h"
-#include "common/product/shipped_version.h"
+#include "server/mcp/protocol.h"
 #include "server/mcp/tools.h"
 
-#define MODERN_REVISION "2026-07-28"
 #define LAST_REVISION_WITH_BATCHES "2025-03-26"
 #define BATCH_MESSAGES_MAX COUNTED_CALLS_MAX
 
-/* The newest first. Clients of the older ones ignore the members that they don't know. */
-static const char *const legacy_revisions[] = { "2025-11-25", "2025-06-18", "2025-03-26",
-                                                "2024-11-05", "2024-10-07", NULL };
-
 #define REVISION_HEADER "MCP-Protocol-Version"
-#define META "io.modelcontextprotocol/"
-#define SERVER_INFO "{\"name\":\"memories-server\",\"title\":\"Memories\",\"version\":\"" SHIPPED_VERSION "\"}"
 /* The tools change only with the program, but depend on the token. */
 #define CACHING "\"ttlMs\":300000,\"cacheScope\":\"private\""
 
@@ -85,7 +78,7 @@ static struct buffer *begin_result(struct call *call)
     struct buffer *answer = begin_answer(call);
     buffer_add(answer, "\"result\":{");
     if (call->era == MODERN)
-        buffer_add(answer, "\"resultType\":\"complete\",\"_meta\":{\"" META "serverInfo\":" SERVER_INFO "},");
+        buffer_add(answer, MODERN_RESULT_MEMBERS);
     return answer;
 }
 
@@ -102,14 +95,6 @@ static void add_message(struct buffer *answer, const char *text)
     buffer_add_string(answer, mended.message);
 }
 
-static void add_revisions(struct buffer *answer)
-{
-    buffer_add(answer, "[\"" MODERN_REVISION "\"");
-    for (const char *const *revision = legacy_revisions; *revision; revision++)
-        buffer_printf(answer, ",\"%s\"", *revision);
-    buffer_add(answer, "]");
-}
-
 /* Answers with an error of the protocol. Returns false, for the checks to pass on. */
 __attribute__((format(printf, 4, 5))) static bool refuse(struct call *call, int status, enum error_code code,
                                                          const char *format, ...)
@@ -123,7 +108,7 @@ __attribute__((format(printf, 4, 5))) static bool refuse(struct call *call, int 
     add_message(answer, message);
     if (code == UNSUPPORTED_REVISION) {
         buffer_add(answer, ",\"data\":{\"supported\":");
-        add_revisions(answer);
+        protocol_add_revisions(answer);
         buffer_add(answer, ",\"requested\":");
         add_message(answer, request_header(call->request, REVISION_HEADER));
         buffer_add(answer, "}");
@@ -134,28 +119,17 @@ __attribute__((format(printf, 4, 5))) static bool refuse(struct call *call, int 
 
 /* ---- Methods ---- */
 
-static void add_introduction(struct buffer *answer)
-{
-    buffer_add_member(answer, "\"capabilities\":{\"tools\":{}},\"instructions\":", tool_instructions);
-}
-
 static void initialize(struct call *call)
 {
-    const char *asked = text_of(call, call->params, "protocolVersion");
-    struct buffer *answer = begin_result(call);
-    buffer_printf(answer, "\"protocolVersion\":\"%s\",\"serverInfo\":" SERVER_INFO ",",
-                  asked && text_is_listed(asked, legacy_revisions) ? asked : legacy_revisions[0]);
-    add_introduction(answer);
+    protocol_add_agreement(begin_result(call), text_of(call, call->params, "protocolVersion"), "{}");
     end_result(call);
 }
 
 static void discover(struct call *call)
 {
     struct buffer *answer = begin_result(call);
-    buffer_add(answer, CACHING ",\"supportedVersions\":");
-    add_revisions(answer);
-    buffer_add(answer, ",");
-    add_introduction(answer);
+    buffer_add(answer, CACHING ",");
+    protocol_add_discovery(answer);
     end_result(call);
 }
 

@@ -24,9 +24,6 @@ struct tool {
 /* It ends with a tool whose name is NULL. */
 extern const struct tool tools[];
 
-/* What a model is told about the server as a whole. */
-extern const char tool_instructions[];
-
 /* Takes these members out of the arguments. The object of the others lies in the arena. */
 int tool_take_arguments(struct json_span *arguments, struct json_member *members, struct arena *arena,
                         struct problem *problem);

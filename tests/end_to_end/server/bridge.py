@@ -5,9 +5,10 @@ import os
 import socket
 import subprocess
 import unittest
+from typing import Any
 
 from client_tools import Gateway, run
-from harness import PATIENCE_S
+from harness import PATIENCE_S, TOKEN, Server
 
 
 def request(id, method="ping", **params):
@@ -70,14 +71,43 @@ class Bridge(unittest.TestCase):
                          "MEMORIES_SERVER_URL": f"http://127.0.0.1:{listener.getsockname()[1]}"}
             with subprocess.Popen("memories-mcp", env=variables, stdin=subprocess.PIPE, stdout=subprocess.PIPE,
                                   text=True) as bridge:
-                print(json.dumps(request(1)), json.dumps(request(2)), sep="\n", file=bridge.stdin, flush=True)
+                print(json.dumps(request(1)), json.dumps(call(2, "forget")), sep="\n", file=bridge.stdin, flush=True)
                 with listener.accept()[0]:
                     with listener.accept()[0] as second:
                         second.recv(4096)
                     answer = json.loads(bridge.stdout.readline())
                     self.assertEqual(bridge.communicate(json.dumps(cancel), PATIENCE_S)[0], "")
         self.assertEqual((answer["id"], bridge.returncode), (2, 0))
-        self.assertIn("may have been made", answer["error"]["message"])
+        self.assertIn("may have been made", answer["result"]["content"][0]["text"])
+
+    def test_it_stands_in_while_the_server_is_off(self) -> None:
+        def ask(message: Any) -> Any:
+            assert bridge.stdout
+            print(json.dumps(message) if message else "", file=bridge.stdin, flush=True)
+            return json.loads(bridge.stdout.readline())
+
+        server = self.enterContext(Server())
+        server.stop()
+        variables = {**os.environ, "MEMORIES_SERVER_TOKEN": TOKEN, "MEMORIES_SERVER_URL": server.url}
+        bridge = self.enterContext(subprocess.Popen("memories-mcp", env=variables, stdin=subprocess.PIPE,
+                                                    stdout=subprocess.PIPE, text=True))
+        meta = {"io.modelcontextprotocol/protocolVersion": "2026-07-28",
+                "io.modelcontextprotocol/clientCapabilities": {}}
+        questions = [request(1, "tools/list"), request(2), request(3, "server/discover", _meta=meta),
+                     request(4, "tools/list", _meta=meta)]
+        agreed = ask(request(0, "initialize", protocolVersion="2025-06-18"))["result"]
+        self.assertEqual(agreed["protocolVersion"], "2025-06-18")
+        own = [{"ttlMs": 0, **ask(question)["result"]} for question in questions]
+        for is_first in True, False:
+            refusal = ask(call(5, "remember", text="Hail"))["result"]
+            self.assertTrue(refusal["isError"])
+            self.assertRegex(refusal["content"][0]["text"], "nothing has changed.*memories start")
+            server.start(server.port)
+            self.assertFalse(ask(call(6, "remember", text="Hail"))["result"]["isError"])
+            if is_first:
+                self.assertEqual(ask(None)["method"], "notifications/tools/list_changed")
+            self.assertEqual([{**ask(question)["result"], "ttlMs": 0} for question in questions], own)
+            server.stop()
 
 
 if __name__ == "__main__":
