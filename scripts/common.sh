@@ -19,7 +19,7 @@ fi
 # With check, the build of quickstart.sh can run the unit tests too.
 build_packages='gcc make autoconf automake libtool pkg-config libltdl-dev libcurl4-openssl-dev libjson-c-dev libssl-dev
     libyaml-dev libsqlite3-dev libxml2-dev libmicrohttpd-dev nettle-dev zlib1g-dev libjs-leaflet haproxy
-    libstemmer-dev libutf8proc-dev libmagics++-data libgdal-dev python3 check'
+    libstemmer-dev libutf8proc-dev libmagics++-data libgdal-dev python3 tzdata check'
 run_packages='ca-certificates curl etcd-server iproute2 lego netbase nftables openssh-client procps'
 
 # Copies the sources to $build/source (times kept, so that make builds only what changed) and generates configure there.

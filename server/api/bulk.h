@@ -8,7 +8,7 @@
 /* Of the notes of one transaction, by note_written_bytes: a replica passes it on in one request, and so does etcd. */
 #define TRANSACTION_BYTES_MAX ((size_t)1 << 20)
 
-/* import.c: whether the body is a file to import, by its Content-Type or else by how it begins. */
+/* import.c: whether the body is a file to import, by its Content-Type, its parameters, or how it begins. */
 bool bulk_is_import(const struct request *request, enum bulk_format *format);
 /* Checks the whole body, and then stores its notes in as many transactions as it takes. */
 int bulk_import(struct request *request, enum bulk_format format);

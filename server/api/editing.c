@@ -32,21 +32,6 @@ struct draft {
     bool is_unchanged;
 };
 
-static void write_content(struct buffer *text, struct note note)
-{
-    note.created_us = note.updated_us = 0; /* the log sets them */
-    note_write_members(text, &note, VECTOR_AS_BASE64);
-}
-
-static bool is_equal(const struct note *one, const struct note *other)
-{
-    AUTO_BUFFER struct buffer left = { 0 };
-    AUTO_BUFFER struct buffer right = { 0 };
-    write_content(&left, *one);
-    write_content(&right, *other);
-    return !left.failed && !right.failed && !strcmp(left.data, right.data);
-}
-
 static int check_expectation(const struct edit *edit, int64_t revision, struct problem *problem)
 {
     const struct change change = { .note.id = edit->id, .expected = edit->expected };
@@ -66,7 +51,7 @@ static int draft_from_note(const struct note *note, void *context, struct proble
         patched->id = edit->id; /* the patch may have null for it */
     }
     draft->change.expected = note->revision;
-    draft->is_unchanged = is_equal(note, patched);
+    draft->is_unchanged = note_is_equal(note, patched);
     return 0;
 }
 
@@ -178,6 +163,7 @@ static int too_many_notes(int64_t count, int64_t max_count, struct problem *prob
                 "%" PRId64 " memories pass the filter, but max_count is %" PRId64
                 "; check the filter with dry_run, and raise max_count if they are all meant",
                 count, max_count);
+    problem->option = "max_count";
     return problem_within(problem, "max_count");
 }
 

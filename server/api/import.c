@@ -1,7 +1,8 @@
 /*
  * import.c - stores a file of notes, see bulk.h
  *
- * The file is read twice, to check it and to store it, for it may be far larger than the server's memory.
+ * The file is read twice, to check it and to store it, for it may be far larger than the server's memory. The second
+ * reading goes in batches, each of which is compared with the stored notes before it is written.
  */
 #include <ctype.h>
 #include <inttypes.h>
@@ -11,24 +12,56 @@
 #include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "common/base/fnv.h"
+#include "common/base/utf8.h"
 #include "server/api/bulk.h"
+#include "server/index/segment/bits.h"
 
 #define COMPARED_IDS_MAX 1000000
 /* They share a commit, and so the pages of the indexes that it writes. Other writes wait for it. */
-#define BATCH_TRANSACTIONS 20
-#define BATCH_BYTES (5 * TRANSACTION_BYTES_MAX) /* no further transaction is begun beyond them */
+#define BATCH_NOTES (20 * CHANGES_MAX)
+#define BATCH_BYTES (5 * TRANSACTION_BYTES_MAX)
+#define RENAMED_STEM_BYTES (NOTE_ID_BYTES_MAX - sizeof "~0123456789abcdef")
+#define SECOND_US 1000000
 
-/* The notes for the next few transactions, each with an arena of its own. */
-struct batch {
-    struct change changes[BATCH_TRANSACTIONS * CHANGES_MAX];
-    struct arena arenas[BATCH_TRANSACTIONS * CHANGES_MAX];
+/* For a note whose id the space has, with other content. By default: both for the number of a row, else replace. */
+enum policy { EXISTING_REPLACE, EXISTING_KEEP, EXISTING_BOTH, EXISTING_DEFAULT };
+static const char *const policy_names[] = { "replace", "keep", "both" };
+
+enum verdict { NEW, SAME, REPLACED, KEPT, VERDICTS };
+
+/* A note of the file. */
+struct record {
+    struct note note;
+    struct arena arena;
+    size_t index, line, bytes;
+    enum verdict verdict;
+    bool has_row_number, is_renamed;
+};
+
+struct seen_id {
+    uint64_t hash;
+    uint32_t index, line;
+};
+
+struct import {
+    struct request *request;
+    struct bulk bulk;
+    const char *id_prefix; /* or NULL */
+    enum policy policy;
+    bool is_dry_run;
+
+    size_t total, stored;                           /* notes of the file; how many of the first ones are dealt with */
+    uint64_t superseded[COMPARED_IDS_MAX / 64 + 1]; /* by index: a later note of the file has the same id */
+    size_t counts[VERDICTS], renamed;
+    int64_t revision;
+
+    /* The batch */
+    struct record records[BATCH_NOTES];
+    const char *ids[BATCH_NOTES]; /* of the records that have yet to be looked up; otherwise NULL */
     size_t count, bytes;
-    struct change_list transactions[BATCH_TRANSACTIONS];
-    size_t taken_until[BATCH_TRANSACTIONS];      /* `taken` at the end of each */
-    size_t transaction_count, transaction_bytes; /* the bytes are those of the last one */
-    size_t taken;     /* notes of the file, with those that a later one of the same id has replaced */
-    size_t stored;    /* of these */
-    int64_t revision; /* of the last transaction */
+    struct change changes[BATCH_NOTES];
+    struct record *sources[BATCH_NOTES]; /* of the changes */
+    struct change_list transactions[BATCH_NOTES];
     struct buffer scratch;
 };
 
@@ -42,7 +75,8 @@ static struct text_source body_of(const struct request *request)
 bool bulk_is_import(const struct request *request, enum bulk_format *format)
 {
     *format = BULK_JSON_LINES;
-    return bulk_find_format(request_header(request, "Content-Type"), format) || json_file_is_foreign(body_of(request));
+    return bulk_find_format(request_header(request, "Content-Type"), format) || request->parameter_count ||
+           json_file_is_foreign(body_of(request));
 }
 
 static int read_charset(struct request *request, const char **charset)
@@ -60,173 +94,296 @@ static int read_charset(struct request *request, const char **charset)
     return 0;
 }
 
-static int read_options(struct request *request, struct input_options *options)
+static int read_options(struct import *import)
 {
-    options->text_name = request_parameter(request, "text");
-    if (api_check_parameters(request, (const char *[]){ "text", "dates", "zone", NULL }) ||
-        read_charset(request, &options->charset))
+    static const char *const names[] = { "text", "dates", "zone", "existing", "id_prefix", "dry_run", "advice", NULL };
+    struct request *request = import->request;
+    struct input_options *options = &import->bulk.input.options;
+    const char *policy = request_parameter(request, "existing");
+    bool gives_advice = true;
+    if (api_check_parameters(request, names) || read_charset(request, &options->charset) ||
+        api_read_flag(request, "dry_run", &import->is_dry_run) || api_read_flag(request, "advice", &gives_advice))
         return request->problem.status;
+    options->gives_no_advice = !gives_advice;
+    options->text_name = request_parameter(request, "text");
+    import->id_prefix = text_or_null(request_parameter(request, "id_prefix"));
+    while (import->policy < EXISTING_DEFAULT && !text_equals(policy, policy_names[import->policy]))
+        import->policy++;
+    if (policy && import->policy == EXISTING_DEFAULT)
+        return problem_invalid(&request->problem, "existing", "\"%.60s\" is not replace, keep or both", policy);
     if (text_equals(options->text_name, ""))
         return problem_invalid(&request->problem, "text", "name the column or property that has the notes' text");
     return date_style_parse(request_parameter(request, "dates"), request_parameter(request, "zone"), &options->dates,
                             &request->problem);
 }
 
+static int read_note(const struct import *import, struct bulk *bulk, struct arena *arena, struct note *note,
+                     struct problem *problem)
+{
+    int status = bulk_next(bulk, arena, note, problem);
+    if (status || !note->id || !import->id_prefix)
+        return status;
+    AUTO_FREE char *id = text_format("%s%s", import->id_prefix, note->id);
+    if (!id || !arena_keep(arena, id, &note->id))
+        return problem_no_memory(problem);
+    return note_check_id(id, problem) ? input_locate(&bulk->input, problem) : 0;
+}
+
 /* ---- Checking ---- */
-
-struct findings {
-    size_t count;
-    size_t repeated;         /* of these, the notes whose id an earlier one has */
-    struct buffer *warnings; /* for the answer */
-};
-
-struct seen_id {
-    uint64_t hash;
-    size_t line;
-};
 
 static int compare_ids(const void *one, const void *other)
 {
     const struct seen_id *a = one, *b = other;
-    return a->hash != b->hash ? (a->hash > b->hash) - (a->hash < b->hash) : (a->line > b->line) - (a->line < b->line);
+    return a->hash != b->hash ? (a->hash > b->hash) - (a->hash < b->hash)
+                              : (a->index > b->index) - (a->index < b->index);
 }
 
-static size_t count_repeated(struct seen_id *ids, size_t count, struct input *input)
+static void mark_superseded(struct import *import, struct seen_id *ids, size_t count)
 {
     array_sort(ids, count, sizeof *ids, compare_ids);
     for (size_t i = 1; i < count; i++) {
-        input->line = ids[i].line;
-        if (ids[i].hash == ids[i - 1].hash)
-            input_warn(input, WARNING_SAME_ID, "a note has the same id as one in line %zu, and replaces it",
-                       ids[i - 1].line);
+        if (ids[i].hash != ids[i - 1].hash)
+            continue;
+        bits_add(import->superseded, ids[i - 1].index);
+        import->bulk.input.line = ids[i].line;
+        input_warn(&import->bulk.input, WARNING_SAME_ID,
+                   "a note has the same id as one in line %" PRIu32 ", and replaces it", ids[i - 1].line);
     }
-    return input->warnings[WARNING_SAME_ID].count;
 }
 
-static int check_all(const struct bulk *unread, struct findings *findings, struct problem *problem)
+static int check_all(struct import *import, struct problem *problem)
 {
-    AUTO_BULK struct bulk bulk = *unread;
+    AUTO_BULK struct bulk bulk = import->bulk;
     AUTO_BUFFER struct buffer ids = { 0 };
-    for (;; findings->count++) {
+    for (;; import->total++) {
         AUTO_ARENA struct arena arena = { 0 };
         struct note note;
-        if (bulk_next(&bulk, &arena, &note, problem))
+        if (read_note(import, &bulk, &arena, &note, problem))
             return problem->status;
         if (!note.text)
             break;
-        if (note.id && findings->count < COMPARED_IDS_MAX) {
-            struct seen_id id = { fnv1a_64(FNV1A_64_START, note.id, strlen(note.id)), bulk.input.line };
+        if (note.id && import->total < COMPARED_IDS_MAX) {
+            struct seen_id id = { fnv1a_64(FNV1A_64_START, note.id, strlen(note.id)), (uint32_t)import->total,
+                                  (uint32_t)bulk.input.line };
             buffer_add_bytes(&ids, &id, sizeof id);
         }
     }
-    findings->repeated = count_repeated((void *)ids.data, ids.length / sizeof(struct seen_id), &bulk.input);
-    input_write_warnings(&bulk.input, findings->warnings);
-    return ids.failed || findings->warnings->failed ? problem_no_memory(problem) : 0;
+    mark_superseded(import, (void *)ids.data, ids.length / sizeof(struct seen_id));
+    return ids.failed ? problem_no_memory(problem) : 0;
+}
+
+/* ---- Comparing a batch with the stored notes ---- */
+
+/* The new id follows from the content, so that the same file finds its notes again. */
+static void rename_record(struct import *import, struct record *record)
+{
+    struct buffer *text = &import->scratch;
+    struct note *note = &record->note;
+    buffer_truncate(text, 0);
+    note_write_members(text, note, VECTOR_AS_BASE64);
+    uint64_t hash = fnv1a_64(FNV1A_64_START, text->data, text->length);
+    buffer_truncate(text, 0);
+    buffer_printf(text, "%.*s~%016" PRIx64, (int)utf8_uncut_bytes(note->id, strnlen(note->id, RENAMED_STEM_BYTES)),
+                  note->id, hash);
+    text->failed |= !arena_keep(&record->arena, text->data, &note->id);
+    record->bytes += NOTE_ID_BYTES_MAX - RENAMED_STEM_BYTES;
+    record->is_renamed = true;
+}
+
+/* Whether a row is known to stand for the stored note, and does not only share its number. An export has the note's
+ * first writing to the microsecond. A feature that is sent again with another `text=` has the old text among its tags.
+ */
+static bool is_row_of(struct note row, const struct note *stored)
+{
+    bool keeps_text = false;
+    for (size_t i = 0; i < row.tag_count; i++)
+        keeps_text |= !*stored->text || !strcmp(row.tags[i].value, stored->text);
+    row.text = stored->text;
+    return (row.created_us == stored->created_us && row.created_us % SECOND_US) ||
+           (keeps_text && note_is_equal(&row, stored));
+}
+
+static void judge(const struct note *stored, size_t index, void *context)
+{
+    struct import *import = context;
+    struct record *record = &import->records[index];
+    struct note own = record->note;
+    bool has_its_times = (!own.created_us || own.created_us == stored->created_us) &&
+                         (!own.updated_us || own.updated_us == stored->updated_us);
+    if (!own.vector) { /* an export as CSV has none, and must not remove it */
+        own.vector = stored->vector;
+        own.dimensions = stored->dimensions;
+        own.model = stored->model;
+    }
+    if (has_its_times && note_is_equal(&own, stored))
+        record->verdict = SAME;
+    else if (import->policy == EXISTING_KEEP || record->is_renamed)
+        record->verdict = KEPT;
+    else if (import->policy == EXISTING_BOTH ||
+             (import->policy == EXISTING_DEFAULT && record->has_row_number && !is_row_of(own, stored)))
+        rename_record(import, record);
+    else
+        record->verdict = REPLACED;
+}
+
+/* The second round is for the ids that the first has made. */
+static int judge_batch(struct import *import, struct problem *problem)
+{
+    const struct api *api = import->request->context;
+    for (int round = 0; round < 2; round++) {
+        if (store_get_each(api->store, import->request->space, import->ids, import->count, judge, import, problem))
+            return problem->status;
+        for (size_t i = 0; i < import->count; i++)
+            import->ids[i] = import->records[i].is_renamed ? import->records[i].note.id : NULL;
+    }
+    return import->scratch.failed ? problem_no_memory(problem) : 0;
+}
+
+static void tally(struct import *import, const struct record *record)
+{
+    struct input *input = &import->bulk.input;
+    bool is_renamed = record->verdict == NEW && record->is_renamed;
+    import->counts[record->verdict]++;
+    import->renamed += is_renamed;
+    input->line = record->line;
+    if (record->verdict == REPLACED && import->policy != EXISTING_REPLACE)
+        input_warn(input, WARNING_REPLACED, "this replaces the note \"%.80s\", which has other content",
+                   record->note.id);
+    if (is_renamed && import->policy != EXISTING_BOTH)
+        input_warn(input, WARNING_RENAMED,
+                   "another note has this row's number as its id, so both are kept, and this one becomes \"%.80s\"",
+                   record->note.id);
 }
 
 /* ---- Storing ---- */
 
-static void empty_batch(struct batch *batch)
+static bool has_id(const struct change_list *transaction, const char *id)
 {
-    while (batch->count)
-        arena_clear(&batch->arenas[--batch->count]);
-    batch->bytes = batch->transaction_count = 0;
+    for (size_t i = 0; i < transaction->count; i++)
+        if (!strcmp(transaction->changes[i].note.id, id))
+            return true;
+    return false;
 }
 
-static int commit(struct request *request, struct batch *batch)
+/* Returns how many transactions the batch takes. Beyond the compared ids an earlier note of the file may be about to
+ * change the stored one, so a note is written there even if it is the same. */
+static size_t divide_batch(struct import *import)
 {
-    const struct api *api = request->context;
-    size_t done;
-    int status = log_change_each(api->log, batch->transactions, batch->transaction_count, &done, &batch->revision,
-                                 &request->problem);
-    if (done)
-        batch->stored = batch->taken_until[done - 1];
-    empty_batch(batch);
+    const struct api *api = import->request->context;
+    /* A file that fits into one transaction gets one, with any log. */
+    size_t most_bytes =
+        import->total <= CHANGES_MAX ? TRANSACTION_BYTES_MAX : log_bulk_bytes(api->log, TRANSACTION_BYTES_MAX);
+    size_t count = 0, change_count = 0, bytes = 0;
+    struct change_list *last = NULL;
+    for (struct record *record = import->records; record < import->records + import->count; record++) {
+        bool is_compared = record->index < COMPARED_IDS_MAX;
+        if (record->verdict == KEPT || (record->verdict == SAME && is_compared))
+            continue;
+        if (!last || last->count == CHANGES_MAX || bytes + record->bytes > most_bytes ||
+            ((!is_compared || strchr(record->note.id, '~')) && has_id(last, record->note.id))) {
+            last = &import->transactions[count++];
+            *last = (struct change_list){ &import->changes[change_count], 0 };
+            bytes = 0;
+        }
+        last->changes[last->count++] =
+            (struct change){ record->note, .expected = EXPECT_ANYTHING, .keeps_times = true };
+        import->sources[change_count++] = record;
+        bytes += record->bytes;
+    }
+    return count;
+}
+
+static int store_batch(struct import *import, struct problem *problem)
+{
+    const struct api *api = import->request->context;
+    if (judge_batch(import, problem))
+        return problem->status;
+    size_t count = import->is_dry_run ? 0 : divide_batch(import), done = 0, written = 0;
+    int status = count ? log_change_each(api->log, import->transactions, count, &done, &import->revision, problem) : 0;
+    for (size_t i = 0; i < done; i++)
+        written += import->transactions[i].count;
+    for (size_t i = 0; i < written; i++)
+        if (import->changes[i].existed && import->sources[i]->verdict == NEW) /* another client was quicker */
+            import->sources[i]->verdict = REPLACED;
+    const struct record *end = status ? import->sources[written] : import->records + import->count;
+    for (const struct record *record = import->records; record < end; record++) {
+        tally(import, record);
+        import->stored = record->index + 1;
+    }
     return status;
 }
 
-/* Sees to it that the last transaction has room for a note of this size. */
-static int make_room(struct request *request, struct batch *batch, size_t bytes)
+/* Adds the next note of the file to the batch. */
+static int add_record(struct import *import, size_t index, struct problem *problem)
 {
-    const struct api *api = request->context;
-    /* A file that fits into one transaction gets one, with any log. */
-    size_t most_bytes =
-        batch->taken < CHANGES_MAX ? TRANSACTION_BYTES_MAX : log_bulk_bytes(api->log, TRANSACTION_BYTES_MAX);
-    if (batch->transaction_count && batch->transactions[batch->transaction_count - 1].count < CHANGES_MAX &&
-        batch->transaction_bytes + bytes <= most_bytes)
+    struct record *record = &import->records[import->count++];
+    struct note *note = &record->note;
+    *record = (struct record){ .index = index };
+    if (read_note(import, &import->bulk, &record->arena, note, problem))
+        return problem->status;
+    if (!note->text || (index < COMPARED_IDS_MAX && bits_has(import->superseded, index))) {
+        arena_clear(&import->records[--import->count].arena);
         return 0;
-    if ((batch->transaction_count == BATCH_TRANSACTIONS || batch->bytes >= BATCH_BYTES) && commit(request, batch))
-        return request->problem.status;
-    batch->transactions[batch->transaction_count++] = (struct change_list){ &batch->changes[batch->count], 0 };
-    batch->transaction_bytes = 0;
-    return 0;
-}
-
-/* Takes the note and its arena. */
-static int add_note(struct request *request, struct batch *batch, struct note *note, struct arena *arena)
-{
-    int status = note_ensure_id(note, arena, &request->problem);
-    if (status)
-        return status;
-    note->space = request->space;
-    size_t bytes = note_written_bytes(note, &batch->scratch);
-    if (batch->scratch.failed)
-        return problem_no_memory(&request->problem);
-    if ((status = make_room(request, batch, bytes)))
-        return status;
-
-    struct change_list *transaction = &batch->transactions[batch->transaction_count - 1];
-    size_t at = batch->count - transaction->count;
-    while (at < batch->count && strcmp(batch->changes[at].note.id, note->id))
-        at++;
-    transaction->count += at == batch->count;
-    batch->count += at == batch->count;
-    batch->changes[at] = (struct change){ .note = *note, .expected = EXPECT_ANYTHING, .keeps_times = true };
-    arena_clear(&batch->arenas[at]);
-    batch->arenas[at] = *arena;
-    *arena = (struct arena){ 0 };
-    batch->bytes += bytes;
-    batch->transaction_bytes += bytes;
-    batch->taken_until[batch->transaction_count - 1] = ++batch->taken;
-    return 0;
-}
-
-static int store_all(struct request *request, const struct bulk *unread, struct batch *batch)
-{
-    AUTO_BULK struct bulk bulk = *unread;
-    for (;;) {
-        AUTO_ARENA struct arena arena = { 0 };
-        struct note note;
-        int status = bulk_next(&bulk, &arena, &note, &request->problem);
-        if (!status && !note.text)
-            return batch->count ? commit(request, batch) : 0;
-        if (status || (status = add_note(request, batch, &note, &arena)))
-            return status;
     }
+    import->ids[import->count - 1] = note->id;
+    record->line = import->bulk.input.line;
+    record->has_row_number =
+        import->bulk.input.is_row && !import->id_prefix && note->id && !note->id[strspn(note->id, "#.0123456789")];
+    note->space = import->request->space;
+    if (note_ensure_id(note, &record->arena, problem))
+        return problem->status;
+    import->bytes += record->bytes = note_written_bytes(note, &import->scratch);
+    return import->scratch.failed ? problem_no_memory(problem) : 0;
+}
+
+/* It reads once beyond the last note, for the warnings about the file's end. */
+static int store_all(struct import *import, struct problem *problem)
+{
+    int status = 0;
+    for (size_t index = 0; !status && index <= import->total;) {
+        while (!status && index <= import->total && import->count < BATCH_NOTES && import->bytes < BATCH_BYTES)
+            status = add_record(import, index++, problem);
+        status = status ? status : store_batch(import, problem);
+        for (import->bytes = 0; import->count;)
+            arena_clear(&import->records[--import->count].arena);
+    }
+    if (status && !import->is_dry_run) /* 504: the log may have taken the transaction that got no answer */
+        problem_set(problem, status, problem->code,
+                    "%sthe first %zu of %zu notes are stored, and have replaced %zu; then: %s",
+                    status == 504 ? "at least " : "", import->stored, import->total, import->counts[REPLACED],
+                    problem->message);
+    return status;
+}
+
+static void write_answer(const struct import *import, struct buffer *answer)
+{
+    const size_t *counts = import->counts;
+    buffer_printf(
+        answer,
+        "{\"count\":%zu,\"new\":%zu,\"same\":%zu,\"replaced\":%zu,\"kept\":%zu,\"renamed\":%zu,\"revision\":%" PRId64
+        "%s",
+        counts[NEW] + counts[SAME] + counts[REPLACED], counts[NEW], counts[SAME], counts[REPLACED], counts[KEPT],
+        import->renamed, import->revision, import->is_dry_run ? ",\"dry_run\":true" : "");
+    input_write_warnings(&import->bulk.input, answer);
+    buffer_add(answer, "}");
 }
 
 int bulk_import(struct request *request, enum bulk_format format)
 {
     const struct api *api = request->context;
     struct problem *problem = &request->problem;
-    struct bulk unread = { .format = format, .input.window.source = body_of(request) };
-    AUTO_BUFFER struct buffer warnings = { 0 };
-    struct findings findings = { .warnings = &warnings };
-    int status = read_options(request, &unread.input.options);
-    if (status || (status = check_all(&unread, &findings, problem)))
-        return status;
-
-    AUTO_FREE struct batch *batch = calloc(1, sizeof *batch);
-    if (!batch)
+    AUTO_FREE struct import *import = calloc(1, sizeof *import);
+    if (!import)
         return problem_no_memory(problem);
-    batch->revision = store_checkpoint(api->store).revision;
-    status = store_all(request, &unread, batch);
-    empty_batch(batch);
-    buffer_clear(&batch->scratch);
-    if (status) /* 504: the log may have taken the transaction that got no answer */
-        return problem_set(problem, status, problem->code, "%sthe first %zu of %zu notes are stored; then: %s",
-                           status == 504 ? "at least " : "", batch->stored, findings.count, problem->message);
-    buffer_printf(&request->answer, "{\"count\":%zu,\"revision\":%" PRId64 "%s}", findings.count - findings.repeated,
-                  batch->revision, warnings.length ? warnings.data : "");
-    return 0;
+    import->request = request;
+    import->bulk = (struct bulk){ .format = format, .input.window.source = body_of(request) };
+    if (read_options(import) || check_all(import, problem) || log_catch_up(api->log, REVISION_LATEST, problem))
+        return problem->status;
+    import->revision = store_checkpoint(api->store).revision;
+    int status = store_all(import, problem);
+    if (!status)
+        write_answer(import, &request->answer);
+    bulk_clear(&import->bulk);
+    buffer_clear(&import->scratch);
+    return status;
 }

@@ -294,8 +294,6 @@ static int post_notes(struct request *request)
     enum bulk_format format;
     if (bulk_is_import(request, &format))
         return bulk_import(request, format);
-    if (api_check_parameters(request, NULL))
-        return request->problem.status;
     if (!request->body)
         return problem_set(&request->problem, 413, "too_large", "the body has more than %zu MiB; " BULK_HINT,
                            BODY_BYTES_MAX >> 20);

@@ -13,5 +13,6 @@ int bulk_next(struct bulk *bulk, struct arena *arena, struct note *note, struct 
 void bulk_clear(struct bulk *bulk)
 {
     table_clear(&bulk->table);
+    json_file_clear(&bulk->json);
     input_clear(&bulk->input);
 }

@@ -17,3 +17,9 @@ server_sources += %D%/table.c
 server_sources += %D%/table.h
 server_sources += %D%/table_write.c
 server_sources += %D%/wkt.c
+
+EXTRA_DIST += %D%/zones.py
+CLEANFILES += %D%/zones.inc
+%D%/libserver_a-dates.$(OBJEXT): %D%/zones.inc
+%D%/zones.inc: %D%/zones.py $(wildcard /usr/share/zoneinfo/tzdata.zi)
+	$(AM_V_GEN)$(MKDIR_P) %D% && $(SYSTEM_PYTHON) $(srcdir)/%D%/zones.py >$@.new && mv $@.new $@

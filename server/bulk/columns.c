@@ -28,6 +28,7 @@ static const char *const *const names[COLUMN_ROLES] = {
     [COLUMN_GEOMETRY] = NAMES("wkt", "wkt_geom", "geometry", "geom", "the_geom"),
     [COLUMN_CREATED] = NAMES("created", "created_at"),
     [COLUMN_UPDATED] = NAMES("updated", "updated_at"),
+    [COLUMN_VECTOR] = NAMES("vector", "embedding", "embeddings"),
     [COLUMN_TAGS] = NAMES("tags"),
 };
 
@@ -122,11 +123,10 @@ static int refuse_file(const struct input *input, const char *start, struct prob
         return problem_invalid(problem, NULL, "this is JSON, not CSV; send it as application/x-ndjson");
     if (!length)
         return problem_invalid(problem, NULL, "the file is empty; a table needs a header with the column \"text\"");
-    return problem_invalid(problem, "text",
-                           "the table has no column \"%.60s\"; give that name to the column with the "
-                           "notes' text, or add text=COLUMN to the URL. The first line is: %.*s",
-                           input->options.text_name ? input->options.text_name : "text",
-                           (int)(shown < SHOWN_BYTES ? shown : SHOWN_BYTES), start);
+    problem_invalid(problem, "text", "the table has no column \"%.60s\" (its first line is: %.*s)",
+                    input->options.text_name ? input->options.text_name : "text",
+                    (int)(shown < SHOWN_BYTES ? shown : SHOWN_BYTES), start);
+    return input_ask(input, OPTION_TEXT, problem);
 }
 
 int columns_find_header(struct input *input, char *separator, struct problem *problem)

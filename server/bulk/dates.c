@@ -2,11 +2,19 @@
 #include "server/bulk/dates.h"
 
 #include <ctype.h>
+#include <stdint.h>
+#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
+#include <time.h>
+
+#include "common/base/text.h"
+#include "server/bulk/input.h"
 
 #define DIGITS "0123456789"
 #define MONTHS 12
+#define NAMED_YEAR_FIRST 1900 /* as in zones.py */
+#define NAMED_YEAR_LAST 2099
 #define NARROW_SPACE "\xE2\x80\xAF" /* U+202F, which ICU writes before AM and PM */
 
 struct date {
@@ -23,6 +31,19 @@ struct clock {
 struct zone {
     char sign; /* or 'Z' */
     int hours, minutes;
+};
+
+struct zone_change {
+    int32_t local_minute; /* since 1970: the first with this offset that is neither skipped nor repeated */
+    int16_t offset_minutes;
+};
+
+static const struct named_zone {
+    const char *names;                 /* with a space before and behind each */
+    const struct zone_change *changes; /* ascending, up to INT32_MAX */
+} named_zones[] = {
+#include "server/bulk/zones.inc"
+    { 0 },
 };
 
 static bool take(const char **at, const char *word)
@@ -98,9 +119,14 @@ static bool take_date(const char **at, struct date *date)
 static bool take_clock(const char **at, struct clock *clock)
 {
     *clock = (struct clock){ 0 };
-    if (!take_number(at, 2, &clock->hours) || !take(at, ":") || take_number(at, 2, &clock->minutes) != 2)
+    size_t digits = strspn(*at, DIGITS);
+    bool is_compact = digits == strlen("930") || digits == strlen("1430") || digits == strlen("143000");
+    if (is_compact && (*at)[digits] == '-') /* a date, or a span such as 0900-1030, whose end would pass for a zone */
         return false;
-    if (take(at, ":")) {
+    if (!take_number(at, digits == strlen("930") ? 1 : 2, &clock->hours) || !(is_compact || take(at, ":")) ||
+        take_number(at, 2, &clock->minutes) != 2)
+        return false;
+    if (digits == strlen("143000") || take(at, ":")) {
         if (take_number(at, 2, &clock->seconds) != 2)
             return false;
         if (take(at, ".") || take(at, ",")) {
@@ -142,9 +168,18 @@ int date_style_parse(const char *order, const char *zone, struct date_style *sty
         style->order = DATE_MONTH_FIRST;
     else if (order)
         return problem_invalid(problem, "dates", "\"%.60s\" is not an order of dates; they are dmy and mdy", order);
-    if (zone && !parse_zone(zone, &(struct zone){ 0 }))
-        return problem_invalid(problem, "zone", "\"%.60s\" is not UTC or an offset such as -07:00", zone);
-    return 0;
+    if (!zone || parse_zone(zone, &(struct zone){ 0 }))
+        return 0;
+    for (const struct named_zone *each = named_zones; each->names && !style->changes && !strchr(zone, ' '); each++)
+        if (strcasestr(each->names, SHORT_TEXT(64, " %.60s ", zone)))
+            style->changes = each->changes;
+    if (style->changes)
+        return 0;
+    problem_invalid(problem, "zone",
+                    "\"%.60s\" is not UTC, an offset such as -07:00, or a name such as Europe/Vienna%s", zone,
+                    named_zones->names ? "" : "; this server was built without tzdata, and knows no names");
+    problem->option = "zone";
+    return problem->status;
 }
 
 bool date_needs_order(const char *text, enum date_order *order)
@@ -158,19 +193,19 @@ bool date_needs_order(const char *text, enum date_order *order)
 
 bool date_is_clock(const char *text)
 {
-    return take_clock(&text, &(struct clock){ 0 });
+    return !take_date(&(const char *){ text }, &(struct date){ 0 }) && take_clock(&text, &(struct clock){ 0 });
 }
 
-static int write_date(const char *text, struct date date, enum date_order order, struct buffer *time,
+/* Also puts the date's day and month right. */
+static int write_date(const char *text, struct date *date, const struct input *input, struct buffer *time,
                       struct problem *problem)
 {
-    enum date_order own = DATE_ORDER_UNKNOWN;
+    enum date_order own = DATE_ORDER_UNKNOWN, order = input->options.dates.order;
     if (date_needs_order(text, &own)) {
-        if (!order && !own)
-            return problem_invalid(problem, NULL,
-                                   "\"%.60s\" may begin with the day or with the month; add dates=dmy "
-                                   "or dates=mdy to the URL, or write dates as 2026-05-03",
-                                   text);
+        if (!order && !own) {
+            problem_invalid(problem, NULL, "\"%.60s\" may begin with the day or with the month", text);
+            return input_ask(input, OPTION_DATES, problem);
+        }
         if (order && own && order != own)
             return problem_invalid(problem, NULL,
                                    "\"%.60s\" is not a date with the %s first, as the others are; "
@@ -178,9 +213,35 @@ static int write_date(const char *text, struct date date, enum date_order order,
                                    text, order == DATE_DAY_FIRST ? "day" : "month");
         order = order ? order : own;
     }
-    bool is_swapped = date.may_be_swapped && order == DATE_MONTH_FIRST;
-    buffer_printf(time, "%04d-%02d-%02d", date.year, is_swapped ? date.day : date.month,
-                  is_swapped ? date.month : date.day);
+    if (date->may_be_swapped && order == DATE_MONTH_FIRST)
+        *date = (struct date){ date->year, .month = date->day, .day = date->month };
+    buffer_printf(time, "%04d-%02d-%02d", date->year, date->month, date->day);
+    return 0;
+}
+
+/* A time that is skipped or repeated gets the offset from before the change, as in RFC 5545, section 3.3.5. */
+static int assume_zone(const char *text, const struct date *date, const struct clock *clock, struct input *input,
+                       struct zone *zone, struct problem *problem)
+{
+    const struct date_style *style = &input->options.dates;
+    const struct zone_change *change = style->changes;
+    if (style->zone && parse_zone(style->zone, zone))
+        return 0;
+    if (!change || date->year < NAMED_YEAR_FIRST || date->year > NAMED_YEAR_LAST) {
+        problem_invalid(problem, NULL, "\"%.60s\" has no time zone%s", text,
+                        change ? ", and needs an offset: names hold from 1900 to 2099" : "");
+        return input_ask(input, OPTION_ZONE, problem);
+    }
+    struct tm day = { .tm_year = date->year - 1900, .tm_mon = date->month - 1, .tm_mday = date->day };
+    int64_t minute = timegm(&day) / 60 + clock->hours * 60 + clock->minutes;
+    while (change[1].local_minute <= minute)
+        change++;
+    int offset = change->offset_minutes, leap = change[1].offset_minutes - offset;
+    *zone = (struct zone){ offset < 0 ? '-' : '+', abs(offset) / 60, abs(offset) % 60 };
+    if (change[1].local_minute - minute <= abs(leap))
+        input_warn(input, WARNING_CLOCK_CHANGE,
+                   "the clocks of %s %s \"%.60s\"; it gets the offset from before their change", style->zone,
+                   leap > 0 ? "skip" : "repeat", text);
     return 0;
 }
 
@@ -194,7 +255,7 @@ static void write_clock(const struct clock *clock, const struct zone *zone, stru
         buffer_printf(time, "%02d:%02d", zone->hours, zone->minutes);
 }
 
-int date_convert(const char *text, const struct date_style *style, struct buffer *time, struct problem *problem)
+int date_convert(const char *text, struct input *input, struct buffer *time, struct problem *problem)
 {
     const char *at = text;
     struct date date;
@@ -206,18 +267,15 @@ int date_convert(const char *text, const struct date_style *style, struct buffer
             "%.60s is a number, and may count days or seconds; format the column as dates, such as 2026-05-03", text);
     bool has_date = take_date(&at, &date);
     if (has_date && !*at)
-        return write_date(text, date, style->order, time, problem);
+        return write_date(text, &date, input, time, problem);
     at += strspn(at, "Tt, ");
-    if (!has_date || !take_clock(&at, &clock) || (*at && !parse_zone(at, &zone))) {
+    if (!has_date || isdigit((unsigned char)at[-1]) || !take_clock(&at, &clock) || (*at && !parse_zone(at, &zone))) {
         buffer_add(time, text);
         return 0;
     }
-    if (!*at && !(style->zone && parse_zone(style->zone, &zone)))
-        return problem_invalid(problem, NULL,
-                               "\"%.60s\" has no time zone; add zone=UTC to the URL, or an offset "
-                               "such as zone=-07:00",
-                               text);
-    int status = write_date(text, date, style->order, time, problem);
+    if (write_date(text, &date, input, time, problem) ||
+        (!*at && assume_zone(text, &date, &clock, input, &zone, problem)))
+        return problem->status;
     write_clock(&clock, &zone, time);
-    return status;
+    return 0;
 }

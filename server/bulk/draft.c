@@ -44,33 +44,47 @@ void draft_add_tag(struct draft *draft, const char *name, struct json_span value
     buffer_add_string(draft_tag(draft, name), text.data);
 }
 
+int draft_add_tags(struct draft *draft, struct json_span object, struct problem *problem)
+{
+    AUTO_ARENA struct arena arena = { 0 };
+    struct json_reader reader = json_reader_of(object.bytes, object.length);
+    json_reader_enter(&reader, JSON_KIND_OBJECT);
+    for (struct json_span name, value; json_reader_member(&reader, &name) && json_reader_skip(&reader, &value);) {
+        const char *text = json_span_text(name, &arena, NULL);
+        if (!text)
+            return problem_no_memory(problem);
+        draft_add_tag(draft, text, value);
+    }
+    return json_reader_finish(&reader, 0, problem);
+}
+
 /* A time that is right as it is stays as it was written. */
-static int read_time(const char *text, const struct date_style *style, struct buffer *time, struct period *period,
+static int read_time(const char *text, struct input *input, struct buffer *time, struct period *period,
                      struct problem *problem)
 {
-    if (!period_parse(text, period, problem))
+    if (period_is_valid(text, period))
         buffer_add(time, text);
-    else if (date_convert(text, style, time, problem))
+    else if (date_convert(text, input, time, problem))
         return problem->status;
     return time->failed ? problem_no_memory(problem) : period_parse(time->data, period, problem);
 }
 
-int draft_add_time(struct draft *draft, const char *text, const struct date_style *style, struct problem *problem)
+int draft_add_time(struct draft *draft, const char *text, struct input *input, struct problem *problem)
 {
     AUTO_BUFFER struct buffer time = { 0 };
-    int status = read_time(text, style, &time, &(struct period){ 0 }, problem);
+    int status = read_time(text, input, &time, &(struct period){ 0 }, problem);
     if (!status)
         buffer_add_string(draft_member(draft, "time"), time.data);
     return status;
 }
 
-int draft_add_instant(struct draft *draft, const char *name, const char *text, const struct date_style *style,
+int draft_add_instant(struct draft *draft, const char *name, const char *text, struct input *input,
                       struct problem *problem)
 {
     AUTO_BUFFER struct buffer time = { 0 };
     struct period period;
     char instant[INSTANT_BYTES];
-    int status = read_time(text, style, &time, &period, problem);
+    int status = read_time(text, input, &time, &period, problem);
     if (!status)
         buffer_add_string(draft_member(draft, name), instant_write(period.begins_us, instant) ? instant : text);
     return status;

@@ -2,13 +2,13 @@
 #ifndef SERVER_BULK_DRAFT_H
 #define SERVER_BULK_DRAFT_H
 
-#include "server/bulk/dates.h"
+#include "server/bulk/input.h"
 #include "server/notes/note.h"
 
 /* All zero is an empty one. */
 struct draft {
     struct buffer members, tags;
-    bool has_place; /* for the caller to keep */
+    bool has_place, has_vector; /* for the caller to keep */
 };
 
 /* Both return the buffer to which the caller adds one JSON value. */
@@ -18,10 +18,13 @@ struct buffer *draft_tag(struct draft *draft, const char *name);
 /* A tag of any JSON value. One that a tag can't have, such as an object, is kept as its JSON text. */
 void draft_add_tag(struct draft *draft, const char *name, struct json_span value);
 
+/* The same for each member of an object. */
+int draft_add_tags(struct draft *draft, struct json_span object, struct problem *problem);
+
 /* The member "time", in any form of dates.h. */
-int draft_add_time(struct draft *draft, const char *text, const struct date_style *style, struct problem *problem);
+int draft_add_time(struct draft *draft, const char *text, struct input *input, struct problem *problem);
 /* Likewise "created" or "updated". A day stands for its beginning. */
-int draft_add_instant(struct draft *draft, const char *name, const char *text, const struct date_style *style,
+int draft_add_instant(struct draft *draft, const char *name, const char *text, struct input *input,
                       struct problem *problem);
 
 int draft_finish(struct draft *draft, struct arena *arena, struct note *note, struct problem *problem);

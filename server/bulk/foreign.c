@@ -61,17 +61,17 @@ static int add_tags(struct json_reader reader, struct tag_names *taken, struct a
     return 0;
 }
 
-static int add_instant(const struct json_member *member, const char *name, const struct date_style *style,
-                       struct arena *arena, struct draft *draft, struct problem *problem)
+static int add_instant(const struct json_member *member, const char *name, struct input *input, struct arena *arena,
+                       struct draft *draft, struct problem *problem)
 {
     const char *text = "";
     if (member->value.length && read_member(member, arena, &text, problem))
         return problem->status;
-    return *text && draft_add_instant(draft, name, text, style, problem) ? problem_within(problem, "%s", member->name)
+    return *text && draft_add_instant(draft, name, text, input, problem) ? problem_within(problem, "%s", member->name)
                                                                          : 0;
 }
 
-int mem0_read(struct json_span record, const struct date_style *style, struct arena *arena, struct note *note,
+int mem0_read(struct json_span record, struct input *input, struct arena *arena, struct note *note,
               struct problem *problem)
 {
     JSON_MEMBERS(members, id, memory, metadata, created_at, createdAt, updated_at, updatedAt,
@@ -84,8 +84,8 @@ int mem0_read(struct json_span record, const struct date_style *style, struct ar
     const char *text = NULL;
     if (json_members_take(record, members.all, &others, problem) ||
         read_member(&members.memory, &scratch, &text, problem) ||
-        add_instant(either(&members.created_at, &members.createdAt), "created", style, &scratch, &draft, problem) ||
-        add_instant(either(&members.updated_at, &members.updatedAt), "updated", style, &scratch, &draft, problem))
+        add_instant(either(&members.created_at, &members.createdAt), "created", input, &scratch, &draft, problem) ||
+        add_instant(either(&members.updated_at, &members.updatedAt), "updated", input, &scratch, &draft, problem))
         return problem->status;
     buffer_add_string(draft_member(&draft, "text"), text);
     if (members.id.value.length)
@@ -102,6 +102,87 @@ int mem0_read(struct json_span record, const struct date_style *style, struct ar
     return draft_finish(&draft, arena, note, problem);
 }
 
+static const char *const owner_names[] = { "user_id", "userId", "agent_id", "agentId", "run_id", "runId", NULL };
+
+int mem0_add_owners(const struct note *memory, struct tag_list *owners, struct arena *arena, struct problem *problem)
+{
+    for (size_t i = 0; i < memory->tag_count && owners->count < NOTE_TAGS_MAX; i++) {
+        struct tag tag = memory->tags[i];
+        if (!text_is_listed(tag.name, owner_names) ||
+            note_has_tag(&(struct note){ .tags = owners->tags, .tag_count = owners->count }, &tag))
+            continue;
+        if (!arena_keep(arena, tag.name, &tag.name) || !arena_keep(arena, tag.value, &tag.value))
+            return problem_no_memory(problem);
+        if (tag_list_add_item(owners, tag.name, tag.value, problem))
+            return problem->status;
+    }
+    return 0;
+}
+
+/* The only owner under this name; of several, the relation's source, as which mem0 writes the user for "I". */
+static const char *find_owner(const struct tag_list *owners, const char *name, const char *source, struct input *input)
+{
+    const char *owner = NULL;
+    size_t count = 0;
+    for (const struct tag *each = owners->tags; each < owners->tags + owners->count; each++) {
+        if (strcmp(each->name, name))
+            continue;
+        owner = each->value;
+        count++;
+        if (!strcasecmp(owner, source))
+            return owner;
+    }
+    if (count == 1 && owners->count < NOTE_TAGS_MAX) /* a full list may lack others */
+        return owner;
+    if (count)
+        input_warn(input, WARNING_NO_OWNER,
+                   "a relation gets no %s, since the memories have several; export each one's apart", name);
+    return NULL;
+}
+
+/* ---- Records of any program ---- */
+
+static int add_loose_member(const struct json_member *member, struct input *input, struct arena *arena,
+                            struct draft *draft, struct problem *problem)
+{
+    const char *name = member->name, *text_name = input->options.text_name, *time = NULL;
+    bool is_text = text_name && !strcasecmp(name, text_name);
+    if (!is_text && text_is_listed(name, (const char *[]){ "created", "updated", NULL }))
+        return add_instant(member, name, input, arena, draft, problem);
+    if (!is_text && !strcmp(name, "time") && (time = json_member_text(member, arena)))
+        return draft_add_time(draft, time, input, problem) ? problem_within(problem, "time") : 0;
+    if (!strcmp(name, "tags") && json_value_kind(member->value) == JSON_KIND_OBJECT)
+        return draft_add_tags(draft, member->value, problem);
+    if (is_text || !text_name ||
+        text_is_listed(name, (const char *[]){ "id", "time", "place", "vector", "model", "revision", NULL }))
+        buffer_add_bytes(draft_member(draft, is_text ? "text" : name), member->value.bytes, member->value.length);
+    else
+        draft_add_tag(draft, name, member->value);
+    return 0;
+}
+
+int loose_note_read(struct json_span record, struct input *input, struct arena *arena, struct note *note,
+                    struct problem *problem)
+{
+    AUTO_DRAFT struct draft draft = { 0 };
+    struct json_reader reader = json_value_reader(record);
+    json_reader_enter(&reader, JSON_KIND_OBJECT);
+    for (struct json_span name; json_reader_member(&reader, &name);) {
+        struct json_member member = { .name = json_span_text(name, arena, NULL) };
+        if (!member.name)
+            return problem_no_memory(problem);
+        if (!json_reader_null(&reader) && json_reader_skip(&reader, &member.value) &&
+            add_loose_member(&member, input, arena, &draft, problem))
+            return problem->status;
+    }
+    int status = draft_finish(&draft, arena, note, problem);
+    if (status != 400)
+        return status;
+    bool may_lack_text =
+        !strcmp(problem->where, "text") || !(input->options.text_name || json_value_member(record, "text").length);
+    return may_lack_text ? input_ask(input, OPTION_TEXT, problem) : status;
+}
+
 /* ---- Knowledge graphs ---- */
 
 /* A graph has no ids. These follow from the content, so that a file can be imported again. */
@@ -116,7 +197,8 @@ static int finish_fact(struct draft *draft, const char *kind, const char *subjec
     return draft_finish(draft, arena, note, problem);
 }
 
-int relation_read(struct json_span record, struct arena *arena, struct note *note, struct problem *problem)
+int relation_read(struct json_span record, const struct tag_list *owners, struct input *input, struct arena *arena,
+                  struct note *note, struct problem *problem)
 {
     JSON_MEMBERS(members, from, source, relationType, relationship, to, target, destination);
     const char *from = "", *type = "", *to = "";
@@ -133,7 +215,18 @@ int relation_read(struct json_span record, struct arena *arena, struct note *not
     buffer_add_member(ends, ",", to);
     buffer_add(ends, "]");
     AUTO_FREE char *text = text_format("%s %s %s", from, type, to);
-    return finish_fact(&draft, "relation", from, text, arena, note, problem);
+    AUTO_BUFFER struct buffer subject = { 0 }; /* two users may have the same relation */
+    buffer_add(&subject, from);
+    for (const char *const *name = owner_names; *name; name++) {
+        struct json_reader own = json_value_reader(json_value_member(record, *name));
+        const char *owner = json_reader_text(&own, arena) ?: owners ? find_owner(owners, *name, from, input) : NULL;
+        if (owner) {
+            buffer_add_string(draft_tag(&draft, *name), owner);
+            buffer_printf(&subject, "\n%s=%s", *name, owner);
+        }
+    }
+    return subject.failed ? problem_no_memory(problem)
+                          : finish_fact(&draft, "relation", subject.data, text, arena, note, problem);
 }
 
 int entity_read(struct entity *entity, struct json_span record, struct arena *arena, struct note *note,

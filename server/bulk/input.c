@@ -1,7 +1,36 @@
 /* input.c - a file that is imported, see input.h */
 #include "server/bulk/input.h"
 
+#include <stdio.h>
+#include <string.h>
+
 #include "common/base/variadic.h"
+
+static const struct {
+    const char *name, *advice;
+} options[] = {
+    [OPTION_TEXT] = { "text", "text=NAME in the URL names the column or member that has the text" },
+    [OPTION_DATES] = { "dates", "add dates=dmy or dates=mdy to the URL, or write dates as 2026-05-03" },
+    [OPTION_ZONE] = { "zone", "add one to the URL, such as zone=Europe/Vienna, zone=UTC or zone=-07:00" },
+    [OPTION_EXISTING] = { "existing",
+                          "existing=replace, keep or both in the URL chooses, and dry_run=true asks first" },
+};
+
+static const enum input_option option_of_warning[WARNING_KINDS] = {
+    [WARNING_TEXT_NAME] = OPTION_TEXT,
+    [WARNING_NO_TEXT] = OPTION_TEXT,
+    [WARNING_REPLACED] = OPTION_EXISTING,
+    [WARNING_RENAMED] = OPTION_EXISTING,
+};
+
+int input_ask(const struct input *input, enum input_option option, struct problem *problem)
+{
+    size_t length = strlen(problem->message);
+    problem->option = options[option].name;
+    if (option && !input->options.gives_no_advice)
+        snprintf(problem->message + length, sizeof problem->message - length, "; %s", options[option].advice);
+    return problem->status;
+}
 
 void input_warn(struct input *input, enum warning kind, const char *format, ...)
 {
@@ -11,6 +40,7 @@ void input_warn(struct input *input, enum warning kind, const char *format, ...)
     char message[sizeof first->message];
     VARIADIC_WRITE(message, sizeof message, format);
     problem_invalid(first, NULL, "%s", message);
+    input_ask(input, option_of_warning[kind], first);
     input_locate(input, first);
 }
 
@@ -37,6 +67,7 @@ int input_locate(const struct input *input, struct problem *problem)
     struct problem inner = *problem;
     problem_set(problem, inner.status, inner.code, "line %zu%s%s: %s", input->line, *inner.where ? ", " : "",
                 inner.where, inner.message);
+    problem->option = inner.option;
     return problem_within(problem, "%s", inner.where);
 }
 

@@ -9,6 +9,7 @@ struct input_options {
     const char *text_name; /* of the column or property that has the notes' text; or NULL */
     const char *charset;   /* in small letters; or NULL */
     struct date_style dates;
+    bool gives_no_advice; /* messages do not say how an option is put into the URL: the client has fields for them */
 };
 
 enum warning {
@@ -19,8 +20,15 @@ enum warning {
     WARNING_AXES,
     WARNING_GEOMETRY,
     WARNING_NO_TEXT,
+    WARNING_EMPTY_MEMORY,
     WARNING_MORE_PAGES,
     WARNING_SAME_ID,
+    WARNING_YEAR,
+    WARNING_CLOCK_CHANGE,
+    WARNING_VECTOR,
+    WARNING_NO_OWNER,
+    WARNING_REPLACED,
+    WARNING_RENAMED,
     WARNING_KINDS,
 };
 
@@ -28,6 +36,7 @@ struct input {
     struct text_window window;
     struct input_options options;
     size_t line; /* where the note begins that is being read */
+    bool is_row; /* that note comes from a table or the like, whose ids may only count its rows */
     struct {
         size_t count;
         struct problem first;
@@ -38,6 +47,11 @@ struct input {
 void input_warn(struct input *input, enum warning kind, const char *format, ...) PRINTF_LIKE(3, 4);
 /* Adds a comma and the member "warnings", if there are any. */
 void input_write_warnings(const struct input *input, struct buffer *answer);
+
+enum input_option { OPTION_NONE, OPTION_TEXT, OPTION_DATES, OPTION_ZONE, OPTION_EXISTING };
+
+/* Names the option that settles a problem, adds the advice for it, and returns the status. */
+int input_ask(const struct input *input, enum input_option option, struct problem *problem);
 
 /* Puts the line before a problem's message, and returns its status. */
 int input_locate(const struct input *input, struct problem *problem);

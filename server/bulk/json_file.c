@@ -9,6 +9,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/encoding.h"
+#include "common/service/json/json_value.h"
 #include "server/bulk/table.h"
 #include "server/notes/feature.h"
 #include "server/notes/members.h"
@@ -147,15 +148,6 @@ bool json_file_is_foreign(struct text_source source)
 
 /* ---- Records ---- */
 
-static bool enter_member(struct json_reader *reader, const char *wanted)
-{
-    if (json_reader_enter(reader, JSON_KIND_OBJECT))
-        for (struct json_span name; json_reader_member(reader, &name); json_reader_skip(reader, NULL))
-            if (json_span_is(name, wanted))
-                return true;
-    return false;
-}
-
 /* Takes the text from a property such as "description", which also stays a tag. */
 static void borrow_text(struct input *input, struct note *note)
 {
@@ -174,8 +166,31 @@ static void borrow_text(struct input *input, struct note *note)
     if (note_check_size(note, &(struct problem){ 0 }))
         note->text = "";
     else if (rank)
-        input_warn(input, WARNING_TEXT_NAME,
-                   "the property \"%s\" is taken as the text; text=PROPERTY in the URL names another", best->name);
+        input_warn(input, WARNING_TEXT_NAME, "the property \"%s\" is taken as the text", best->name);
+}
+
+static struct json_span property_of(struct json_span feature, const char *name)
+{
+    return json_value_member(json_value_member(feature, "properties"), name);
+}
+
+/* For a feature whose time was refused: reads a copy in which that is converted. */
+static int read_with_loose_time(struct json_span feature, struct input *input, struct arena *arena, struct note *note,
+                                struct problem *problem)
+{
+    AUTO_BUFFER struct buffer time = { 0 }, copy = { 0 };
+    struct json_span old = property_of(feature, "time");
+    const char *text = json_member_text(&(struct json_member){ .value = old }, arena);
+    if (!text)
+        return problem->status;
+    if (date_convert(text, input, &time, problem))
+        return problem_within(problem, "properties.time");
+    size_t before = (size_t)(old.bytes - feature.bytes);
+    buffer_add_bytes(&copy, feature.bytes, before);
+    buffer_add_string(&copy, time.data);
+    buffer_add_bytes(&copy, old.bytes + old.length, feature.length - before - old.length);
+    struct json_reader reader = json_value_reader(json_value_in(&copy));
+    return time.failed || copy.failed ? problem_no_memory(problem) : feature_read(&reader, arena, note, problem);
 }
 
 static int read_feature(struct json_reader *reader, struct input *input, struct arena *arena, struct note *note,
@@ -183,15 +198,76 @@ static int read_feature(struct json_reader *reader, struct input *input, struct 
 {
     struct json_reader again = *reader;
     int status = feature_read(reader, arena, note, problem);
+    struct json_span feature = { again.at, (size_t)(reader->at - again.at) };
+    if (status && !strcmp(problem->where, "properties.time") && json_reader_skip(&again, &feature)) {
+        *reader = again;
+        status = read_with_loose_time(feature, input, arena, note, problem);
+    }
     if (status || *note->text)
         return status;
     /* A text that is empty on purpose, as in our own export, stays so. */
-    if (input->options.text_name || !enter_member(&again, "properties") || !enter_member(&again, "text") ||
-        json_reader_null(&again))
+    if (input->options.text_name || json_value_kind(property_of(feature, "text")) != JSON_KIND_STRING)
         borrow_text(input, note);
     if (!*note->text)
-        input_warn(input, WARNING_NO_TEXT, "a feature has no text, so no query finds it; add text=PROPERTY to the URL");
+        input_warn(input, WARNING_NO_TEXT, "a feature has no text, so no query finds it");
     return 0;
+}
+
+/* The strict way is tried first, since it is the faster one. */
+static int read_note(struct json_reader *reader, struct input *input, struct arena *arena, struct note *note,
+                     struct problem *problem)
+{
+    struct json_reader again = *reader;
+    struct json_span record;
+    int status = note_read(reader, arena, note, problem);
+    if (status != 400 || json_reader_peek(&again) != JSON_KIND_OBJECT)
+        return status;
+    *reader = again;
+    return json_reader_skip(reader, &record) ? loose_note_read(record, input, arena, note, problem) : status;
+}
+
+/* A second reading of the file, which runs ahead: an envelope may have its relations before its memories. */
+struct scout {
+    struct json_file file;
+    struct input input;
+    struct arena arena;
+    struct tag_list owners; /* of the memories in the last envelope that it has read */
+};
+
+static int step(struct json_file *file, struct input *input, struct arena *arena, struct note *note,
+                struct problem *problem);
+
+/* An error in the file only stops the scout. The first reading reports it when it gets there. */
+static int scout_envelope(struct json_file *file, const struct input *input, struct problem *problem)
+{
+    if (!file->scout && (file->scout = malloc(sizeof *file->scout)))
+        *file->scout = (struct scout){ { .is_scout = true },
+                                       .input = { .window.source = input->window.source, .options = input->options } };
+    struct scout *scout = file->scout;
+    if (!scout)
+        return problem_no_memory(problem);
+    int status = 0;
+    while (!scout->file.has_ended && (scout->file.envelopes < file->envelopes || scout->file.list)) {
+        AUTO_ARENA struct arena arena = { 0 };
+        struct note note = { 0 };
+        if (scout->file.envelopes < file->envelopes) {
+            arena_clear(&scout->arena);
+            scout->owners.count = 0;
+        }
+        status = FIRST_FAILURE(step(&scout->file, &scout->input, &arena, &note, problem),
+                               mem0_add_owners(&note, &scout->owners, &scout->arena, problem));
+        scout->file.has_ended |= status != 0;
+    }
+    return status < 500 ? 0 : status;
+}
+
+void json_file_clear(struct json_file *file)
+{
+    if (!file->scout)
+        return;
+    input_clear(&file->scout->input);
+    arena_clear(&file->scout->arena);
+    free(STEAL(file->scout));
 }
 
 static int read_foreign(struct json_file *file, enum shape shape, struct input *input, struct arena *arena,
@@ -202,11 +278,14 @@ static int read_foreign(struct json_file *file, enum shape shape, struct input *
         return json_reader_finish(&file->reader, 0, problem);
     if (shape == SHAPE_ENTITY)
         return entity_read(&file->entity, record, arena, note, problem);
+    if (shape == SHAPE_RELATION && (file->is_scout || !text_equals(file->list, "relations")))
+        return relation_read(record, NULL, input, arena, note, problem);
     if (shape == SHAPE_RELATION)
-        return relation_read(record, arena, note, problem);
-    int status = mem0_read(record, &input->options.dates, arena, note, problem);
+        return FIRST_FAILURE(scout_envelope(file, input, problem),
+                             relation_read(record, &file->scout->owners, input, arena, note, problem));
+    int status = mem0_read(record, input, arena, note, problem);
     if (!status && !*note->text)
-        input_warn(input, WARNING_NO_TEXT, "a memory has no text, so no query finds it");
+        input_warn(input, WARNING_EMPTY_MEMORY, "a memory has no text, so no query finds it");
     return status;
 }
 
@@ -248,6 +327,7 @@ static int read_envelope(struct json_file *file, struct input *input, struct pro
 static int begin_envelope(struct json_file *file, enum shape shape, struct input *input, struct problem *problem)
 {
     json_reader_enter(&file->reader, JSON_KIND_OBJECT);
+    file->envelopes++;
     int status = read_envelope(file, input, problem);
     if (status || file->list)
         return status;
@@ -270,8 +350,9 @@ static int read_value(struct json_file *file, struct input *input, struct arena 
     if (!file->list && json_reader_peek(&file->reader) == JSON_KIND_ARRAY)
         return enter_list(file, "", problem);
     enum shape shape = shape_of(file->reader, usual_shape(file));
+    input->is_row = shape == SHAPE_FEATURE || (shape == SHAPE_NOTE && input->options.text_name);
     if (shape == SHAPE_NOTE)
-        return note_read(&file->reader, arena, note, problem);
+        return read_note(&file->reader, input, arena, note, problem);
     if (shape == SHAPE_FEATURE)
         return read_feature(&file->reader, input, arena, note, problem);
     return shape < SHAPE_PAGE ? read_foreign(file, shape, input, arena, note, problem)
@@ -290,20 +371,29 @@ static int step_in_list(struct json_file *file, struct input *input, struct aren
     return FIRST_FAILURE(pass_gap(&file->reader, input, problem), read_value(file, input, arena, note, problem));
 }
 
+/* Gives at most one note. */
+static int step(struct json_file *file, struct input *input, struct arena *arena, struct note *note,
+                struct problem *problem)
+{
+    int status = 0;
+    if (file->entity.has_more)
+        status = entity_next(&file->entity, arena, note, problem);
+    else if (pass_gap(&file->reader, input, problem))
+        return problem->status;
+    else if (file->list)
+        status = step_in_list(file, input, arena, note, problem);
+    else if (file->reader.at < file->reader.end)
+        status = read_value(file, input, arena, note, problem);
+    else
+        file->has_ended = true;
+    return conclude(file, input, status, problem);
+}
+
 int json_file_next(struct json_file *file, struct input *input, struct arena *arena, struct note *note,
                    struct problem *problem)
 {
-    if (file->entity.has_more)
-        return conclude(file, input, entity_next(&file->entity, arena, note, problem), problem);
     int status = 0;
-    while (!status && !note->text && !(status = pass_gap(&file->reader, input, problem))) {
-        if (file->list)
-            status = step_in_list(file, input, arena, note, problem);
-        else if (file->reader.at < file->reader.end)
-            status = read_value(file, input, arena, note, problem);
-        else
-            break;
-        status = conclude(file, input, status, problem);
-    }
+    while (!status && !note->text && !file->has_ended)
+        status = step(file, input, arena, note, problem);
     return status;
 }

@@ -9,7 +9,7 @@
 
 #include "server/bulk/dates.h"
 #include "server/bulk/input.h"
-#include "server/notes/note.h"
+#include "server/notes/members.h"
 
 /* ---- foreign.c: the records of other memory servers as notes ----
  *
@@ -17,11 +17,19 @@
  * MCP's reference server (modelcontextprotocol/servers, src/memory). A record is a JSON object whose syntax is right.
  */
 
-int mem0_read(struct json_span record, const struct date_style *style, struct arena *arena, struct note *note,
+int mem0_read(struct json_span record, struct input *input, struct arena *arena, struct note *note,
               struct problem *problem);
 
-/* Also one of mem0's graph. */
-int relation_read(struct json_span record, struct arena *arena, struct note *note, struct problem *problem);
+/* Adds the user, agent and run of one of mem0's memories to `owners`, whose values lie in the arena. */
+int mem0_add_owners(const struct note *memory, struct tag_list *owners, struct arena *arena, struct problem *problem);
+
+/* Also one of mem0's graph, which belongs to the owners of the memories beside it; they may be NULL. */
+int relation_read(struct json_span record, const struct tag_list *owners, struct input *input, struct arena *arena,
+                  struct note *note, struct problem *problem);
+
+/* A note whose times are in any form of dates.h. With the option `text`, members that a note lacks become tags. */
+int loose_note_read(struct json_span record, struct input *input, struct arena *arena, struct note *note,
+                    struct problem *problem);
 
 /* An entity gives a note for each observation, or one for itself if it has none. It points into its record. */
 struct entity {
@@ -44,7 +52,12 @@ struct json_file {
     const char *list; /* the name of the array that the reader is in; "" for an outermost one; or NULL */
     size_t items;     /* of it that have been begun */
     struct entity entity;
+    size_t envelopes;    /* that have been begun */
+    struct scout *scout; /* from the first relation in an envelope on */
+    bool is_scout, has_ended;
 };
+
+void json_file_clear(struct json_file *file);
 
 /* As bulk_next, but at the end the note stays as it is. */
 int json_file_next(struct json_file *file, struct input *input, struct arena *arena, struct note *note,

@@ -83,8 +83,7 @@ static int read_header(struct table *table, struct input *input, struct problem 
     settle_axes(table, input);
     const struct column *text = table->by_role[COLUMN_TEXT];
     if (text && text->meaning.rank)
-        input_warn(input, WARNING_TEXT_NAME,
-                   "the column \"%s\" is taken as the text; text=COLUMN in the URL names another", text->name);
+        input_warn(input, WARNING_TEXT_NAME, "the column \"%s\" is taken as the text", text->name);
     return 0;
 }
 
@@ -105,7 +104,8 @@ static bool is_filler(const struct table *table, const struct csv_row *row)
     return is_rule || is_header;
 }
 
-/* The cell of a time or a coordinate; NULL if it is empty, or says so in the way of R, pandas, SQL or Excel. */
+/* The cell of a time, a coordinate or a vector; NULL if it is empty, or says so in the way of R, pandas, SQL or Excel.
+ */
 static const char *value_of(const struct table *table, const struct csv_row *row, enum column_role role)
 {
     static const char *const nothing[] = { "",    "-",   "NA",   "N/A",  "n/a",  "#N/A", "NaN",
@@ -151,29 +151,36 @@ static int blame(const struct table *table, enum column_role role, struct proble
     return problem_within(problem, "%s", table->by_role[role]->name);
 }
 
-static int add_time(const struct table *table, const struct csv_row *row, const struct date_style *style,
-                    struct draft *draft, struct problem *problem)
+static int add_time(const struct table *table, const struct csv_row *row, struct input *input, struct draft *draft,
+                    struct problem *problem)
 {
     const char *time = value_of(table, row, COLUMN_TIME), *date = value_of(table, row, COLUMN_DATE);
     AUTO_FREE char *joined = NULL;
-    if (time && date && !date_is_clock(time))
+    bool is_clock = time && date_is_clock(time);
+    if (is_clock && !date && table->by_role[COLUMN_DATE])
+        return problem_invalid(problem, table->by_role[COLUMN_DATE]->name,
+                               "the time of day \"%.60s\" needs a date; give both or neither", time);
+    if (is_clock && !date)
+        input_warn(input, WARNING_YEAR, "\"%.60s\" is taken as a year; a time of day needs a column \"date\" beside it",
+                   time);
+    if (time && date && !is_clock)
         buffer_add_string(draft_tag(draft, table->by_role[COLUMN_DATE]->name), date);
     else if (time && date && !(time = joined = text_format("%s %s", date, time)))
         return problem_no_memory(problem);
-    if ((time || date) && draft_add_time(draft, time ? time : date, style, problem))
+    if ((time || date) && draft_add_time(draft, time ? time : date, input, problem))
         return blame(table, time ? COLUMN_TIME : COLUMN_DATE, problem);
     return 0;
 }
 
-static int add_times(const struct table *table, const struct csv_row *row, const struct date_style *style,
-                     struct draft *draft, struct problem *problem)
+static int add_times(const struct table *table, const struct csv_row *row, struct input *input, struct draft *draft,
+                     struct problem *problem)
 {
     const char *created = value_of(table, row, COLUMN_CREATED), *updated = value_of(table, row, COLUMN_UPDATED);
-    if (created && draft_add_instant(draft, "created", created, style, problem))
+    if (created && draft_add_instant(draft, "created", created, input, problem))
         return blame(table, COLUMN_CREATED, problem);
-    if (updated && draft_add_instant(draft, "updated", updated, style, problem))
+    if (updated && draft_add_instant(draft, "updated", updated, input, problem))
         return blame(table, COLUMN_UPDATED, problem);
-    return add_time(table, row, style, draft, problem);
+    return add_time(table, row, input, draft, problem);
 }
 
 /* ---- Places ---- */
@@ -252,20 +259,6 @@ static void add_tag(struct draft *draft, const char *column, const char *text)
         add_text(draft_tag(draft, name), text);
 }
 
-static int add_tags(struct draft *draft, const char *object, struct problem *problem)
-{
-    AUTO_ARENA struct arena arena = { 0 };
-    struct json_reader reader = json_reader_of(object, strlen(object));
-    json_reader_enter(&reader, JSON_KIND_OBJECT);
-    for (struct json_span name, value; json_reader_member(&reader, &name) && json_reader_skip(&reader, &value);) {
-        const char *text = json_span_text(name, &arena, NULL);
-        if (!text)
-            return problem_no_memory(problem);
-        draft_add_tag(draft, text, value);
-    }
-    return json_reader_finish(&reader, 0, problem);
-}
-
 /* The first cell with a geometry is the place. Others, such as the name of a town, are tags. */
 static int add_geometry(const struct column *column, const char *text, struct input *input, struct draft *draft,
                         struct problem *problem)
@@ -301,9 +294,21 @@ static int add_cell(const struct column *column, const char *text, struct input 
     case COLUMN_GEOMETRY:
         return add_geometry(column, text, input, draft, problem);
     case COLUMN_TAGS:
-        return add_tags(draft, text, problem);
-    case COLUMN_TAG:
+        return draft_add_tags(draft, (struct json_span){ text, strlen(text) }, problem);
+    case COLUMN_VECTOR:
+        if (draft->has_vector) {
+            buffer_add(draft_member(draft, "vector"), text);
+            return 0;
+        }
+        input_warn(input, WARNING_VECTOR, "\"%.40s\" becomes a tag: a vector is a JSON array, such as [0.1, -0.5]",
+                   text);
         add_tag(draft, column->name, text);
+        return 0;
+    case COLUMN_TAG:
+        if (draft->has_vector && !strcasecmp(column->name, "model"))
+            add_text(draft_member(draft, "model"), text);
+        else
+            add_tag(draft, column->name, text);
         return 0;
     default:
         return 0;
@@ -313,6 +318,9 @@ static int add_cell(const struct column *column, const char *text, struct input 
 static int add_cells(const struct table *table, const struct csv_row *row, struct input *input, struct draft *draft,
                      struct problem *problem)
 {
+    const char *vector = value_of(table, row, COLUMN_VECTOR);
+    draft->has_vector = vector && *vector == '[' && vector[1] != ']' && !strchr(vector, '"') &&
+                        !check_json(vector, &(struct problem){ 0 });
     bool has_text = false;
     for (size_t i = 0; i < row->count; i++) {
         const struct column *column = i < table->column_count && *table->columns[i].name ? &table->columns[i] : NULL;
@@ -352,7 +360,7 @@ static int read_note(struct table *table, struct input *input, struct arena *are
         style->order = seek_order(input);
     }
     if ((status = add_cells(table, &row, input, &draft, problem)) ||
-        (status = add_point(table, &row, &draft, problem)) || (status = add_times(table, &row, style, &draft, problem)))
+        (status = add_point(table, &row, &draft, problem)) || (status = add_times(table, &row, input, &draft, problem)))
         return status;
     return draft_finish(&draft, arena, note, problem);
 }
@@ -360,6 +368,7 @@ static int read_note(struct table *table, struct input *input, struct arena *are
 int table_next(struct table *table, struct input *input, struct arena *arena, struct note *note,
                struct problem *problem)
 {
+    input->is_row = true;
     if (!table->columns && read_header(table, input, problem))
         return problem->status;
     while (!note->text && input->window.at < input->window.end)

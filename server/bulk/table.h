@@ -26,6 +26,7 @@ enum column_role {
     COLUMN_GEOMETRY,
     COLUMN_CREATED,
     COLUMN_UPDATED,
+    COLUMN_VECTOR,
     COLUMN_TAGS,
     COLUMN_ROLES,
 };

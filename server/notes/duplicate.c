@@ -66,6 +66,19 @@ bool note_is_duplicate(const struct note *one, const struct note *other)
            is_same_place(one->place, other->place);
 }
 
+bool note_is_equal(const struct note *one, const struct note *other)
+{
+    bool is_equal = one->tag_count == other->tag_count && one->dimensions == other->dimensions &&
+                    !strcmp(one->text, other->text) && !strcmp(one->time ?: "", other->time ?: "") &&
+                    !strcmp(one->place ?: "", other->place ?: "");
+    for (size_t i = 0; is_equal && i < one->tag_count; i++)
+        is_equal = !strcmp(one->tags[i].name, other->tags[i].name) &&
+                   !strcmp(one->tags[i].value, other->tags[i].value) &&
+                   one->tags[i].is_listed == other->tags[i].is_listed;
+    return is_equal && (!one->vector || (!strcmp(one->model, other->model) &&
+                                         !memcmp(one->vector, other->vector, one->dimensions * sizeof(float))));
+}
+
 /* Of a place only the first number counts, which tells most of them apart. */
 uint32_t note_fingerprint(const struct note *note)
 {

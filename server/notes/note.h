@@ -104,6 +104,9 @@ bool note_has_tag(const struct note *note, const struct tag *tag);
 /* A time may be written in another way, and the values of a tag in another order. */
 bool note_is_duplicate(const struct note *one, const struct note *other);
 
+/* Stricter: they are written alike, with the same vector. Only ids, revisions and times of writing may differ. */
+bool note_is_equal(const struct note *one, const struct note *other);
+
 /* A hash that duplicates have in common. The index stores it: see SEGMENT_FORMAT. */
 uint32_t note_fingerprint(const struct note *note);
 

@@ -2,7 +2,7 @@ server_sources += %D%/page.c
 page_files = %D%/ui/api.js %D%/ui/backdrop.js %D%/ui/basemap.js %D%/ui/box.js %D%/ui/dom.js %D%/ui/editor.js \
 	%D%/ui/icon.svg %D%/ui/index.html %D%/ui/list.js %D%/ui/main.js %D%/ui/map.js %D%/ui/missing %D%/ui/notes.css \
 	%D%/ui/place.css %D%/ui/place.js %D%/ui/plot.js %D%/ui/scene.js %D%/ui/series.js %D%/ui/session.js \
-	%D%/ui/credentials.js %D%/ui/local_time.js %D%/ui/scale.js %D%/ui/tags.js %D%/ui/theme.css
+	%D%/ui/credentials.js %D%/ui/import.js %D%/ui/local_time.js %D%/ui/scale.js %D%/ui/tags.js %D%/ui/theme.css
 EXTRA_DIST += $(page_files) %D%/outlines.py
 
 # What is built in from other packages, where configure has found it.
@@ -17,7 +17,7 @@ if HAVE_NATURAL_EARTH
 page_cppflags += -DOUTLINES='"%D%/outlines.json"'
 page_map_files += %D%/outlines.json
 endif
-server_libserver_a_CPPFLAGS = $(AM_CPPFLAGS) $(page_cppflags)
+server_libserver_a_CPPFLAGS = $(AM_CPPFLAGS) -I$(builddir) $(page_cppflags)
 
 %D%/libserver_a-page.$(OBJEXT): $(page_files) $(page_map_files) Makefile
 

@@ -24,6 +24,37 @@ int store_get(struct store *store, const char *space, const char *id, note_taker
     return take(&note, context, problem);
 }
 
+/* Ids that ascend, as those of most imports do, are all seen to be new by one query. */
+static bool has_ids_among(struct database *database, int64_t space, const char *const *ids, size_t count)
+{
+    const char *least = NULL, *greatest = NULL;
+    for (size_t i = 0; i < count; i++) {
+        least = ids[i] && (!least || strcmp(ids[i], least) < 0) ? ids[i] : least;
+        greatest = ids[i] && (!greatest || strcmp(ids[i], greatest) > 0) ? ids[i] : greatest;
+    }
+    return least && database_run(database, "SELECT 1 FROM note WHERE space = ? AND id BETWEEN ? AND ? LIMIT 1", "itt",
+                                 space, least, greatest);
+}
+
+int store_get_each(struct store *store, const char *space, const char *const *ids, size_t count,
+                   void (*take)(const struct note *note, size_t index, void *context), void *context,
+                   struct problem *problem)
+{
+    AUTO_READER struct reader *reader = NULL;
+    if (reader_borrow(store, &reader, problem))
+        return problem->status;
+    struct database *database = &reader->database;
+    int64_t space_number = rows_find_space(database, space);
+    for (size_t i = has_ids_among(database, space_number, ids, count) ? 0 : count; i < count; i++) {
+        AUTO_ARENA struct arena arena = { 0 };
+        struct note note;
+        int64_t number = ids[i] ? rows_find_note(database, space_number, ids[i]) : 0;
+        if (number && rows_read_indexed_note(database, number, true, &arena, &note))
+            take(&note, i, context);
+    }
+    return database_problem(database, problem);
+}
+
 int64_t store_newest_revision(struct store *store)
 {
     AUTO_READER struct reader *reader = NULL;

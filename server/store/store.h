@@ -139,6 +139,12 @@ int store_changes_and_embeddings(struct store *store, const char *space, const s
 int store_get(struct store *store, const char *space, const char *id, note_taker *take, void *context,
               struct problem *problem);
 
+/* Gives the notes that have these ids, each with the index of its id. Ids that are NULL are passed over. `take` must
+ * not use the store. */
+int store_get_each(struct store *store, const char *space, const char *const *ids, size_t count,
+                   void (*take)(const struct note *note, size_t index, void *context), void *context,
+                   struct problem *problem);
+
 /* The revision of the note that was written last; 0 if there is none, or it can't be read. */
 int64_t store_newest_revision(struct store *store);
 

@@ -107,5 +107,7 @@ void error_write(struct buffer *buffer, const struct problem *problem)
     buffer_add_string(buffer, problem->code);
     buffer_add_member(buffer, ",\"message\":", problem->message);
     buffer_add_member(buffer, ",\"param\":", *problem->where ? problem->where : NULL);
+    if (problem->option)
+        buffer_add_member(buffer, ",\"option\":", problem->option);
     buffer_add(buffer, "}}");
 }

@@ -1,6 +1,6 @@
 // api.js - requests to the server that the page came from, with the token of this tab
 
-import { tagsOf } from "./tags.js";
+import { readCondition, tagsOf } from "./tags.js";
 
 const PATIENCE_MS = 60000;
 const IMPORT_TIMEOUT_MS = 30 * 60000;
@@ -9,10 +9,10 @@ let credentials = { token: "", space: "" };
 let written = 0; // the revision of this tab's last change; reads wait for it, since a replica may answer them
 
 export class ApiError extends Error {
-    // The status is 0 if there was no answer.
-    constructor(status, message) {
+    // The status is 0 if there was no answer. `option` names a parameter that would settle the problem.
+    constructor(status, message, option) {
         super(message);
-        this.status = status;
+        Object.assign(this, { status, option });
     }
 }
 
@@ -69,7 +69,8 @@ export async function ask(method, path, { parameters = {}, body, headers = {}, s
         return ask(method, path, { parameters: { ...parameters, revision: 0 }, body, headers, signal });
     }
     const message = answer?.error?.message ?? `the server answers with HTTP status ${response.status} and no reason`;
-    throw new ApiError(response.status, message.replace(/^[a-z](?=[a-z']* )/, letter => letter.toUpperCase()));
+    throw new ApiError(response.status, message.replace(/^[a-z](?=[a-z']* )/, letter => letter.toUpperCase()),
+                       answer?.error?.option);
 }
 
 // What asks for the next page, if there is one.
@@ -90,7 +91,8 @@ const unlessChanged = note => ({ "If-Match": `"${note.revision}"` });
 
 async function list(filter, after, before = []) {
     const tags = filter.tags.map(([name, value]) => [`tag.${name}`, value]);
-    const parameters = { bbox: filter.bbox, datetime: filter.datetime, limit: LIMIT_MAX, after, revision: written };
+    const parameters = { bbox: filter.bbox, datetime: filter.datetime, filter: filter.and && JSON.stringify(filter.and[0]),
+                         limit: LIMIT_MAX, after, revision: written };
     const answer = await ask("GET", `/v1/memories?${new URLSearchParams(tags)}`, { parameters });
     const next = afterOf(answer);
     const known = new Set(before.map(note => note.id)); // among them those that were added here
@@ -111,9 +113,10 @@ async function search(filter, limit) {
     };
 }
 
-// A filter has query, bbox, datetime, and tags as pairs.
+// A filter has query, bbox, datetime, tags as pairs, and a condition as it was typed.
 // Returns { notes, isCut, more }; more(notes) gives a longer result.
-export function findNotes(filter) {
+export async function findNotes({ condition, ...filter }) {
+    filter.and = condition ? [readCondition(condition)] : undefined;
     return filter.query ? search(filter, FIRST_MATCHES) : list(filter);
 }
 
@@ -142,12 +145,11 @@ export function deleteNote(note) {
     return write("DELETE", pathOf(note.id), { headers: unlessChanged(note) });
 }
 
-// Returns { count, warnings }.
-export async function importNotes(file) {
+// Returns the counts and warnings.
+export function importNotes(file, options) {
     const headers = { "Content-Type": MEDIA_TYPES[file.name.split(".").at(-1).toLowerCase()] ?? "application/json" };
-    const answer = await write("POST", "/v1/memories",
-                               { body: file, headers, signal: AbortSignal.timeout(IMPORT_TIMEOUT_MS) });
-    return { count: answer.count ?? answer.memories.length, warnings: answer.warnings ?? [] };
+    return write("POST", "/v1/memories", { body: file, headers, parameters: { ...options, advice: "false" },
+                                           signal: AbortSignal.timeout(IMPORT_TIMEOUT_MS) });
 }
 
 // Returns { spaces, after }; `after` is there if the server has more.

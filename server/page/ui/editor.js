@@ -2,8 +2,9 @@
 //
 // A change has only the fields that were touched, so what the form can't show stays: an area, seconds, a time's zone.
 
-import { addNote, changeNote, importNotes, loadNote } from "./api.js";
+import { addNote, changeNote, loadNote } from "./api.js";
 import { $, makeFields } from "./dom.js";
+import { askToImport } from "./import.js";
 import { describePlace, describeTime } from "./list.js";
 import { toLocalMinute, withOffset } from "./local_time.js";
 import { patchOfTags, readTags, writeTags } from "./tags.js";
@@ -184,7 +185,9 @@ export class Editor {
     async #import() {
         const [file] = $("import-file").files;
         $("import-file").value = ""; // so that the same file can be chosen again, once it is mended
-        const answer = await importNotes(file);
+        const answer = await askToImport(file);
+        if (!answer)
+            return;
         this.#close({ keepsDraft: true });
         this.#on.imported(answer);
     }

@@ -43,11 +43,12 @@ function readFilter() {
         bbox: $("in-view").checked ? map.bbox : undefined,
         datetime: readPeriod(),
         tags,
+        condition: $("condition").value.trim(),
     };
 }
 
 function isNarrowed() {
-    return Boolean(filter.query || filter.bbox || filter.datetime || filter.tags.length);
+    return Boolean(filter.query || filter.bbox || filter.datetime || filter.tags.length || filter.condition);
 }
 
 const tagsWithout = (name, value) => tags.filter(pair => pair[0] !== name || pair[1] !== value);
@@ -193,9 +194,9 @@ function returnTo({ id }) {
         list.focus(selected);
 }
 
-async function showImported({ count, warnings }) {
+async function showImported({ count, replaced, warnings = [] }) {
     await clear();
-    $("summary").prepend(`${count.toLocaleString()} imported. `);
+    $("summary").prepend(`${count.toLocaleString()} imported${replaced ? `, ${replaced} replaced` : ""}. `);
     $("warnings").replaceChildren(...warnings.map(warning => html("p", { className: "notice" }, warning)));
 }
 
@@ -351,7 +352,7 @@ function listen() {
         event.preventDefault();
         search();
     });
-    for (const id of ["from", "to", "in-view"])
+    for (const id of ["from", "to", "in-view", "condition"])
         $(id).addEventListener("change", search);
     $("clear").addEventListener("click", clear);
     $("more").addEventListener("click", loadMore);

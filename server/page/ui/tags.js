@@ -1,4 +1,5 @@
-// tags.js - a note's tags as pairs, and as the line that the editor has for them. A tag has a value or a list.
+// tags.js - a note's tags as pairs and as the editor's line, and the line that filters by them.
+// A tag has a value or a list.
 
 const QUOTED = String.raw`"(?:[^"\\\x00-\x1f]|\\["\\/bfnrt]|\\u[\da-fA-F]{4})*"`; // a string of JSON
 const PAIR = new RegExp(String.raw`^(${QUOTED}|[^"=,][^=,]*?)\s*=\s*(${QUOTED}|[^\s",][^,]*?|)\s*(?:,|$)`);
@@ -43,4 +44,37 @@ export function patchOfTags(from, to) {
     const changes = [...before.keys(), ...after.keys()].map(name => [name, after.has(name) ? valueOf(name) : null]);
     const differs = ([name, value]) => JSON.stringify(value) !== JSON.stringify(before.get(name));
     return Object.fromEntries(changes.filter(differs));
+}
+
+const TOKEN = new RegExp(String.raw`${QUOTED}|[!<>]=|[^\s"(),=<>!]+|\S`, "g");
+const OPERATORS = new Map([["=", "eq"], ["!=", "ne"], ["<", "lt"], ["<=", "lte"], [">", "gt"], [">=", "gte"]]);
+
+// The API's filter for a line such as `user=ann or user=bob, not done`. A comma is an "and" that binds least.
+export function readCondition(line) {
+    const tokens = line.match(TOKEN) ?? [];
+    const take = word => tokens[0]?.toLowerCase() === word && tokens.shift();
+    const fail = wanted => {
+        throw new Error(`${wanted} is expected ${tokens.length ? `before ${tokens[0]}` : "at the end"}. ` +
+                        'Write it as user=ann or (size>=2 and not town="Bad Ischl").');
+    };
+    const word = wanted => (/^("[^]|[^"(),=<>!])/.test(tokens[0] ?? "") ? unquote(tokens.shift()) : fail(wanted));
+    const joined = (separator, member, read) => () => {
+        const parts = [read()];
+        while (take(separator))
+            parts.push(read());
+        return parts.length > 1 ? { [member]: parts } : parts[0];
+    };
+    const all = joined(",", "and", joined("or", "or", joined("and", "and", one)));
+    function one() {
+        if (take("not"))
+            return { not: one() };
+        if (take("(")) {
+            const inner = all();
+            return take(")") ? inner : fail("A closing bracket");
+        }
+        const name = word("A tag's name"), operator = OPERATORS.has(tokens[0]) && OPERATORS.get(tokens.shift());
+        return { tags: { [name]: operator ? { [operator]: word("A value") } : { exists: true } } };
+    }
+    const filter = all();
+    return tokens.length ? fail('"and" or "or"') : filter;
 }

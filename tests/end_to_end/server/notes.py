@@ -306,7 +306,7 @@ class Files(Case):
 
     def test_large_notes_take_more_transactions(self):
         before = self.load(b"")["revision"]
-        self.assertEqual(self.load(as_lines([{"text": "." * 60000}] * 20)), {"count": 20, "revision": before + 2})
+        self.assertEqual(self.load(as_lines([{"text": "." * 60000}] * 20))["revision"], before + 2)
 
     def test_a_failure_half_way_says_how_many_are_stored(self):
         notes = [{"id": f"{number:04}", "text": "Hail " * 100} for number in range(1500)]

@@ -231,12 +231,49 @@ class Page(PageCase):
         self.visit()
         self.browser.click("#add")
         choose("text,time\nSown,soon\n")
-        self.expect_text("#editor-error", "soon")
+        self.expect_text("#import-error", "soon")
+        self.browser.click("#import-cancel")
+        self.browser.wait_for("$('#editor').ariaBusy === 'false'")
         choose("id,text,crop\na,Sown,rye\nb,Mown,hay\nb,Mown twice,hay\n")
+        self.expect_text("#import-preview", "New2")
+        self.browser.click("#import-start")
         self.expect_text("#summary", "imported. 2 notes")
         self.expect_text("#warnings", "id")
         self.assertEqual(sorted(self.browser.texts(".note .chip")), ["crop: hay", "crop: rye"])
         self.picture("imported")
+
+        self.browser.click("#add")
+        choose("id;Notiz;time\na;Vet came;03/05/2026 14:30\nc;Lame;\n")
+        for question, keys in ("Which column", "Notiz" + ENTER), ("Which comes", "3"), ("In which", "Asia/Tokyo" + TAB):
+            self.expect_text("#import-error", question)
+            self.assertNotIn("URL", self.browser.texts("#import-error")[0])
+            self.picture("import-question")
+            self.browser.press(keys)
+        self.expect_text("#import-preview", "Replaced for good1")
+        self.picture("import-preview")
+        address = f"/v1/memories/a?space={self.space}"
+        self.assertEqual(self.server.ask("GET", address).json["text"], "Sown")
+        self.browser.click("#import-start")
+        self.expect_text("#summary", "2 imported, 1 replaced")
+        self.assertEqual(self.server.ask("GET", address).json["time"], "2026-05-03T14:30:00+09:00")
+
+    def test_conditions_on_tags(self) -> None:
+        def type_in(line: str) -> None:
+            self.browser.value("($('#condition').value = '', $('#condition').focus())")
+            self.browser.press(line + ENTER)
+
+        tags = {"a": {"user": "ann", "size": "9"}, "b": {"user": "bob", "size": "10"}, "c": {"user": "Cy Lee"}}
+        notes = [{"id": id, "text": f"Lunch {id}", "tags": tags[id]} for id in tags]
+        self.visit(notes)
+        for line, wanted in (("user=ann OR user=bob, size>9", "b"), ("user=ann or user=bob and size>9", "ab"),
+                             ("not size", "c"), ('not (user="Cy Lee" or size >= 10)', "a"), ("user!=ann", "bc")):
+            type_in(line)
+            self.expect_notes(*wanted, among=notes)
+        self.search("lunch")
+        self.expect_text("#summary", "2 matches")
+        self.picture("conditions")
+        type_in("user=Cy Lee")
+        self.expect_text("#failure-message", "before Lee")
 
     def test_time_range_is_in_local_days(self):
         night = {"id": "night", "text": "Just after midnight in Vienna", "time": "2026-05-03T22:30:00Z"}

@@ -107,8 +107,14 @@ START_TEST(dates_are_not_guessed)
     assert_read("text,time\na,2026-05-03 14:00:00.5+02", "'text':'a','time':'2026-05-03T14:00:00.5+02:00'\n", NULL);
     ck_assert(!date_style_parse("mdy", " 05:30", &options.dates, &problem));
     assert_read("text,date,time\na,3/5/2026,12:10 AM", "'text':'a','time':'2026-03-05T00:10:00+05:30'\n", NULL);
+    assert_read("text,date,time\na,3/5/2026,1430\nb,3/5/2026,930\nc,3/5/2026,000509Z",
+                "'text':'a','time':'2026-03-05T14:30:00+05:30'\n'text':'b','time':'2026-03-05T09:30:00+05:30'\n"
+                "'text':'c','time':'2026-03-05T00:05:09Z'\n",
+                NULL);
+    assert_read("text,day,time\na,b,1430", "'text':'a','time':'1430-01-01/1430-12-31','tags':{'day':'b'}\n",
+                "taken as a year");
     assert_read("text,time\na,3/5/2026 2:10:09 pm UTC", "'text':'a','time':'2026-03-05T14:10:09Z'\n", NULL);
-    ck_assert_int_eq(date_style_parse(NULL, "Europe/Vienna", &options.dates, &problem), 400);
+    ck_assert_int_eq(date_style_parse(NULL, "Europe/Vien", &options.dates, &problem), 400);
     options.dates = (struct date_style){ 0 };
 }
 END_TEST
@@ -125,6 +131,10 @@ START_TEST(errors_name_line_and_cause)
         { "text,time\na,13/5/2026\nb,5/13/2026", "time",
           "line 3, time: \"5/13/2026\" is not a date with the day first" },
         { "text,time\na,2026-05-03 14:00", "time", "zone=UTC" },
+        { "text,date,time\na,,1430", "date", "needs a date" },
+        { "text,date,time\na,2026-07-20,1990Z", "time", "is not a time" },
+        { "text,date,time\na,2026-07-20,1430/1530", "time", "is not a time" },
+        { "text,date,time\na,2026-07-20,0900-1030", "time", "is not a time" },
         { "text,time\na,46145", "time", "format the column as dates" },
         { "text,time\na,3/5/26", "time", "is not a time" },
         { "X,Y,text\n500000,5400000,a", "X", "EPSG:4326" },

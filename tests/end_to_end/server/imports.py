@@ -1,0 +1,160 @@
+"""What an import does to stored notes, and its options, in each format."""
+import json
+import random
+import unittest
+import zoneinfo
+from datetime import datetime, timedelta
+from typing import Any
+from urllib.parse import urlencode
+
+from harness import Server
+
+CSV, JSON, LINES, GEOJSON = "text/csv", "application/json", "application/x-ndjson", "application/geo+json"
+server = Server(environment={"TZDIR": "/nonexistent"})
+
+
+def setUpModule() -> None:
+    unittest.enterModuleContext(server)
+
+
+def saved(kind: str, rows: list[dict[str, Any]]) -> str:
+    if kind == CSV:
+        return "\n".join([",".join(rows[0]), *(",".join(map(str, row.values())) for row in rows)])
+    if kind == GEOJSON:
+        return json.dumps({"features": [{"type": "Feature", "properties": row} for row in rows]})
+    return json.dumps(rows) if kind == JSON else "\n".join(map(json.dumps, rows))
+
+
+def sheet(kind: str, *texts: str) -> str:
+    return saved(kind, [{"id": number, "text": text} for number, text in enumerate(texts, 1)])
+
+
+class Imports(unittest.TestCase):
+    def setUp(self) -> None:
+        server.ask("DELETE", "/v1/memories?all=true")
+
+    def send(self, kind: str, body: str, **options: str) -> Any:
+        return server.ask("POST", "/v1/memories?" + urlencode(options), body.encode(),
+                          headers={"Content-Type": kind}).json
+
+    def load(self, kind: str, body: str, **options: str) -> dict[str, Any]:
+        """The counts that are not 0, and that of the warnings. A dry run has to foretell them."""
+        before = self.notes()
+        foretold = self.send(kind, body, dry_run="true", **options)
+        self.assertEqual(self.notes(), before)
+        answer = self.send(kind, body, **options)
+        self.assertEqual({**answer, "dry_run": True, "revision": 0}, {**foretold, "revision": 0})
+        answer.update(count=0, revision=0, warnings=len(answer.get("warnings", [])))
+        return {name: value for name, value in answer.items() if value}
+
+    def notes(self) -> list[Any]:
+        return list(map(json.loads, server.ask("GET", "/v1/memories?f=jsonl").body.splitlines()))
+
+    def texts(self) -> list[str]:
+        return sorted(note["text"] for note in self.notes())
+
+    def test_row_numbers_replace_nothing_of_another_sheet(self) -> None:
+        for kind in CSV, GEOJSON:
+            self.setUp()
+            self.assertEqual(self.load(kind, sheet(kind, "a", "b")), {"new": 2})
+            self.assertEqual(self.load(kind, sheet(kind, "c", "d", "e")), {"new": 3, "renamed": 2, "warnings": 1})
+            before = self.notes()
+            self.assertEqual(self.load(kind, sheet(kind, "c", "d", "e")), {"same": 3})
+            self.assertEqual(self.load(kind, sheet(kind, "a", "b")), {"same": 2})
+            self.assertEqual((self.notes(), self.texts()), (before, list("abcde")))
+
+    def test_each_format_follows_the_choice(self) -> None:
+        for kind in CSV, JSON, LINES, GEOJSON:
+            self.setUp()
+            self.load(kind, sheet(kind, "a", "b"))
+            self.assertEqual(self.load(kind, sheet(kind, "a", "x"), existing="keep"), {"same": 1, "kept": 1})
+            self.assertEqual(self.load(kind, sheet(kind, "a", "c"), existing="replace"), {"same": 1, "replaced": 1})
+            self.assertEqual(self.load(kind, sheet(kind, "d"), existing="both"), {"new": 1, "renamed": 1})
+            self.assertEqual(self.load(kind, sheet(kind, "y"), id_prefix="vet-"), {"new": 1})
+            self.assertEqual(self.load(kind, sheet(kind, "e"), id_prefix="vet-"), {"replaced": 1, "warnings": 1})
+            self.assertEqual(self.texts(), list("acde"))
+        page = json.dumps({"memories": [{"id": 1, "text": "z"}]})
+        self.assertEqual((self.send(JSON, page, dry_run="true")["replaced"], self.texts()), (1, list("acde")))
+
+    def test_counts_hold_over_batches_and_repeated_ids(self) -> None:
+        chance = random.Random(1)
+        model: dict[str, str] = {}
+        for _ in range(2):
+            rows = [{"id": f"n{chance.randrange(4000)}", "text": chance.choice("ab")} for _ in range(4000)]
+            last = {row["id"]: row["text"] for row in rows}
+            new, same = len(last.keys() - model), len(last.items() & model.items())
+            answer = self.load(LINES, saved(LINES, rows))
+            self.assertEqual([answer.get(name, 0) for name in ("new", "same", "replaced")],
+                             [new, same, len(last) - new - same])
+            model.update(last)
+            self.assertEqual({note["id"]: note["text"] for note in self.notes()}, model)
+
+    def test_an_export_is_the_same_and_can_be_edited(self) -> None:
+        for kind in CSV, LINES, GEOJSON:
+            self.setUp()
+            self.load(LINES, saved(LINES, [{"id": number, "text": text, "vector": [0.1, 2], "time": "2026-05",
+                                            "tags": {"vector": ["1"], "model": "T"}}
+                                           for number, text in enumerate(["Hail", "Rain"])]))
+            export = server.ask("GET", "/v1/memories", headers={"Accept": kind}).body.decode()
+            self.assertEqual(self.load(kind, export), {"same": 2})
+            self.assertEqual(self.load(kind, export.replace("Rain", "Snow")), {"same": 1, "replaced": 1, "warnings": 1})
+            self.assertEqual((self.texts(), self.notes()[0]["vector"]), (["Hail", "Snow"], [0.1, 2]))
+
+    def test_a_refusal_names_the_option_that_settles_it(self) -> None:
+        for kind in CSV, JSON, LINES, GEOJSON:
+            self.setUp()
+            body = saved(kind, [{"Notiz": "Vet came", "time": "03/05/2026 14:30", "farm": "north"}])
+            missing = {"text": "Notiz", "dates": "dmy", "zone": "Europe/Vienna"}
+            given = {"text": missing.pop("text")} if kind == GEOJSON else {}
+            while missing:
+                error = self.send(kind, body, **given)["error"]
+                self.assertIn(error["option"] + "=", error["message"])
+                self.assertNotIn("URL", self.send(kind, body, advice="false", **given)["error"]["message"])
+                given[error["option"]] = missing.pop(error["option"])
+            self.load(kind, body, **given)
+            self.assertEqual([(note["text"], note["time"], note["tags"]["farm"]) for note in self.notes()],
+                             [("Vet came", "2026-05-03T14:30:00+02:00", "north")])
+
+    def test_zones_agree_with_tzdata(self) -> None:
+        chance = random.Random(1)
+        names = sorted(name for name in zoneinfo.available_timezones() if "/" in name)
+        for name in "Europe/Dublin", "Australia/Lord_Howe", "America/St_Johns", *chance.sample(names, 20):
+            times = [datetime(1973, 1, 1) + timedelta(minutes=chance.randrange(66_000_000)) for _ in range(50)]
+            rows = [{"id": f"n{number:02}", "text": "x", "time": time} for number, time in enumerate(times)]
+            self.send(CSV, saved(CSV, rows), zone=name)
+            self.assertEqual([note["time"] for note in self.notes()],
+                             [time.replace(tzinfo=zoneinfo.ZoneInfo(name)).isoformat() for time in times], name)
+
+    def test_a_skipped_or_repeated_hour_is_told(self) -> None:
+        for day, offsets, word in ("2024-03-31", "1112", "skip"), ("2024-10-27", "2221", "repeat"):
+            for clock, offset in zip(("01:59", "02:00", "02:59", "03:00"), offsets):
+                answer = self.send(CSV, f"id,text,time\na,x,{day} {clock}", zone="europe/vienna", existing="replace")
+                self.assertEqual(self.notes()[0]["time"], f"{day}T{clock}:00+0{offset}:00")
+                self.assertEqual(word in str(answer.get("warnings")), clock.startswith("02"))
+        for zone, year in ("Vienna", 2026), ("", 2026), ("Europe/Vienna", 2100):
+            self.assertEqual(self.send(CSV, f"text,time\nx,{year}-01-01 10:00", zone=zone)["error"]["option"], "zone")
+
+    def test_a_column_of_vectors(self) -> None:
+        self.assertEqual(self.load(CSV, 'id,text,Model,embedding\na,x,m,"[1, -0.5]"\nb,y,T,[1 2]'),
+                         {"new": 2, "warnings": 1})
+        self.assertEqual([(note.get("vector"), note.get("model"), note.get("tags") or None) for note in self.notes()],
+                         [([1, -0.5], "m", None), (None, None, {"Model": "T", "embedding": "[1 2]"})])
+
+    def test_relations_belong_to_the_user_of_their_memories(self) -> None:
+        def export(users: list[str], sources: list[str], relations_first: bool = False) -> str:
+            return json.dumps({"results": [{"id": user, "memory": "m", "user_id": user} for user in users],
+                               "relations": [{"source": source, "relationship": "likes", "target": "tea"}
+                                             for source in sources]}, sort_keys=relations_first)
+
+        joined = (export(["eve"], []) + export(["ann"], ["tom"]) + export(["bob"], ["tom"], True)
+                  + export(["cy", "di"], ["cy", "kim"]))
+        self.assertEqual(self.load(JSON, joined), {"new": 9, "warnings": 1})
+        self.assertEqual(sorted((note["tags"]["entity"][0], note["tags"].get("user_id"))
+                                for note in self.notes() if note["text"] != "m"),
+                         [("cy", "cy"), ("kim", None), ("tom", "ann"), ("tom", "bob")])
+        broken = export(["bob"], ["tom"], True).replace('"m"', "1")
+        self.assertEqual(self.send(JSON, broken)["error"]["param"], "results[0].memory")
+
+
+if __name__ == "__main__":
+    unittest.main()
