@@ -23,12 +23,13 @@ struct seal {
     uint32_t format, checksum;
 };
 
-static uint32_t present_format(void)
+/* It is added to a seal's format. */
+static uint32_t present_edition(void)
 {
-    static _Atomic uint32_t format;
-    if (!format)
-        format = SEGMENT_FORMAT + terms_edition();
-    return format;
+    static _Atomic uint32_t edition;
+    if (!edition)
+        edition = terms_edition();
+    return edition;
 }
 
 static size_t bitmap_bytes(const struct record *record)
@@ -61,7 +62,7 @@ bool manifest_write(const struct snapshot *snapshot, struct buffer *manifest)
         else
             has_all = false;
     }
-    struct seal seal = { present_format(), checksum(manifest->data, manifest->length) };
+    struct seal seal = { SEGMENT_FORMAT + present_edition(), checksum(manifest->data, manifest->length) };
     buffer_add_bytes(manifest, &seal, sizeof seal);
     return has_all;
 }
@@ -73,7 +74,8 @@ static bool unseal(const struct buffer *manifest, struct section *records)
         return false;
     *records = (struct section){ .bytes = (const uint8_t *)manifest->data, .length = manifest->length - sizeof seal };
     memcpy(&seal, records->bytes + records->length, sizeof seal);
-    return seal.format == present_format() && seal.checksum == checksum(records->bytes, records->length);
+    return segment_format_is_readable(seal.format - present_edition()) &&
+           seal.checksum == checksum(records->bytes, records->length);
 }
 
 /* Takes it off the front, with its bitmaps. NULL at the end, and for nonsense. */

@@ -11,8 +11,10 @@
 #include "server/index/snapshot.h"
 
 #define MERGED_PARTS_MAX 32
+#define BUILDER_BYTES_MAX ((size_t)12 << 20) /* of the heap, for the notes that are indexed at once */
 
-/* One segment with the live notes of these neighbours, and their current vectors. */
+/* One segment with the live notes of these neighbours, and their current vectors. The texts of a part in an earlier
+ * format are read from the store, so the caller then has no reader; EBUSY if the store lends none. */
 struct segment *merge_parts(const struct segment_factory *factory, const struct part *parts, size_t count,
                             enum medium medium);
 /* The same in their place in a draft, which stays as it is after a failure. */

@@ -99,7 +99,7 @@ struct span policy_merge(const struct index_settings *settings, const struct sna
             return (struct span){ first, count };
     }
     for (size_t i = 0; !is_loading && i < end; i++)
-        if (is_wasteful(&snapshot->parts[i]))
+        if (is_wasteful(&snapshot->parts[i]) || part_segment(&snapshot->parts[i])->format < SEGMENT_FORMAT)
             return (struct span){ i, 1 };
     return (struct span){ 0 };
 }

@@ -10,7 +10,6 @@
 
 #define READS_PER_READER 2048 /* rows of an index */
 #define READS_PER_NOTE 16     /* indexing a note takes as long as so many */
-#define BUILDER_BYTES_MAX ((size_t)12 << 20)
 
 bool numbers_add(struct numbers *numbers, int64_t number)
 {

@@ -82,8 +82,9 @@ int box_read(struct json_reader *reader, struct arena *arena, struct box *box, s
 
 /* ---- Searches ---- */
 
-enum { QUERY, VECTOR, MODEL, LIMIT, OFFSET, EXACT, MEMBER_COUNT };
-static const char *const member_names[MEMBER_COUNT] = { "query", "vector", "model", "limit", "offset", "exact" };
+enum { QUERY, VECTOR, MODEL, LIMIT, OFFSET, EXACT, FUZZY, REQUIRE_PHRASES, MEMBER_COUNT };
+static const char *const member_names[MEMBER_COUNT] = { "query",  "vector", "model", "limit",
+                                                        "offset", "exact",  "fuzzy", "require_phrases" };
 
 static int read_any_text(struct json_reader *reader, struct arena *arena, const char **text, struct problem *problem)
 {
@@ -102,11 +103,16 @@ static int read_count(struct json_reader *reader, int least, size_t *count, stru
     return 0;
 }
 
+static int read_switch(struct json_reader *reader, bool *is_on, struct problem *problem)
+{
+    return json_reader_boolean(reader, is_on) ? 0 : member_mismatch(reader, "true or false", problem);
+}
+
 static int read_exact(struct json_reader *reader, struct query *query, struct problem *problem)
 {
     bool is_exact;
-    if (!json_reader_boolean(reader, &is_exact))
-        return member_mismatch(reader, "true or false", problem);
+    if (read_switch(reader, &is_exact, problem))
+        return problem->status;
     query->may_approximate = !is_exact;
     query->has_exactness = true;
     return 0;
@@ -128,6 +134,10 @@ static int read_member(size_t member, struct json_reader *reader, struct arena *
         return read_count(reader, 1, &query->limit, problem);
     case OFFSET:
         return read_count(reader, 0, &query->offset, problem);
+    case FUZZY:
+        return read_switch(reader, &query->is_fuzzy, problem);
+    case REQUIRE_PHRASES:
+        return read_switch(reader, &query->requires_phrases, problem);
     default:
         return read_exact(reader, query, problem);
     }
@@ -157,11 +167,11 @@ int query_parse(const char *json, size_t length, struct arena *arena, struct que
 {
     struct json_reader reader = json_reader_of(json, length);
     AUTO_BUFFER struct buffer filter = { 0 };
-    *query = (struct query){ .model = "", .limit = QUERY_LIMIT_DEFAULT };
+    *query = (struct query){ .model = "", .limit = QUERY_LIMIT_DEFAULT, .is_fuzzy = true };
     if (json_reader_finish(&reader, read_query(&reader, arena, query, &filter, problem), problem))
         return problem->status;
     query->is_limit_cut = query->offset + query->limit > LIMIT_MAX;
     query->limit = query->limit < LIMIT_MAX ? query->limit : LIMIT_MAX;
-    return filter_parse(json_value_in(&filter), "query, vector, model, limit, offset, exact, ", arena, &query->filter,
-                        problem);
+    return filter_parse(json_value_in(&filter), "query, vector, model, limit, offset, exact, fuzzy, require_phrases, ",
+                        arena, &query->filter, problem);
 }

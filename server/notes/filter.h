@@ -82,12 +82,14 @@ struct query {
     const char *text;    /* any text; or NULL */
     const float *vector; /* or NULL */
     size_t dimensions;
-    const char *model;    /* only vectors of this model and length count; "" is a model too */
-    size_t limit;         /* 1 to LIMIT_MAX */
-    bool may_approximate; /* a few of the nearest vectors may be missed, where that saves time */
-    bool has_exactness;   /* the client has chosen that, so the server's default does not apply */
-    size_t offset;        /* so many of the best are left out */
-    bool is_limit_cut;    /* the client has asked for hits beyond the first LIMIT_MAX */
+    const char *model;     /* only vectors of this model and length count; "" is a model too */
+    size_t limit;          /* 1 to LIMIT_MAX */
+    bool may_approximate;  /* a few of the nearest vectors may be missed, where that saves time */
+    bool has_exactness;    /* the client has chosen that, so the server's default does not apply */
+    size_t offset;         /* so many of the best are left out */
+    bool is_limit_cut;     /* the client has asked for hits beyond the first LIMIT_MAX */
+    bool is_fuzzy;         /* words also find longer ones, and those with a typo */
+    bool requires_phrases; /* a hit has all that the text has in quotes, or else the whole text */
 };
 
 /* "west,south,east,north", or with heights, as OGC API Features writes it. */

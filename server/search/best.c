@@ -5,7 +5,9 @@
 
 static bool is_worse(const struct scored *a, const struct scored *b)
 {
-    return a->score != b->score ? a->score < b->score : a->position < b->position;
+    if (a->score != b->score)
+        return a->score < b->score;
+    return a->time_us != b->time_us ? a->time_us < b->time_us : a->position < b->position;
 }
 
 static void add(struct best *best, struct scored note)
@@ -27,6 +29,11 @@ static void replace_worst(struct best *best, struct scored note)
         best->notes[at] = best->notes[child];
     }
     best->notes[at] = note;
+}
+
+bool best_would_keep(const struct best *best, struct scored note)
+{
+    return best->count < best->limit || is_worse(&best->notes[0], &note);
 }
 
 void best_offer(struct best *best, struct scored note)

@@ -1,4 +1,5 @@
-/* best.h - keeps the best few of many notes. Of two with the same score, the one that was written later is better. */
+/* best.h - keeps the best few of many notes. Of two with the same score, the newer is better, then the later written.
+ */
 #ifndef SERVER_SEARCH_BEST_H
 #define SERVER_SEARCH_BEST_H
 
@@ -13,6 +14,7 @@ struct scored {
     double score;
     uint32_t position; /* in the view */
     bool by_text, by_vector;
+    int64_t time_us; /* only in a search by text */
 };
 
 /* An empty one has a limit, from 1 to LIMIT_MAX, and the count 0. */
@@ -27,6 +29,7 @@ static inline double best_threshold(const struct best *best)
     return best->count < best->limit ? -INFINITY : best->notes[0].score;
 }
 
+bool best_would_keep(const struct best *best, struct scored note);
 void best_offer(struct best *best, struct scored note);
 
 /* Puts the best first. */

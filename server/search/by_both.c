@@ -9,6 +9,8 @@
  */
 #include "server/search/by_both.h"
 
+#include <float.h>
+
 #include "common/base/cleanup.h"
 #include "server/search/by_vector.h"
 #include "server/search/context.h"
@@ -198,9 +200,12 @@ static void score_group(struct hybrid *hybrid, struct contender *group, size_t c
     for (size_t i = 0; i < count; i++)
         positions[i] = group[i].sample.position;
     text_scores(hybrid->text, positions, count, scores);
-    for (size_t i = 0; i < count; i++)
-        if (may_win(hybrid, &group[i], scores[i]))
+    for (size_t i = 0; i < count; i++) {
+        if (scores[i] == 0) /* a candidate may turn out to be no hit */
+            group[i].context = 0;
+        if ((scores[i] > 0 || !text_phrases(hybrid->text)->are_required) && may_win(hybrid, &group[i], scores[i]))
             shortlist_offer(&hybrid->shortlist, &group[i].sample, formula_of(hybrid, &group[i], scores[i]));
+    }
 }
 
 static void take(struct collector *collector, const struct sample *samples, size_t count)
@@ -251,6 +256,17 @@ static void take_best_hits(struct hybrid *hybrid, const struct best *by_text)
     hybrid->text_max = (float)fmax(0, best_threshold(by_text));
 }
 
+/* Walks pass them over, since their bonus is in no level. */
+static void take_candidates(struct hybrid *hybrid, const uint64_t *candidates)
+{
+    for (uint32_t position = 0, end = hybrid->view->count; candidates && position < end;) {
+        uint32_t positions[GROUP_NOTES], count = 0;
+        while (count < GROUP_NOTES && (position = bits_next(candidates, position, end)) < end)
+            positions[count++] = position++;
+        take_positions(hybrid, positions, count);
+    }
+}
+
 /* Takes the unseen hits whose score may be `least` or more, while the budget lasts. Returns whether it has. */
 static bool take_hits(struct hybrid *hybrid, float least, size_t *budget)
 {
@@ -285,9 +301,8 @@ static void take_leading_hits(struct hybrid *hybrid)
         lower_text_max(hybrid, HIGH_TEXT_SCORE, (size_t)(HIGH_HITS_SHARE * hybrid->view->count));
 }
 
-static int rank(struct hybrid *hybrid, struct best *best, struct problem *problem)
+static int take_others(struct hybrid *hybrid, struct problem *problem)
 {
-    take_best_hits(hybrid, best);
     take_leading_hits(hybrid);
     raise_floor(hybrid);
     if (probe_view(hybrid->comparison, &hybrid->collector, problem))
@@ -296,6 +311,15 @@ static int rank(struct hybrid *hybrid, struct best *best, struct problem *proble
     float least = (float)fmax(0, shortlist_threshold(&hybrid->shortlist));
     if (least <= hybrid->text_max && !comparison_covers_view(hybrid->comparison))
         take_hits(hybrid, least, &(size_t){ SIZE_MAX });
+    return 0;
+}
+
+static int rank(struct hybrid *hybrid, struct best *best, struct problem *problem)
+{
+    take_best_hits(hybrid, best);
+    take_candidates(hybrid, text_phrases(hybrid->text)->candidates);
+    if (!text_phrases(hybrid->text)->are_required && take_others(hybrid, problem))
+        return problem->status;
     best->count = 0;
     return shortlist_check(&hybrid->shortlist, hybrid->comparison, best, problem);
 }
@@ -311,7 +335,7 @@ int rank_by_both(struct comparison *comparison, struct text_ranking *text, struc
         .comparison = comparison,
         .view = comparison->view,
         .text = text,
-        .text_max = 1,
+        .text_max = FLT_MAX,
         .seen = seen,
         .shortlist.certain.limit = probe_limit(comparison, best->limit),
     };

@@ -2,7 +2,8 @@
  * by_text.c - finds the best hits of a text while scoring few, see by_text.h
  *
  * Each note gets a cheap upper bound. Notes are then scored in bands of falling bounds, until no bound that is left
- * reaches the worst hit that is kept. So the result is that of scoring all.
+ * reaches the worst hit that is kept. So the result is that of scoring all. The bounds know nothing of phrases, whose
+ * candidates are therefore offered beforehand.
  */
 #include "server/search/by_text.h"
 
@@ -19,7 +20,8 @@ struct text_ranking {
     struct text_query query;
     struct text_bounds bounds;
     struct ceiling ceiling;
-    float highest; /* score, by which all are divided */
+    struct phrases *phrases;
+    float highest; /* the best hit's score without its bonus, by which all are divided */
 };
 
 void text_ranking_free(struct text_ranking *ranking)
@@ -116,7 +118,44 @@ static int level_to_beat(const struct text_ranking *ranking, const struct best *
     return level_for(&ranking->bounds, best_threshold(best));
 }
 
-/* The hits with a level from `low` on and below `high`. */
+static float bound_with_bonus(const struct text_ranking *ranking, uint32_t position)
+{
+    return (ranking->bounds.ratings[position] ? tight_bound_at(ranking, position) : 0) +
+           phrases_bound(ranking->phrases, position);
+}
+
+/* Their scores without a bonus need not be known below `floor`. */
+static void offer_batch(struct text_ranking *ranking, const uint32_t *positions, size_t count, double floor,
+                        struct best *best)
+{
+    float scores[SCORED_AT_ONCE];
+    text_score_batch(&ranking->query, &ranking->ceiling, positions, count, floor, scores);
+    while (count--) { /* the last first, so that a note with an equal score is mostly turned away at once */
+        struct scored note = { scores[count] + phrases_bound(ranking->phrases, positions[count]),
+                               .position = positions[count] };
+        if (note.score < best_threshold(best))
+            continue;
+        note.time_us = spot_time_us(view_spot(ranking->query.view, note.position));
+        if (best_would_keep(best, note) &&
+            (note.score = phrases_add_bonus(ranking->phrases, note.position, scores[count])) > 0)
+            best_offer(best, note);
+    }
+}
+
+static void offer_candidates(struct text_ranking *ranking, struct best *best)
+{
+    for (uint32_t word = (uint32_t)bits_words(ranking->bounds.count); word; word--) {
+        uint32_t positions[64], count = 0;
+        for (uint64_t bits = ranking->phrases->candidates[word - 1]; bits;) {
+            positions[count] = take_lowest(&bits, 64 * word);
+            count += bound_with_bonus(ranking, positions[count]) >= best_threshold(best);
+        }
+        if (count)
+            offer_batch(ranking, positions, count, 0, best);
+    }
+}
+
+/* The other hits with a level from `low` on and below `high`. */
 static void offer_band(struct text_ranking *ranking, int low, int high, struct best *best)
 {
     const struct text_bounds *bounds = &ranking->bounds;
@@ -125,43 +164,58 @@ static void offer_band(struct text_ranking *ranking, int low, int high, struct b
         uint32_t positions[SCORED_AT_ONCE];
         size_t count = 0;
         for (uint32_t next; count < SCORED_AT_ONCE && (next = text_walk_next(&walk)) < bounds->count;)
-            if (text_level_at(bounds, next) < high && tight_bound_at(ranking, next) >= best_threshold(best))
+            if (text_level_at(bounds, next) < high && !phrases_concern(ranking->phrases, next) &&
+                tight_bound_at(ranking, next) >= best_threshold(best))
                 positions[count++] = next;
         if (!count)
             return;
-        float scores[SCORED_AT_ONCE];
-        text_score_batch(&ranking->query, &ranking->ceiling, positions, count, best_threshold(best), scores);
-        while (count--) /* the last first, so that a note with an equal score is turned away at once */
-            best_offer(best, (struct scored){ .score = scores[count], .position = positions[count] });
+        offer_batch(ranking, positions, count, best_threshold(best), best);
     }
+}
+
+static void normalize(struct text_ranking *ranking, struct best *best)
+{
+    struct best first = { .limit = 1 };
+    for (size_t i = 0; i < best->count; i++)
+        best_offer(&first, best->notes[i]);
+    text_score_batch(&ranking->query, &ranking->ceiling, &first.notes->position, first.count, 0, &ranking->highest);
+    if (ranking->highest <= ranking->query.faint_score)
+        ranking->highest = (float)first.notes->score;
+    for (size_t i = 0; i < best->count; i++)
+        best->notes[i].score = (float)best->notes[i].score / ranking->highest;
 }
 
 static bool find_best(struct text_ranking *ranking, struct best *best)
 {
-    if (!ranking->query.word_count && !ranking->query.date_count)
+    if (!ranking->query.word_count && !ranking->query.date_count && !ranking->query.hits_all &&
+        !ranking->phrases->candidates)
         return true;
     if (!text_bounds_init(&ranking->bounds, &ranking->query))
         return false;
     ranking->ceiling = (struct ceiling){ .complete = ranking->bounds.complete, .score = INFINITY };
-    for (int high = ranking->bounds.peak + 1, low; high > level_to_beat(ranking, best); high = low) {
+    phrases_weigh(ranking->phrases, WORD_WORTH * ranking->query.rarest, ranking->bounds.unreached);
+    if (ranking->phrases->candidates)
+        offer_candidates(ranking, best);
+    for (int high = ranking->bounds.peak + 1, low;
+         !ranking->phrases->are_required && high > level_to_beat(ranking, best); high = low) {
         low = (int)(high * BAND_RATIO);
         offer_band(ranking, low, high, best);
     }
-    for (size_t i = 0; i < best->count; i++)
-        ranking->highest = fmaxf(ranking->highest, (float)best->notes[i].score);
-    for (size_t i = 0; i < best->count; i++)
-        best->notes[i].score = (float)best->notes[i].score / ranking->highest;
+    normalize(ranking, best);
     return true;
 }
 
-int rank_by_text(const struct view *view, struct splitter *splitter, const char *text, struct best *best,
-                 struct text_ranking **result, struct problem *problem)
+int rank_by_text(const struct view *view, struct splitter *splitter, const struct query *query, struct phrases *phrases,
+                 struct best *best, struct text_ranking **result, struct problem *problem)
 {
     *result = NULL;
     if (!view->count)
         return 0;
     struct text_ranking *ranking = calloc(1, sizeof *ranking);
-    bool ok = ranking && text_query_init(&ranking->query, view, splitter, text) && find_best(ranking, best);
+    if (!ranking)
+        return problem_no_memory(problem);
+    ranking->phrases = phrases;
+    bool ok = text_query_init(&ranking->query, view, splitter, query, phrases) && find_best(ranking, best);
     if (ok && best->count)
         *result = ranking;
     else
@@ -171,15 +225,19 @@ int rank_by_text(const struct view *view, struct splitter *splitter, const char 
 
 /* ---- Any note ---- */
 
+const struct phrases *text_phrases(const struct text_ranking *ranking)
+{
+    return ranking->phrases;
+}
+
 bool text_is_hit(const struct text_ranking *ranking, uint32_t position)
 {
-    return ranking->bounds.ratings[position] > 0;
+    return ranking->bounds.ratings[position] > 0 || phrases_add_bonus(ranking->phrases, position, 0) > 0;
 }
 
 float text_bound(const struct text_ranking *ranking, uint32_t position)
 {
-    float bound = text_is_hit(ranking, position) ? tight_bound_at(ranking, position) / ranking->highest : 0;
-    return bound < 1 ? bound : 1;
+    return bound_with_bonus(ranking, position) / ranking->highest;
 }
 
 void text_scores(struct text_ranking *ranking, const uint32_t *positions, size_t count, float *scores)
@@ -188,5 +246,5 @@ void text_scores(struct text_ranking *ranking, const uint32_t *positions, size_t
         text_score_batch(&ranking->query, &ranking->ceiling, positions + i, MIN(SCORED_AT_ONCE, count - i), 0,
                          scores + i);
     for (size_t i = 0; i < count; i++)
-        scores[i] /= ranking->highest;
+        scores[i] = phrases_add_bonus(ranking->phrases, positions[i], scores[i]) / ranking->highest;
 }

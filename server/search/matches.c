@@ -2,7 +2,6 @@
 #include "server/search/matches.h"
 
 #include <math.h>
-#include <sys/param.h>
 
 #include "common/base/cleanup.h"
 #include "server/search/text_kernels.h"
@@ -218,7 +217,7 @@ static void dense_add(struct matches *matches, const struct view_part *part, con
     dense->capitals |= summary->capitals;
 
     /* Among longer notes than those of its segment, a note's damping is less, by this ratio at most. */
-    float ratio = fminf(1, summary->mean_terms / (float)matches->lookup->view->mean_terms);
+    float ratio = fminf(1, summary->mean_terms / usual_terms(matches->lookup->view));
     const float limits[] = { 0, GRADE_1_WORTH, GRADE_2_WORTH, 1 };
     for (size_t grade = 1; grade < ARRAY_COUNT(limits); grade++) {
         float worth = fminf(limits[grade], summary->greatest_worth);
@@ -232,7 +231,7 @@ static bool dense_add_list(struct matches *matches, const struct view_part *part
         dense_add(matches, part, list->grades.planes, &list->grades.summary);
     } else if (list->count) {
         struct grader grader;
-        if (!grader_init(&grader, part->segment->summary.count, (float)matches->lookup->view->mean_terms))
+        if (!grader_init(&grader, part->segment->summary.count, usual_terms(matches->lookup->view)))
             return false;
         grader_begin(&grader);
         grader_add(&grader, list->items, list->count);

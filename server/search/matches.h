@@ -6,6 +6,8 @@
 #ifndef SERVER_SEARCH_MATCHES_H
 #define SERVER_SEARCH_MATCHES_H
 
+#include <sys/param.h>
+
 #include "server/index/text/postings.h"
 #include "server/search/view.h"
 #include "server/words/terms.h"
@@ -38,6 +40,17 @@ static inline unsigned match_likeness(struct match match)
 static inline uint32_t match_occurrences(struct match match)
 {
     return match.facts / ONE_OCCURRENCE;
+}
+
+/* The length with which BM25 compares that of a note. */
+static inline float usual_terms(const struct view *view)
+{
+    return (float)MAX(view->mean_terms, view->short_terms);
+}
+
+static inline float damping_in(const struct view *view, uint32_t terms)
+{
+    return damping_of(MAX(terms, view->short_terms), usual_terms(view));
 }
 
 #define DENSE_ONE_IN 33  /* matches are dense only if more than one note in so many has the word, with its capitals */

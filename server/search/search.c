@@ -10,6 +10,8 @@
 #include "server/search/by_both.h"
 #include "server/search/context.h"
 
+/* For a brief query, single sentences with its words are equally good, so that their age decides. */
+#define SENTENCE_TERMS 24
 #define MODELS_NAMED_MAX 4
 #define ATTEMPTS_MAX 3 /* each after the first has an index that was mended */
 
@@ -152,15 +154,24 @@ static int rank_with_text(const struct search *search, struct reader *reader, st
                           const struct query *query, struct findings *findings, struct problem *problem)
 {
     view->mean_terms = view_mean_terms(view);
+    view->short_terms = text_is_brief(query->text) ? SENTENCE_TERMS : 0;
     context_measure(view);
     struct text_ranking *text = NULL;
-    int status = rank_by_text(view, search->splitter, query->text, &findings->best, &text, problem);
-    for (size_t i = 0; i < findings->best.count; i++)
-        findings->best.notes[i].by_text = true;
-    if (!status && query->vector)
+    __attribute__((cleanup(phrases_clear))) struct phrases phrases = { 0 };
+    struct best *best = &findings->best;
+    int status = FIRST_FAILURE(phrases_init(&phrases, view, search->splitter, reader, query, problem),
+                               rank_by_text(view, search->splitter, query, &phrases, best, &text, problem));
+    double highest = 1; /* more with a bonus for phrases */
+    array_each(best->notes, best->count, note) {
+        note->by_text = true;
+        highest = fmax(highest, note->score);
+    }
+    if (!status && query->vector && (text || !phrases.are_required))
         status = rank_with_vector(reader, view, query, text, findings, problem);
+    array_each(best->notes, best->count, note)
+        note->score /= highest;
     text_ranking_free(text);
-    return status;
+    return status ?: database_problem(&reader->database, problem);
 }
 
 static int find(const struct search *search, const struct visit *visit, const struct query *query,

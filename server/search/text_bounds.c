@@ -17,7 +17,7 @@
 #define MARGIN 32 /* a cache line; it holds the passage of a match that just reaches the window */
 
 #define SUM_MAX (INT16_MAX / (1 + TAG_GAIN) - 2)
-#define ROUNDING_LEVELS 3        /* are added for a word or date, at most */
+#define ROUNDING_LEVELS 4        /* are added for a word or date, at most */
 #define ROUNDING_FACTOR 1.001f   /* covers the errors of floats */
 #define WORDS_AT_FIRST 64        /* see text_bounds_init */
 #define OCCURRENCES_TABULATED 16 /* from here on they count as infinitely many */
@@ -59,7 +59,7 @@ struct bounding {
 static void tabulate_worths(struct bounding *bounding)
 {
     for (unsigned shape = 0; shape < SHAPES; shape++) {
-        float damping = damping_of(shape_terms_min(shape), (float)bounding->query->view->mean_terms);
+        float damping = damping_in(bounding->query->view, shape_terms_min(shape));
         for (unsigned times = 1; times < OCCURRENCES_TABULATED; times++)
             bounding->worths[times][shape] = (float)times / ((float)times + damping);
         bounding->worths[OCCURRENCES_TABULATED][shape] = 1;
@@ -96,11 +96,11 @@ static float greatest_rarity(const struct query_word *word)
 
 static float greatest_score(const struct query_word *word)
 {
-    return greatest_rarity(word) + TAG_WORTH * word->tag_rarity;
+    return greatest_rarity(word) + TAG_WORTH * word->tag_rarity + word->variant_score;
 }
 
-/* One at which a note may have so many of the query's words, and all its dates. For thousands there is none but 0. */
-static float scale_for(const struct text_query *query, size_t words)
+/* Of a note with so many of the query's words, and all its dates; never 0. */
+static float greatest_sum(const struct text_query *query, size_t words)
 {
     double sum = 0, greatest = 0;
     for (size_t i = 0; i < query->word_count; i++) {
@@ -110,8 +110,14 @@ static float scale_for(const struct text_query *query, size_t words)
     sum = MIN(sum, (double)words * greatest);
     for (size_t i = 0; i < query->date_count; i++)
         sum += DATE_WORTH * query->dates[i].rarity;
+    return (float)sum + query->faint_score;
+}
+
+/* One that has room for that sum. For thousands of words there is none but 0. */
+static float scale_for(const struct text_query *query, size_t words)
+{
     float levels = SUM_MAX - ROUNDING_LEVELS * (float)(words + query->date_count + 1);
-    return levels < 1 ? 0 : levels / (float)sum;
+    return levels < 1 ? 0 : levels / greatest_sum(query, words);
 }
 
 /* Returns what it leaves to the slack. */
@@ -136,11 +142,12 @@ static float prepare_word(const struct bounding *bounding, const struct query_wo
 static void prepare(struct bounding *bounding, struct word_state *states, struct text_bounds *bounds)
 {
     const struct text_query *query = bounding->query;
-    float slack = 0, factor = stop_word_factor(query->stop_words) * ROUNDING_FACTOR;
+    float slack = query->faint_score, factor = stop_word_factor(query->stop_words) * ROUNDING_FACTOR;
     for (size_t i = 0; i < query->word_count; i++) {
         slack += prepare_word(bounding, &query->words[i], &states[i]);
         bounding->has_tags |= query->words[i].in_tags.count > 0;
     }
+    bounds->unreached = factor * (1 + TAG_GAIN * bounding->has_tags) * greatest_sum(query, query->word_count);
     bounds->unit = bounding->scale > 0 ? factor / bounding->scale : 1;
     bounds->slack = bounding->scale > 0 ? factor * (1 + TAG_GAIN * bounding->has_tags) * slack : INFINITY;
 }
@@ -310,6 +317,14 @@ static void add_tags(struct bounding *bounding, const struct query_word *word, s
                    &(struct addends){ { bits, bits, bits }, { level_of(bounding, TAG_WORTH * word->tag_rarity) } });
 }
 
+static void add_variants(struct bounding *bounding, const struct query_word *word)
+{
+    const uint64_t *bits = word->variants.bits + bounding->window.first / 64;
+    for (size_t i = 0; i < WINDOW_WORDS; i++)
+        bounding->window.hits[i] |= bits[i];
+    add_levels(bounding, &(struct addends){ { bits, bits, bits }, { level_of(bounding, word->variant_score) } });
+}
+
 static void add_word(struct bounding *bounding, struct word_state *state)
 {
     const struct query_word *word = state->word;
@@ -319,6 +334,8 @@ static void add_word(struct bounding *bounding, struct word_state *state)
     mark(window, word->in_texts, &state->in_texts, in_texts);
     if (word->in_tags.count)
         add_tags(bounding, word, &state->in_tags, in_texts);
+    if (word->variants.count)
+        add_variants(bounding, word);
     if (!word->in_texts.count)
         return;
     for (size_t i = 0; i < WINDOW_WORDS; i++) {
@@ -421,10 +438,12 @@ static void close_window(struct bounding *bounding, struct text_bounds *bounds)
     int16_t *sums = window->sums + MARGIN;
     if (bounding->has_tags)
         bounding->kernel->raise(sums, window->count / 64, window->tagged, (uint16_t)(TAG_GAIN * (1 << SHARE_BITS) + 1));
-    rate_window(bounding, bounds);
     for (size_t i = 0; i < WINDOW_WORDS; i++)
         window->complete[i] &= window->hits[i];
     memcpy(bounds->complete + window->first / 64, window->complete, window->count / 8);
+    if (bounding->query->hits_all)
+        bits_copy(window->hits, NULL, MIN(WINDOW_NOTES, bounds->count - window->first));
+    rate_window(bounding, bounds);
 }
 
 /* ---- All windows ---- */

@@ -12,6 +12,14 @@
 #define OTHER_CAPITALS 0.8f    /* what a short name counts without its capitals */
 #define FOREIGN_STOP_WORD 0.3f /* its language is only a guess */
 
+/* What a variant is worth, where the word itself has about 0.5: if no note has that word, and otherwise. */
+#define CORRECTION_WORTH 0.35f
+#define VARIANT_WORTH 0.12f
+#define FAINT_WORTH 1e-5f
+#define VARIED_WORDS_MAX 16
+#define TYPO_NOTES_MAX 10 /* a word of more notes is spelt right; in a longer query, that of any note */
+#define TIME_SAMPLES 32
+
 #define COMMON_RARITY 2.0f      /* a word of more than one note in seven is not lent, */
 #define COMMON_NOTES_MIN 32     /* unless these are few */
 #define PASSAGE_RARITY_MIN 3.5f /* less than one note in DENSE_ONE_IN, so such matches are listed */
@@ -29,6 +37,9 @@ static float rarity_of(const struct view *view, size_t count)
 struct parsing {
     struct text_query *query;
     struct dictionary text_stems, tag_stems; /* that were looked up */
+    struct splitter *splitter;
+    const struct phrases *phrases;
+    size_t words_to_vary, typo_notes_max;
     bool has_keyword;
 };
 
@@ -42,6 +53,7 @@ static void word_clear(struct query_word *word)
 {
     matches_clear(&word->in_texts);
     matches_clear(&word->in_tags);
+    free(word->variants.bits);
 }
 
 /* Leaves out the stems that an earlier word has had. In tags, only the first one counts. */
@@ -81,6 +93,24 @@ static void weigh(const struct view *view, enum role role, struct query_word *wo
         word->tag_rarity = word->in_tags.count > count ? rarity_of(view, word->in_tags.count) : rarity;
 }
 
+/* The fewer notes have the word itself, the more variants are tried, so a filter never loses one. */
+static bool add_variants(struct parsing *parsing, const struct term *term, struct query_word *word)
+{
+    if (!parsing->words_to_vary || !term->word || term->stop_bit)
+        return true;
+    parsing->words_to_vary--;
+    const struct view *view = parsing->query->view;
+    size_t count = MAX(word->in_texts.count, word->in_tags.count);
+    if (count < LIMIT_MAX && !phrases_quote(parsing->phrases, term->word) &&
+        !note_set_add_variants(&word->variants, view, parsing->splitter, term, count <= parsing->typo_notes_max))
+        return false;
+    word->is_known = count;
+    if (word->variants.count)
+        word->variant_score =
+            rarity_of(view, MAX(count, word->variants.count)) * (count ? VARIANT_WORTH : CORRECTION_WORTH);
+    return true;
+}
+
 static bool add_word(struct parsing *parsing, const struct term *term, bool may_be_tag)
 {
     struct text_query *query = parsing->query;
@@ -88,13 +118,17 @@ static bool add_word(struct parsing *parsing, const struct term *term, bool may_
         return false;
     struct query_word *word = &query->words[query->word_count++];
     *word = (struct query_word){ 0 };
+    bool is_new = dictionary_find(&parsing->text_stems, term->stems[0]) == NO_KEY;
     if (!find_once(parsing, SECTION_WORDS, term, &word->in_texts) ||
-        (may_be_tag && !find_once(parsing, SECTION_TAG_WORDS, term, &word->in_tags)))
+        (may_be_tag && !find_once(parsing, SECTION_TAG_WORDS, term, &word->in_tags)) ||
+        (may_be_tag && is_new && !add_variants(parsing, term, word)))
         return false;
-    if (word->in_tags.count == query->view->count) /* it tells no notes apart */
+    if (word->in_tags.count == query->view->count) { /* it tells no notes apart */
         matches_clear(&word->in_tags);
+        query->hits_all = true;
+    }
     query->terms += word->in_texts.count > 0;
-    if (word->in_texts.count || word->in_tags.count)
+    if (word->in_texts.count || word->in_tags.count || word->variants.count)
         weigh(query->view, term->role, word);
     else
         word_clear(&query->words[--query->word_count]);
@@ -119,15 +153,14 @@ static bool take_any_word(const struct term *term, void *context)
 }
 
 /* Stop words find notes only for a text that has no other words. */
-static bool add_words(struct text_query *query, struct splitter *splitter, const char *text)
+static bool add_words(struct parsing *parsing, const char *text)
 {
-    __attribute__((cleanup(parsing_clear))) struct parsing parsing = { .query = query };
-    if (!splitter_split(splitter, text, SPLIT_QUERY, take_keyword, &parsing))
+    if (!splitter_split(parsing->splitter, text, SPLIT_QUERY, take_keyword, parsing))
         return false;
-    if (parsing.has_keyword || query->terms)
+    if (parsing->has_keyword || parsing->query->terms)
         return true;
-    dictionary_clear(&parsing.text_stems);
-    return splitter_split(splitter, text, SPLIT_QUERY, take_any_word, &parsing);
+    dictionary_clear(&parsing->text_stems);
+    return splitter_split(parsing->splitter, text, SPLIT_QUERY, take_any_word, parsing);
 }
 
 /* ---- Dates ---- */
@@ -187,11 +220,35 @@ static bool add_date(struct text_query *query, struct day_range named)
     return true;
 }
 
-bool text_query_init(struct text_query *query, const struct view *view, struct splitter *splitter, const char *text)
+/* The newest time in a sample of the notes, but none behind the last writing. By a clock, replicas would disagree. */
+static int64_t present_of(const struct view *view)
 {
-    *query = (struct text_query){ .view = view };
+    int64_t newest_us = INT64_MIN;
+    for (size_t i = 0; i <= TIME_SAMPLES; i++) {
+        int64_t time_us = spot_time_us(view_spot(view, i * (view->count - 1) / TIME_SAMPLES));
+        newest_us = MAX(newest_us, time_us);
+    }
+    struct spot last = view_spot(view, view->count - 1);
+    int64_t written_us = facets_written_us(last.part->segment, last.slot);
+    return written_us ? MIN(newest_us, written_us) : newest_us;
+}
+
+bool text_query_init(struct text_query *query, const struct view *view, struct splitter *splitter,
+                     const struct query *asked, const struct phrases *phrases)
+{
+    *query = (struct text_query){ .view = view,
+                                  .faint_score = FAINT_WORTH * rarity_of(view, view->count),
+                                  .rarest = rarity_of(view, 1),
+                                  .present_us = present_of(view) };
+    __attribute__((cleanup(parsing_clear))) struct parsing parsing = {
+        .query = query,
+        .splitter = splitter,
+        .phrases = phrases,
+        .words_to_vary = asked->is_fuzzy ? VARIED_WORDS_MAX : 0,
+        .typo_notes_max = text_is_brief(asked->text) ? TYPO_NOTES_MAX : 0,
+    };
     struct dates dates;
-    if (!add_words(query, splitter, text) || !dates_find(text, &dates))
+    if (!add_words(&parsing, asked->text) || !dates_find(asked->text, &dates))
         return false;
     for (size_t i = 0; i < dates.count; i++)
         if (!add_date(query, dates.items[i]))

@@ -4,6 +4,9 @@
 #include <math.h>
 
 #define BELOW_CEILING 0.9f
+#define AGE_LOSS_MAX 0.06f /* less than another spelling loses */
+#define AGE_HALF_DAYS 365  /* at which a note has lost half of that */
+#define DAY_US 86400e6
 
 /* What a note has got so far. */
 struct tally {
@@ -12,8 +15,8 @@ struct tally {
     uint32_t position;
     uint32_t terms; /* that it has itself */
     float own, borrowed;
-    const struct query_word *last_word; /* that its text has */
-    bool has_named_tag;
+    const struct query_word *last_word; /* that it has */
+    bool has_named_tag, has_variant;
 };
 
 struct batch {
@@ -105,7 +108,19 @@ static void count_in_tags(struct batch *batch, const struct query_word *word)
             continue;
         if (tally->last_word != word)
             tally->own += TAG_WORTH * word->tag_rarity;
+        tally->last_word = word;
         tally->has_named_tag = true;
+    }
+}
+
+/* Where other notes have the word itself, a variant counts as borrowed, and so stays below the ceiling. */
+static void count_variants(struct batch *batch, const struct query_word *word)
+{
+    for (struct tally *tally = batch->tallies; word->variants.count && tally < batch->tallies + batch->count; tally++) {
+        if (tally->last_word == word || !note_set_has(&word->variants, tally->position))
+            continue;
+        *(word->is_known ? &tally->borrowed : &tally->own) += word->variant_score;
+        tally->has_variant = true;
     }
 }
 
@@ -126,6 +141,9 @@ static void apply_factors(const struct text_query *query, struct tally *tally)
 {
     float factor = (1 + TAG_GAIN * tally->has_named_tag) * (tally->entry->is_question ? QUESTION_FACTOR : 1);
     factor *= stop_word_factor(query->stop_words & tally->entry->stop_words);
+    int32_t days = (int32_t)(((double)query->present_us - (double)spot_time_us(tally->spot)) / DAY_US);
+    if (days > 0)
+        factor *= 1 - AGE_LOSS_MAX * (float)days / (float)(days + AGE_HALF_DAYS);
     tally->own *= factor;
     tally->borrowed *= factor;
 }
@@ -145,6 +163,7 @@ static void tally_up(struct batch *batch, const struct text_query *query, const 
     for (size_t i = 0; i < query->word_count; i++) {
         count_in_texts(batch, &query->words[i]);
         count_in_tags(batch, &query->words[i]);
+        count_variants(batch, &query->words[i]);
     }
     for (size_t i = 0; i < query->date_count; i++)
         count_date(batch, &query->dates[i]);
@@ -175,7 +194,7 @@ static void keep_suspects(struct suspects *suspects, const struct view *view, co
         float least = suspects->least_scores[i] + match_score(view, word, match, shape_terms_max(match_shape(match)));
         suspects->positions[kept] = match.position;
         suspects->least_scores[kept] = least;
-        kept += least < ceiling && !(match_shape(match) & SHAPE_IS_QUESTION);
+        kept += least * (1 - AGE_LOSS_MAX) < ceiling && !(match_shape(match) & SHAPE_IS_QUESTION);
     }
     suspects->count = kept;
 }
@@ -193,7 +212,7 @@ static void lower_ceiling(const struct text_query *query, struct ceiling *ceilin
     struct batch batch;
     tally_up(&batch, query, suspects.positions, suspects.count);
     for (const struct tally *tally = batch.tallies; tally < batch.tallies + batch.count; tally++)
-        if (!tally->entry->is_question && tally->own < ceiling->score)
+        if (!tally->entry->is_question && tally->own > 0 && tally->own < ceiling->score)
             ceiling->score = tally->own;
 }
 
@@ -206,7 +225,9 @@ static float below_ceiling(float score, float ceiling)
 
 static float score_of(const struct text_query *query, struct ceiling *ceiling, const struct tally *tally, double floor)
 {
-    if (tally->own == 0 || tally->own + tally->borrowed < floor)
+    if (tally->own == 0)
+        return query->faint_score * (float)(query->hits_all + tally->has_variant) / 2;
+    if (tally->own + tally->borrowed < floor)
         return 0;
     if (tally->terms == query->terms)
         return tally->own;

@@ -1,7 +1,7 @@
 /*
  * text_score.h - scores notes by BM25 (Robertson and Zaragoza, 2009), see docs/server/search.md
  *
- * A score is a sum over the query's words and dates, times a factor for the tags that it names. For each word that a
+ * A score is a sum over the query's words and dates, times factors for named tags and for age. For each word that a
  * note lacks, it borrows from the notes around it. A note that has nothing of its own is no hit.
  * Whatever can raise a score has its counterpart in text_bounds.c.
  */
@@ -21,6 +21,7 @@
 #define PASSAGE_SHARE 0.2f
 
 /* A worth is multiplied by a rarity; a word that a note of mean length has once is worth about 0.5. */
+#define WORD_WORTH 0.5f
 #define TAG_WORTH 0.5f
 #define TAG_GAIN 0.4f
 #define DATE_WORTH 1.0f
@@ -38,7 +39,7 @@ static inline float match_score(const struct view *view, const struct query_word
                                 uint32_t terms)
 {
     unsigned likeness = match_likeness(match);
-    float times = (float)match_occurrences(match), damping = damping_of(terms, (float)view->mean_terms);
+    float times = (float)match_occurrences(match), damping = damping_in(view, terms);
     return weight_by_likeness(word, likeness)->rarity * (worth_of(likeness) * times / (times + damping));
 }
 
@@ -83,6 +84,7 @@ struct text_bounds {
     uint32_t count;     /* of positions */
     int peak;           /* no level is higher */
     float unit, slack;
+    float unreached; /* a score above all; unlike the levels, it does not depend on the segments */
 };
 
 /* The highest level with that rating; -1 for none. */

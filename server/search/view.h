@@ -45,6 +45,7 @@ struct view {
     void *_Atomic *memo;
     /* Only in a search with a text */
     double mean_terms;
+    uint32_t short_terms;        /* a shorter note counts as so long */
     struct cohesion cohesion[2]; /* by has_clock_time; see context.h */
 
     const struct snapshot *snapshot;

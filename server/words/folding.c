@@ -45,6 +45,8 @@ static int32_t plain_sign(int32_t character)
         return '\'';
     if (character == U'‐' || character == U'‑' || character == U'−')
         return '-';
+    if (character == U'“' || character == U'”' || character == U'„' || character == U'«' || character == U'»')
+        return '"';
     if (character == U'♯')
         return '#';
     return character == U'™' || character == U'℠' || character == U'№' || character == 0x200B ? ' ' : character;
@@ -90,7 +92,11 @@ const char *fold_forms(const char *text, struct buffer *copy)
 
 static void add_character(struct letters *word, int32_t character)
 {
-    if (word->length + sizeof character <= WORD_BYTES_MAX)
+    if (word->length + sizeof character > WORD_BYTES_MAX)
+        return;
+    if (character < 0x80)
+        word->bytes[word->length++] = (char)character;
+    else
         word->length += (size_t)utf8proc_encode_char(character, (uint8_t *)word->bytes + word->length);
 }
 
@@ -100,6 +106,15 @@ void fold_case(int32_t character, struct letters *word)
     size_t count = decompose(character == U'İ' ? 'i' : character, UTF8PROC_CASEFOLD, parts);
     for (size_t i = 0; i < count; i++)
         add_character(word, parts[i]);
+}
+
+void fold_cases(struct key letters, struct letters *word)
+{
+    for (const char *at = letters.bytes; at < letters.bytes + letters.length;)
+        if ((signed char)*at > 'Z')
+            add_character(word, *at++);
+        else
+            fold_case(read_character(&at), word);
 }
 
 /* The marks from Devanagari on are vowels and the like, without which a word is another one. */

@@ -5,8 +5,11 @@
 
 #include "common/base/cleanup.h"
 
-#define LOWER_CASE_BIT 0x20 /* of ASCII; digits have it too */
-#define JOINED_PART_BYTES 2 /* at most, of the shorter part */
+#define LOWER_CASE_BIT 0x20   /* of ASCII; digits have it too */
+#define JOINED_PART_BYTES 2   /* at most, of the shorter part */
+#define GROUPED_DIGITS_MIN 7  /* a local phone number */
+#define GROUPED_DIGITS_MAX 34 /* an IBAN */
+#define DIGIT_EDGES_MAX 2     /* a word that changes more often between digits and letters is a hash */
 
 /* The letters of scripts without spaces, and Hangul, whose words carry their particles with them. */
 static const struct {
@@ -26,7 +29,7 @@ static const struct {
     { 0x20000, 0x3FFFF }, /* rare Han */
 };
 
-enum kind { SEPARATOR, UNSPACED, MARK, SMALL, CAPITAL };
+enum kind { SEPARATOR, UNSPACED, MARK, SMALL, DIGIT, CAPITAL };
 
 static enum kind kind_beyond_ascii(int32_t character)
 {
@@ -41,6 +44,11 @@ static enum kind kind_beyond_ascii(int32_t character)
     return category[0] == 'N' || strcmp(category, "Co") == 0 ? SMALL : SEPARATOR;
 }
 
+bool is_word_character(int32_t character)
+{
+    return kind_beyond_ascii(character) >= MARK;
+}
+
 struct character {
     int32_t point;
     enum kind kind;
@@ -51,7 +59,7 @@ static inline struct character character_at(const char *at)
 {
     unsigned byte = (unsigned char)*at;
     if (byte < 0x80) {
-        enum kind kind = byte - 'a' < 26 || byte - '0' < 10 ? SMALL : byte - 'A' < 26 ? CAPITAL : SEPARATOR;
+        enum kind kind = byte - 'a' < 26 ? SMALL : byte - '0' < 10 ? DIGIT : byte - 'A' < 26 ? CAPITAL : SEPARATOR;
         return (struct character){ (int32_t)byte, kind, at + 1 };
     }
     int32_t point = read_character(&at);
@@ -63,8 +71,13 @@ static size_t read_letters(struct word *word)
 {
     size_t capitals = 0;
     const char *at = word->begin;
+    size_t length = word->letters.length;
+    while ((unsigned char)(*at - 'a') < 26 && length < WORD_BYTES_MAX) /* most words have nothing else */
+        word->letters.bytes[length++] = *at++;
+    word->letters.length = length;
     for (struct character next; (next = character_at(at)).kind >= MARK; at = next.end) {
         capitals += next.kind == CAPITAL;
+        word->digits += next.kind == DIGIT;
         if (next.point >= 0x80) {
             word->is_ascii = false;
             fold_case(next.point, &word->letters);
@@ -115,6 +128,8 @@ bool word_next(struct word *word)
     word->joint = word->begin && at == word->end + 1 ? *word->end : 0;
     word->begin = at;
     word->sign = 0;
+    word->digits = 0;
+    word->is_mixed = false;
     word->letters.length = 0;
     word->capitals = CAPITALS_NONE;
     word->is_unspaced = next.kind == UNSPACED;
@@ -126,6 +141,7 @@ bool word_next(struct word *word)
     }
 
     size_t capitals = read_letters(word);
+    word->is_mixed = capitals > (next.kind == CAPITAL) || (word->digits && word->digits < word->letters.length);
     if (word->letters.length == 1 && *word->letters.bytes >= 'a') {
         read_signs(word);
         capitals += capitals && word->letters.length == 1 ? read_initials(word) : 0;
@@ -150,4 +166,52 @@ bool word_join(const struct word *word, struct word *joined)
         joined->capitals = word->capitals ? CAPITALS_SEVERAL : CAPITALS_OF_NAME;
     joined->begin = word->begin;
     return length <= JOINED_PART_BYTES || joined->letters.length - length <= JOINED_PART_BYTES;
+}
+
+bool word_join_digits(const struct word *word, bool of_thousands, struct word *joined)
+{
+    char joint = *word->end;
+    if (!word->digits || (of_thousands && (word->is_mixed || word->digits > 3)))
+        return false;
+    *joined = *word;
+    for (struct letters *digits = &joined->letters;;) {
+        size_t gap = strspn(joined->end, of_thousands ? ",.'_ " : "-./() "),
+               count = strspn(joined->end + gap, "0123456789");
+        if (!count || (of_thousands ? gap != 1 || *joined->end != joint || count != 3 : gap > 3))
+            return joined->end != word->end && (of_thousands || digits->length >= GROUPED_DIGITS_MIN);
+        if (digits->length + count > GROUPED_DIGITS_MAX)
+            return false;
+        memcpy(digits->bytes + digits->length, joined->end + gap, count);
+        digits->length += count;
+        joined->end += gap + count;
+    }
+}
+
+/* At the S of getServer and HTTPServer, but not at the L of URLs. */
+static bool begins_hump(enum kind before, struct character next)
+{
+    if (next.kind != CAPITAL || before != CAPITAL)
+        return next.kind == CAPITAL;
+    struct character second = character_at(next.end);
+    return second.kind == SMALL && character_at(second.end).kind == SMALL;
+}
+
+size_t word_parts(const struct word *word, struct key parts[WORD_PARTS_MAX])
+{
+    if (!word->is_mixed)
+        return 0;
+    size_t count = 0, digit_edges = 0;
+    const char *begin = word->begin;
+    for (struct character last = character_at(begin), next; last.end < word->end; last = next) {
+        next = character_at(last.end);
+        bool is_digit_edge = (last.kind == DIGIT) != (next.kind == DIGIT);
+        if (!is_digit_edge && !begins_hump(last.kind, next))
+            continue;
+        if (count + 1 == WORD_PARTS_MAX || (digit_edges += is_digit_edge) > DIGIT_EDGES_MAX)
+            return 0;
+        parts[count++] = (struct key){ begin, (size_t)(last.end - begin) };
+        begin = last.end;
+    }
+    parts[count] = (struct key){ begin, (size_t)(word->end - begin) };
+    return count ? count + 1 : 0;
 }

@@ -26,6 +26,7 @@ int32_t read_character(const char **at);
 const char *fold_forms(const char *text, struct buffer *copy);
 /* Adds a character by Unicode's full case folding: "ss" for "ß". */
 void fold_case(int32_t character, struct letters *word);
+void fold_cases(struct key letters, struct letters *word);
 /* Adds folded letters without accents, strokes, and the vowel marks that writers may leave out. */
 void fold_marks(struct key letters, struct letters *word);
 /* Adds letters of which fold_marks makes "mueller" for "müller", and "aarhus" for "århus". False if they are the same.
@@ -47,14 +48,24 @@ struct word {
     char joint;              /* the character of ASCII that alone parts it from the word before; or 0 */
     char sign;               /* behind it, and not among its letters: Disney+, B-, A*; or 0 */
     enum capitals capitals;
+    uint32_t digits; /* of ASCII, among its letters */
+    bool is_mixed;   /* it has digits and letters, or a capital behind its first letter */
     bool is_ascii;
     bool is_unspaced;       /* a run of a script that puts no spaces between words; it has no `letters` */
     struct letters letters; /* in folded case */
 };
 
+bool is_word_character(int32_t character);
 /* Goes on to the next word, if there is one. */
 bool word_next(struct word *word);
 /* Makes one of this word and the next, if people also write them so: Wi-Fi, Node.js, R&D, O'Brien. */
 bool word_join(const struct word *word, struct word *joined);
+/* Makes one number of the groups of digits from this word on: of thousands (1,250), or else of any size if they are
+ * many together (+43 660 1234567). */
+bool word_join_digits(const struct word *word, bool of_thousands, struct word *joined);
+
+/* The parts of getUserById or INC0042, as they were typed; none of a plain word, or of one that looks like a hash. */
+#define WORD_PARTS_MAX 12
+size_t word_parts(const struct word *word, struct key parts[WORD_PARTS_MAX]);
 
 #endif

@@ -4,6 +4,7 @@
 #include <libstemmer.h>
 #include <pthread.h>
 #include <stdlib.h>
+#include <sys/param.h>
 #include <utf8proc.h>
 
 #include "common/base/utf8.h"
@@ -13,6 +14,7 @@
 #define CACHED_BYTES 22
 #define SAMPLE_WORDS 64 /* the first so many tell a text's language */
 #define DECISIVE_LEAD 3 /* of stop words, by which a text is English */
+#define BRIEF_KEYWORDS_MAX 4
 #define SHORT_NAME_BYTES 7
 #define LEADING_NAME_BYTES 4
 #define GUESSED_STEM_BYTES_MIN 4 /* shorter ones join too many words: "car" is German for "cares" */
@@ -77,7 +79,7 @@ static void guess_languages(struct splitting *splitting, const char *text)
 
 static language_set foreign_languages_of(const struct splitting *splitting, const struct word *word)
 {
-    if (splitting->split == SPLIT_NAME || (word->is_ascii && !splitting->languages))
+    if (splitting->split >= SPLIT_NAME || (word->is_ascii && !splitting->languages))
         return 0;
     language_set possible = languages_by_letters(letters_key(&word->letters)) & ~LANGUAGE_BIT(ENGLISH);
     language_set likely = possible & splitting->languages;
@@ -161,7 +163,7 @@ static bool add_stem_without_umlauts(struct splitting *splitting, struct term *t
                                      struct letters *stem)
 {
     struct letters spelled = { 0 };
-    if (splitting->split == SPLIT_NAME || !spell_out_umlauts(word, &spelled))
+    if (splitting->split >= SPLIT_NAME || !spell_out_umlauts(word, &spelled))
         return true;
     if (!find_stem(splitting, ENGLISH, letters_key(&spelled), stem))
         return false;
@@ -169,12 +171,22 @@ static bool add_stem_without_umlauts(struct splitting *splitting, struct term *t
     return true;
 }
 
-static bool take_word(struct splitting *splitting, const struct word *word)
+struct key derived_key(struct key stem, struct letters *room)
+{
+    room->length = MIN(stem.length, WORD_BYTES_MAX - 1);
+    memcpy(room->bytes, stem.bytes, room->length);
+    room->bytes[room->length++] = '^';
+    return letters_key(room);
+}
+
+enum origin { TYPED, JOINED, DERIVED };
+
+static bool take_word(struct splitting *splitting, const struct word *word, enum origin origin)
 {
     struct key letters = letters_key(&word->letters);
     const struct lexeme *lexeme = lexicon_find(letters);
     bool is_irregular = lexeme->regular.length && strncmp(word->end, "'t", 2) != 0; /* won't */
-    struct letters stems[LANGUAGES], without_umlauts;
+    struct letters stems[LANGUAGES], without_umlauts, derived;
     struct key stem = letters;
     if (!(lexeme->stop_in & LANGUAGE_BIT(ENGLISH))) {
         if (!find_stem(splitting, ENGLISH, is_irregular ? lexeme->regular : letters, &stems[ENGLISH]))
@@ -186,15 +198,18 @@ static bool take_word(struct splitting *splitting, const struct word *word)
 
     struct term term;
     term.stem_count = 0;
+    term.word = origin == JOINED ? NULL : word;
+    term.is_derived = origin == DERIVED;
     term.spelling = spelling_of(word);
     term.role = role_of(splitting, word, lexeme);
     term.stop_bit = lexeme->stop_in & LANGUAGE_BIT(ENGLISH) ? (uint64_t)1 << lexeme->stop_number % 64 : 0;
-    add_stem(&term, stem);
-    if (!word->is_ascii && !add_stem_without_umlauts(splitting, &term, letters, &without_umlauts))
+    add_stem(&term, term.is_derived && splitting->split != SPLIT_QUERY ? derived_key(stem, &derived) : stem);
+    if (!word->is_ascii && !term.is_derived && !add_stem_without_umlauts(splitting, &term, letters, &without_umlauts))
         return false;
 
     bool is_guess = splitting->split == SPLIT_NOTE && !splitting->evidence && word->is_ascii;
-    for (language_set left = lexeme->stop_in ? 0 : foreign_languages_of(splitting, word); left; left &= left - 1) {
+    for (language_set left = lexeme->stop_in || term.is_derived ? 0 : foreign_languages_of(splitting, word); left;
+         left &= left - 1) {
         int language = __builtin_ctz(left);
         if (!find_stem(splitting, language, letters, &stems[language]))
             return false;
@@ -202,6 +217,29 @@ static bool take_word(struct splitting *splitting, const struct word *word)
             add_stem(&term, letters_key(&stems[language]));
     }
     return splitting->take(&term, splitting->context);
+}
+
+/* The other ways in which people write the word, alone or with those behind it. */
+static bool take_other_forms(struct splitting *splitting, const struct word *word)
+{
+    struct word other;
+    if (word_join(word, &other) && !take_word(splitting, &other, JOINED))
+        return false;
+    if (!word->digits && !word->is_mixed)
+        return true;
+    const char *end = word_join_digits(word, true, &other) ? other.end : NULL;
+    if ((end && !take_word(splitting, &other, DERIVED)) ||
+        (word_join_digits(word, false, &other) && other.end != end && !take_word(splitting, &other, DERIVED)))
+        return false;
+    struct key parts[WORD_PARTS_MAX];
+    for (size_t i = 0, count = splitting->split == SPLIT_QUERY ? 0 : word_parts(word, parts); i < count; i++) {
+        other = (struct word){ .end = word->end, .is_ascii = word->is_ascii };
+        fold_cases(parts[i], &other.letters);
+        bool is_lone_letter = other.letters.length == 1 && *other.letters.bytes > '9';
+        if (!is_lone_letter && !take_word(splitting, &other, DERIVED))
+            return false;
+    }
+    return true;
 }
 
 static bool take_unspaced(const struct splitting *splitting, const struct word *run)
@@ -226,16 +264,16 @@ bool splitter_split(struct splitter *splitter, const char *text, enum split spli
     if (!(text = fold_forms(text, &copy)))
         return false;
     struct splitting splitting = { .split = split, .take = take, .context = context };
-    if (split != SPLIT_NAME)
+    if (split < SPLIT_NAME)
         guess_languages(&splitting, text);
     /* A query would hold the lock for as long as it is scored. */
-    if (split != SPLIT_QUERY && pthread_mutex_trylock(&splitter->lock) == 0)
+    if ((split == SPLIT_NOTE || split == SPLIT_NAME) && pthread_mutex_trylock(&splitter->lock) == 0)
         splitting.cache = splitter->cache;
     bool ok = true;
-    for (struct word word = { .end = text }, joined; ok && word_next(&word);) {
-        ok = word.is_unspaced ? take_unspaced(&splitting, &word) : take_word(&splitting, &word);
-        if (ok && word_join(&word, &joined))
-            ok = take_word(&splitting, &joined);
+    for (struct word word = { .end = text }; ok && word_next(&word);) {
+        ok = word.is_unspaced ? take_unspaced(&splitting, &word) : take_word(&splitting, &word, TYPED);
+        if (ok && split != SPLIT_PLAIN)
+            ok = take_other_forms(&splitting, &word);
     }
     if (splitting.cache)
         pthread_mutex_unlock(&splitter->lock);
@@ -243,6 +281,14 @@ bool splitter_split(struct splitter *splitter, const char *text, enum split spli
         if (splitting.stemmers[language])
             sb_stemmer_delete(splitting.stemmers[language]);
     return ok;
+}
+
+bool text_is_brief(const char *text)
+{
+    size_t keywords = 0;
+    for (struct word word = { .end = text }; keywords <= BRIEF_KEYWORDS_MAX && word_next(&word);)
+        keywords += !lexicon_find(letters_key(&word.letters))->stop_in;
+    return keywords <= BRIEF_KEYWORDS_MAX;
 }
 
 static uint32_t mix_in(uint32_t hash, const void *bytes, size_t length)

@@ -30,6 +30,22 @@ struct facets {
 
 struct facets facets_of(const struct note *note);
 
+/* When the note was last written; 0 if that is unknown. */
+static inline int64_t facets_written_us(const struct segment *segment, uint32_t slot)
+{
+    const struct interval *writings = SECTION_ITEMS(&segment->sections[SECTION_WRITINGS], struct interval, slot, 1);
+    return writings ? writings->ends_us : 0;
+}
+
+/* How new the note is: by the begin of its time, by the end if the begin is open, or else by its last writing. */
+static inline int64_t facets_time_us(const struct segment *segment, uint32_t slot)
+{
+    const struct interval *period = SECTION_ITEMS(&segment->sections[SECTION_PERIODS], struct interval, slot, 1);
+    if (!period || period->begins_us > period->ends_us)
+        return facets_written_us(segment, slot);
+    return period->begins_us == INT64_MIN ? period->ends_us : period->begins_us;
+}
+
 /* The least and greatest values of each run of slots, by which a filter takes or leaves it as a whole. */
 void facets_write_extents(const struct source *sources, size_t count, struct sink *sink);
 

@@ -35,7 +35,8 @@ struct segment *segment_new(const uint8_t *bytes, size_t length, const struct se
     struct segment *segment = malloc(sizeof *segment);
     if (!segment)
         return NULL;
-    *segment = (struct segment){ .summary = *summary, .checks.is_verified = true, .references = 1 };
+    *segment =
+        (struct segment){ .summary = *summary, .format = SEGMENT_FORMAT, .checks.is_verified = true, .references = 1 };
     lay_out(segment, bytes, length, places);
     return segment;
 }
@@ -51,7 +52,7 @@ static bool read_footer(int file, struct segment_footer *footer)
             return false;
     const struct segment_summary *summary = &footer->summary;
     return footer->checksum == checksum(footer, offsetof(struct segment_footer, checksum)) &&
-           footer->format == SEGMENT_FORMAT && offset % block_bytes == 0 &&
+           segment_format_is_readable(footer->format) && offset % block_bytes == 0 &&
            footer->blocks == (uint64_t)(offset / block_bytes) && summary->count <= SEGMENT_NOTES_MAX &&
            summary->offset_minutes >= 0 && summary->offset_minutes <= OFFSET_MINUTES_MAX;
 }
@@ -69,7 +70,9 @@ struct segment *segment_open(int directory, uint64_t name)
     AUTO_FREE struct segment *segment = calloc(1, sizeof *segment + bits_words(footer.blocks) * sizeof(uint64_t));
     if (!segment)
         return NULL;
-    *segment = (struct segment){ .summary = footer.summary, .references = 1, .name = name, .directory = directory };
+    *segment = (struct segment){
+        .summary = footer.summary, .format = footer.format, .references = 1, .name = name, .directory = directory
+    };
     size_t length = footer.blocks * CHECKED_BLOCK_BYTES;
     segment->mapping = mapping_open(file, length + footer.blocks * sizeof(uint32_t), &segment->checks.is_damaged);
     if (!segment->mapping)

@@ -56,6 +56,7 @@ struct segment_summary {
 struct segment {
     struct segment_summary summary;
     struct section sections[SECTION_KINDS]; /* one that was not written is empty */
+    uint32_t format;
     struct checks checks;
     atomic_uint references;
     /* Only of a file */
@@ -74,8 +75,15 @@ struct section_place {
 struct segment *segment_new(const uint8_t *bytes, size_t length, const struct section_place places[SECTION_KINDS],
                             const struct segment_summary *summary);
 
-/* Raise it with each change of a section, or of the terms that server/words gives: files are built again then. */
-#define SEGMENT_FORMAT 1u
+/* Raise it with each change of a section, or of the terms that server/words gives. A file of an earlier format is
+ * searched until upkeep has rewritten it; the notes of one before the oldest are indexed again at once. */
+#define SEGMENT_FORMAT 2u
+#define SEGMENT_FORMAT_OLDEST 1u
+
+static inline bool segment_format_is_readable(uint32_t format)
+{
+    return format >= SEGMENT_FORMAT_OLDEST && format <= SEGMENT_FORMAT;
+}
 
 /* A file has the sections, filled up to whole blocks; a checksum for each block; and this. */
 struct segment_footer {

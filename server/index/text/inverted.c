@@ -16,7 +16,6 @@
 #define MINUTE_US ((int64_t)60 * 1000 * 1000)
 #define DAY_US (24 * 60 * MINUTE_US)
 #define FILTERED_TERMS_MAX 96 /* more would fill the Bloom filter */
-#define TAG_BYTES_MAX 35      /* longer values are no names, but UUIDs, addresses and the like */
 
 /* One note on its way into a builder. */
 struct addition {
@@ -74,8 +73,9 @@ static bool ends_in_question(const char *text)
 static bool add_term(const struct term *term, void *context)
 {
     const struct addition *addition = context;
-    addition->entry->stop_words |= term->stop_bit;
-    if (addition->entry->terms++ < FILTERED_TERMS_MAX && !term->stop_bit && term->role != ROLE_FOREIGN_STOP_WORD)
+    addition->entry->stop_words |= term->is_derived ? 0 : term->stop_bit;
+    if (!term->is_derived && addition->entry->terms++ < FILTERED_TERMS_MAX && !term->stop_bit &&
+        term->role != ROLE_FOREIGN_STOP_WORD)
         bits_add(addition->traits->keywords, key_fingerprint(term->stems[0]) / (UINT32_MAX / KEYWORD_BITS + 1));
     uint32_t posting = posting_of(addition->slot, (uint32_t)term->spelling << SHAPE_BITS);
     for (size_t i = 0; i < term->stem_count; i++)
@@ -97,13 +97,10 @@ static bool add_text(struct addition *addition, struct splitter *splitter, const
     return true;
 }
 
-/* A small number in a question is a day or an amount, rather than a tag. */
 static bool add_tag_word(const struct term *term, void *context)
 {
     const struct addition *addition = context;
-    struct key stem = term->stems[0];
-    return (stem.length <= 2 && isdigit((unsigned char)*stem.bytes)) ||
-           postings_add(&addition->builder->tag_words, stem, posting_of(addition->slot, 0));
+    return postings_add(&addition->builder->tag_words, term->stems[0], posting_of(addition->slot, 0));
 }
 
 /* Without bytes if memory runs out. */
@@ -120,7 +117,9 @@ static bool add_tag(struct addition *addition, struct splitter *splitter, const 
     struct key key = key_of(tag, &buffer);
     if (!key.bytes || !postings_add(&addition->builder->tags, key, posting_of(addition->slot, 0)))
         return false;
-    return strlen(tag->value) > TAG_BYTES_MAX ||
+    /* A small number in a question is a day or an amount, rather than a tag. */
+    size_t digits = strspn(tag->value, "0123456789");
+    return (digits <= 2 && !tag->value[digits]) ||
            splitter_split(splitter, tag->value, SPLIT_NAME, add_tag_word, addition);
 }
 
@@ -165,18 +164,10 @@ void inverted_write(const struct inverted_builder *builder, struct sink *sink)
     grader_clear(&grader);
 }
 
-void inverted_merge(const struct source *sources, size_t count, struct sink *sink)
+void inverted_merge(const struct source *sources, size_t count, const struct segment_summary *merged, struct sink *sink)
 {
-    uint32_t slots = 0;
-    uint64_t terms = 0;
-    for (const struct source *source = sources; source < sources + count; source++)
-        for (uint32_t slot = 0; slot < source->segment->summary.count; slot++)
-            if (source->new_slots[slot] != NO_SLOT) {
-                slots++;
-                terms += segment_entry(source->segment, slot)->terms;
-            }
     struct grader grader;
-    if (!open_grader(&grader, slots, terms, sink))
+    if (!open_grader(&grader, merged->count, merged->terms, sink))
         return;
     postings_merge(sources, count, SECTION_WORDS, &grader, sink);
     postings_merge(sources, count, SECTION_TAG_WORDS, &grader, sink);

@@ -23,9 +23,10 @@ bool inverted_add(struct inverted_builder *builder, struct splitter *splitter, c
 /* About how much of the heap it takes, up to the end of inverted_write. */
 size_t inverted_bytes(const struct inverted_builder *builder);
 
-/* Each begins and writes SECTION_WORDS, SECTION_TAG_WORDS, SECTION_TAGS and SECTION_DAYS. */
+/* Each begins and writes SECTION_WORDS, SECTION_TAG_WORDS, SECTION_TAGS and SECTION_DAYS. No source is outdated. */
 void inverted_write(const struct inverted_builder *builder, struct sink *sink);
-void inverted_merge(const struct source *sources, size_t count, struct sink *sink);
+void inverted_merge(const struct source *sources, size_t count, const struct segment_summary *merged,
+                    struct sink *sink);
 
 /* Adds the slots that have the tag to a bitmap of the segment's size. False if memory runs out. */
 bool inverted_mark_tag(const struct segment *segment, const struct tag *tag, uint64_t *slots);

@@ -5,20 +5,24 @@
  *
  *     for each key a record: the key's length in bytes, the key with padding, its postings, and perhaps their grades
  *     for each key a heading: its fingerprint, where its record ends, and whether it has grades
- *     the number of keys
+ *     the number of keys; since format 2 with IS_GROUPED
  *
  * Keys are ordered by fingerprint, and only then by their bytes. So a binary search stays within the headings, and
- * keys that were made to collide cost it no further step.
+ * keys that were made to collide cost it no further step. The upper half of a fingerprint is that of the key's first
+ * bytes, so the keys with one prefix form a group. In format 1, all of it is that of the whole key.
  */
 #include "server/index/text/postings.h"
 
 #include <errno.h>
+#include <sys/param.h>
 
 #include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "server/index/segment/bits.h"
 
 #define UNIT_BYTES sizeof(uint32_t)
+#define IS_GROUPED 0x80000000u
+#define GROUP_MASK 0xFFFF0000u /* of a fingerprint */
 #define POSTINGS_AT_ONCE 1024
 #define GRADED_SLOTS_MIN 2048
 #define GRADED_ONE_IN 40         /* a key is frequent with one posting for so many slots */
@@ -34,6 +38,12 @@ struct sort_key {
     uint32_t fingerprint;
     uint32_t number; /* in its builder or section */
 };
+
+static uint32_t grouped_fingerprint(struct key key)
+{
+    struct key prefix = { key.bytes, MIN(key.length, PREFIX_BYTES_MIN) };
+    return (key_fingerprint(prefix) & GROUP_MASK) | key_fingerprint(key) >> 16;
+}
 
 static int compare_bytes(struct key a, struct key b)
 {
@@ -55,8 +65,8 @@ size_t postings_key_count(const struct section *section)
     if (!section->length)
         return 0;
     const uint32_t *count = section->length % UNIT_BYTES ? NULL : section_read_end(section, sizeof *count);
-    if (count && *count <= (section->length - sizeof *count) / sizeof(struct heading))
-        return *count;
+    if (count && (*count & ~IS_GROUPED) <= (section->length - sizeof *count) / sizeof(struct heading))
+        return *count & ~IS_GROUPED;
     section_condemn(section);
     return 0;
 }
@@ -102,22 +112,54 @@ struct posting_list postings_list(const struct section *section, size_t number)
     return list.items ? list : (struct posting_list){ 0 };
 }
 
-struct posting_list postings_find(const struct section *section, struct key key)
+static bool is_grouped(const struct section *section)
 {
-    uint32_t wanted = key_fingerprint(key);
-    size_t key_count = postings_key_count(section);
-    for (size_t begin = 0, end = key_count; begin < end;) {
-        size_t middle = begin + (end - begin) / 2;
+    const uint32_t *count = postings_key_count(section) ? section_read_end(section, sizeof *count) : NULL;
+    return count && *count & IS_GROUPED;
+}
+
+/* Whether the section has the key. *number is its own then, or else that of the next one. */
+static bool seek_key(const struct section *section, uint32_t wanted, struct key key, size_t *number)
+{
+    size_t key_count = postings_key_count(section), begin = 0;
+    for (size_t end = key_count; begin < end;) {
+        size_t middle = *number = begin + (end - begin) / 2;
         uint32_t found = heading_of(section, key_count, middle).fingerprint;
         int order = found == wanted ? compare_bytes(postings_key(section, middle), key) : found < wanted ? -1 : 1;
         if (!order)
-            return postings_list(section, middle);
+            return true;
         if (order < 0)
             begin = middle + 1;
         else
             end = middle;
     }
-    return (struct posting_list){ 0 };
+    *number = begin;
+    return false;
+}
+
+struct posting_list postings_find(const struct section *section, struct key key)
+{
+    size_t number;
+    uint32_t fingerprint = is_grouped(section) ? grouped_fingerprint(key) : key_fingerprint(key);
+    return seek_key(section, fingerprint, key, &number) ? postings_list(section, number) : (struct posting_list){ 0 };
+}
+
+bool postings_mark_prefix(const struct section *section, struct key prefix, struct key except, uint32_t slot_count,
+                          uint64_t *slots)
+{
+    uint32_t mask = is_grouped(section) ? GROUP_MASK : 0, group = grouped_fingerprint(prefix) & mask;
+    size_t key_count = postings_key_count(section), number;
+    bool any = false;
+    seek_key(section, group, (struct key){ "", 0 }, &number);
+    for (; number < key_count && (heading_of(section, key_count, number).fingerprint & mask) == group; number++) {
+        struct key key = postings_key(section, number);
+        if (key.length < prefix.length || memcmp(key.bytes, prefix.bytes, prefix.length) || key_equals(key, except))
+            continue;
+        struct posting_list list = postings_list(section, number);
+        posting_list_mark(&list, slot_count, slots);
+        any = true;
+    }
+    return any;
 }
 
 void posting_list_mark(const struct posting_list *list, uint32_t slot_count, uint64_t *slots)
@@ -204,7 +246,7 @@ static void output_finish(struct output *output)
 {
     if (output->count) {
         sink_write(output->sink, output->headings, output->count * sizeof *output->headings);
-        sink_write(output->sink, &(uint32_t){ (uint32_t)output->count }, UNIT_BYTES);
+        sink_write(output->sink, &(uint32_t){ (uint32_t)output->count | IS_GROUPED }, UNIT_BYTES);
     }
     free(output->headings);
 }
@@ -244,7 +286,7 @@ static void group_by_key(const struct postings_builder *builder, size_t *starts,
         postings[--starts[builder->occurrences[i].key]] = builder->occurrences[i].posting;
 }
 
-/* A bucket sort, since fingerprints are spread evenly. False if memory runs out. */
+/* A bucket sort, since groups are spread evenly. False if memory runs out. */
 static bool sort_keys(const struct dictionary *dictionary, struct sort_key *keys)
 {
     uint64_t buckets = 2 * dictionary->count;
@@ -252,12 +294,12 @@ static bool sort_keys(const struct dictionary *dictionary, struct sort_key *keys
     if (!starts)
         return false;
     for (uint32_t number = 0; number < dictionary->count; number++)
-        starts[key_fingerprint(dictionary_key(dictionary, number)) * buckets >> 32]++;
+        starts[grouped_fingerprint(dictionary_key(dictionary, number)) * buckets >> 32]++;
     for (size_t i = 0; i < buckets; i++)
         starts[i + 1] += starts[i];
     for (uint32_t number = 0; number < dictionary->count; number++) {
         struct key key = dictionary_key(dictionary, number);
-        uint32_t fingerprint = key_fingerprint(key);
+        uint32_t fingerprint = grouped_fingerprint(key);
         keys[--starts[fingerprint * buckets >> 32]] = (struct sort_key){ key, fingerprint, number };
     }
     for (size_t i = 0; i < buckets; i++)
@@ -303,7 +345,7 @@ static void input_move_to(struct input *input, uint32_t number)
     struct key key = { 0 };
     if (number < postings_key_count(input->section))
         key = postings_key(input->section, number);
-    input->next = (struct sort_key){ key, key_fingerprint(key), number };
+    input->next = (struct sort_key){ key, grouped_fingerprint(key), number };
 }
 
 static bool find_least_key(const struct input *inputs, size_t count, struct sort_key *least)

@@ -79,6 +79,11 @@ size_t posting_list_seek(const struct posting_list *list, uint32_t slot);
 /* It is empty if the section lacks the key. */
 struct posting_list postings_find(const struct section *section, struct key key);
 
+/* As posting_list_mark, for all keys but one that begin with the prefix. Returns whether there are any. */
+#define PREFIX_BYTES_MIN 4
+bool postings_mark_prefix(const struct section *section, struct key prefix, struct key except, uint32_t slot_count,
+                          uint64_t *slots);
+
 /* The keys have the numbers from 0 up to this, in no useful order. */
 size_t postings_key_count(const struct section *section);
 struct key postings_key(const struct section *section, size_t number);

@@ -2,15 +2,19 @@
 
 With MEMORIES_FORMER_SERVER, the program of a release without them, that one works on the store in between.
 """
+import contextlib
 import json
 import os
 import pathlib
 import random
 import shutil
+import sqlite3
+import tarfile
 import unittest
 
 from harness import Server, program, wait_until
 
+FORMAT = 2
 QUERIES = [{}, {"query": "w3 w40"}, {"vector": [1, 2, 3, 4]}, {"query": "w7", "vector": [4, 3, 2, 1]}]
 
 
@@ -63,6 +67,54 @@ class Index(unittest.TestCase):
             os.truncate(file, 0)
         self.assertEqual(self.answers(), before)
         self.assertIn("damaged", self.server.log())
+
+    def read_seal(self) -> int:
+        with contextlib.closing(sqlite3.connect(self.folder.parent / "notes.db")) as store:
+            return int.from_bytes(store.execute("SELECT bytes FROM manifest").fetchone()[0][-8:-4], "little")
+
+    def unpack_format_1(self) -> None:
+        """The server of 3d0748b0 has stored `write(range(2100))` with vectors of whole numbers, and the notes "parts"
+        and "secret". Its manifest is sealed again, as by this machine's Snowball and utf8proc."""
+        seal = (self.read_seal() - FORMAT + 1) % 2 ** 32
+        shutil.rmtree(self.folder.parent)
+        with tarfile.open(pathlib.Path(__file__).parents[2] / "data/index-format-1.tar.xz") as archive:
+            archive.extractall(self.server.data)
+        with contextlib.closing(sqlite3.connect(self.folder.parent / "notes.db")) as store, store:
+            manifest, = store.execute("SELECT bytes FROM manifest").fetchone()
+            store.execute("UPDATE manifest SET bytes = ?", [manifest[:-8] + seal.to_bytes(4, "little") + manifest[-4:]])
+
+    def find(self, query: str) -> list[str]:
+        return [hit["id"] for hit in self.server.ask("POST", "/v1/search", {"query": query}).json["memories"]]
+
+    def test_an_earlier_format_answers_until_it_is_replaced(self) -> None:
+        self.unpack_format_1()
+        old_files = set(self.files())
+        self.server.start()
+        self.assertEqual(self.find("xylophon"), ["secret"])
+        self.assertLess(self.server.ask("DELETE", "/v1/memories/secret").status, 300)
+        self.assertLess(self.server.ask("PUT", "/v1/memories/new", {"text": "A zebra"}).status, 300)
+        before = self.answers()
+
+        def is_replaced() -> bool:
+            self.assertEqual(self.answers(), before)
+            self.assertEqual([self.find(word) for word in ("xylophon", "zebra", "kube")], [[], ["new"], ["parts"]])
+            return not old_files & set(self.files())
+
+        wait_until(is_replaced, "the files of format 1 to go")
+        self.assertEqual([self.find("user"), self.find("Acme")], [["parts"], ["parts"]])
+        self.assertNotIn("built again", self.server.log())
+        self.server.stop()
+        self.assertFalse([file for file in self.files() if b"xylophon" in file.read_bytes()])
+        shutil.rmtree(self.folder)
+        self.server.start()
+        self.assertEqual(self.answers(), before)
+
+    def test_an_earlier_format_is_replaced_without_a_request(self) -> None:
+        self.unpack_format_1()
+        old_files = set(self.files())
+        self.server.start()
+        wait_until(lambda: not old_files & set(self.files()), "the files of format 1 to go")
+        self.assertEqual(self.find("user"), ["parts"])
 
 
 if __name__ == "__main__":

@@ -124,7 +124,7 @@ class Ranking(unittest.TestCase):
                            ("bilarna är på gatan", "Var är bilen?"), ("الكتاب", "كتاب")]:
             self.assertEqual(self.order(one, other, "zebra"), [0], one)
             self.assertEqual(self.order(other, one, "zebra"), [0], other)
-        self.assertEqual(self.order("car plan", "Bob cares", "The plane is late"), [])
+        self.assertEqual(self.order('car "plan"', "Bob cares", "The plane is late"), [])
 
     def test_own_words_beat_borrowed_ones(self):
         facts = ["Alice is allergic to peanuts" + " and carries an injector in her bag" * 2, "The car is blue",
@@ -148,7 +148,7 @@ class Ranking(unittest.TestCase):
 
     def test_context_counts_where_neighbours_share_words(self):
         talk = [f"topic{n // 5} and subject{n // 5}" for n in range(300)]
-        notes = ["The spare", "Ann has the key", *"klmnopqruv", "The key"]
+        notes = ["The spare", "Ann has the key" + " x" * 30, *"klmnopqruv", "The key"]
         for others, wanted in (talk, [1, 12]), (random.Random(1).sample(talk, len(talk)), [12, 1]):
             for members in {}, {"time": "2024-05-03T10:00:00Z"}:
                 self.assertEqual([n for n in self.order("spare key", *notes, *others, **members) if n], wanted)
@@ -156,7 +156,7 @@ class Ranking(unittest.TestCase):
     def test_a_date_that_is_named(self):
         notes = [{"text": "Lunch", "time": time} for time in
                  ("2024-05-03T19:30:00-07:00", "2024-05-04", "2023-12-20/2024-01-10", "2022-08-01")]
-        self.assertEqual(self.order("lunch on 3 May 2024", *notes), [0, 1, 3, 2])
+        self.assertEqual(self.order("lunch on 3 May 2024", *notes), [0, 1, 2, 3])
         self.assertEqual(self.order("What happened on May 3rd?", *notes), [0])
         self.assertEqual(self.order("What happened in December?", *notes), [2])
         self.assertEqual(self.order("lunch in 2023", *notes)[0], 2)
@@ -172,7 +172,7 @@ class Ranking(unittest.TestCase):
         notes = [{"text": "Likes tea", "tags": {"who": who, "app": "diary"}} for who in (["Cy", "Zoë Lee"], "Bob")]
         self.assertEqual(self.order("What does zoe like?", *notes), [0, 1])
         self.assertEqual(self.order("Lee", *notes), [0])
-        self.assertEqual(self.order("diary", *notes), [])
+        self.assertEqual(self.order("diary", *notes), [1, 0])
 
 
 if __name__ == "__main__":

@@ -1,5 +1,6 @@
 /* test_by_text.c - ranking by text finds what scoring every note finds, whatever the segments and filters are */
 #include "common/base/cleanup.h"
+#include "server/index/segment/facets.h"
 #include "server/index/text/inverted.h"
 #include "server/search/by_text.h"
 #include "tests/unit/server/search/support.h"
@@ -14,8 +15,9 @@
 #define ANY_OF(array) (array)[random_below(&seed, ARRAY_COUNT(array))]
 
 static const char *const words[] = {
-    "the",  "it",   "IT",   "what", "will", "Will",   "go",   "Go",      "GO",     "paint", "painted", "café",
-    "cafe", "Anna", "anna", "und",  "der",  "Häuser", "Haus", "Mueller", "Müller", "nicht", "東京都",  "A",
+    "the",   "it",      "IT",     "what",  "will",   "Will", "go",      "Go",      "GO",
+    "paint", "painted", "café",   "cafe",  "Anna",   "anna", "und",     "der",     "Häuser",
+    "Haus",  "Mueller", "Müller", "nicht", "東京都", "A",    "painter", "pointed", "AnnaWill",
 };
 static const char *const names[] = { "Anna", "Will", "Zoe", "Zoe Müller", "IT", "w7" };
 static const char *const dates[] = { "in 2023", "on 3 May 2023", "in June", "May 9", "in July 2023", "in 1999" };
@@ -69,7 +71,7 @@ static struct note invent_note(const struct note *before)
     if (before->text && one_in(10))
         return *before;
     AUTO_BUFFER struct buffer text = { 0 };
-    add_words(&text, 1 + random_below(&seed, one_in(300) ? 700 : 12));
+    add_words(&text, 1 + random_below(&seed, one_in(300) ? 700 : one_in(8) ? 60 : 12));
     buffer_add(&text, one_in(4) ? "?" : ".");
     struct tag *tags = arena_take(&arena, 2, sizeof *tags);
     tags[0] = (struct tag){ .name = "kind", .value = "paint" };
@@ -97,6 +99,11 @@ static void add_segment(const struct note *notes, size_t count)
     sink_write(sink, entries, count * sizeof *entries);
     sink_begin(sink, SECTION_TRAITS);
     sink_write(sink, traits, count * sizeof *traits);
+    sink_begin(sink, SECTION_PERIODS);
+    for (size_t i = 0; i < count; i++) {
+        struct facets facets = facets_of(&notes[i]);
+        sink_write(sink, &facets.period, sizeof facets.period);
+    }
     inverted_write(&builder, sink);
     inverted_clear(&builder);
     segments[segment_count] = sink_finish(sink, &(struct segment_summary){ .count = (uint32_t)count });
@@ -142,7 +149,8 @@ static void choose_view(size_t percent)
     view = (struct view){ .parts = arena_take(&arena, segment_count, sizeof *view.parts) };
     for (size_t i = 0, first = 0; i < segment_count; first += segments[i++]->summary.count)
         add_part(segments[i], all_notes + first, percent);
-    view.mean_terms = 3 + (double)random_below(&seed, 20);
+    view.mean_terms = 3 + (double)random_below(&seed, 50);
+    view.short_terms = one_in(2) ? 24 : 0;
     view.cohesion[false] = ANY_OF(cohesions);
     view.cohesion[true] = ANY_OF(cohesions);
 }
@@ -151,6 +159,8 @@ static const char *invent_query(void)
 {
     AUTO_BUFFER struct buffer text = { 0 };
     while (!text.length) {
+        if (one_in(8))
+            buffer_add(&text, "pianter ");
         add_words(&text, random_below(&seed, one_in(80) ? 400 : one_in(15) ? 40 : 5));
         if (one_in(10))
             buffer_add(&text, "what is it that you and they have to do with the ");
@@ -182,7 +192,9 @@ static void check_best(struct best *best, const float *scores, const char *text)
     struct best expected = { .limit = best->limit };
     for (uint32_t position = 0; position < view.count; position++)
         if (scores[position] > 0)
-            best_offer(&expected, (struct scored){ .score = scores[position], .position = position });
+            best_offer(&expected, (struct scored){ .score = scores[position],
+                                                   .position = position,
+                                                   .time_us = viewed_notes[position].time_us });
     ck_assert_uint_eq(best->count, expected.count);
     scored_sort(best->notes, best->count);
     scored_sort(expected.notes, expected.count);
@@ -192,7 +204,18 @@ static void check_best(struct best *best, const float *scores, const char *text)
                          expected.notes[i].position);
 }
 
-static void check_query(const char *text, size_t limit)
+/* Without phrases, which need a store. */
+static struct text_ranking *rank(const char *text, bool is_fuzzy, struct best *best)
+{
+    static struct phrases none;
+    struct text_ranking *ranking;
+    const struct query query = { .text = text, .is_fuzzy = is_fuzzy };
+    ck_assert_int_eq(rank_by_text(&view, judge.splitter, &query, &none, best, &ranking, &(struct problem){ 0 }), 0);
+    return ranking;
+}
+
+/* The judge knows no variants: they only have to keep its hits. */
+static void check_ranking(const char *text, bool is_fuzzy, size_t limit)
 {
     static double expected[NOTES_MAX];
     static uint32_t positions[NOTES_MAX];
@@ -200,8 +223,7 @@ static void check_query(const char *text, size_t limit)
     double tolerance = 1e-5 + 1e-8 * (double)strlen(text); /* of a sum of floats */
     judge_score(&judge, &view, viewed_notes, text, expected);
     struct best best = { .limit = limit };
-    struct text_ranking *ranking;
-    ck_assert_int_eq(rank_by_text(&view, judge.splitter, text, &best, &ranking, &(struct problem){ 0 }), 0);
+    struct text_ranking *ranking = rank(text, is_fuzzy, &best);
     for (uint32_t position = 0; position < view.count; position++)
         positions[position] = position;
     if (ranking) {
@@ -209,10 +231,17 @@ static void check_query(const char *text, size_t limit)
         check_bounds(ranking, scores, text);
     }
     for (uint32_t i = 0; i < view.count; i++)
-        if (!(fabs(scores[i] - expected[i]) <= tolerance * expected[i]))
+        if (is_fuzzy ? expected[i] > 0 && scores[i] <= 0 : !(fabs(scores[i] - expected[i]) <= tolerance * expected[i]))
             ck_abort_msg("\"%.99s\": note %u has %g, not %g", text, i, scores[i], expected[i]);
     check_best(&best, scores, text);
     text_ranking_free(ranking);
+}
+
+static void check_query(const char *text, size_t limit)
+{
+    check_ranking(text, false, limit);
+    if (one_in(4))
+        check_ranking(text, true, limit);
 }
 
 static const size_t sizes[] = { 1, 2, 5, 20, 64, 128, 129, 300, 1000, 8192, NOTES_MAX };
@@ -284,8 +313,7 @@ START_TEST(few_hits_have_to_be_scored)
         AUTO_BUFFER struct buffer text = { 0 };
         add_words(&text, 8);
         struct best best = { .limit = 10 };
-        struct text_ranking *ranking;
-        ck_assert_int_eq(rank_by_text(&view, judge.splitter, text.data, &best, &ranking, &(struct problem){ 0 }), 0);
+        struct text_ranking *ranking = rank(text.data, false, &best);
         for (uint32_t position = 0; position < view.count; position++) {
             hits += text_is_hit(ranking, position);
             scored += text_bound(ranking, position) >= best_threshold(&best);
@@ -313,8 +341,7 @@ START_TEST(nonsense_in_a_section_gives_no_note_outside_the_view)
         *section = (struct section){ .bytes = bytes, .length = sound.length };
         choose_view(round % 2 ? 100 : 60);
         struct best best = { .limit = LIMIT_MAX };
-        struct text_ranking *ranking;
-        ck_assert(!rank_by_text(&view, judge.splitter, invent_query(), &best, &ranking, &(struct problem){ 0 }));
+        struct text_ranking *ranking = rank(invent_query(), true, &best);
         for (size_t i = 0; i < best.count; i++)
             if (best.notes[i].position >= view.count)
                 ck_abort_msg("round %d finds note %u of %u", round, best.notes[i].position, view.count);

@@ -228,6 +228,8 @@ static int compare_written(const void *a, const void *b)
 static int compare_found(const void *left, const void *right)
 {
     const struct found *a = left, *b = right;
+    if (a->by_text && a->score == b->score && records[a->id].hour != records[b->id].hour)
+        return records[b->id].hour - records[a->id].hour;
     return a->score != b->score ? (a->score < b->score) - (a->score > b->score) : compare_written(b, a);
 }
 
@@ -260,20 +262,18 @@ static struct answer true_nearest(const struct query *query)
     return answer;
 }
 
-static double worth(const struct record *record, size_t word, double mean_length)
+static double worth(const struct record *record, size_t word)
 {
-    return record->occurrences[word] / (record->occurrences[word] + 0.9 * (0.7 + 0.3 * record->length / mean_length));
+    return record->occurrences[word] / (record->occurrences[word] + 0.9); /* all notes are short */
 }
 
 /* Adds the scores for one word, by the formula of docs/server/search.md; and the most that each note may borrow. */
 static void add_word(struct answer *all, size_t word, double *loans)
 {
     static const double shares[] = { 0.45, 0.5, 0, 0.4, 0.3 }; /* from two notes before to two after */
-    double having = 0, mean_length = 0, count = (double)all->count;
-    for (size_t i = 0; i < all->count; i++) {
+    double having = 0, count = (double)all->count;
+    for (size_t i = 0; i < all->count; i++)
         having += records[all->hits[i].id].occurrences[word] > 0;
-        mean_length += records[all->hits[i].id].length / count;
-    }
     double rarity = log(1 + (count - having + 0.5) / (having + 0.5));
     for (size_t i = 0; i < all->count; i++) {
         const struct record *record = &records[all->hits[i].id];
@@ -281,10 +281,10 @@ static void add_word(struct answer *all, size_t word, double *loans)
         for (size_t j = i < 8 ? 0 : i - 8; !record->occurrences[word] && j <= i + 8 && j < all->count; j++) {
             double share = j + 2 >= i && j <= i + 2 ? shares[j + 2 - i] : 0.2;
             if (abs(records[all->hits[j].id].hour - record->hour) <= 1)
-                loan = fmax(loan, share * worth(&records[all->hits[j].id], word, mean_length));
+                loan = fmax(loan, share * worth(&records[all->hits[j].id], word));
         }
         all->hits[i].by_text |= record->occurrences[word] > 0;
-        all->hits[i].score += rarity * worth(record, word, mean_length);
+        all->hits[i].score += rarity * worth(record, word);
         loans[all->hits[i].id] += rarity * loan;
     }
 }

@@ -27,6 +27,11 @@ static bool join(const struct term *term, void *buffer)
     return true;
 }
 
+static bool join_typed(const struct term *term, void *buffer)
+{
+    return term->is_derived || join(term, buffer);
+}
+
 static const struct {
     enum split split;
     const char *text, *terms;
@@ -43,6 +48,11 @@ static const struct {
     { SPLIT_NOTE, "\u2764\uFE0Fgreat", "\u2764|great|" },
     { SPLIT_NOTE, "Wi‑Fi R&D O'Neil C♯", "wi|wifi|fi|r|rd|d|o|oneil|neil|c#|" },
     { SPLIT_NOTE, "3.12 dark-red I'd x- y", "3|12|dark|red|i|d|x|y|" },
+    { SPLIT_NOTE, "getUserById HTTPPort URLs", "getuserbyid|get^|user^|by^|id^|httpport|http^|port^|url|" },
+    { SPLIT_NOTE, "INC0042 v1 9f86d081", "inc0042|inc^|0042^|v1|1^|9f86d081|" },
+    { SPLIT_QUERY, "getUserById 1,250.50", "getuserbyid|1|1250|250|50|" },
+    { SPLIT_NOTE, "+43 (660) 12345", "43|4366012345^|660|66012345^|12345|" },
+    { SPLIT_PLAIN, "Wi-Fi 1,250 INC0042", "wi|fi|1|250|inc0042|" },
     { SPLIT_NOTE, "पानी नहीं", "पानी|नहीं|" },
     { SPLIT_NOTE, "東京都", "東|東京|京|京都|都|" },
     { SPLIT_NOTE, "🌽down", "🌽|down|" },
@@ -140,7 +150,7 @@ static bool add_term(const struct term *term, void *dictionary)
 
 static bool has_term(const struct term *term, void *dictionary)
 {
-    return dictionary_find(dictionary, term->stems[0]) != NO_KEY;
+    return term->is_derived || dictionary_find(dictionary, term->stems[0]) != NO_KEY;
 }
 
 START_TEST(any_text_has_all_terms_that_it_asks_for)
@@ -173,8 +183,8 @@ START_TEST(notes_and_queries_have_the_same_words)
                 buffer_add(&text, pieces[random_below(&seed, ARRAY_COUNT(pieces))]);
             else
                 buffer_printf(&text, "%c", 1 + (int)random_below(&seed, 127));
-        ck_assert(splitter_split(splitter, text.data, SPLIT_NOTE, join, &of_note));
-        ck_assert(splitter_split(splitter, text.data, SPLIT_QUERY, join, &of_query));
+        ck_assert(splitter_split(splitter, text.data, SPLIT_NOTE, join_typed, &of_note));
+        ck_assert(splitter_split(splitter, text.data, SPLIT_QUERY, join_typed, &of_query));
         ck_assert_str_eq(of_note.data, of_query.data);
     }
 }

@@ -32,7 +32,7 @@ struct judged_note judge_read(struct judge *judge, const struct note *note)
     for (size_t i = begin; i < judge->count; i++)
         judge->words[i].is_in_tag = true;
     require(splitter_split(judge->splitter, note->text, SPLIT_NOTE, keep_term, judge));
-    return (struct judged_note){ begin, judge->count };
+    return (struct judged_note){ begin, judge->count, note->time ? note->period.begins_us : 0 };
 }
 
 void judge_clear(struct judge *judge)
@@ -64,7 +64,7 @@ struct scoring {
     bool *is_counted[2]; /* by is_in_tag and stem */
     unsigned terms;
     uint64_t stop_words;
-    bool has_keyword;
+    bool has_keyword, hits_all;
 };
 
 #define FOR_EACH_TALLY(tally, scoring) \
@@ -155,7 +155,8 @@ static unsigned count_in_texts(struct scoring *scoring, const struct term *term)
         if (!tally->finding.times)
             continue;
         double rarity = tally->finding.has_capitals ? weight : other_weight, times = tally->finding.times;
-        double damping = 0.9 * (0.7 + 0.3 * tally->entry.terms / scoring->view->mean_terms);
+        double damping = 0.9 * (0.7 + 0.3 * fmax(tally->entry.terms, scoring->view->short_terms) /
+                                          fmax(scoring->view->mean_terms, scoring->view->short_terms));
         double score = rarity * tally->finding.worth * times / (times + damping);
         tally->own += score;
         tally->terms++;
@@ -175,6 +176,7 @@ static void count_in_tags(struct scoring *scoring, const struct term *term, unsi
         tally->finding.is_in_tag = find(scoring, tally, term, stem, true).times;
         count += tally->finding.is_in_tag;
     }
+    scoring->hits_all |= count == scoring->view->count;
     FOR_EACH_TALLY(tally, scoring) {
         if (!tally->finding.is_in_tag || count == scoring->view->count)
             continue;
@@ -234,10 +236,14 @@ static void count_date(struct scoring *scoring, struct day_range named)
 /* Returns the ceiling. */
 static double apply_factors(struct scoring *scoring)
 {
-    double ceiling = INFINITY;
+    double ceiling = INFINITY, present_us = 0;
+    for (size_t i = 0; scoring->view->count && i <= 32; i++)
+        present_us = fmax(present_us, (double)scoring->notes[i * (scoring->view->count - 1) / 32].time_us);
     FOR_EACH_TALLY(tally, scoring) {
         double factor = (tally->has_named_tag ? 1.4 : 1) * (tally->entry.is_question ? 0.85 : 1) *
                         (1 + 0.02 * count_bits(scoring->stop_words & tally->entry.stop_words));
+        double days = fmax(0, floor((present_us - (double)scoring->notes[tally - scoring->tallies].time_us) / 86400e6));
+        factor *= 1 - 0.06 * days / (days + 365);
         tally->own *= factor;
         tally->borrowed *= tally->own > 0 ? factor : 0;
         if (tally->own > 0 && tally->terms == scoring->terms && !tally->entry.is_question)
@@ -254,6 +260,8 @@ static void finish(struct scoring *scoring, double *scores)
         if (score > knee)
             score = fmax(tally->own / (tally->has_named_tag && tally->terms < scoring->terms ? 1.4 : 1),
                          knee + (ceiling - knee) * (score - knee) / (score - knee + ceiling - knee));
+        if (score == 0 && scoring->hits_all)
+            score = 0.5e-5 * rarity_of(scoring, scoring->view->count);
         scores[tally - scoring->tallies] = score;
         highest = fmax(highest, score);
     }

@@ -23,6 +23,7 @@ struct judge {
 /* Its words among the judge's. */
 struct judged_note {
     size_t begin, end;
+    int64_t time_us;
 };
 
 struct judged_note judge_read(struct judge *judge, const struct note *note);

@@ -1,0 +1,203 @@
+/*
+ * variants.c - prefix search and typo tolerance, see variants.h
+ *
+ * The index has only stems, and a typo can change where a stem ends. So all corrections of the query's word are written
+ * out, stemmed and looked up.
+ */
+#include "server/search/variants.h"
+
+#include "common/base/cleanup.h"
+#include "common/base/utf8.h"
+#include "server/search/text_kernels.h"
+
+#define PREFIX_LETTERS_MIN 4
+#define ID_PREFIX_LETTERS_MIN 7 /* of a word with digits, as of a commit */
+#define TYPO_LETTERS_MIN 6      /* with one less, only a missing letter and a swap are tried */
+#define TYPO_LETTERS_MAX 24
+#define ALPHABET_SPAN 40 /* Unicode has the letters of most alphabets within so many of each other */
+#define STEMS_REQUIRED_MAX 32
+
+_Static_assert(PREFIX_LETTERS_MIN >= PREFIX_BYTES_MIN, "the index finds each prefix");
+
+#define AUTO_DICTIONARY __attribute__((cleanup(dictionary_clear)))
+
+static const enum section_kind word_sections[] = { SECTION_WORDS, SECTION_TAG_WORDS };
+
+/* Returns whether the segment has the stem. */
+static bool mark_stem(const struct segment *segment, struct key stem, uint64_t *slots)
+{
+    size_t postings = 0;
+    for (size_t i = 0; i < ARRAY_COUNT(word_sections); i++) {
+        struct posting_list list = postings_find(&segment->sections[word_sections[i]], stem);
+        posting_list_mark(&list, segment->summary.count, slots);
+        postings += list.count;
+    }
+    return postings;
+}
+
+static bool mark_derived(const struct segment *segment, struct key stem, uint64_t *slots)
+{
+    struct letters room;
+    return mark_stem(segment, derived_key(stem, &room), slots);
+}
+
+static bool add_slots(struct note_set *set, const struct view *view, const struct view_part *part,
+                      const uint64_t *slots)
+{
+    if (!set->bits && !(set->bits = calloc(padded_words(view), sizeof *set->bits)))
+        return false;
+    text_kernel_best()->pack(slots, part->passing, bits_words(part->segment->summary.count), set->bits, part->first);
+    set->count = text_kernel_best()->count(set->bits, set->bits, bits_words(view->count));
+    return true;
+}
+
+/* ---- All words of a text ---- */
+
+static bool keep_stem(const struct term *term, void *stems)
+{
+    return dictionary_add(stems, term->stems[0]) != NO_KEY;
+}
+
+static bool keep_keyword(const struct term *term, void *stems)
+{
+    return term->stop_bit || keep_stem(term, stems);
+}
+
+bool note_set_add_having(struct note_set *set, const struct view *view, struct splitter *splitter, const char *text)
+{
+    AUTO_DICTIONARY struct dictionary stems = { 0 };
+    /* Stop words come last: mostly no note is left by then. */
+    if (!splitter_split(splitter, text, SPLIT_PLAIN, keep_keyword, &stems) ||
+        !splitter_split(splitter, text, SPLIT_PLAIN, keep_stem, &stems))
+        return false;
+    for (const struct view_part *part = view->parts; stems.count && part < view->parts + view->part_count; part++) {
+        size_t words = bits_words(part->segment->summary.count);
+        AUTO_FREE uint64_t *slots = calloc(2 * words, sizeof *slots);
+        if (!slots)
+            return false;
+        uint64_t *marks = slots + words, any = true;
+        bits_copy(slots, part->passing, part->segment->summary.count);
+        for (uint32_t stem = 0; any && stem < stems.count && stem < STEMS_REQUIRED_MAX; stem++) {
+            mark_stem(part->segment, dictionary_key(&stems, stem), marks);
+            mark_derived(part->segment, dictionary_key(&stems, stem), marks);
+            any = 0;
+            for (size_t i = 0; i < words; i++)
+                any |= slots[i] &= marks[i];
+            memset(marks, 0, words * sizeof *marks);
+        }
+        if (any && !add_slots(set, view, part, slots))
+            return false;
+    }
+    return true;
+}
+
+/* ---- Variants ---- */
+
+/* Adds the word with other letters in place of its bytes from `begin` up to `end`. */
+static void write_edit(struct buffer *text, struct key word, size_t begin, size_t end, struct key letters)
+{
+    buffer_add_bytes(text, word.bytes, begin);
+    buffer_add_bytes(text, letters.bytes, letters.length);
+    buffer_add_bytes(text, word.bytes + end, word.length - end);
+    buffer_add(text, " ");
+}
+
+/* A prefix may end within an ending that the stemmer cuts off: "configurat". */
+static void write_completions(struct buffer *text, struct key word)
+{
+    static const char *const endings[] = { "ation", "ication", "ization", "ion",  "ing",  "ment",
+                                           "ness",  "ity",     "ility",   "able", "ible", "ance",
+                                           "ence",  "ator",    "ical",    "ive",  "ous",  "ful" };
+    for (size_t i = 0; i < ARRAY_COUNT(endings); i++)
+        for (size_t typed = 1, all = strlen(endings[i]); typed < all && typed + PREFIX_LETTERS_MIN <= word.length;
+             typed++)
+            if (!memcmp(word.bytes + word.length - typed, endings[i], typed))
+                write_edit(text, word, word.length - typed, word.length, (struct key){ endings[i], all });
+}
+
+/* The words at a Damerau-Levenshtein distance of 1. */
+static void write_corrections(struct buffer *text, struct key word, bool is_short)
+{
+    int32_t initial = read_character(&(const char *){ word.bytes });
+    int32_t first = initial < 0x80 ? 'a' : initial - ALPHABET_SPAN,
+            last = initial < 0x80 ? 'z' : initial + ALPHABET_SPAN;
+    for (size_t at = 0, next; at <= word.length; at = next) {
+        next = at + (at < word.length ? utf8_announced_bytes(word.bytes[at]) : 1);
+        bool may_be_wrong = at < word.length && !is_short;
+        struct letters letters;
+        for (int32_t letter = first; letter <= last; letter++) {
+            if (!is_word_character(letter))
+                continue;
+            letters.length = 0;
+            fold_case(letter, &letters);
+            write_edit(text, word, at, at, letters_key(&letters));
+            if (may_be_wrong)
+                write_edit(text, word, at, next, letters_key(&letters));
+        }
+        if (may_be_wrong)
+            write_edit(text, word, at, next, (struct key){ "", 0 });
+        if (next < word.length) {
+            const char *end = word.bytes + next;
+            letters.length = 0;
+            fold_case(read_character(&end), &letters);
+            fold_case(read_character(&(const char *){ word.bytes + at }), &letters);
+            write_edit(text, word, at, (size_t)(end - word.bytes), letters_key(&letters));
+        }
+    }
+}
+
+/* The notes with the prefix, if there is one, or with a stem. The first is the word's own: it counts only if derived.
+ */
+static bool add_similar(struct note_set *set, const struct view *view, struct key prefix,
+                        const struct dictionary *stems)
+{
+    for (const struct view_part *part = view->parts; part < view->parts + view->part_count; part++) {
+        const struct segment *segment = part->segment;
+        AUTO_FREE uint64_t *slots = calloc(bits_words(segment->summary.count), sizeof *slots);
+        if (!slots)
+            return false;
+        bool any = mark_derived(segment, dictionary_key(stems, 0), slots);
+        for (size_t i = 0; prefix.length && i < ARRAY_COUNT(word_sections); i++)
+            any |= postings_mark_prefix(&segment->sections[word_sections[i]], prefix, dictionary_key(stems, 0),
+                                        segment->summary.count, slots);
+        for (uint32_t stem = 1; stem < stems->count; stem++)
+            any |= mark_stem(segment, dictionary_key(stems, stem), slots);
+        if (any && !add_slots(set, view, part, slots))
+            return false;
+    }
+    return true;
+}
+
+/* "DeLonghi" finds "De Longhi". */
+static bool add_having_parts(struct note_set *set, const struct view *view, struct splitter *splitter,
+                             const struct word *word)
+{
+    struct key parts[WORD_PARTS_MAX];
+    AUTO_BUFFER struct buffer text = { 0 };
+    for (size_t i = 0, count = word_parts(word, parts); i < count; i++)
+        buffer_printf(&text, "%.*s ", (int)parts[i].length, parts[i].bytes);
+    return !text.failed && (!text.length || note_set_add_having(set, view, splitter, text.data));
+}
+
+bool note_set_add_variants(struct note_set *set, const struct view *view, struct splitter *splitter,
+                           const struct term *term, bool with_typos)
+{
+    const struct word *word = term->word;
+    struct letters plain = { 0 };
+    fold_marks(letters_key(&word->letters), &plain);
+    size_t letters = 0;
+    for (size_t at = 0; at < plain.length; at += utf8_announced_bytes(plain.bytes[at]))
+        letters++;
+    if (letters < (word->digits ? ID_PREFIX_LETTERS_MIN : PREFIX_LETTERS_MIN) || term->is_derived)
+        plain.length = 0;
+
+    AUTO_BUFFER struct buffer text = { 0 };
+    AUTO_DICTIONARY struct dictionary stems = { 0 };
+    write_completions(&text, letters_key(&plain));
+    if (with_typos && !word->digits && letters + 1 >= TYPO_LETTERS_MIN && letters <= TYPO_LETTERS_MAX)
+        write_corrections(&text, letters_key(&plain), letters < TYPO_LETTERS_MIN);
+    return !text.failed && keep_stem(term, &stems) &&
+           splitter_split(splitter, text.data ?: "", SPLIT_PLAIN, keep_keyword, &stems) &&
+           add_similar(set, view, letters_key(&plain), &stems) &&
+           (term->is_derived || add_having_parts(set, view, splitter, word));
+}
