@@ -9,9 +9,7 @@
 
 #include <memories/memories.h>
 
-#ifdef __cplusplus
-extern "C" {
-#endif
+MEMORIES_BEGIN_DECLS
 
 /* {"deployment_id", "actions": {name: {"summary", "changes", "schema": the JSON Schema of its arguments}}}, and
  * "pending": the name of one that has begun and not ended. Asks no provider and no node. The caller frees it with
@@ -32,8 +30,6 @@ MEMORIES_API char *memories_actions(memories_context *context, const char *id, m
 MEMORIES_API char *memories_action(memories_context *context, const char *id, const char *name, const char *arguments,
                                    uint32_t flags, memories_error **error);
 
-#ifdef __cplusplus
-}
-#endif
+MEMORIES_END_DECLS
 
 #endif

@@ -13,9 +13,7 @@
 
 #include <memories/memories.h>
 
-#ifdef __cplusplus
-extern "C" {
-#endif
+MEMORIES_BEGIN_DECLS
 
 /* A flag of memories_backup for a URL that ends in ".backup", since objects can't be renamed later: before that ending
  * the name gets ".empty" if the result has "empty", or else ".after-loss-N" if it has "losses". The result's "file" has
@@ -83,8 +81,6 @@ MEMORIES_API memories_backup_file *memories_backups_open(memories_context *conte
                                                          const struct memories_archive_options *options,
                                                          memories_error **error);
 
-#ifdef __cplusplus
-}
-#endif
+MEMORIES_END_DECLS
 
 #endif

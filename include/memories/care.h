@@ -9,9 +9,7 @@
 
 #include <memories/memories.h>
 
-#ifdef __cplusplus
-extern "C" {
-#endif
+MEMORIES_BEGIN_DECLS
 
 /* The absolute path of the context's state directory, which need not exist yet. */
 MEMORIES_API const char *memories_context_state_dir(const memories_context *context);
@@ -107,8 +105,6 @@ MEMORIES_API int memories_remark(memories_context *context, const char *id, cons
 MEMORIES_API int memories_care_warn(memories_context *context, const char *id, const char *const *texts,
                                     memories_error **error);
 
-#ifdef __cplusplus
-}
-#endif
+MEMORIES_END_DECLS
 
 #endif

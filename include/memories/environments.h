@@ -9,9 +9,7 @@
 
 #include <memories/memories.h>
 
-#ifdef __cplusplus
-extern "C" {
-#endif
+MEMORIES_BEGIN_DECLS
 
 /* Stands for the file as it is, without any of its environments. */
 #define MEMORIES_ENVIRONMENT_BASE "base"
@@ -25,8 +23,6 @@ extern "C" {
  * MEMORIES_INVALID: there is no such environment, or another one has been chosen. */
 MEMORIES_API int memories_config_set_environment(memories_config *config, const char *name, memories_error **error);
 
-#ifdef __cplusplus
-}
-#endif
+MEMORIES_END_DECLS
 
 #endif

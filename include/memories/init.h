@@ -9,9 +9,7 @@
 
 #include <memories/memories.h>
 
-#ifdef __cplusplus
-extern "C" {
-#endif
+MEMORIES_BEGIN_DECLS
 
 /* What goes over the guesses. Start from MEMORIES_INIT_OPTIONS_INIT. */
 struct memories_init_options {
@@ -33,8 +31,6 @@ struct memories_init_options {
 MEMORIES_API char *memories_init(memories_context *context, const char *directory,
                                  const struct memories_init_options *options, memories_error **error);
 
-#ifdef __cplusplus
-}
-#endif
+MEMORIES_END_DECLS
 
 #endif

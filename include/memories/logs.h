@@ -8,9 +8,7 @@
 
 #include <memories/memories.h>
 
-#ifdef __cplusplus
-extern "C" {
-#endif
+MEMORIES_BEGIN_DECLS
 
 /* Gets the log text of one node as it comes. If it returns non-zero, the call ends. */
 typedef int memories_log_fn(const char *node, const char *bytes, size_t count, void *user_data);
@@ -69,8 +67,6 @@ MEMORIES_API int memories_log_lines(memories_context *context, const char *id,
                                     const struct memories_log_options *options, memories_log_line_fn *on_line,
                                     void *user_data, memories_error **error);
 
-#ifdef __cplusplus
-}
-#endif
+MEMORIES_END_DECLS
 
 #endif

@@ -45,9 +45,7 @@
 #include <memories/plugin.h> /* the return codes */
 #include <memories/version.h>
 
-#ifdef __cplusplus
-extern "C" {
-#endif
+MEMORIES_BEGIN_DECLS
 
 #if defined(__GNUC__)
 #define MEMORIES_API __attribute__((visibility("default")))
@@ -968,9 +966,7 @@ MEMORIES_API int memories_trace_plugin(memories_context *context, const char *pl
  * slots that get batches, the plugin does its work, and its answers are lost. */
 MEMORIES_API int memories_fault_plugin(memories_context *context, const char *fault, memories_error **error);
 
-#ifdef __cplusplus
-}
-#endif
+MEMORIES_END_DECLS
 
 #include <memories/actions.h> /* the verbs that a topology adds */
 #include <memories/care.h>    /* for programs that look after deployments */

@@ -23,9 +23,16 @@
 #include <stddef.h>
 #include <stdint.h>
 
+/* These enclose the declarations of each header, for C++. */
 #ifdef __cplusplus
-extern "C" {
+#define MEMORIES_BEGIN_DECLS extern "C" {
+#define MEMORIES_END_DECLS }
+#else
+#define MEMORIES_BEGIN_DECLS
+#define MEMORIES_END_DECLS
 #endif
+
+MEMORIES_BEGIN_DECLS
 
 /* The plugin ABI of this header. */
 #define MEMORIES_ABI_MAJOR 1u
@@ -542,8 +549,6 @@ typedef const struct memories_plugin_descriptor *memories_plugin_query_fn(void);
 #define MEMORIES_KIND_provider MEMORIES_PLUGIN_PROVIDER
 #define MEMORIES_KIND_topology MEMORIES_PLUGIN_TOPOLOGY
 
-#ifdef __cplusplus
-}
-#endif
+MEMORIES_END_DECLS
 
 #endif

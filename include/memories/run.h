@@ -9,9 +9,7 @@
 
 #include <memories/memories.h>
 
-#ifdef __cplusplus
-extern "C" {
-#endif
+MEMORIES_BEGIN_DECLS
 
 /* As memories_exec_command, but the program runs in the directory of the present release, with the account and the
  * variables of options->service; NULL is the application's. The words hold no secret. Their exit code is the program's,
@@ -55,8 +53,6 @@ MEMORIES_API int memories_run(memories_context *context, const char *id, const s
 MEMORIES_API int memories_run_job(memories_context *context, const char *id, const char *job,
                                   const struct memories_streams *streams, memories_error **error);
 
-#ifdef __cplusplus
-}
-#endif
+MEMORIES_END_DECLS
 
 #endif

@@ -14,9 +14,7 @@
 
 #include <memories/memories.h>
 
-#ifdef __cplusplus
-extern "C" {
-#endif
+MEMORIES_BEGIN_DECLS
 
 /* memories_roll_back, memories_roll_back_to, memories_restart, memories_backup, memories_start, memories_stop and
  * memories_resume: if the shared state can't be used, work from this machine's cache. No lease keeps other machines
@@ -86,8 +84,6 @@ MEMORIES_API int memories_state_rekey(memories_context *context, const char *new
  * that is not shared. MEMORIES_CONFLICT: another machine has declared that, so leave the deployment to it. */
 MEMORIES_API int memories_care_claim(memories_context *context, const char *id, memories_error **error);
 
-#ifdef __cplusplus
-}
-#endif
+MEMORIES_END_DECLS
 
 #endif

@@ -8,9 +8,7 @@
 
 #include <memories/kit/json.h>
 
-#ifdef __cplusplus
-extern "C" {
-#endif
+MEMORIES_BEGIN_DECLS
 
 /* The step was the last one. result: what the command prints, borrowed; or NULL. */
 json_object *memories_kit_answer_done(json_object *result);
@@ -37,8 +35,6 @@ int memories_kit_answer_add_copy(json_object *status, const char *set, const cha
 /* After all members: sets `status`. quorum: how many have to be healthy for clients to be served. 0 or non-zero. */
 int memories_kit_answer_set_status(json_object *status, size_t quorum);
 
-#ifdef __cplusplus
-}
-#endif
+MEMORIES_END_DECLS
 
 #endif

@@ -5,9 +5,7 @@
 #include <memories/kit/names.h>
 #include <memories/kit/spec.h>
 
-#ifdef __cplusplus
-extern "C" {
-#endif
+MEMORIES_BEGIN_DECLS
 
 /* ---- Planning ---- */
 
@@ -95,8 +93,6 @@ MEMORIES_KIT_SHORT_NAME(balancer_add_endpoints);
 #define BALANCER_NODE_DIRECTORY MEMORIES_KIT_BALANCER_NODE_DIRECTORY
 #endif
 
-#ifdef __cplusplus
-}
-#endif
+MEMORIES_END_DECLS
 
 #endif

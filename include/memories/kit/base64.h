@@ -5,11 +5,8 @@
 #include <stddef.h>
 
 #include <memories/kit/names.h>
-#include <memories/plugin.h>
 
-#ifdef __cplusplus
-extern "C" {
-#endif
+MEMORIES_BEGIN_DECLS
 
 /* Without flags there is one text for any bytes, and no other is read. */
 enum memories_kit_base64_flags {
@@ -32,8 +29,6 @@ MEMORIES_KIT_SHORT_NAME(plugin_base64);
 MEMORIES_KIT_SHORT_NAME(plugin_base64_decode);
 #endif
 
-#ifdef __cplusplus
-}
-#endif
+MEMORIES_END_DECLS
 
 #endif

@@ -7,9 +7,7 @@
 
 #include <memories/kit/names.h>
 
-#ifdef __cplusplus
-extern "C" {
-#endif
+MEMORIES_BEGIN_DECLS
 
 /* Room for a block or an address as text. */
 #define MEMORIES_KIT_BLOCK_TEXT_BYTES 20
@@ -42,8 +40,6 @@ MEMORIES_KIT_SHORT_NAME(block_overlaps);
 #define BLOCK_TEXT_BYTES MEMORIES_KIT_BLOCK_TEXT_BYTES
 #endif
 
-#ifdef __cplusplus
-}
-#endif
+MEMORIES_END_DECLS
 
 #endif

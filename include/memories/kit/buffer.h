@@ -13,9 +13,7 @@
 #include <memories/kit/names.h>
 #include <memories/kit/text.h>
 
-#ifdef __cplusplus
-extern "C" {
-#endif
+MEMORIES_BEGIN_DECLS
 
 /* memories_kit_plugin_buffer gives an empty one in the memory of a call. All zero is an empty one on the heap. */
 struct memories_kit_buffer {
@@ -50,8 +48,6 @@ MEMORIES_KIT_SHORT_NAME(buffer_printf) MEMORIES_PRINTF(2, 3);
 MEMORIES_KIT_SHORT_NAME(buffer_add_encoded);
 #endif
 
-#ifdef __cplusplus
-}
-#endif
+MEMORIES_END_DECLS
 
 #endif

@@ -8,11 +8,8 @@
 
 #include <memories/kit/buffer.h>
 #include <memories/kit/names.h>
-#include <memories/plugin.h>
 
-#ifdef __cplusplus
-extern "C" {
-#endif
+MEMORIES_BEGIN_DECLS
 
 /* The host table, from memories_kit_plugin_init on. */
 extern const struct memories_host *memories_kit_plugin_host;
@@ -103,8 +100,6 @@ MEMORIES_KIT_SHORT_NAME(plugin_result);
 MEMORIES_KIT_SHORT_NAME(plugin_operation_result);
 #endif
 
-#ifdef __cplusplus
-}
-#endif
+MEMORIES_END_DECLS
 
 #endif

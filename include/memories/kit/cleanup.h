@@ -6,9 +6,7 @@
 
 #include <memories/kit/names.h>
 
-#ifdef __cplusplus
-extern "C" {
-#endif
+MEMORIES_BEGIN_DECLS
 
 /* For MEMORIES_KIT_AUTO_JSON. */
 static inline void memories_kit_json_cleanup(json_object **json)
@@ -23,8 +21,6 @@ static inline void memories_kit_json_cleanup(json_object **json)
 #define AUTO_JSON MEMORIES_KIT_AUTO_JSON
 #endif
 
-#ifdef __cplusplus
-}
-#endif
+MEMORIES_END_DECLS
 
 #endif

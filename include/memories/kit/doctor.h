@@ -5,11 +5,8 @@
 #include <stdint.h>
 
 #include <memories/kit/names.h>
-#include <memories/plugin.h>
 
-#ifdef __cplusplus
-extern "C" {
-#endif
+MEMORIES_BEGIN_DECLS
 
 /* The checks so far. */
 struct memories_kit_doctor;
@@ -35,8 +32,6 @@ MEMORIES_KIT_SHORT_NAME(doctor_add);
 MEMORIES_KIT_SHORT_NAME(doctor_tell);
 #endif
 
-#ifdef __cplusplus
-}
-#endif
+MEMORIES_END_DECLS
 
 #endif

@@ -10,9 +10,7 @@
 #include <memories/kit/names.h>
 #include <memories/kit/spec.h>
 
-#ifdef __cplusplus
-extern "C" {
-#endif
+MEMORIES_BEGIN_DECLS
 
 /* ---- Planning ---- */
 
@@ -99,8 +97,6 @@ MEMORIES_KIT_SHORT_NAME(plugin_etcd_report);
 #define AUTO_ETCD MEMORIES_KIT_AUTO_ETCD
 #endif
 
-#ifdef __cplusplus
-}
-#endif
+MEMORIES_END_DECLS
 
 #endif

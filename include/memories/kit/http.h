@@ -6,11 +6,8 @@
 #include <stdint.h>
 
 #include <memories/kit/names.h>
-#include <memories/plugin.h>
 
-#ifdef __cplusplus
-extern "C" {
-#endif
+MEMORIES_BEGIN_DECLS
 
 /* host->http, unless memory has run out in this slot. */
 int32_t memories_kit_plugin_http(struct memories_call *call, const struct memories_http_request *const *requests,
@@ -50,8 +47,6 @@ MEMORIES_KIT_SHORT_NAME(header_find);
 MEMORIES_KIT_SHORT_NAME(header_retry_after_ms);
 #endif
 
-#ifdef __cplusplus
-}
-#endif
+MEMORIES_END_DECLS
 
 #endif

@@ -13,11 +13,8 @@
 
 #include <memories/kit/cleanup.h>
 #include <memories/kit/names.h>
-#include <memories/plugin.h>
 
-#ifdef __cplusplus
-extern "C" {
-#endif
+MEMORIES_BEGIN_DECLS
 
 /* ---- Reading. Results are borrowed. ---- */
 
@@ -114,8 +111,6 @@ MEMORIES_KIT_SHORT_NAME(json_index);
 MEMORIES_KIT_SHORT_NAME(json_equal);
 #endif
 
-#ifdef __cplusplus
-}
-#endif
+MEMORIES_END_DECLS
 
 #endif

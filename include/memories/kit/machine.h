@@ -13,11 +13,8 @@
 #include <stdint.h>
 
 #include <memories/kit/names.h>
-#include <memories/plugin.h>
 
-#ifdef __cplusplus
-extern "C" {
-#endif
+MEMORIES_BEGIN_DECLS
 
 struct memories_kit_linux_file {
     const char *path; /* absolute */
@@ -134,8 +131,6 @@ MEMORIES_KIT_SHORT_NAME(linux_parse_report);
 MEMORIES_KIT_SHORT_NAME(linux_parse_list);
 #endif
 
-#ifdef __cplusplus
-}
-#endif
+MEMORIES_END_DECLS
 
 #endif

@@ -8,6 +8,8 @@
 #ifndef MEMORIES_KIT_NAMES_H
 #define MEMORIES_KIT_NAMES_H
 
+#include <memories/plugin.h>
+
 #ifndef MEMORIES_KIT_NO_SHORT_NAMES
 
 /* Declares `name` for the symbol of the function or variable memories_kit_`name`. */

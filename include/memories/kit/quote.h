@@ -5,9 +5,7 @@
 #include <memories/kit/buffer.h>
 #include <memories/kit/names.h>
 
-#ifdef __cplusplus
-extern "C" {
-#endif
+MEMORIES_BEGIN_DECLS
 
 /* Adds one word of a POSIX shell's command: 'it'\''s' */
 void memories_kit_quote_shell(struct memories_kit_buffer *text, const char *string);
@@ -20,8 +18,6 @@ MEMORIES_KIT_SHORT_NAME(quote_shell);
 MEMORIES_KIT_SHORT_NAME(quote_json);
 #endif
 
-#ifdef __cplusplus
-}
-#endif
+MEMORIES_END_DECLS
 
 #endif

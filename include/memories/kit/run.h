@@ -6,11 +6,8 @@
 #include <stdint.h>
 
 #include <memories/kit/names.h>
-#include <memories/plugin.h>
 
-#ifdef __cplusplus
-extern "C" {
-#endif
+MEMORIES_BEGIN_DECLS
 
 /* A command with the default limits. node: NULL for this machine. words: the last one is NULL. input: text for its
  * standard input, which is the place for secrets; or NULL. All are borrowed. */
@@ -31,8 +28,6 @@ MEMORIES_KIT_SHORT_NAME(plugin_run);
 MEMORIES_KIT_SHORT_NAME(plugin_run_problem);
 #endif
 
-#ifdef __cplusplus
-}
-#endif
+MEMORIES_END_DECLS
 
 #endif

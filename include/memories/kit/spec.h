@@ -15,9 +15,7 @@
 #include <memories/kit/call.h>
 #include <memories/kit/names.h>
 
-#ifdef __cplusplus
-extern "C" {
-#endif
+MEMORIES_BEGIN_DECLS
 
 /* A spec that is being built. Its documents and texts are borrowed until memories_kit_spec_release. */
 struct memories_kit_spec {
@@ -77,19 +75,6 @@ json_object *memories_kit_spec_add_package(struct memories_kit_spec *spec, const
 json_object *memories_kit_spec_add_file(struct memories_kit_spec *spec, const char *path, const char *content);
 json_object *memories_kit_spec_add_secret_file(struct memories_kit_spec *spec, const char *path, const char *reference);
 json_object *memories_kit_spec_add_service(struct memories_kit_spec *spec, const char *name, const char *const *words);
-
-/* At file scope: defines the string `name` with the content of a file, such as a script. The assembler looks for `path`
- * in the working directory and along -I. Tell make that the object depends on it, and compile without link-time
- * optimization. */
-#define MEMORIES_KIT_EMBED(name, path) MEMORIES_KIT_EMBED_IN(".rodata", "", name, path)
-/* The same in place of MEMORIES_PLUGIN_DESCRIPTION, for a description that is a file. */
-#define MEMORIES_KIT_EMBED_DESCRIPTION(name, path) \
-    MEMORIES_KIT_EMBED_IN(".memories.plugin", "@(#)memories-description\\n", name, path)
-/* For these two. */
-#define MEMORIES_KIT_EMBED_IN(section, prefix, name, path)                                                        \
-    __asm__(".pushsection " section ", \"a\"\n.ascii \"" prefix "\"\n.globl " #name "\n.hidden " #name "\n" #name \
-            ":\n.incbin \"" path "\"\n.byte 0\n.popsection");                                                     \
-    extern const char name[] __attribute__((visibility("hidden")))
 
 /* The node added last holds data that is lost with it, at `place`: "%d/etcd". */
 void memories_kit_spec_add_data(struct memories_kit_spec *spec, const char *place);
@@ -154,8 +139,6 @@ MEMORIES_KIT_SHORT_NAME(spec_finish);
 #define SPEC_ADD_WORDS MEMORIES_KIT_SPEC_ADD_WORDS
 #endif
 
-#ifdef __cplusplus
-}
-#endif
+MEMORIES_END_DECLS
 
 #endif

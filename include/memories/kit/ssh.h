@@ -11,11 +11,8 @@
 #include <stdint.h>
 
 #include <memories/kit/names.h>
-#include <memories/plugin.h>
 
-#ifdef __cplusplus
-extern "C" {
-#endif
+MEMORIES_BEGIN_DECLS
 
 /* It grows: fill it with designated initializers. */
 struct memories_kit_ssh_login {
@@ -46,8 +43,6 @@ MEMORIES_KIT_SHORT_NAME(ssh_tunnel);
 MEMORIES_KIT_SHORT_NAME(ssh_root_shell);
 #endif
 
-#ifdef __cplusplus
-}
-#endif
+MEMORIES_END_DECLS
 
 #endif

@@ -6,9 +6,7 @@
 
 #include <memories/kit/names.h>
 
-#ifdef __cplusplus
-extern "C" {
-#endif
+MEMORIES_BEGIN_DECLS
 
 /* Sets `team` in the choices, and adds the other machines' CIDRs to `own`, the array of this one's; NULL: these are not
  * known, and the team stays as it is. request: of `prepare`; nothing is done unless it has `machine`. Non-zero without
@@ -19,8 +17,6 @@ int memories_kit_plugin_admit_team(json_object *request, json_object *own, json_
 MEMORIES_KIT_SHORT_NAME(plugin_admit_team);
 #endif
 
-#ifdef __cplusplus
-}
-#endif
+MEMORIES_END_DECLS
 
 #endif
