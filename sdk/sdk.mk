@@ -44,6 +44,7 @@ sdk_memories_plugin_SOURCES = \
 	sdk/check/slots.c \
 	sdk/check/subject.c sdk/check/run.h \
 	sdk/check/watch/guard.c sdk/check/watch/guard.h \
+	sdk/check/watch/lend.c \
 	sdk/check/watch/libc.c \
 	sdk/check/watch/needles.c \
 	sdk/check/watch/probe.c sdk/check/watch/probe.h \

@@ -231,6 +231,8 @@ static int check_description(const struct plugin *plugin, json_object *descripti
         return error_set(error, MEMORIES_INTERNAL, "slot describe gave no result");
     if (plugin->kind == MEMORIES_PLUGIN_PROVIDER)
         return check_document(schema_provider_description, description, "description", error);
+    if (plugin->abi_minor < 4) /* the plugin's own member */
+        json_object_object_del(description, "needs");
     int failed = check_document(schema_topology_description, description, "description", error);
     if (failed || plugin->abi_minor < 3) /* "actions" had no meaning yet */
         return failed;

@@ -35,6 +35,7 @@
 #include "operations/packing/packing.h"
 #include "operations/pki/pki.h"
 #include "operations/pki/sites.h"
+#include "operations/pki/tokens.h"
 #include "operations/record/record.h"
 
 /* Moved ports stay below those that Linux gives to outgoing connections. */
@@ -101,15 +102,34 @@ static int require_gateways(const struct plugin *topology, const struct blueprin
     return 0;
 }
 
+json_object *blueprint_known_members(const struct plugin *topology, json_object *spec)
+{
+    AUTO_JSON json_object *known = json_object_new_object();
+    json_each_member(spec, key, value) {
+        bool is_own = topology->abi_minor < 4 && (text_equals(key, "needs") || text_equals(key, "rotation"));
+        if (!is_own && json_set(known, key, json_ref(value)))
+            return NULL;
+    }
+    return STEAL(known);
+}
+
+static int accept_spec(const struct plugin *topology, json_object *spec, memories_error **error)
+{
+    AUTO_JSON json_object *known = blueprint_known_members(topology, spec);
+    if (!known || json_set_optional_ref(spec, SPEC_ROTATION, json_get(known, "rotation")))
+        return error_no_memory(error);
+    return document_check(schema_spec, spec ? known : NULL, topology, "spec", error);
+}
+
 static int ask_topology(const struct plugin *topology, const struct plugin *provider,
                         const struct call_environment *environment, struct blueprint *blueprint, memories_error **error)
 {
     if (add_traits(blueprint->request, provider->description))
         return error_no_memory(error);
-    int failed = FIRST_FAILURE(call_document(topology, environment, "plan", topology->ops.topology.plan,
-                                             blueprint->request, &blueprint->spec, error),
-                               document_check(schema_spec, blueprint->spec, topology, "spec", error),
-                               require_gateways(topology, blueprint, error));
+    int failed =
+        FIRST_FAILURE(call_document(topology, environment, "plan", topology->ops.topology.plan, blueprint->request,
+                                    &blueprint->spec, error),
+                      accept_spec(topology, blueprint->spec, error), require_gateways(topology, blueprint, error));
     if (!failed && (legacy_translate(blueprint->spec) || uses_note(blueprint) || login_plan_complete(blueprint) ||
                     kept_note(blueprint->request, blueprint->spec)))
         failed = error_no_memory(error);
@@ -227,7 +247,7 @@ static int pin(const memories_context *context, const struct plugin *topology, c
                     add_packages(json_get_array(blueprint->spec, "nodes"), json_get_array(answer, "packages")) ||
                     (notes && json_add_all(notes, json_get_array(answer, "notes")))))
         failed = error_no_memory(error);
-    return failed ? failed : document_check(schema_spec, blueprint->spec, topology, "spec", error);
+    return failed ? failed : accept_spec(topology, blueprint->spec, error);
 }
 
 int blueprint_plan(const memories_context *context, const struct plugin *topology, const struct plugin *provider,

@@ -47,6 +47,10 @@ struct blueprint {
     const struct plugin *topology;
 };
 void blueprint_clear(struct blueprint *blueprint);
+
+/* The spec without the members that are the topology's own, because its ABI is older than their meaning. New reference;
+ * NULL without memory. */
+json_object *blueprint_known_members(const struct plugin *topology, json_object *spec);
 #define AUTO_BLUEPRINT __attribute__((cleanup(blueprint_clear)))
 
 /* Checks the configuration against the schema and the topology's own rules. Fills spec (the specifiers of addresses are

@@ -32,9 +32,9 @@ static bool has_feature(const struct plugin *provider, const char *name)
 }
 
 /* "local, ssh": the installed providers with a feature. New string; NULL without memory. */
-static char *list_providers(const char *path, const char *feature)
+static char *list_providers(json_object *plugins, const char *path, const char *feature)
 {
-    AUTO_JSON json_object *plugins = loader_list(path, NULL), *names = json_object_new_array();
+    AUTO_JSON json_object *names = json_object_new_array();
     json_each(plugins, plugin) {
         if (!json_says(plugin, "kind", "provider") || !json_says(plugin, "status", "ok"))
             continue;
@@ -46,8 +46,9 @@ static char *list_providers(const char *path, const char *feature)
     return json_join(names, NULL, ", ", SIZE_MAX);
 }
 
+/* *installed: the list of plugins, which the first refusal reads. */
 static int require(const struct plugin *provider, const struct blueprint *blueprint, const char *name,
-                   memories_error **error)
+                   json_object **installed, memories_error **error)
 {
     const struct feature *feature = ARRAY_FIND(features, ARRAY_COUNT(features), name, name);
     if (!feature)
@@ -56,7 +57,10 @@ static int require(const struct plugin *provider, const struct blueprint *bluepr
                                name);
     if (has_feature(provider, name))
         return 0;
-    AUTO_FREE char *others = list_providers(blueprint->context ? blueprint->context->plugin_path : NULL, name);
+    const char *path = blueprint->context ? blueprint->context->plugin_path : NULL;
+    if (!*installed)
+        *installed = loader_list(path, NULL);
+    AUTO_FREE char *others = list_providers(*installed, path, name);
     error_set(error, MEMORIES_INVALID, "topology %s needs `%s`, but provider %s can't %s", blueprint->topology->name,
               name, provider->name, feature->ability);
     error_hint(error, "use a provider that has it: %s", text_or_null(others) ? others : "none is installed");
@@ -65,14 +69,16 @@ static int require(const struct plugin *provider, const struct blueprint *bluepr
 
 int needs_check(const struct plugin *provider, const struct blueprint *blueprint, memories_error **error)
 {
-    json_object *lists[] = { json_get(blueprint->topology->description, "needs"), json_get(blueprint->spec, "needs") };
+    AUTO_JSON json_object *spec = blueprint_known_members(blueprint->topology, blueprint->spec);
+    AUTO_JSON json_object *needs = json_names(json_get(blueprint->topology->description, "needs"), NULL);
+    if (!spec || !needs || json_add_missing(needs, json_get(spec, "needs")))
+        return error_no_memory(error);
+    AUTO_JSON json_object *installed = NULL;
     memories_error *all = NULL;
-    for (size_t i = 0; i < ARRAY_COUNT(lists); i++) {
-        json_each_string(lists[i], name) {
-            memories_error *one = NULL;
-            if (!(i && json_has_string(lists[0], name)) && require(provider, blueprint, name, &one))
-                error_chain(&all, one);
-        }
+    json_each_string(needs, name) {
+        memories_error *one = NULL;
+        if (require(provider, blueprint, name, &installed, &one))
+            error_chain(&all, one);
     }
     return all ? error_move(error, all) : 0;
 }

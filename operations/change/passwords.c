@@ -32,7 +32,7 @@ static bool has_accounts(json_object *record)
 
 static bool rotates_tokens(json_object *record)
 {
-    return json_first_entry(json_get(record_spec(record), "rotation"));
+    return json_first_entry(json_get(record_spec(record), SPEC_ROTATION));
 }
 
 /* ---- The users ---- */
@@ -160,7 +160,7 @@ static int take_round(struct session *used, bool cuts_off, memories_error **erro
 static int require_support(struct session *used, memories_error **error)
 {
     json_object *tokens = tokens_of(record_spec(used->record));
-    json_each_member(json_get(record_spec(used->record), "rotation"), name, spare)
+    json_each_member(json_get(record_spec(used->record), SPEC_ROTATION), name, spare)
         if (!json_has_string(tokens, name) || (spare && !json_has(tokens, spare)))
             return error_set(error, MEMORIES_INTERNAL, "topology %s: `tokens` lacks \"%s\" of `rotation`, or its spare",
                              used->topology->name, name);

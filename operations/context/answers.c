@@ -9,11 +9,12 @@
 #include "common/base/variadic.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
+#include "core/base/secret.h"
 #include "core/loader/name.h"
 #include "core/validator/schema.h"
+#include "operations/pki/tokens.h"
 
 #define PROBLEMS_MAX 5
-#define TOKEN_PREFIX "secret:token/"
 
 extern const char schema_answers[], schema_choices[], schema_enter[], schema_resources[], schema_spec[];
 extern const char schema_provider_description[], schema_topology_description[];
@@ -82,27 +83,30 @@ static void on_misfit(const struct schema_problem *problem, void *user_data)
         add_problem(user_data, "%s: %s", problem->path + strspn(problem->path, "."), problem->message);
 }
 
-/* A variable with a token that does not exist is left unset, as if this machine lacked it. */
-static void find_unknown_tokens(struct review *review, json_object *tokens, json_object *variables)
+/* A variable with a token that does not exist is left unset, as if this machine lacked it. nodes: a set, or NULL. */
+static void review_reference(struct review *review, json_object *spec, json_object *nodes, const char *variable,
+                             const char *reference)
 {
-    json_each_member(variables, variable, value) {
-        for (const char *at = json_get_string(variables, variable); at && (at = strstr(at, TOKEN_PREFIX));) {
-            at += strlen(TOKEN_PREFIX);
-            AUTO_FREE char *name = strndup(at, strcspn(at, "/:}"));
-            if (name && !json_has_string(tokens, name))
-                add_problem(review, "status.environment.%.64s: the spec's `tokens` have no %.64s", variable, name);
-        }
-    }
+    const char *token = text_after(reference, SECRET_TOKEN);
+    AUTO_FREE char *name = token ? strndup(token, strcspn(token, "/:}")) : strndup(reference, strcspn(reference, ":}"));
+    if (name && token && !json_has_string(json_get(spec, "tokens"), name))
+        add_problem(review, "status.environment.%.64s: the spec's `tokens` have no %.64s", variable, name);
+    else if (name && nodes && !secret_looks_like_one(reference) && !json_get(nodes, name))
+        add_problem(review, "status.environment.%.64s: there is no node %.64s", variable, name);
 }
 
-static void find_unknown_nodes(struct review *review, json_object *nodes, json_object *variables)
+static void review_variables(struct review *review, json_object *request, json_object *variables)
 {
+    json_object *spec = json_get(request, "spec"), *nodes = json_get(request, "nodes");
+    bool is_steady = json_count(nodes) == json_count(json_get(spec, "nodes")); /* no node comes or goes */
+    AUTO_JSON json_object *names = is_steady ? json_name_set(nodes, "name") : NULL;
     json_each_member(variables, variable, value) {
-        for (const char *at = json_get_string(variables, variable); at && (at = strchr(at, '%')) && at[1]; at += 2) {
-            AUTO_FREE char *name = at[1] == '{' ? strndup(at + 2, strcspn(at + 2, ":}")) : NULL;
-            if (name && !text_equals(name, "secret") && !json_find(nodes, "name", name))
-                add_problem(review, "status.environment.%.64s: there is no node %.64s", variable, name);
-        }
+        const char *text = json_get_string_or(variables, variable, "");
+        if (secret_looks_like_one(text))
+            review_reference(review, spec, names, variable, text);
+        for (const char *at = strchr(text, '%'); at && at[1]; at = strchr(at + 2, '%'))
+            if (at[1] == '{')
+                review_reference(review, spec, names, variable, at + 2);
     }
 }
 
@@ -130,14 +134,10 @@ static void review_by_schema(struct review *review, const char *slot, json_objec
 json_object *answers_review(uint32_t kind, const char *slot, json_object *request, json_object *answer)
 {
     struct review review = { .problems = json_object_new_array() };
-    json_object *spec = json_get(request, "spec");
     buffer_add(&review.path, slot);
     review_by_schema(&review, text_equals(slot, "describe") ? plugin_kind_name(kind) : slot, answer);
-    if (spec && text_equals(slot, "status")) {
-        find_unknown_tokens(&review, json_get(spec, "tokens"), json_get(answer, "environment"));
-        if (json_count(json_get(request, "nodes")) == json_count(json_get(spec, "nodes"))) /* none comes or goes */
-            find_unknown_nodes(&review, json_get(request, "nodes"), json_get(answer, "environment"));
-    }
+    if (json_get(request, "spec") && text_equals(slot, "status"))
+        review_variables(&review, request, json_get(answer, "environment"));
     buffer_clear(&review.path);
     return review.problems;
 }

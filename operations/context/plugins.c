@@ -13,11 +13,11 @@
 #include "operations/context/answers.h"
 #include "operations/context/context.h"
 
+/* By the configuration's "isolate", which is true or names a kind, or by memories_isolate_plugin. */
 static bool is_isolated(const memories_context *context, uint32_t kind, const char *name, json_object *config)
 {
     const char *kind_name = plugin_kind_name(kind);
     AUTO_FREE char *whole = text_format("%s-%s", kind_name, name);
-    /* Whether the configuration's "isolate" is true or names this kind of plugin. */
     return json_get_bool(config, "isolate", false) || json_says(config, "isolate", kind_name) ||
            json_get(context->isolated, name) || (whole && json_get(context->isolated, whole));
 }

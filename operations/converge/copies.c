@@ -127,8 +127,8 @@ static int give_up_lost(struct session *session, const char *name, json_object *
               lineage_kind_of(set, survivor) == COPY_OWN ? "still has" : "may still have", name);
     error_hint(error,
                "save them with `memories backup %s FILE`, and bring them back with `memories restore %s FILE`; or "
-               "replace that node too, with --node",
-               session->id, session->id);
+               "replace that node too: memories heal %s --node NODE",
+               session->id, session->id, session->id);
     return MEMORIES_CONFLICT;
 }
 

@@ -174,7 +174,7 @@ int tokens_follow_rotation(struct secrets *secrets, json_object *spec, memories_
     json_object *round = json_get(json_get(spec, "memories_uses"), "passwords");
     int generation = (int)json_get_int(round, "generation", 0), next = (int)json_get_int(round, "stand_ins", 0);
     int failed = 0;
-    json_each_member(round ? json_get(spec, "rotation") : NULL, name, value) {
+    json_each_member(round ? json_get(spec, SPEC_ROTATION) : NULL, name, value) {
         const char *spare = json_object_get_string(value);
         if (next == generation)
             failed = failed || renew_token(secrets, name, generation, name, spare, error);

@@ -9,6 +9,8 @@
 #include "operations/pki/pki.h"
 
 #define SECRET_TOKEN "secret:token/"
+/* The core's copy of a spec's "rotation". Before ABI 1.4 a topology could mean anything by that name. */
+#define SPEC_ROTATION "memories_rotation"
 #define SECRET_DIGESTS "secret:tokens/digests"
 #define TOKENS_DIRECTORY "tokens"
 #define DIGESTS_FILE "tokens.sha256"

@@ -455,7 +455,8 @@ static int retire_all(struct session *session, bool deletes, memories_error **er
     }
     if (count || !deletes)
         return failed;
-    return error_with_hint(error, MEMORIES_NOT_FOUND, "to give up a present node, name it with --node NODE",
+    return error_with_hint(error, MEMORIES_NOT_FOUND,
+                           "to give up a present node, name it: memories heal ID --node NODE --forget",
                            "no machine that answers has a former node of %s", session->id);
 }
 
@@ -473,6 +474,8 @@ int orphans_delete_former(struct session *session, memories_error **error)
     if (!pending_get(session->record, PENDING_REPLACING))
         return retire_all(session, true, error);
     error_set(error, MEMORIES_CONFLICT, "a node of %s is still being replaced", session->id);
-    error_hint(error, "give it up with --node NODE, or finish that first: memories resume %s", session->id);
+    error_hint(error,
+               "give it up with `memories heal %s --node NODE --forget`, or finish that first: memories resume %s",
+               session->id, session->id);
     return MEMORIES_CONFLICT;
 }

@@ -135,7 +135,7 @@ int uses_report(struct session *session, json_object *status, memories_error **e
             return error_no_memory(error);
     }
     json_object *spec = record_spec(session->record);
-    if (json_get(spec, "rotation") && json_get(uses_get(spec, "passwords"), "stand_ins") &&
+    if (json_get(spec, SPEC_ROTATION) && json_get(uses_get(spec, "passwords"), "stand_ins") &&
         json_add_string(json_ensure_array(status, "warnings"),
                         "a rotation of passwords is not finished; run `memories rotate --passwords` again"))
         return error_no_memory(error);

@@ -10,6 +10,7 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "operations/blueprint/blueprint.h"
 #include "operations/bootstrap/bootstrap.h"
 #include "operations/pki/pki.h"
 #include "sdk/check/watch/probe.h"
@@ -72,7 +73,8 @@ static bool plan(struct scene *scene)
     }
     if (error)
         check_judge_error(check, "plan", error);
-    if (!spec || !check_schema(check, "plan", schema_spec, "the spec", spec))
+    AUTO_JSON json_object *known = blueprint_known_members(check->plugin, spec);
+    if (!spec || !check_schema(check, "plan", schema_spec, "the spec", known))
         return false;
     AUTO_JSON json_object *choices = choices_for(spec);
     error = NULL;

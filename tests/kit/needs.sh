@@ -5,10 +5,10 @@ cd "$test_dir"
 mkdir -m 700 plugins
 MEMORIES_PLUGIN_PATH=$test_dir/plugins:$MEMORIES_PLUGIN_PATH
 
-# compile EXAMPLE SED_SCRIPT
+# compile EXAMPLE SED_SCRIPT [HEADERS]
 compile() {
     sed "$2" "$srcdir/examples/plugins/$1.c" |
-        ${CC:-cc} -D_GNU_SOURCE -shared -fPIC -I"$srcdir/include" -x c - -ljson-c -o "plugins/$1.so"
+        ${CC:-cc} -D_GNU_SOURCE -shared -fPIC -I"$srcdir/${3:-include}" -x c - -ljson-c -o "plugins/$1.so"
 }
 # needs MEMBER FEATURE - beside this member of the description or the spec
 needs() { printf 's/\\\\"%s\\\\":/\\\\"needs\\\\": [\\\\"power\\\\", \\\\"%s\\\\"], &/;' "$1" "$2"; }
@@ -43,3 +43,15 @@ compile topology-pair "$(needs topology enter)"
 expect 3 memories update one --set greeting=hi
 contains "$err" "needs \`enter\`"
 for verb in stop start heal delete; do expect 0 memories $verb one; done
+
+echo "before ABI 1.4, needs and rotation are a topology's own members"
+for own in '\\"needs\\": 1, \\"rotation\\": 2' '\\"needs\\": [\\"enter\\"], \\"rotation\\": {\\"logs\\": \\"daily\\"}'; do
+    compile topology-pair "s/\\\\\"\\(summary\\|topology\\)\\\\\":/$own, &/" tests/abi/1.3
+    expect 0 memories plan one.yaml --json
+    contains "$out" '"rotation":'
+    expect 0 memories-plugin check plugins/topology-pair.so --only describe,plan
+    expect 0 memories deploy one.yaml
+    expect 1 memories rotate one --passwords
+    contains "$err" "has no passwords that can be rotated"
+    expect 0 memories delete one
+done

@@ -96,12 +96,13 @@ class ApplicationTest(unittest.TestCase):
         subprocess.run(["./running"], input=b"typed", check=True)
 
     def test_no_argument_is_ignored(self) -> None:
-        keywords: dict[str, Any] = {"env": {"DEBUG": "1"}, "cwd": "/", "user": 0, "shell": True}
+        keywords: dict[str, Any] = {"env": {"DEBUG": "1"}, "cwd": "/", "user": os.getuid()}
         for name, value in keywords.items():
-            with self.assertRaisesRegex(TypeError, f"`{name}` would not reach"):
-                self.manager.run_in_release("shop", ["true"], **{name: value})
+            with self.assertWarnsRegex(UserWarning, f"`{name}` does not reach") as warned:
+                self.manager.run_in_release("shop", ["true"], check=True, **{name: value})
+            self.assertEqual(warned.filename, __file__)
         self.manager.run_in_release("shop", ["true"], env={**os.environ, "SSH_AUTH_SOCK": "/none"}, check=True)
-        with self.assertRaisesRegex(TypeError, "reads no input"):
+        with self.assertWarnsRegex(UserWarning, "reads no input"):
             self.manager.run_job("shop", "clean", input=b"a")
         with self.assertRaisesRegex(Invalid, "only archive-keys"):
             self.manager.restore_deployment("shop", "a.backup", secrets={"key": "other"})

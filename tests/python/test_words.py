@@ -158,6 +158,11 @@ class WordsTest(unittest.TestCase):
                     count += 1
         self.assertGreater(count, 100)
 
+    def test_only_a_hint_for_logs_names_a_node_without_its_command(self):
+        """Alone, --node becomes `node`, but heal and restart take `nodes`."""
+        alone = [text for text in texts_of_the_sources() if re.search(r"with (node=|`node`)", reword(text))]
+        self.assertEqual([text for text in alone if "logs" not in text], [])
+
     def test_versions(self):
         told = json.loads(output("version", "--json"))
         self.assertEqual(memories.deployments.__version__, told["version"])

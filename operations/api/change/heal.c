@@ -132,10 +132,10 @@ static int healing_open(struct healing *healing, memories_context *context, cons
     const char *const *nodes = healing->options.nodes;
     healing->is_for_former = flags & MEMORIES_FORGET && !(nodes && *nodes) && !healing->options.force_new_cluster;
     if (healing->is_for_former && !(flags & MEMORIES_ALLOW_DATA_LOSS))
-        return error_with_hint(error, MEMORIES_INVALID, "name them with --node NODE",
+        return error_with_hint(error, MEMORIES_INVALID, "name them: memories heal ID --node NODE --forget",
                                "only nodes that are named can be given up");
     if (healing->options.flags & MEMORIES_HEAL_NEW_DISKS && !(nodes && *nodes))
-        return error_with_hint(error, MEMORIES_INVALID, "name them with --node NODE",
+        return error_with_hint(error, MEMORIES_INVALID, "name them: memories heal ID --node NODE --new-disk",
                                "only nodes that are named get new disks");
     healing->session = forget_find_session(context, id, flags, error);
     return healing->session ? session_require_open(healing->session, true, error) : MEMORIES_FAILED;

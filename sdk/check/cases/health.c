@@ -117,9 +117,11 @@ static void judge_status(struct scene *scene, struct situation situation, json_o
     for (size_t i = 0; i < json_count(nodes_of(scene)); i++) {
         const char *name = json_get_string(json_at(nodes_of(scene), i), "name");
         const char *problem = all || situation.all_fail || i == situation.node ? health_problem(answer, name) : NULL;
-        if (problem && (!strcmp(problem, "is healthy") || is_off || !strcmp(situation.state, "ready")))
+        if (problem && (!strcmp(problem, "is healthy") || is_off || !strcmp(situation.state, "ready"))) {
             check_fail(scene->check, "status", "what is not known to work is not healthy", "%s, %s %s", when, name,
                        problem);
+            return; /* the other nodes would repeat it */
+        }
     }
 }
 

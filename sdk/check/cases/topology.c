@@ -101,7 +101,7 @@ static void check_rotated(struct check *check, json_object *spec, const char *to
 
 static void check_promises(struct check *check, json_object *spec)
 {
-    json_each_member(json_get(spec, "rotation"), token, spare) {
+    json_each_member(check->plugin->abi_minor >= 4 ? json_get(spec, "rotation") : NULL, token, spare) {
         check_rotated(check, spec, token);
         check_rotated(check, spec, json_object_get_string(spare));
     }

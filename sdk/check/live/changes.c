@@ -113,7 +113,7 @@ void live_update(struct live *live)
         (is_replicated ? check_fail : check_advise)(live->check, "plan", "set rollout.max_unavailable",
                                                     "an update takes all nodes down at once");
     const struct memories_rotate_options passwords = { sizeof passwords, MEMORIES_ROTATE_PASSWORDS };
-    if (json_get(live->scene.spec, "rotation") &&
+    if (live->check->plugin->abi_minor >= 4 && json_get(live->scene.spec, "rotation") &&
         live_did(live, "rotate --passwords", memories_rotate(live->context, live->id, &passwords, 0, &live->error)))
         live_works(live, "after rotate --passwords");
     if (!update(live, live->change ? live->change : "hardware.cpu.vcpus=3", true) && live->change &&

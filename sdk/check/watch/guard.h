@@ -7,8 +7,7 @@
 #ifndef SDK_CHECK_GUARD_H
 #define SDK_CHECK_GUARD_H
 
-#include <stddef.h>
-#include <stdint.h>
+#include "core/loader/decorator.h"
 
 /* Memory for `bytes`, all zero. what: its name for the report, such as "the request" (a constant). Accesses up to align
  * - 1 bytes after its end may not be noticed. NULL without memory. May be called from several threads. */
@@ -27,6 +26,19 @@ void guard_enter(const char *slot);
 /* For the report, as "waits": what the process is waiting for, such as "node/node1"; NULL: it does not wait. The text
  * is not copied. */
 void guard_await(const char *what);
+
+/* ---- lend.c: guarded copies that expire when lend_and_pass returns. NULL without memory. ---- */
+
+/* As decorator_pass, with such copies of all that the slot gets. */
+int32_t lend_and_pass(const struct decorator *decorator, const struct invocation *invocation,
+                      struct memories_call *call);
+/* memory: from guard_new. */
+void *lend(const struct memories_call *call, void *memory);
+char *lend_text(const struct memories_call *call, const char *text, const char *what);
+const struct memories_http_response *lend_response(struct memories_call *call,
+                                                   const struct memories_http_response *response);
+const struct memories_command_result *lend_result(struct memories_call *call,
+                                                  const struct memories_command_result *result);
 
 /* ---- purity.c: keeps a pure slot from looking outside: at files, the network, other processes, or the time ----
  *

@@ -6,6 +6,7 @@ import datetime
 import json
 import os
 import subprocess
+import warnings
 from collections import defaultdict
 from fnmatch import fnmatchcase
 from typing import Any, Callable, Dict, Iterable, List, Mapping, Optional, TypeVar, Union
@@ -456,7 +457,7 @@ class DeploymentManager:
     def run_job(self, deployment: str, job: str, **options: Any) -> "subprocess.CompletedProcess[Any]":
         """Runs a job of workload.jobs now, and waits for it. options: as for run_command, but it has no input."""
         if options.get("input") or options.get("stdin") not in (None, subprocess.DEVNULL):
-            raise TypeError("a job reads no input: run its command with run_in_release")
+            warnings.warn("a job reads no input: run its command with run_in_release", stacklevel=2)
         return _run_words(self._ask("job_command", encode(deployment), encode(job))["command"], False, options)
 
     # ---- Plans ----
@@ -1008,8 +1009,8 @@ def _run_words(words: List[str], tty: bool, options: Dict[str, Any]) -> "subproc
     for name in _OF_THE_LAUNCHER:
         given = options.get(name)
         if given is not None and given is not False and not (name == "env" and _is_for_login(given)):
-            raise TypeError(f"`{name}` would not reach the program on the node: say it in the command, as in "
-                            '["env", "-C", DIRECTORY, "NAME=value", PROGRAM], and give secrets as `input`')
+            warnings.warn(f"`{name}` does not reach the program on the node: say it in the command, as in "
+                          '["env", "-C", DIRECTORY, "NAME=value", PROGRAM], and give secrets as `input`', stacklevel=3)
     if not tty and options.get("input") is None:
         options.setdefault("stdin", subprocess.DEVNULL)
     return subprocess.run(words, **options)

@@ -121,7 +121,7 @@ START_TEST(a_person_can_ask_for_a_new_disk)
     memories_error *error = NULL;
     memories_deployment *healed = heal(NULL, MEMORIES_HEAL_NEW_DISKS, 0, &error);
     api_expect_error(healed, error, MEMORIES_INVALID, "only nodes that are named get new disks",
-                     "name them with --node NODE");
+                     "name them: memories heal ID --node NODE --new-disk");
 }
 END_TEST
 
