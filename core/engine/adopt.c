@@ -106,8 +106,8 @@ static int ask(struct adoption *adoption, struct look *look)
 {
     const struct engine *engine = adoption->engine;
     for (uint32_t attempt = 1;; attempt++) {
-        int failed = call_batch(engine->provider, engine->environment, "read", engine->provider->ops.provider.read,
-                                engine->instance, look->pointers, look->count, look->answers, adoption->error);
+        int failed = call_batch(engine->provider, engine->environment, "read", engine->instance, look->pointers,
+                                look->count, look->answers, adoption->error);
         memories_error *problem = failed ? NULL : first_error(look);
         if (failed || !problem)
             return failed;

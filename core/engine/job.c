@@ -53,29 +53,21 @@ static const struct memories_operation *const *operations_of(struct job *job, st
     return pointers;
 }
 
-static batch_slot *slot_of(const struct engine *engine, const struct job *job, const char **name)
+static const char *slot_of(const struct job *job)
 {
-    const struct memories_provider_ops *ops = &engine->provider->ops.provider;
-    if (job->poll) {
-        *name = "read";
-        return ops->read;
-    }
+    if (job->poll)
+        return "read";
     switch (job->tasks[0]->operation->kind) {
     case OPERATION_CREATE:
-        *name = "create";
-        return ops->create;
+        return "create";
     case OPERATION_UPDATE:
-        *name = "update";
-        return ops->update;
+        return "update";
     case OPERATION_DELETE:
-        *name = "destroy";
-        return ops->destroy;
+        return "destroy";
     case OPERATION_FORGET:
-        *name = "forget_secrets";
-        return ops->forget_secrets;
+        return "forget_secrets";
     default:
-        *name = "power";
-        return ops->power;
+        return "power";
     }
 }
 
@@ -116,9 +108,7 @@ static int call_provider(struct job *job, memories_error **error)
     AUTO_FREE const struct memories_operation **pointers = calloc(job->count, sizeof *pointers);
     if (!storage || !pointers)
         return error_no_memory(error);
-    const char *name;
-    batch_slot *slot = slot_of(engine, job, &name);
-    return call_batch(engine->provider, &environment, name, slot, engine->instance,
+    return call_batch(engine->provider, &environment, slot_of(job), engine->instance,
                       operations_of(job, storage, pointers), job->count, job->answers, error);
 }
 

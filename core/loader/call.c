@@ -16,6 +16,7 @@
 #include "core/loader/call_object.h"
 #include "core/loader/decorator.h"
 #include "core/loader/name.h"
+#include "core/loader/slot.h"
 
 /* The only place where the core enters the code of a plugin after its query function. */
 static int32_t invoke(const struct invocation *invocation, struct memories_call *call)
@@ -224,6 +225,8 @@ static int run_with_request(const struct plugin *plugin, const struct call_envir
                             struct invocation *invocation, json_object *request, json_object **result,
                             memories_error **error)
 {
+    if (!invocation->slot.any)
+        return missing_slot(plugin, invocation->slot_name, error);
     /* Not json_text: the name of a file has to arrive byte for byte, even if it is not UTF-8. */
     const char *written = json_object_to_json_string_ext(request, JSON_C_TO_STRING_NOSLASHESCAPE);
     AUTO_FREE char *text = written ? strdup(written) : NULL;
@@ -237,37 +240,26 @@ static int run_with_request(const struct plugin *plugin, const struct call_envir
 }
 
 int call_document(const struct plugin *plugin, const struct call_environment *environment, const char *slot_name,
-                  document_slot *slot, json_object *request, json_object **result, memories_error **error)
+                  json_object *request, json_object **result, memories_error **error)
 {
-    if (!slot)
-        return missing_slot(plugin, slot_name, error);
-    struct invocation invocation = { .shape = INVOCATION_DOCUMENT, .slot_name = slot_name, .slot.document = slot };
-    return run_with_request(plugin, environment, &invocation, request, result, error);
+    return call_instance_document(plugin, environment, slot_name, NULL, request, result, error);
 }
 
 int call_instance_document(const struct plugin *plugin, const struct call_environment *environment,
-                           const char *slot_name, instance_document_slot *slot, void *instance, json_object *request,
-                           json_object **result, memories_error **error)
+                           const char *slot_name, void *instance, json_object *request, json_object **result,
+                           memories_error **error)
 {
-    if (!slot)
-        return missing_slot(plugin, slot_name, error);
-    struct invocation invocation = {
-        .shape = INVOCATION_INSTANCE_DOCUMENT, .slot_name = slot_name, .slot.instance_document = slot, .instance = instance
-    };
+    struct invocation invocation = slot_invocation(plugin, slot_name);
+    invocation.instance = instance;
     return run_with_request(plugin, environment, &invocation, request, result, error);
 }
 
 int call_instance_report(const struct plugin *plugin, const struct call_environment *environment, const char *slot_name,
-                         instance_document_slot *slot, void *instance, json_object *request, json_object **result,
-                         memories_error **error)
+                         void *instance, json_object *request, json_object **result, memories_error **error)
 {
-    if (!slot)
-        return missing_slot(plugin, slot_name, error);
-    struct invocation invocation = { .shape = INVOCATION_INSTANCE_DOCUMENT,
-                                     .slot_name = slot_name,
-                                     .slot.instance_document = slot,
-                                     .instance = instance,
-                                     .keeps_result = true };
+    struct invocation invocation = slot_invocation(plugin, slot_name);
+    invocation.instance = instance;
+    invocation.keeps_result = true;
     return run_with_request(plugin, environment, &invocation, request, result, error);
 }
 
@@ -283,13 +275,12 @@ static void tell_slowed(const struct plugin *plugin, const struct call_environme
 }
 
 int call_instance_question(const struct plugin *plugin, const struct call_environment *environment,
-                           const char *slot_name, instance_document_slot *slot, void *instance, json_object *request,
-                           json_object **result, memories_error **error)
+                           const char *slot_name, void *instance, json_object *request, json_object **result,
+                           memories_error **error)
 {
     for (uint32_t attempt = 1;; attempt++) {
         AUTO_ERROR memories_error *problem = NULL;
-        int failed =
-            call_instance_document(plugin, environment, slot_name, slot, instance, request, result, &problem);
+        int failed = call_instance_document(plugin, environment, slot_name, instance, request, result, &problem);
         int code = memories_error_code(problem);
         if (!failed || attempt >= backoff_tries(code) || !backoff_may_help(code) || is_stopping(environment))
             return failed ? error_move(error, STEAL(problem)) : 0;
@@ -304,34 +295,29 @@ int call_instance_question(const struct plugin *plugin, const struct call_enviro
 int call_open(const struct plugin *plugin, const struct call_environment *environment, json_object *request,
               void **instance, memories_error **error)
 {
-    struct invocation invocation = {
-        .shape = INVOCATION_OPEN, .slot_name = "open", .slot.open = plugin->ops.provider.open, .opened = instance
-    };
+    struct invocation invocation = slot_invocation(plugin, "open");
+    invocation.opened = instance;
     *instance = NULL;
     return run_with_request(plugin, environment, &invocation, request, NULL, error);
 }
 
 void call_close(const struct plugin *plugin, void *instance)
 {
-    struct invocation invocation = {
-        .shape = INVOCATION_CLOSE, .slot_name = "close", .slot.close = plugin->ops.provider.close, .instance = instance
-    };
+    struct invocation invocation = slot_invocation(plugin, "close");
+    invocation.instance = instance;
     run(plugin, NULL, &invocation, NULL, NULL, NULL);
 }
 
 int call_init(const struct plugin *plugin, memories_error **error)
 {
-    struct invocation invocation = { .shape = INVOCATION_INIT, .slot_name = "init", .host = call_host() };
-    invocation.slot.init =
-        plugin->kind == MEMORIES_PLUGIN_PROVIDER ? plugin->ops.provider.init : plugin->ops.topology.init;
+    struct invocation invocation = slot_invocation(plugin, "init");
+    invocation.host = call_host();
     return invocation.slot.init ? run(plugin, NULL, &invocation, NULL, NULL, error) : 0;
 }
 
 int call_describe(const struct plugin *plugin, json_object **description, memories_error **error)
 {
-    struct invocation invocation = { .shape = INVOCATION_DESCRIBE, .slot_name = "describe" };
-    invocation.slot.describe =
-        plugin->kind == MEMORIES_PLUGIN_PROVIDER ? plugin->ops.provider.describe : plugin->ops.topology.describe;
+    struct invocation invocation = slot_invocation(plugin, "describe");
     return run(plugin, NULL, &invocation, NULL, description, error);
 }
 
@@ -374,20 +360,18 @@ static void log_failure(const struct plugin *plugin, const struct call_environme
 }
 
 int call_batch(const struct plugin *plugin, const struct call_environment *environment, const char *slot_name,
-               batch_slot *slot, void *instance, const struct memories_operation *const *operations, size_t count,
+               void *instance, const struct memories_operation *const *operations, size_t count,
                struct operation_answer *answers, memories_error **error)
 {
-    if (!slot)
+    struct invocation invocation = slot_invocation(plugin, slot_name);
+    if (!invocation.slot.any)
         return missing_slot(plugin, slot_name, error);
     if (!count)
         return 0;
     memset(answers, 0, count * sizeof *answers);
-    struct invocation invocation = { .shape = INVOCATION_BATCH,
-                                     .slot_name = slot_name,
-                                     .slot.batch = slot,
-                                     .instance = instance,
-                                     .operations = operations,
-                                     .count = count };
+    invocation.instance = instance;
+    invocation.operations = operations;
+    invocation.count = count;
     AUTO_ERROR memories_error *failure = NULL;
     run(plugin, environment, &invocation, answers, NULL, &failure);
     if (!answer_the_rest(plugin, &invocation, answers, failure) && failure)

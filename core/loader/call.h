@@ -66,22 +66,21 @@ typedef int32_t instance_document_slot(void *instance, struct memories_call *cal
 typedef int32_t batch_slot(void *instance, struct memories_call *call,
                            const struct memories_operation *const *operations, size_t count);
 
-/* Call a slot that answers with one document. slot_name: for errors. *result (may be NULL): new reference, or NULL if
- * there was no answer. */
+/* Call a slot that answers with one document. MEMORIES_UNSUPPORTED if the plugin lacks it. *result (may be NULL): new
+ * reference, or NULL if there was no answer. */
 int call_document(const struct plugin *plugin, const struct call_environment *environment, const char *slot_name,
-                  document_slot *slot, json_object *request, json_object **result, memories_error **error);
+                  json_object *request, json_object **result, memories_error **error);
 int call_instance_document(const struct plugin *plugin, const struct call_environment *environment,
-                           const char *slot_name, instance_document_slot *slot, void *instance, json_object *request,
-                           json_object **result, memories_error **error);
+                           const char *slot_name, void *instance, json_object *request, json_object **result,
+                           memories_error **error);
 /* The same for a slot that only reads: after THROTTLED, TRANSIENT and TIMEOUT it is called again a few times, with
  * pauses. */
 int call_instance_question(const struct plugin *plugin, const struct call_environment *environment,
-                           const char *slot_name, instance_document_slot *slot, void *instance, json_object *request,
-                           json_object **result, memories_error **error);
+                           const char *slot_name, void *instance, json_object *request, json_object **result,
+                           memories_error **error);
 /* The same for a slot whose answer is useful even if it is incomplete: *result may be set after an error. */
 int call_instance_report(const struct plugin *plugin, const struct call_environment *environment, const char *slot_name,
-                         instance_document_slot *slot, void *instance, json_object *request, json_object **result,
-                         memories_error **error);
+                         void *instance, json_object *request, json_object **result, memories_error **error);
 int call_open(const struct plugin *plugin, const struct call_environment *environment, json_object *request,
               void **instance, memories_error **error);
 void call_close(const struct plugin *plugin, void *instance);
@@ -89,7 +88,7 @@ void call_close(const struct plugin *plugin, void *instance);
 /* Calls a slot with a batch of operations. Fills answers[count] for every operation: if the slot fails as a whole, or
  * forgets an operation, it gets an error. Returns 0 if the slot was called, whatever the answers are. */
 int call_batch(const struct plugin *plugin, const struct call_environment *environment, const char *slot_name,
-               batch_slot *slot, void *instance, const struct memories_operation *const *operations, size_t count,
+               void *instance, const struct memories_operation *const *operations, size_t count,
                struct operation_answer *answers, memories_error **error);
 
 /* For the loader. */

@@ -33,6 +33,7 @@ struct invocation {
         int32_t (*open)(struct memories_call *call, const char *request, void **instance);
         void (*close)(void *instance);
         batch_slot *batch;
+        void (*any)(void); /* NULL: the plugin lacks the slot */
     } slot;
     const struct memories_host *host; /* for init: the table of services that the plugin keeps */
     void *instance;

@@ -6,12 +6,12 @@
 
 #include "common/base/array.h"
 #include "common/base/buffer.h"
+#include "core/base/argument.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
 #include "core/loader/slot.h"
 
 /* The sizes of the structs in ABI 1.0. All later fields are optional. */
-#define END_OF(type, field) (offsetof(struct type, field) + sizeof(((struct type *)0)->field))
 #define DESCRIPTOR_BYTES_1_0 END_OF(memories_plugin_descriptor, ops)
 #define PROVIDER_BYTES_1_0 END_OF(memories_provider_ops, logs)
 #define TOPOLOGY_BYTES_1_0 END_OF(memories_topology_ops, status)

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "common/base/text.h"
+#include "core/base/argument.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
 #include "core/base/true_clock.h"
@@ -15,7 +16,6 @@
 #define DOCUMENT_BYTES_MAX (64u << 20)
 
 /* The sizes of the structs in ABI 1.0: plugins may not hand in smaller ones. */
-#define END_OF(type, field) (offsetof(struct type, field) + sizeof(((struct type *)0)->field))
 #define ERROR_DETAIL_BYTES_1_0 END_OF(memories_error_detail, hint)
 #define HTTP_REQUEST_BYTES_1_0 END_OF(memories_http_request, unix_socket)
 

@@ -116,23 +116,16 @@ static bool begin_call(struct remote *remote, uint64_t generation, int socket)
     return sent;
 }
 
-static void put_invocation(struct message *message, const struct invocation *invocation, int64_t instance)
-{
-    message_put_text(message, invocation->slot_name);
-    message_put_number(message, instance);
-    message_put_text(message, invocation->request);
-    message_put_number(message, (int64_t)invocation->count);
-    for (size_t i = 0; i < invocation->count; i++)
-        wire_put_operation(message, invocation->operations[i]);
-}
-
 /* Sends one call to the process, and serves it until the slot returns. *opened: for `open`, the number of the instance.
  */
 static int32_t carry(struct remote *remote, const struct invocation *invocation, struct target target,
                      struct memories_call *call, int64_t *opened)
 {
     AUTO_MESSAGE struct message request = { 0 };
-    put_invocation(&request, invocation, target.instance);
+    message_put_text(&request, invocation->slot_name);
+    message_put_number(&request, target.instance);
+    message_put_text(&request, invocation->request);
+    wire_put_all(&request, &wire_operation, invocation->operations, invocation->count);
     if (request.failed)
         return MEMORIES_NO_MEMORY;
     int pair[2];
@@ -191,10 +184,9 @@ static int restart(struct remote *remote, memories_error **error)
 /* Calls init in a new process. During that, the plugin uses the services of the call that needs it. */
 static int32_t initialise(struct remote *remote, struct target process, struct memories_call *call)
 {
-    struct invocation invocation = { .shape = INVOCATION_INIT, .slot_name = "init" };
+    struct invocation invocation = slot_invocation(remote->plugin, "init");
     int64_t unused;
-    bool has_init = slot_is_filled(remote->plugin, slot_find(remote->plugin->kind, "init"));
-    return has_init ? carry(remote, &invocation, process, call, &unused) : MEMORIES_OK;
+    return invocation.slot.init ? carry(remote, &invocation, process, call, &unused) : MEMORIES_OK;
 }
 
 static int32_t ensure_started(struct remote *remote, bool is_init, struct memories_call *call, struct target *process)
@@ -297,18 +289,6 @@ static void in_another_process(void)
     abort();
 }
 
-static int take_slots(struct plugin *plugin, struct message *hello)
-{
-    void (*filled)(void) = in_another_process;
-    for (int64_t count = message_number(hello); count > 0 && !hello->failed; count--) {
-        const char *name = message_text(hello);
-        const struct slot *slot = name ? slot_find(plugin->kind, name) : NULL;
-        if (slot)
-            memcpy((char *)&plugin->ops + slot->offset, &filled, sizeof filled);
-    }
-    return hello->failed ? MEMORIES_INTERNAL : 0;
-}
-
 static int take_plugin(struct plugin *plugin, struct message *hello, memories_error **error)
 {
     memset(&plugin->ops, 0, sizeof plugin->ops);
@@ -320,7 +300,11 @@ static int take_plugin(struct plugin *plugin, struct message *hello, memories_er
     if (!text_keep(&plugin->name, message_text(hello)) || !text_keep(&plugin->version, message_text(hello)) ||
         !text_keep(&plugin->licence, message_text(hello)) || !text_keep(&plugin->homepage, message_text(hello)))
         return error_no_memory(error);
-    if (take_slots(plugin, hello) || !plugin->name || !plugin->version || !plugin->licence)
+    void (*filled)(void) = in_another_process;
+    for (size_t i = 0; i < loader_slot_count; i++)
+        if (message_number(hello))
+            memcpy((char *)&plugin->ops + loader_slots[i].offset, &filled, sizeof filled);
+    if (hello->failed || !plugin->name || !plugin->version || !plugin->licence)
         return error_set(error, MEMORIES_INTERNAL, "the process of the isolated plugin does not say what it is");
     return 0;
 }

@@ -33,13 +33,13 @@ void isolate_end_unused(const struct plugin *plugin);
 
 /*
  * After its start the process says number LOAD_…; when it is LOAD_OK, also: kind, ABI major, minor, needed minor,
- * thread model, texts name, version, licence, homepage, number of slots, their names; otherwise: texts message, hint.
+ * thread model, texts name, version, licence, homepage, whether it has each slot; otherwise: texts message, hint.
  *
- * Then it waits for descriptors of calls. What a call is given: text slot, number instance, text request, number of
- * operations, and for each: generation, attempt, power_on, texts key, type, token, inputs, outputs.
+ * Then it waits for descriptors of calls. What a call is given: text slot, number instance, text request, operations.
  *
  * The process answers with any number of services, each followed by an answer from the core, and at last by
- * SERVICE_RETURN.
+ * SERVICE_RETURN. Services whose answer is one number all send: index, level or state, poll_after_ms, text, bytes,
+ * detail.
  */
 enum isolate_service {
     SERVICE_RETURN,           /* code, instance */

@@ -6,32 +6,25 @@
 #include "core/loader/isolate_wire.h"
 #include "core/loader/name.h"
 
-static void serve_http(const struct memories_host *host, struct memories_call *call, size_t count,
-                       struct message *question, struct message *answer)
+/* For host->http and host->run. */
+static void serve_batch(const struct memories_host *host, struct memories_call *call, bool is_http,
+                        struct message *question, struct message *answer)
 {
-    struct memories_http_request *requests = call_allocate(call, count * sizeof *requests);
-    const struct memories_http_request **pointers = call_allocate(call, count * sizeof *pointers);
-    const struct memories_http_response **responses = call_allocate(call, count * sizeof *responses);
-    bool good = requests && pointers && responses;
-    for (size_t i = 0; good && i < count; i++)
-        pointers[i] = wire_request(question, &requests[i], call_allocate, call);
-    int32_t code = good && !question->failed ? host->http(call, pointers, count, responses) : MEMORIES_NO_MEMORY;
-    message_put_number(answer, code);
-    for (size_t i = 0; !code && i < count; i++)
-        wire_put_response(answer, responses[i]);
-}
-
-static void serve_run(const struct memories_host *host, struct memories_call *call, size_t count,
-                      struct message *question, struct message *answer)
-{
-    const struct memories_command **commands = call_allocate(call, count * sizeof *commands);
-    const struct memories_command_result **results = commands ? call_allocate(call, count * sizeof *results) : NULL;
-    for (size_t i = 0; results && i < count; i++)
-        commands[i] = wire_command(question, call_allocate, call);
-    int32_t code = results && !question->failed ? host->run(call, commands, count, results) : MEMORIES_NO_MEMORY;
-    message_put_number(answer, code);
-    for (size_t i = 0; !code && i < count; i++)
-        wire_put_result(answer, results[i]);
+    size_t count = 0;
+    const void *first = call_allocate(call, 0);
+    void *items = first ? wire_take_all(question, is_http ? &wire_request : &wire_command, call, &count) : NULL;
+    void *results = items ? call_allocate(call, count * sizeof(void *)) : NULL;
+    if (results) {
+        int32_t code = is_http ? host->http(call, items, count, results) : host->run(call, items, count, results);
+        message_put_number(answer, code);
+        wire_put_all(answer, is_http ? &wire_response : &wire_result, results, code ? 0 : count);
+    }
+    if (first)
+        call_host()->release(call, first); /* the answers go to the plugin's process */
+    if (!results || answer->failed) {
+        message_clear(answer);
+        message_put_number(answer, call_report_no_memory(call));
+    }
 }
 
 /* Unlike a function, a program can be ended when the caller's time is over. Calls that begin later, to clean up, get
@@ -48,70 +41,48 @@ static bool end_if_late(struct memories_call *call)
     return call_report(call, error);
 }
 
+/* For the services whose answer is a number. They all get the same arguments, and use those that they need. */
+static int32_t serve_simple(const struct memories_host *host, struct memories_call *call, enum isolate_service service,
+                            struct message *question)
+{
+    size_t count, index = (size_t)message_number(question);
+    int64_t number = message_number(question), poll_after_ms = message_number(question);
+    const char *text = message_text(question), *bytes = message_bytes(question, &count);
+    const struct memories_error_detail *detail = wire_take(question, &wire_detail, call);
+    switch (service) {
+    case SERVICE_LOG:
+        host->log(call, (int32_t)number, text);
+        return 0;
+    case SERVICE_PROGRESS:
+        host->progress(call, index, text);
+        return 0;
+    case SERVICE_FAIL:
+        return host->fail(call, detail);
+    case SERVICE_CANCELLED:
+        return host->cancelled(call) || end_if_late(call);
+    case SERVICE_RESULT:
+        return host->result(call, text);
+    case SERVICE_STREAM:
+        return host->stream(call, text, bytes, count);
+    case SERVICE_OPERATION_RESULT:
+        return host->operation_result(call, index, (uint32_t)number, text, (uint32_t)poll_after_ms);
+    case SERVICE_OPERATION_FAILED:
+        return host->operation_failed(call, index, detail);
+    default:
+        return 0;
+    }
+}
+
 void isolate_serve(const struct memories_host *host, struct memories_call *call, enum isolate_service service,
                    struct message *question, struct message *answer)
 {
-    struct memories_error_detail detail;
-    size_t bytes = 0;
-    switch (service) {
-    case SERVICE_LOG: {
-        int32_t level = (int32_t)message_number(question);
-        host->log(call, level, message_text(question));
-        break;
-    }
-    case SERVICE_FAIL:
-        message_put_number(answer, host->fail(call, wire_detail(question, &detail)));
-        break;
-    case SERVICE_CANCELLED:
-        message_put_number(answer, host->cancelled(call) || end_if_late(call));
-        break;
-    case SERVICE_SECRET: {
+    if (service == SERVICE_HTTP || service == SERVICE_RUN) {
+        serve_batch(host, call, service == SERVICE_HTTP, question, answer);
+    } else if (service == SERVICE_SECRET) {
+        size_t bytes = 0;
         const char *secret = host->secret(call, message_text(question), &bytes);
         message_put_bytes(answer, secret, bytes);
-        break;
+    } else {
+        message_put_number(answer, serve_simple(host, call, service, question));
     }
-    case SERVICE_HTTP:
-    case SERVICE_RUN: {
-        uint64_t count = (uint64_t)message_number(question);
-        const void *first = count <= WIRE_COUNT_MAX ? call_allocate(call, 0) : NULL;
-        if (first) {
-            (service == SERVICE_HTTP ? serve_http : serve_run)(host, call, (size_t)count, question, answer);
-            call_host()->release(call, first); /* the answers go to the plugin's process */
-        }
-        if (!first || answer->failed) {
-            message_clear(answer);
-            message_put_number(answer, call_report_no_memory(call));
-        }
-        break;
-    }
-    case SERVICE_RESULT:
-        message_put_number(answer, host->result(call, message_text(question)));
-        break;
-    case SERVICE_STREAM: {
-        const char *node = message_text(question), *text = message_bytes(question, &bytes);
-        message_put_number(answer, host->stream(call, node, text, bytes));
-        break;
-    }
-    case SERVICE_OPERATION_RESULT: {
-        size_t index = (size_t)message_number(question);
-        uint32_t state = (uint32_t)message_number(question);
-        const char *outputs = message_text(question);
-        message_put_number(answer,
-                           host->operation_result(call, index, state, outputs, (uint32_t)message_number(question)));
-        break;
-    }
-    case SERVICE_OPERATION_FAILED: {
-        size_t index = (size_t)message_number(question);
-        message_put_number(answer, host->operation_failed(call, index, wire_detail(question, &detail)));
-        break;
-    }
-    case SERVICE_PROGRESS: {
-        size_t index = (size_t)message_number(question);
-        host->progress(call, index, message_text(question));
-        break;
-    }
-    case SERVICE_RETURN:
-        break;
-    }
-    message_put_number(answer, 0); /* so that no answer is empty */
 }

@@ -1,72 +1,60 @@
 /* isolate_wire.c - the structs of plugin.h in messages, see isolate_wire.h */
 #include "core/loader/isolate_wire.h"
 
-#define END_OF(type, field) (offsetof(struct type, field) + sizeof(((struct type *)0)->field))
+#include "core/base/argument.h"
+#include "core/loader/call_object.h"
 
-void wire_put_detail(struct message *message, const struct memories_error_detail *detail)
-{
-    message_put_number(message, detail ? (int64_t)detail->size : -1);
-    if (!detail || detail->size < END_OF(memories_error_detail, hint))
-        return;
-    message_put_number(message, detail->code);
-    message_put_number(message, detail->http_status);
-    message_put_number(message, detail->retry_after_ms);
-    message_put_text(message, detail->message);
-    message_put_text(message, detail->where);
-    message_put_text(message, detail->cause);
-    message_put_text(message, detail->request_id);
-    message_put_text(message, detail->hint);
-    message_put_number(message,
-                       MEMORIES_HAS(detail, memories_error_detail, effect) ? detail->effect : MEMORIES_EFFECT_NONE);
-}
+/* The largest number of items in a list. */
+#define COUNT_MAX 65536
 
-const struct memories_error_detail *wire_detail(struct message *message, struct memories_error_detail *detail)
-{
-    int64_t size = message_number(message);
-    *detail = (struct memories_error_detail){ .size = (uint32_t)size };
-    if (size < 0)
-        return NULL;
-    if ((size_t)size < END_OF(memories_error_detail, hint))
-        return detail;
-    detail->size = sizeof *detail;
-    detail->code = (int32_t)message_number(message);
-    detail->http_status = (int32_t)message_number(message);
-    detail->retry_after_ms = (uint32_t)message_number(message);
-    detail->message = message_text(message);
-    detail->where = message_text(message);
-    detail->cause = message_text(message);
-    detail->request_id = message_text(message);
-    detail->hint = message_text(message);
-    detail->effect = (uint32_t)message_number(message);
-    return detail;
-}
+#define SIZES(type, last_needed) sizeof(struct memories_##type), END_OF(memories_##type, last_needed)
+#define AT(type, field) offsetof(struct memories_##type, field)
 
-void wire_put_operation(struct message *message, const struct memories_operation *operation)
-{
-    message_put_number(message, operation->generation);
-    message_put_number(message, operation->attempt);
-    message_put_number(message, operation->power_on);
-    message_put_text(message, operation->key);
-    message_put_text(message, operation->type);
-    message_put_text(message, operation->token);
-    message_put_text(message, operation->inputs);
-    message_put_text(message, operation->outputs);
-}
+const struct wire_type wire_detail = {
+    SIZES(error_detail, hint),
+    .numbers = { AT(error_detail, code), AT(error_detail, http_status), AT(error_detail, retry_after_ms),
+                 AT(error_detail, effect) },
+    .texts = { AT(error_detail, message), AT(error_detail, where), AT(error_detail, cause),
+               AT(error_detail, request_id), AT(error_detail, hint) },
+};
+const struct wire_type wire_operation = {
+    SIZES(operation, outputs),
+    .numbers = { AT(operation, generation), AT(operation, attempt), AT(operation, power_on) },
+    .texts = { AT(operation, key), AT(operation, type), AT(operation, token), AT(operation, inputs),
+               AT(operation, outputs) },
+};
+const struct wire_type wire_request = {
+    SIZES(http_request, unix_socket),
+    .numbers = { AT(http_request, timeout_ms), AT(http_request, max_response_bytes) },
+    .texts = { AT(http_request, method), AT(http_request, url), AT(http_request, connect_to),
+               AT(http_request, identity), AT(http_request, unix_socket) },
+    .list = AT(http_request, headers),
+    .body = { AT(http_request, body), AT(http_request, body_bytes) },
+};
+const struct wire_type wire_response = {
+    SIZES(http_response, sent),
+    .numbers = { AT(http_response, status), AT(http_response, error_code), AT(http_response, sent) },
+    .texts = { AT(http_response, error), AT(http_response, request_id) },
+    .list = AT(http_response, headers),
+    .body = { AT(http_response, body), AT(http_response, body_bytes) },
+};
+const struct wire_type wire_command = {
+    SIZES(command, service),
+    .numbers = { AT(command, timeout_ms), AT(command, max_output_bytes) },
+    .texts = { AT(command, node), AT(command, service) },
+    .list = AT(command, words),
+    .body = { AT(command, input), AT(command, input_bytes) },
+};
+const struct wire_type wire_result = {
+    SIZES(command_result, error),
+    .numbers = { AT(command_result, exit_code), AT(command_result, error_code), AT(command_result, reached) },
+    .texts = { AT(command_result, messages), AT(command_result, error) },
+    .body = { AT(command_result, output), AT(command_result, output_bytes) },
+};
 
-void wire_operation(struct message *message, struct memories_operation *operation)
-{
-    *operation = (struct memories_operation){ .size = sizeof *operation };
-    operation->generation = (uint32_t)message_number(message);
-    operation->attempt = (uint32_t)message_number(message);
-    operation->power_on = (uint32_t)message_number(message);
-    operation->key = message_text(message);
-    operation->type = message_text(message);
-    operation->token = message_text(message);
-    operation->inputs = message_text(message);
-    operation->outputs = message_text(message);
-}
+/* ---- Writing ---- */
 
-void wire_put_texts(struct message *message, const char *const *texts)
+static void put_texts(struct message *message, const char *const *texts)
 {
     int64_t count = 0;
     while (texts && texts[count])
@@ -76,112 +64,78 @@ void wire_put_texts(struct message *message, const char *const *texts)
         message_put_text(message, texts[i]);
 }
 
-static const char *const *take_texts(struct message *message, wire_allocate *allocate, void *data)
+void wire_put(struct message *message, const struct wire_type *type, const void *value)
+{
+    uint32_t size = value ? WIRE_FIELD(uint32_t, value, 0) : 0;
+    message_put_number(message, size >= type->size_min);
+    if (size < type->size_min)
+        return;
+    for (const size_t *at = type->numbers; *at; at++)
+        message_put_number(message, *at + sizeof(uint32_t) <= size ? WIRE_FIELD(uint32_t, value, *at) : 0);
+    for (const size_t *at = type->texts; *at; at++)
+        message_put_text(message, WIRE_FIELD(const char *, value, *at));
+    if (type->list)
+        put_texts(message, WIRE_FIELD(const char *const *, value, type->list));
+    if (type->body.bytes)
+        message_put_bytes(message, WIRE_FIELD(const char *, value, type->body.bytes),
+                          WIRE_FIELD(uint32_t, value, type->body.count));
+}
+
+void wire_put_all(struct message *message, const struct wire_type *type, const void *pointers, size_t count)
+{
+    message_put_number(message, (int64_t)count);
+    for (size_t i = 0; i < count; i++)
+        wire_put(message, type, ((const void *const *)pointers)[i]);
+}
+
+/* ---- Reading ---- */
+
+/* Room for so many pointers, and a NULL behind them. */
+static void *allocate_list(struct message *message, struct memories_call *call, int64_t count)
+{
+    void *list = count >= 0 && count <= COUNT_MAX ? call_allocate(call, ((size_t)count + 1) * sizeof(void *)) : NULL;
+    message->failed |= !list;
+    return list;
+}
+
+static const char *const *take_texts(struct message *message, struct memories_call *call)
 {
     int64_t count = message_number(message);
-    if (count < 0)
-        return NULL;
-    const char **texts = count <= WIRE_COUNT_MAX ? allocate(data, ((size_t)count + 1) * sizeof *texts) : NULL;
-    if (!texts) {
-        message->failed = true;
-        return NULL;
-    }
-    for (int64_t i = 0; i < count; i++)
+    const char **texts = count < 0 ? NULL : allocate_list(message, call, count);
+    for (int64_t i = 0; texts && i < count; i++)
         texts[i] = message_text(message);
-    texts[count] = NULL;
     return texts;
 }
 
-void wire_put_request(struct message *message, const struct memories_http_request *request)
+void *wire_take(struct message *message, const struct wire_type *type, struct memories_call *call)
 {
-    message_put_number(message, request ? (int64_t)request->size : -1);
-    if (!request || request->size < END_OF(memories_http_request, unix_socket))
-        return;
-    message_put_number(message, request->timeout_ms);
-    message_put_number(message, request->max_response_bytes);
-    message_put_text(message, request->method);
-    message_put_text(message, request->url);
-    wire_put_texts(message, request->headers);
-    message_put_bytes(message, request->body, request->body_bytes);
-    message_put_text(message, request->connect_to);
-    message_put_text(message, request->identity);
-    message_put_text(message, request->unix_socket);
-}
-
-const struct memories_http_request *wire_request(struct message *message, struct memories_http_request *request,
-                                                 wire_allocate *allocate, void *data)
-{
-    int64_t size = message_number(message);
-    size_t body_bytes;
-    *request = (struct memories_http_request){ .size = (uint32_t)size };
-    if (size < 0)
+    if (!message_number(message))
         return NULL;
-    if ((size_t)size < END_OF(memories_http_request, unix_socket))
-        return request;
-    request->size = sizeof *request;
-    request->timeout_ms = (uint32_t)message_number(message);
-    request->max_response_bytes = (uint32_t)message_number(message);
-    request->method = message_text(message);
-    request->url = message_text(message);
-    request->headers = take_texts(message, allocate, data);
-    request->body = message_bytes(message, &body_bytes);
-    request->body_bytes = (uint32_t)body_bytes;
-    request->connect_to = message_text(message);
-    request->identity = message_text(message);
-    request->unix_socket = message_text(message);
-    return request;
-}
-
-void wire_put_response(struct message *message, const struct memories_http_response *response)
-{
-    message_put_number(message, response->status);
-    message_put_number(message, response->error_code);
-    message_put_bytes(message, response->body, response->body_bytes);
-    message_put_text(message, response->error);
-    message_put_text(message, response->request_id);
-    wire_put_texts(message, response->headers);
-    message_put_number(message, response->sent);
-}
-
-void wire_response(struct message *message, struct memories_http_response *response, wire_allocate *allocate,
-                   void *data)
-{
-    size_t body_bytes;
-    *response = (struct memories_http_response){ .size = sizeof *response };
-    response->status = (int32_t)message_number(message);
-    response->error_code = (int32_t)message_number(message);
-    response->body = message_bytes(message, &body_bytes);
-    response->body_bytes = (uint32_t)body_bytes;
-    response->error = message_text(message);
-    response->request_id = message_text(message);
-    response->headers = take_texts(message, allocate, data);
-    response->sent = (uint32_t)message_number(message);
-}
-
-const struct memories_command *wire_command(struct message *message, wire_allocate *allocate, void *data)
-{
-    struct memories_command *command = allocate(data, sizeof *command);
-    size_t input_bytes;
-    message->failed |= !command;
-    if (!command || !message_number(message))
+    void *value = call_allocate(call, type->size);
+    message->failed |= !value;
+    if (!value)
         return NULL;
-    command->size = sizeof *command;
-    command->timeout_ms = (uint32_t)message_number(message);
-    command->max_output_bytes = (uint32_t)message_number(message);
-    command->node = message_text(message);
-    command->words = take_texts(message, allocate, data);
-    command->input = message_bytes(message, &input_bytes);
-    command->input_bytes = (uint32_t)input_bytes;
-    command->service = message_text(message);
-    return command;
+    WIRE_FIELD(uint32_t, value, 0) = (uint32_t)type->size;
+    for (const size_t *at = type->numbers; *at; at++)
+        WIRE_FIELD(uint32_t, value, *at) = (uint32_t)message_number(message);
+    for (const size_t *at = type->texts; *at; at++)
+        WIRE_FIELD(const char *, value, *at) = message_text(message);
+    if (type->list)
+        WIRE_FIELD(const char *const *, value, type->list) = take_texts(message, call);
+    if (type->body.bytes) {
+        size_t count;
+        WIRE_FIELD(const char *, value, type->body.bytes) = message_bytes(message, &count);
+        WIRE_FIELD(uint32_t, value, type->body.count) = (uint32_t)count;
+    }
+    return value;
 }
 
-void wire_put_result(struct message *message, const struct memories_command_result *result)
+void *wire_take_all(struct message *message, const struct wire_type *type, struct memories_call *call, size_t *count)
 {
-    message_put_number(message, result->exit_code);
-    message_put_number(message, result->error_code);
-    message_put_number(message, result->reached);
-    message_put_bytes(message, result->output, result->output_bytes);
-    message_put_text(message, result->messages);
-    message_put_text(message, result->error);
+    int64_t told = message_number(message);
+    void **pointers = allocate_list(message, call, told);
+    *count = pointers ? (size_t)told : 0;
+    for (size_t i = 0; i < *count; i++)
+        pointers[i] = wire_take(message, type, call);
+    return message->failed ? NULL : pointers;
 }

@@ -45,32 +45,25 @@ int channel_receive_descriptor(int fd);
 
 /* ---- isolate_wire.c ---- */
 
-/* The largest number of requests or headers in a message. */
-#define WIRE_COUNT_MAX 65536
+/* The fields of a struct by their offsets. 0, where each struct has its size, ends an array or stands for none. */
+struct wire_type {
+    size_t size, size_min;
+    size_t numbers[5]; /* of 32 bits; only these may lie behind size_min */
+    size_t texts[6];
+    size_t list; /* of texts, which ends with NULL */
+    struct {
+        size_t bytes, count;
+    } body;
+};
+extern const struct wire_type wire_detail, wire_operation, wire_request, wire_response, wire_command, wire_result;
+#define WIRE_FIELD(type, value, offset) (*(type *)((char *)(value) + (offset)))
 
-/* NULL and a struct that is too short arrive as they are, so that the core can report them. */
-void wire_put_detail(struct message *message, const struct memories_error_detail *detail);
-/* The texts belong to the message. NULL for NULL. */
-const struct memories_error_detail *wire_detail(struct message *message, struct memories_error_detail *detail);
-
-void wire_put_operation(struct message *message, const struct memories_operation *operation);
-void wire_operation(struct message *message, struct memories_operation *operation);
-
-/* Allocates memory for lists of headers. data: from the caller. NULL without memory. */
-typedef void *wire_allocate(void *data, size_t bytes);
-
-void wire_put_request(struct message *message, const struct memories_http_request *request);
-/* NULL for NULL. Also NULL if memory ran out; then message->failed is set. */
-const struct memories_http_request *wire_request(struct message *message, struct memories_http_request *request,
-                                                 wire_allocate *allocate, void *data);
-void wire_put_response(struct message *message, const struct memories_http_response *response);
-void wire_response(struct message *message, struct memories_http_response *response, wire_allocate *allocate,
-                   void *data);
-
-/* The other halves of these two are in memories-plugin-host. NULL for a command that was NULL or too short. */
-const struct memories_command *wire_command(struct message *message, wire_allocate *allocate, void *data);
-void wire_put_result(struct message *message, const struct memories_command_result *result);
-/* A list that ends with NULL, or NULL. */
-void wire_put_texts(struct message *message, const char *const *texts);
+/* A struct that is too short arrives as NULL, which the core reports in the same words. */
+void wire_put(struct message *message, const struct wire_type *type, const void *value);
+/* The struct is in the call's memory, and its texts belong to the message. Without memory, message->failed is set. */
+void *wire_take(struct message *message, const struct wire_type *type, struct memories_call *call);
+/* The same for an array of pointers to structs. NULL if the message has failed. */
+void wire_put_all(struct message *message, const struct wire_type *type, const void *pointers, size_t count);
+void *wire_take_all(struct message *message, const struct wire_type *type, struct memories_call *call, size_t *count);
 
 #endif

@@ -51,9 +51,18 @@ const struct slot *slot_find(uint32_t kind, const char *name)
     return NULL;
 }
 
+struct invocation slot_invocation(const struct plugin *plugin, const char *name)
+{
+    const struct slot *slot = slot_find(plugin->kind, name);
+    struct invocation invocation = { .slot_name = name };
+    if (slot) {
+        invocation.shape = slot->shape;
+        memcpy(&invocation.slot, (const char *)&plugin->ops + slot->offset, sizeof invocation.slot);
+    }
+    return invocation;
+}
+
 bool slot_is_filled(const struct plugin *plugin, const struct slot *slot)
 {
-    void *function;
-    memcpy(&function, (const char *)&plugin->ops + slot->offset, sizeof function);
-    return function != NULL;
+    return slot->kind == plugin->kind && slot_invocation(plugin, slot->name).slot.any;
 }

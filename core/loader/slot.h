@@ -16,6 +16,8 @@ extern const size_t loader_slot_count;
 
 /* kind 0: a slot of either kind. NULL if there is no such slot. */
 const struct slot *slot_find(uint32_t kind, const char *name);
+/* A call of the plugin's slot with this name, still without its arguments. */
+struct invocation slot_invocation(const struct plugin *plugin, const char *name);
 /* Whether the plugin has it. */
 bool slot_is_filled(const struct plugin *plugin, const struct slot *slot);
 

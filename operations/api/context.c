@@ -93,8 +93,7 @@ static int refuse_address(const char *state_dir, memories_error **error)
 memories_context *memories_context_new(const struct memories_context_options *options, memories_error **error)
 {
     struct memories_context_options known = MEMORIES_CONTEXT_OPTIONS_INIT;
-    if (argument_options(&known, sizeof known, ARGUMENT_BYTES(struct memories_context_options, user_data), options,
-                         "memories_context_options", error) ||
+    if (ARGUMENT_OPTIONS(memories_context_options, user_data, &known, options, error) ||
         argument_flags(known.flags, 0, error))
         return NULL;
     int64_t operation_timeout_ms, consistent_after_ms;

@@ -82,7 +82,6 @@ static json_object *run_probes(struct session *session, json_object *probes)
 
 static int write_data(struct session *session, struct backup_output *output, memories_error **error)
 {
-    document_slot *slot = session->topology->ops.topology.backup;
     struct backup_writer *writer = output->writer;
     memories_error *problem = NULL;
     AUTO_JSON json_object *request = session_refreshed_request(session, "backup", error);
@@ -93,13 +92,13 @@ static int write_data(struct session *session, struct backup_output *output, mem
     environment.on_stream = on_data;
     environment.user_data = writer;
     session_say(session, MEMORIES_EVENT_PHASE, "backup", "reading the data");
-    int failed = call_document(session->topology, &environment, "backup", slot, request, &output->told, &problem);
+    int failed = call_document(session->topology, &environment, "backup", request, &output->told, &problem);
     json_object *probes = json_get_object(json_get(output->told, "read"), "probes");
     if (!failed && probes) {
         if (json_set_new(request, "probed", run_probes(session, probes)))
             return error_no_memory(error);
         json_object_put(STEAL(output->told));
-        failed = call_document(session->topology, &environment, "backup", slot, request, &output->told, &problem);
+        failed = call_document(session->topology, &environment, "backup", request, &output->told, &problem);
     }
     if (!failed)
         failed = read_from_node(session, output, &problem);

@@ -52,8 +52,7 @@ static int make_data(struct session *session, const char *staged, const char *to
         return MEMORIES_FAILED;
     if (json_fill(request, JSON_REF("targets", targets), JSON_TEXT("file", staged), JSON_TEXT("token", token)))
         return error_no_memory(error);
-    return call_document(session->topology, &session->environment, "restore", session->topology->ops.topology.restore,
-                         request, &answer, error);
+    return call_document(session->topology, &session->environment, "restore", request, &answer, error);
 }
 
 /* {"node1": {"%d/etcd": "/…/ID.nodes/node1/etcd"}}. Creates the directories for them. */

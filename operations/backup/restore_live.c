@@ -54,8 +54,7 @@ static int check(struct session *session, json_object *spec, const memories_back
     if (json_set_string(request, "file", source->path) || json_set_int(request, "offset", (int64_t)backup.data_at) ||
         json_set_bool(request, "check", true))
         return error_no_memory(error);
-    return call_document(session->topology, &session->environment, "restore", session->topology->ops.topology.restore,
-                         request, &answer, error);
+    return call_document(session->topology, &session->environment, "restore", request, &answer, error);
 }
 
 /* ---- What was there before ---- */
@@ -91,8 +90,7 @@ static int save_former(struct session *session, memories_error **error)
     session_say(session, MEMORIES_EVENT_PHASE, "restore",
                 "copying the present data, in case the restored data do not work");
     memories_error *problem = NULL;
-    int failed = call_document(session->topology, &environment, "backup", session->topology->ops.topology.backup,
-                               request, &answer, &problem);
+    int failed = call_document(session->topology, &environment, "backup", request, &answer, &problem);
     /* With the staged file beside it, this is the only copy of either data while the nodes are filled. */
     if (!copy.number)
         return failed ? error_move(error, problem) : file_sync_disk(path, error);
@@ -113,8 +111,7 @@ static int fill(struct session *session, const char *path, const char *undone, m
         json_set_string(request, "token", json_get_string(pending_get(session->record, PENDING_RESTORING), "token")))
         return error_no_memory(error);
     session_say(session, MEMORIES_EVENT_PHASE, "restore", "putting the data into the nodes");
-    int failed = call_document(session->topology, &session->environment, "restore",
-                               session->topology->ops.topology.restore, request, &answer, error);
+    int failed = call_document(session->topology, &session->environment, "restore", request, &answer, error);
     return failed || !node_data_are_here(session->provider) ? failed : node_data_sync(session, error);
 }
 
@@ -195,8 +192,7 @@ static int open_on_node(struct session *session, struct way_back **way, memories
     AUTO_JSON json_object *request = session_refreshed_request(session, "backup", error), *told = NULL;
     if (!request || json_set_bool(request, "way_back", true))
         return request ? error_no_memory(error) : MEMORIES_FAILED;
-    int failed = call_document(session->topology, &session->environment, "converge",
-                               session->topology->ops.topology.converge, request, &told, error);
+    int failed = call_document(session->topology, &session->environment, "converge", request, &told, error);
     const char *save = json_get_string(told, "save"), *restore = json_get_string(told, "restore");
     if (failed || !save || !restore)
         return failed;

@@ -127,8 +127,7 @@ static int ask_topology(const struct plugin *topology, const struct plugin *prov
     if (add_traits(blueprint->request, provider->description))
         return error_no_memory(error);
     int failed =
-        FIRST_FAILURE(call_document(topology, environment, "plan", topology->ops.topology.plan, blueprint->request,
-                                    &blueprint->spec, error),
+        FIRST_FAILURE(call_document(topology, environment, "plan", blueprint->request, &blueprint->spec, error),
                       accept_spec(topology, blueprint->spec, error), require_gateways(topology, blueprint, error));
     if (!failed && (legacy_translate(blueprint->spec) || uses_note(blueprint) || login_plan_complete(blueprint) ||
                     kept_note(blueprint->request, blueprint->spec)))
@@ -241,8 +240,7 @@ static int pin(const memories_context *context, const struct plugin *topology, c
         JSON_REF("spec", blueprint->spec), JSON_TEXT("architecture", architecture), JSON_REF("pinned", kept));
     if (!request || (context && packing_tell_files(context, request)))
         return error_no_memory(error);
-    int failed =
-        call_document(topology, environment, "converge", topology->ops.topology.converge, request, &answer, error);
+    int failed = call_document(topology, environment, "converge", request, &answer, error);
     if (!failed && (json_take_members(blueprint->spec, answer, members) ||
                     add_packages(json_get_array(blueprint->spec, "nodes"), json_get_array(answer, "packages")) ||
                     (notes && json_add_all(notes, json_get_array(answer, "notes")))))
@@ -327,8 +325,7 @@ int blueprint_prepare(const struct plugin *provider, void *instance, const struc
                   JSON_OPTIONAL_REF("replaced", blueprint->replaced),
                   JSON_OPTIONAL_REF("given_up", blueprint->given_up), JSON_OPTIONAL_TEXT("reason", blueprint->reason)))
         return error_no_memory(error);
-    int failed = call_instance_question(provider, environment, "prepare", provider->ops.provider.prepare, instance,
-                                        request, &answer, error);
+    int failed = call_instance_question(provider, environment, "prepare", instance, request, &answer, error);
     if (failed)
         return failed;
     blueprint->choices = json_ref(json_get_object(answer, "choices"));
@@ -393,9 +390,9 @@ int blueprint_lower_again(const struct plugin *provider, void *instance, const s
                   JSON_REF("choices", blueprint->choices)) ||
         (blueprint->is_first && json_set_bool(request, "is_first", true)))
         return error_no_memory(error);
-    int failed = FIRST_FAILURE(call_instance_document(provider, environment, "lower", provider->ops.provider.lower,
-                                                      instance, request, &answer, error),
-                               document_check(schema_resources, answer, provider, "resources", error));
+    int failed =
+        FIRST_FAILURE(call_instance_document(provider, environment, "lower", instance, request, &answer, error),
+                      document_check(schema_resources, answer, provider, "resources", error));
     if (!failed)
         json_replace(&blueprint->resources, json_ref(json_get_array(answer, "resources")));
     if (!failed && kept_add_resources(blueprint->spec, blueprint->resources))

@@ -130,8 +130,7 @@ int member_list_ask(struct session *session, const struct update *update, json_o
     if (!request || !json_count(json_get_array(request, "nodes")))
         return request ? 0 : MEMORIES_FAILED;
     AUTO_ERROR memories_error *problem = NULL;
-    int failed = call_document(topology, &session->environment, "status", topology->ops.topology.status, request,
-                               &answer, &problem);
+    int failed = call_document(topology, &session->environment, "status", request, &answer, &problem);
     *listed = json_ref(json_get_array(answer, "listed"));
     /* After memories_recover the client's certificate may be missing. The change itself makes it. */
     return failed && failed != MEMORIES_NOT_FOUND ? error_move(error, STEAL(problem)) : 0;

@@ -42,8 +42,7 @@ int update_check_ask(struct session *session, struct blueprint *blueprint, memor
     AUTO_JSON json_object *request = request_of(session, blueprint->spec, error);
     if (!request || !json_count(json_get_array(request, "nodes")))
         return request ? 0 : MEMORIES_FAILED;
-    int failed = call_document(topology, &session->environment, "converge", topology->ops.topology.converge, request,
-                               &blueprint->check, error);
+    int failed = call_document(topology, &session->environment, "converge", request, &blueprint->check, error);
     if (failed)
         return failed;
     json_object *pinned = json_get_object(blueprint->check, "pinned");

@@ -98,8 +98,8 @@ static int take_step(struct session *session, const struct session_steps *steps,
 {
     AUTO_ERROR memories_error *problem = NULL;
     int failed = steps->ask ? steps->ask(answer, steps->user_data, &problem)
-                            : call_document(session->topology, &session->environment, steps->slot_name, steps->slot,
-                                            steps->request, answer, &problem);
+                            : call_document(session->topology, &session->environment, steps->slot_name, steps->request,
+                                            answer, &problem);
     if (failed && !memories_error_retryable(problem))
         return error_move(error, STEAL(problem));
     filter_document(session, failed ? NULL : *answer);
@@ -121,7 +121,7 @@ static int refuse_standstill(struct session *session, const struct session_steps
                              memories_error **error)
 {
     if (!waiting->message || clock_monotonic_ms() - waiting->since_ms < (waiting->searches + 1) * STANDSTILL_MS ||
-        (!steps->needed_service && (!steps->slot || steps->amend || session->reason == FOR_HEAL)))
+        (!steps->needed_service && (steps->ask || steps->amend || session->reason == FOR_HEAL)))
         return 0;
     waiting->searches++;
     return watch_refuse_given_up(session, waiting->message, json_get(steps->request, "leaving"), steps->needed_service,

@@ -7,7 +7,6 @@
 /* A slot of the topology that session_repeat calls until the answer is "done". */
 struct session_steps {
     const char *slot_name;
-    document_slot *slot;
     /* In place of the slot, for work that is not the topology's; or NULL. */
     int (*ask)(json_object **answer, void *user_data, memories_error **error);
     json_object *request; /* before each call, "elapsed_ms", "waiting_for", "waiting_ms" and "progress" are set */

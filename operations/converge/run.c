@@ -85,7 +85,6 @@ static int converge(struct session *session, bool releases_data, json_object *ig
                                       .look_ms = now_ms + FIRST_LOOK_MS,
                                       .is_new = has_new_programs(session->record) };
     const struct session_steps steps = { .slot_name = "converge",
-                                         .slot = session->topology->ops.topology.converge,
                                          .request = request,
                                          .doing = releases_data ? "waiting until no program uses the data"
                                                                 : "waiting until it works as a whole",

@@ -252,7 +252,6 @@ static int let_rest(struct session *session, json_object *nodes, memories_error 
     if (json_set_new(request, "leaving", json_keys(nodes)) || json_set_bool(request, "resting", true))
         return error_no_memory(error);
     const struct session_steps steps = { .slot_name = "release",
-                                         .slot = session->topology->ops.topology.release,
                                          .request = request,
                                          .doing = "moving the work to other nodes",
                                          .too_late = "did not move its work" };

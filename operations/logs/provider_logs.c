@@ -27,8 +27,7 @@ int logs_of_nodes(struct session *session, const struct call_environment *enviro
         log_request_write(wanted, request) || json_set_bool(request, "follow", wanted->follow) ||
         json_set(request, "resources", json_ref(resources)))
         return error_no_memory(error);
-    return call_instance_document(provider, environment, "logs", provider->ops.provider.logs, session->instance,
-                                  request, NULL, error);
+    return call_instance_document(provider, environment, "logs", session->instance, request, NULL, error);
 }
 
 void logs_warn_missing(struct session *session, const memories_error *problem)

@@ -81,8 +81,7 @@ static int ask_some(struct service_logs *services, size_t first, json_object *ne
         failed = json_add(nodes, json_ref(json_object_array_get_idx(services->nodes, i)));
     if (failed)
         return error_no_memory(error);
-    failed = call_document(topology, &services->environment, "service_logs", topology->ops.topology.service_logs,
-                           services->request, &answer, error);
+    failed = call_document(topology, &services->environment, "service_logs", services->request, &answer, error);
     json_each_member(failed ? NULL : json_get_object(answer, "cursor"), name, value) {
         /* an answer may repeat the old position of nodes that were asked in another call: only a new position counts */
         bool is_new = !json_get(next, name) || !json_equal(value, json_get(services->cursor, name));

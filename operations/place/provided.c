@@ -96,8 +96,8 @@ static int ask(const struct exchange *exchange, struct place_request *const *req
     struct call_environment environment = provided->environment;
     environment.cancel = exchange->limits.cancel;
     AUTO_JSON json_object *answer = NULL;
-    failed = call_instance_document(provided->plugin, &environment, "objects", provided->plugin->ops.provider.objects,
-                                    provided->instance, document, &answer, error);
+    failed =
+        call_instance_document(provided->plugin, &environment, "objects", provided->instance, document, &answer, error);
     if (failed)
         return failed;
     if (json_count(json_get(answer, "results")) != count)

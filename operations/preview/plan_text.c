@@ -40,8 +40,8 @@ static int estimate(struct session *session, const struct blueprint *blueprint, 
     AUTO_JSON json_object *request = estimate_request(session, blueprint, recorded, operations);
     if (!request)
         return error_no_memory(error);
-    int failed = call_instance_document(provider, &session->environment, "estimate", provider->ops.provider.estimate,
-                                        session->instance, request, calls, error);
+    int failed =
+        call_instance_document(provider, &session->environment, "estimate", session->instance, request, calls, error);
     json_object *lines = failed ? NULL : json_get_array(*calls, "calls");
     int64_t total = 0;
     json_each(lines, line)

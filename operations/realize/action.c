@@ -36,9 +36,7 @@ static json_object *take_steps(struct session *session, json_object *order, json
     if (!doing || !too_late || filter_learn(session, json_get(order, "secrets")) ||
         json_take_members(request, order, (const char *const[]){ "action", "arguments", "token", NULL }))
         return error_null(error);
-    const struct session_steps steps = {
-        .slot_name = "act", .slot = topology->ops.topology.act, .request = request, .doing = doing, .too_late = too_late
-    };
+    const struct session_steps steps = { .slot_name = "act", .request = request, .doing = doing, .too_late = too_late };
     session->environment.hidden = json_get(order, "secrets");
     int failed = session_repeat(session, &steps, &answer, error);
     session->environment.hidden = NULL;

@@ -418,7 +418,6 @@ int orphans_remove_last(struct session *session, memories_error **error)
 /* It needs no journal: the node is not on record, and the next call finds it again. */
 static int retire(struct session *session, json_object *node, const char *address, bool deletes, memories_error **error)
 {
-    const struct memories_provider_ops *ops = &session->provider->ops.provider;
     const char *key = json_get_string(node, "key"), *type = json_get_string(node, "type");
     AUTO_FREE char *outputs = json_text(json_get(node, "outputs"));
     const struct memories_operation *operation = &(struct memories_operation){
@@ -427,8 +426,8 @@ static int retire(struct session *session, json_object *node, const char *addres
     __attribute__((cleanup(operation_answer_clear))) struct operation_answer answer = { 0 };
     if (!outputs)
         return error_no_memory(error);
-    int failed = call_batch(session->provider, &session->environment, deletes ? "destroy" : "power",
-                            deletes ? ops->destroy : ops->power, session->instance, &operation, 1, &answer, error);
+    int failed = call_batch(session->provider, &session->environment, deletes ? "destroy" : "power", session->instance,
+                            &operation, 1, &answer, error);
     if (failed || answer.error)
         return failed ? failed : error_move(error, STEAL(answer.error));
     session_printf(session, MEMORIES_EVENT_WARNING, "forgotten", "the former %s at %s is %s", key, address,

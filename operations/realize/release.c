@@ -189,7 +189,6 @@ static int release_all(struct session *session, json_object *recorded, json_obje
     AUTO_JSON json_object *answer = NULL;
     struct departure going = { session, recorded, leaving, request };
     const struct session_steps steps = { .slot_name = "release",
-                                         .slot = session->topology->ops.topology.release,
                                          .request = request,
                                          .doing = "releasing nodes",
                                          .too_late = "could not release its nodes",
@@ -314,8 +313,7 @@ static int ask_whether(struct session *session, json_object *request, json_objec
         AUTO_JSON json_object *answer = NULL;
         if (json_set_int(request, "elapsed_ms", now_ms - began_ms))
             return error_no_memory(error);
-        int failed = call_document(session->topology, &session->environment, "release",
-                                   session->topology->ops.topology.release, request, &answer, &problem);
+        int failed = call_document(session->topology, &session->environment, "release", request, &answer, &problem);
         bool may_pass =
             failed == MEMORIES_TRANSIENT || (failed == MEMORIES_CONFLICT && (waits || has_young_program(session)));
         if (!may_pass || now_ms - began_ms >= REUNION_MS || session_is_out_of_time(session))

@@ -21,8 +21,7 @@ json_object *provider_discover(const struct plugin *provider, void *instance,
     AUTO_JSON json_object *answer = NULL;
     if (!request)
         error_no_memory(error);
-    else if (!call_instance_question(provider, environment, "discover", provider->ops.provider.discover, instance,
-                                     request, &answer, error) &&
+    else if (!call_instance_question(provider, environment, "discover", instance, request, &answer, error) &&
              !json_get_array(answer, "resources"))
         error_set(error, MEMORIES_INTERNAL, "provider %s: discover gave no resources", provider->name);
     return json_get_array(answer, "resources") ? STEAL(answer) : NULL;

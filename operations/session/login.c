@@ -69,8 +69,8 @@ static int add_own_key(json_object *request, const struct session *session, bool
 
 /* For `enter` and `tunnel`, whose documents are the same. request: has its "command". *answer: a new reference, also
  * after an error. */
-static int ask_slot(struct session *session, const char *name, instance_document_slot *slot, json_object *request,
-                    const struct login_request *asked, json_object **answer, memories_error **error)
+static int ask_slot(struct session *session, const char *name, json_object *request, const struct login_request *asked,
+                    json_object **answer, memories_error **error)
 {
     static pthread_mutex_t schema_lock = PTHREAD_MUTEX_INITIALIZER;
     if (json_fill(request, JSON_INT("version", 1), JSON_REF("resource", asked->node),
@@ -79,8 +79,8 @@ static int ask_slot(struct session *session, const char *name, instance_document
         (login_has_own_key(session) && add_own_key(request, session, asked->is_optional)) ||
         json_set_optional_string(request, "restart", asked->restart))
         return error_no_memory(error);
-    int failed = call_instance_document(session->provider, &session->environment, name, slot, session->instance,
-                                        request, answer, error);
+    int failed = call_instance_document(session->provider, &session->environment, name, session->instance, request,
+                                        answer, error);
     if (failed)
         return failed;
     if (!json_get_array(*answer, "command"))
@@ -103,7 +103,7 @@ int login_ask(struct login *login, struct session *session, const struct login_r
     AUTO_JSON json_object *request = json_object_new_object();
     if (add_command(request, session, asked))
         return error_no_memory(error);
-    if ((failed = ask_slot(session, "enter", provider->ops.provider.enter, request, asked, &login->answer, error)))
+    if ((failed = ask_slot(session, "enter", request, asked, &login->answer, error)))
         return failed;
     json_object *command = json_get_array(login->answer, "command");
     if (!json_count(command))
@@ -155,7 +155,7 @@ json_object *login_for_tunnel(json_object *node, json_object *words, void *user_
     AUTO_JSON json_object *request = json_build(JSON_REF("command", words)), *answer = NULL;
     if (!request)
         return error_null(error);
-    if (ask_slot(session, "tunnel", session->provider->ops.provider.tunnel, request, &asked, &answer, error))
+    if (ask_slot(session, "tunnel", request, &asked, &answer, error))
         return NULL;
     return STEAL(answer);
 }

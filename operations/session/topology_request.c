@@ -130,8 +130,7 @@ static json_object *ask_status(struct session *session, json_object *resources, 
     if (!json_count(json_get_array(request, "nodes")))
         return without_nodes(error);
     AUTO_ERROR memories_error *problem = NULL;
-    if (call_document(session->topology, &session->environment, "status", session->topology->ops.topology.status,
-                      request, &answer, &problem)) {
+    if (call_document(session->topology, &session->environment, "status", request, &answer, &problem)) {
         if (!session_refuse_lost_secrets(session, error))
             error_move(error, STEAL(problem));
         return NULL;

@@ -25,8 +25,7 @@ json_object *programs_ask(struct session *session, json_object *resources, uint3
         return NULL;
     /* a provider that fails to answer counts like one that has no answer: nothing depends on this alone */
     if (provider->ops.provider.programs)
-        call_instance_document(provider, &session->environment, "programs", provider->ops.provider.programs,
-                               session->instance, request, &answer, NULL);
+        call_instance_document(provider, &session->environment, "programs", session->instance, request, &answer, NULL);
     json_object *programs = json_get_array(answer, "programs");
     if (whole)
         *whole = json_ref(answer);

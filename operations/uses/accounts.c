@@ -16,7 +16,6 @@ int uses_tell_topology(struct session *used, json_object *spec, const char *user
         json_set_string(request, "user", user))
         return error_no_memory(error);
     const struct session_steps steps = { .slot_name = "converge",
-                                         .slot = used->topology->ops.topology.converge,
                                          .request = request,
                                          .doing = "changing the accounts of its users",
                                          .too_late = "did not change its accounts" };

@@ -155,8 +155,8 @@ void check_refusal(struct check *check, const char *slot, const memories_error *
 
 /* ---- Slots ------------------------------------------------------------------------------------------------------- */
 
-#define PROVIDER(slot) #slot, offsetof(struct memories_provider_ops, slot), MEMORIES_PLUGIN_PROVIDER, true
-#define TOPOLOGY(slot) #slot, offsetof(struct memories_topology_ops, slot), MEMORIES_PLUGIN_TOPOLOGY, false
+#define PROVIDER(slot) #slot, MEMORIES_PLUGIN_PROVIDER, true
+#define TOPOLOGY(slot) #slot, MEMORIES_PLUGIN_TOPOLOGY, false
 
 const struct check_document_slot check_document_slots[] = {
     { PROVIDER(prepare), false, false },  { PROVIDER(lower), true, false },        { PROVIDER(discover), false, false },
@@ -177,22 +177,14 @@ json_object *check_call(struct check *check, const struct check_document_slot *s
                         json_object *request, memories_error **error)
 {
     json_object *result = NULL;
-    union {
-        instance_document_slot *of_instance;
-        document_slot *plain;
-    } function;
-    memcpy(&function, (const char *)&check->plugin->ops + slot->offset, sizeof function);
-    if (slot->instance
-            ? call_instance_document(check->plugin, &check->environment, slot->name, function.of_instance, instance,
-                                     request, &result, error)
-            : call_document(check->plugin, &check->environment, slot->name, function.plain, request, &result, error))
+    if (call_instance_document(check->plugin, &check->environment, slot->name, instance, request, &result, error))
         return NULL;
     return result || (result = json_object_new_object()) ? result : error_null(error);
 }
 
 bool check_has_slot(const struct check *check, const struct check_document_slot *slot)
 {
-    return slot->kind == check->plugin->kind && slot_is_filled(check->plugin, slot_find(slot->kind, slot->name));
+    return slot_is_filled(check->plugin, slot_find(slot->kind, slot->name));
 }
 
 void check_try(struct check *check, const struct check_document_slot *slot, void *instance, json_object *request)

@@ -103,7 +103,6 @@ bool check_no_memory(struct check *check);
 /* The slots that take a document, so that cases can go through all of them. */
 struct check_document_slot {
     const char *name;
-    size_t offset; /* the place of the slot in the plugin's table */
     uint32_t kind;
     bool instance; /* the slot of a provider that is called with an instance */
     bool pure;

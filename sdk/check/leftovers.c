@@ -32,8 +32,7 @@ static bool remove_round(struct check *check, void *instance, const char *deploy
                                                 .outputs = outputs };
         const struct memories_operation *operations[] = { &operation };
         struct operation_answer one;
-        call_batch(check->plugin, &check->environment, "destroy", check->plugin->ops.provider.destroy, instance,
-                   operations, 1, &one, NULL);
+        call_batch(check->plugin, &check->environment, "destroy", instance, operations, 1, &one, NULL);
         operation_answer_clear(&one);
     }
     return answer != NULL;

@@ -14,17 +14,9 @@
 #define DEFAULT_TIMEOUT_S 300
 #define TRIES 6 /* for errors that may pass, if the provider does not say when to try again */
 
-static batch_slot *slot_function(const struct check *check, const char *slot)
-{
-    batch_slot *function;
-    memcpy(&function, (const char *)&check->plugin->ops + slot_find(MEMORIES_PLUGIN_PROVIDER, slot)->offset,
-           sizeof function);
-    return function;
-}
-
 bool rehearsal_can(const struct rehearsal *rehearsal, const struct object *object, const char *slot)
 {
-    return slot_function(rehearsal->check, slot) && (object->power || strcmp(slot, "power"));
+    return slot_invocation(rehearsal->check->plugin, slot).slot.any && (object->power || strcmp(slot, "power"));
 }
 
 static json_object *outputs_of(const char *key, void *user_data)
@@ -142,8 +134,8 @@ static bool send_batch(struct rehearsal *rehearsal, const struct batch_request *
     }
     rehearsal_select(rehearsal);
     memories_error *error = NULL;
-    if (good && call_batch(check->plugin, &check->environment, request->slot, slot_function(check, request->slot),
-                           rehearsal->instance, pointers, count, answers, &error))
+    if (good && call_batch(check->plugin, &check->environment, request->slot, rehearsal->instance, pointers, count,
+                           answers, &error))
         good = check_fail_error(check, request->slot, error);
     for (size_t i = 0; texts && i < count; i++) {
         free(texts[i].inputs);

@@ -48,35 +48,42 @@ static void ask(struct memories_call *call, const struct message *question, stru
         _exit(1);
 }
 
-static int64_t ask_number(struct memories_call *call, const struct message *question)
+/* For a service whose answer is a number. */
+struct question {
+    enum isolate_service service;
+    size_t index, count;
+    int64_t number, poll_after_ms;
+    const char *text, *bytes;
+    const struct memories_error_detail *detail;
+};
+
+static int32_t ask_number(struct memories_call *call, struct question question)
 {
-    AUTO_MESSAGE struct message answer = { 0 };
-    ask(call, question, &answer);
-    return message_number(&answer);
+    AUTO_MESSAGE struct message message = { 0 }, answer = { 0 };
+    message_put_number(&message, question.service);
+    message_put_number(&message, (int64_t)question.index);
+    message_put_number(&message, question.number);
+    message_put_number(&message, question.poll_after_ms);
+    message_put_text(&message, question.text);
+    message_put_bytes(&message, question.bytes, question.count);
+    wire_put(&message, &wire_detail, question.detail);
+    ask(call, &message, &answer);
+    return (int32_t)message_number(&answer);
 }
 
 static void forward_log(struct memories_call *call, int32_t level, const char *text)
 {
-    AUTO_MESSAGE struct message question = { 0 };
-    message_put_number(&question, SERVICE_LOG);
-    message_put_number(&question, level);
-    message_put_text(&question, text);
-    ask_number(call, &question);
+    ask_number(call, (struct question){ SERVICE_LOG, .number = level, .text = text });
 }
 
 static int32_t forward_fail(struct memories_call *call, const struct memories_error_detail *detail)
 {
-    AUTO_MESSAGE struct message question = { 0 };
-    message_put_number(&question, SERVICE_FAIL);
-    wire_put_detail(&question, detail);
-    return (int32_t)ask_number(call, &question);
+    return ask_number(call, (struct question){ SERVICE_FAIL, .detail = detail });
 }
 
 static int32_t forward_cancelled(struct memories_call *call)
 {
-    AUTO_MESSAGE struct message question = { 0 };
-    message_put_number(&question, SERVICE_CANCELLED);
-    return (int32_t)ask_number(call, &question);
+    return ask_number(call, (struct question){ .service = SERVICE_CANCELLED });
 }
 
 static const char *forward_secret(struct memories_call *call, const char *reference, size_t *bytes)
@@ -92,13 +99,6 @@ static const char *forward_secret(struct memories_call *call, const char *refere
     if (bytes)
         *bytes = copy ? count : 0;
     return copy ? memcpy(copy, text, count) : NULL;
-}
-
-/* Copies a text of the answer to the call's memory, where it is valid as long as the call. */
-static char *keep_answer(struct memories_call *call, struct message *answer)
-{
-    char *kept = call_host()->allocate(call, answer->length + 1);
-    return kept ? memcpy(kept, answer->bytes, answer->length) : NULL;
 }
 
 static int32_t no_memory(struct memories_call *call)
@@ -142,14 +142,14 @@ static int32_t put_request(struct memories_call *call, struct message *question,
 {
     AUTO_FREE char *bytes = NULL;
     if (!request || !MEMORIES_HAS(request, memories_http_request, next_body) || !request->next_body) {
-        wire_put_request(question, request);
+        wire_put(question, &wire_request, request);
         return 0;
     }
     struct memories_http_request whole = *request;
     int32_t code = gather(call, request, &bytes, &whole.body_bytes);
     whole.body = bytes;
     if (!code)
-        wire_put_request(question, &whole);
+        wire_put(question, &wire_request, &whole);
     return code;
 }
 
@@ -168,70 +168,43 @@ static void hand_over(const struct memories_http_request *request, struct memori
     response->body_bytes = 0;
 }
 
-static int32_t take_responses(struct memories_call *call, struct message *answer,
-                              const struct memories_http_request *const *requests, size_t count,
-                              const struct memories_http_response **responses)
+/* For host->http and host->run. Fills the array `results` with pointers to structs in the call's memory. */
+static int32_t ask_batch(struct memories_call *call, const struct message *question, const struct wire_type *type,
+                         void *results, size_t count)
 {
-    struct memories_http_response *items = call_host()->allocate(call, (count + 1) * sizeof *items);
-    char *kept = keep_answer(call, answer);
-    if (!items || !kept)
+    AUTO_MESSAGE struct message answer = { 0 };
+    if (question->failed)
         return no_memory(call);
-    struct message lasting = { .bytes = kept, .length = answer->length };
+    ask(call, question, &answer);
+    struct message lasting = { .bytes = call_allocate(call, answer.length), .length = answer.length };
+    if (!lasting.bytes)
+        return no_memory(call);
+    memcpy(lasting.bytes, answer.bytes, answer.length);
     int32_t code = (int32_t)message_number(&lasting);
-    for (size_t i = 0; !code && i < count; i++) {
-        wire_response(&lasting, &items[i], call_allocate, call);
-        if (!lasting.failed)
-            hand_over(requests[i], &items[i]);
-        responses[i] = &items[i];
-    }
-    return lasting.failed ? no_memory(call) : code;
+    if (code || !count)
+        return code;
+    size_t taken_count;
+    const void *taken = wire_take_all(&lasting, type, call, &taken_count);
+    if (!taken || taken_count != count)
+        return no_memory(call);
+    memcpy(results, taken, count * sizeof(void *));
+    return 0;
 }
 
 static int32_t forward_http(struct memories_call *call, const struct memories_http_request *const *requests,
                             size_t count, const struct memories_http_response **responses)
 {
     AUTO_MESSAGE struct message question = { 0 };
-    AUTO_MESSAGE struct message answer = { 0 };
     message_put_number(&question, SERVICE_HTTP);
     message_put_number(&question, (int64_t)count);
-    for (size_t i = 0; i < count; i++) {
-        int32_t code = put_request(call, &question, requests[i]);
-        if (code)
-            return code;
-    }
-    if (question.failed)
-        return no_memory(call);
-    ask(call, &question, &answer);
-    return take_responses(call, &answer, requests, count, responses);
-}
-
-/* For wire_command. */
-static void put_command(struct message *message, const struct memories_command *command)
-{
-    bool is_whole = command && MEMORIES_HAS(command, memories_command, service);
-    message_put_number(message, is_whole);
-    if (!is_whole)
-        return;
-    message_put_number(message, command->timeout_ms);
-    message_put_number(message, command->max_output_bytes);
-    message_put_text(message, command->node);
-    wire_put_texts(message, command->words);
-    message_put_bytes(message, command->input, command->input_bytes);
-    message_put_text(message, command->service);
-}
-
-/* From wire_put_result. */
-static void take_result(struct message *message, struct memories_command_result *result)
-{
-    size_t output_bytes;
-    *result = (struct memories_command_result){ .size = sizeof *result };
-    result->exit_code = (int32_t)message_number(message);
-    result->error_code = (int32_t)message_number(message);
-    result->reached = (uint32_t)message_number(message);
-    result->output = message_bytes(message, &output_bytes);
-    result->output_bytes = (uint32_t)output_bytes;
-    result->messages = message_text(message);
-    result->error = message_text(message);
+    int32_t code = 0;
+    for (size_t i = 0; !code && i < count; i++)
+        code = put_request(call, &question, requests[i]);
+    if (!code)
+        code = ask_batch(call, &question, &wire_response, responses, count);
+    for (size_t i = 0; !code && i < count; i++)
+        hand_over(requests[i], (struct memories_http_response *)responses[i]);
+    return code;
 }
 
 /* The commands are children of the core, which ends them in time even if this process crashes. */
@@ -239,72 +212,37 @@ static int32_t forward_run(struct memories_call *call, const struct memories_com
                            const struct memories_command_result **results)
 {
     AUTO_MESSAGE struct message question = { 0 };
-    AUTO_MESSAGE struct message answer = { 0 };
     message_put_number(&question, SERVICE_RUN);
-    message_put_number(&question, (int64_t)count);
-    for (size_t i = 0; i < count; i++)
-        put_command(&question, commands[i]);
-    struct memories_command_result *items = call_host()->allocate(call, count * sizeof *items);
-    if (question.failed || !items)
-        return no_memory(call);
-    ask(call, &question, &answer);
-    struct message lasting = { .bytes = keep_answer(call, &answer), .length = answer.length };
-    if (!lasting.bytes)
-        return no_memory(call);
-    int32_t code = (int32_t)message_number(&lasting);
-    for (size_t i = 0; !code && i < count; i++) {
-        take_result(&lasting, &items[i]);
-        results[i] = &items[i];
-    }
-    return lasting.failed ? no_memory(call) : code;
+    wire_put_all(&question, &wire_command, commands, count);
+    return ask_batch(call, &question, &wire_result, results, count);
 }
 
 static int32_t forward_result(struct memories_call *call, const char *json)
 {
-    AUTO_MESSAGE struct message question = { 0 };
-    message_put_number(&question, SERVICE_RESULT);
-    message_put_text(&question, json);
-    return (int32_t)ask_number(call, &question);
+    return ask_number(call, (struct question){ SERVICE_RESULT, .text = json });
 }
 
 static int32_t forward_stream(struct memories_call *call, const char *node, const char *bytes, size_t count)
 {
-    AUTO_MESSAGE struct message question = { 0 };
-    message_put_number(&question, SERVICE_STREAM);
-    message_put_text(&question, node);
-    message_put_bytes(&question, bytes, count);
-    return (int32_t)ask_number(call, &question);
+    return ask_number(call, (struct question){ SERVICE_STREAM, .text = node, .bytes = bytes, .count = count });
 }
 
 static int32_t forward_operation_result(struct memories_call *call, size_t index, uint32_t state, const char *outputs,
                                         uint32_t poll_after_ms)
 {
-    AUTO_MESSAGE struct message question = { 0 };
-    message_put_number(&question, SERVICE_OPERATION_RESULT);
-    message_put_number(&question, (int64_t)index);
-    message_put_number(&question, state);
-    message_put_text(&question, outputs);
-    message_put_number(&question, poll_after_ms);
-    return (int32_t)ask_number(call, &question);
+    return ask_number(call, (struct question){ SERVICE_OPERATION_RESULT, index, .number = state, .text = outputs,
+                                               .poll_after_ms = poll_after_ms });
 }
 
 static int32_t forward_operation_failed(struct memories_call *call, size_t index,
                                         const struct memories_error_detail *detail)
 {
-    AUTO_MESSAGE struct message question = { 0 };
-    message_put_number(&question, SERVICE_OPERATION_FAILED);
-    message_put_number(&question, (int64_t)index);
-    wire_put_detail(&question, detail);
-    return (int32_t)ask_number(call, &question);
+    return ask_number(call, (struct question){ SERVICE_OPERATION_FAILED, index, .detail = detail });
 }
 
 static void forward_progress(struct memories_call *call, size_t index, const char *text)
 {
-    AUTO_MESSAGE struct message question = { 0 };
-    message_put_number(&question, SERVICE_PROGRESS);
-    message_put_number(&question, (int64_t)index);
-    message_put_text(&question, text);
-    ask_number(call, &question);
+    ask_number(call, (struct question){ SERVICE_PROGRESS, index, .text = text });
 }
 
 /* main adds the services that need no core. */
@@ -328,52 +266,21 @@ _Static_assert(sizeof forward_host == offsetof(struct memories_host, run) + size
 
 /* ---- Calls ------------------------------------------------------------------------------------------------------- */
 
-/* Stores the slot's function. All members of the union have the same address. */
-static void take_function(struct invocation *invocation, const struct slot *slot)
-{
-    memcpy(&invocation->slot, (const char *)&plugin->ops + slot->offset, sizeof(void (*)(void)));
-}
-
-static bool take_operations(struct message *message, struct served_call *served, struct invocation *invocation)
-{
-    int64_t count = message_number(message);
-    struct memories_operation *operations =
-        count >= 0 && count <= WIRE_COUNT_MAX
-            ? call_host()->allocate(&served->call, ((size_t)count + 1) * sizeof *operations)
-            : NULL;
-    const struct memories_operation **pointers =
-        operations ? call_host()->allocate(&served->call, ((size_t)count + 1) * sizeof *pointers) : NULL;
-    if (!pointers)
-        return false;
-    for (int64_t i = 0; i < count; i++) {
-        wire_operation(message, &operations[i]);
-        pointers[i] = &operations[i];
-    }
-    invocation->operations = pointers;
-    invocation->count = (size_t)count;
-    return !message->failed;
-}
-
 static void run_call(struct served_call *served, struct message *request)
 {
     const struct decorator innermost = { NULL, NULL };
     const char *name = message_text(request);
-    void *instance = (void *)(intptr_t)message_number(request),
-         *opened = NULL; // NOLINT: the core gives back what it got
-    const struct slot *slot = name ? slot_find(plugin->kind, name) : NULL;
-    if (!slot || !slot_is_filled(plugin, slot))
+    struct invocation invocation = slot_invocation(plugin, name ? name : "");
+    if (!invocation.slot.any)
         _exit(1);
-    served->call.slot = slot->name;
-    struct invocation invocation = { .shape = slot->shape,
-                                     .slot_name = slot->name,
-                                     .host = &forward_host,
-                                     .instance = instance,
-                                     .opened = &opened,
-                                     .request = message_text(request) };
-    take_function(&invocation, slot);
-    int32_t code = take_operations(request, served, &invocation)
-                       ? decorator_pass(&innermost, &invocation, &served->call)
-                       : MEMORIES_NO_MEMORY;
+    void *opened = NULL;
+    served->call.slot = name;
+    invocation.host = &forward_host;
+    invocation.opened = &opened;
+    invocation.instance = (void *)(intptr_t)message_number(request); // NOLINT: the core gives back what it got
+    invocation.request = message_text(request);
+    invocation.operations = wire_take_all(request, &wire_operation, &served->call, &invocation.count);
+    int32_t code = request->failed ? MEMORIES_NO_MEMORY : decorator_pass(&innermost, &invocation, &served->call);
     AUTO_MESSAGE struct message answer = { 0 };
     message_put_number(&answer, SERVICE_RETURN);
     message_put_number(&answer, code);
@@ -418,7 +325,6 @@ static void begin_call(int fd)
 
 static void put_plugin(struct message *hello)
 {
-    int64_t count = 0;
     message_put_number(hello, plugin->kind);
     message_put_number(hello, plugin->abi_major);
     message_put_number(hello, plugin->abi_minor);
@@ -429,11 +335,7 @@ static void put_plugin(struct message *hello)
     message_put_text(hello, plugin->licence);
     message_put_text(hello, plugin->homepage);
     for (size_t i = 0; i < loader_slot_count; i++)
-        count += loader_slots[i].kind == plugin->kind && slot_is_filled(plugin, &loader_slots[i]);
-    message_put_number(hello, count);
-    for (size_t i = 0; i < loader_slot_count; i++)
-        if (loader_slots[i].kind == plugin->kind && slot_is_filled(plugin, &loader_slots[i]))
-            message_put_text(hello, loader_slots[i].name);
+        message_put_number(hello, slot_is_filled(plugin, &loader_slots[i]));
 }
 
 static int say_hello(const char *path)

@@ -275,9 +275,7 @@ int memories_autoscale(memories_context *context, const char *id, const struct m
 {
     struct loop loop = { .context = context, .id = id, .options = MEMORIES_AUTOSCALE_OPTIONS_INIT };
     context_begin(context);
-    if (argument_options(&loop.options, sizeof loop.options,
-                         ARGUMENT_BYTES(struct memories_autoscale_options, user_data), options,
-                         "memories_autoscale_options", error) ||
+    if (ARGUMENT_OPTIONS(memories_autoscale_options, user_data, &loop.options, options, error) ||
         argument_flags(loop.options.flags, MEMORIES_AUTOSCALE_ONCE | MEMORIES_AUTOSCALE_DRY_RUN, error))
         return MEMORIES_INVALID;
     loop.is_dry_run = loop.options.flags & MEMORIES_AUTOSCALE_DRY_RUN;

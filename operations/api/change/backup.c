@@ -160,8 +160,7 @@ char *memories_backup(memories_context *context, const char *id, const char *fil
 {
     struct memories_backup_options known = MEMORIES_BACKUP_OPTIONS_INIT;
     if (argument_given(file, "file", error) ||
-        argument_options(&known, sizeof known, ARGUMENT_BYTES(struct memories_backup_options, flags), options,
-                         "memories_backup_options", error) ||
+        ARGUMENT_OPTIONS(memories_backup_options, flags, &known, options, error) ||
         argument_flags(known.flags, MEMORIES_ALLOW_DATA_LOSS | MEMORIES_BACKUP_NAME_BY_CONTENT | MEMORIES_FROM_CACHE,
                        error) ||
         context_begin_change(context, known.flags & MEMORIES_FROM_CACHE, MEMORIES_FROM_CACHE, error))

@@ -49,8 +49,7 @@ static int check_arguments(memories_context *context, const char *source,
 {
     context_begin(context);
     return context_check(context, error) || argument_given(source, "source", error) ||
-           argument_options(known, sizeof *known, ARGUMENT_BYTES(struct memories_archive_options, flags), options,
-                            "memories_archive_options", error) ||
+           ARGUMENT_OPTIONS(memories_archive_options, flags, known, options, error) ||
            argument_flags(known->flags, 0, error);
 }
 

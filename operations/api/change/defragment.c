@@ -30,7 +30,6 @@ static int take_steps(struct session *session, uint32_t flags, json_object **ans
     if (request && flags & MEMORIES_DEFRAGMENT_KEEP_REVISIONS && json_set_bool(request, "keep_revisions", true))
         return error_no_memory(error);
     const struct session_steps steps = { .slot_name = "converge",
-                                         .slot = session->topology->ops.topology.converge,
                                          .request = request,
                                          .doing = "defragmenting the nodes one at a time",
                                          .too_late = "was not defragmented" };

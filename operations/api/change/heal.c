@@ -124,9 +124,7 @@ static int healing_open(struct healing *healing, memories_context *context, cons
                         const struct memories_heal_options *given, uint32_t flags, memories_error **error)
 {
     healing->options = memories_heal_options_init();
-    if (argument_options(&healing->options, sizeof healing->options,
-                         ARGUMENT_BYTES(struct memories_heal_options, force_new_cluster), given,
-                         "memories_heal_options", error) ||
+    if (ARGUMENT_OPTIONS(memories_heal_options, force_new_cluster, &healing->options, given, error) ||
         argument_flags(healing->options.flags, MEMORIES_HEAL_NEW_DISKS, error))
         return MEMORIES_INVALID;
     const char *const *nodes = healing->options.nodes;

@@ -115,8 +115,7 @@ memories_deployment *memories_restart(memories_context *context, const char *id,
 {
     struct memories_restart_options options = MEMORIES_RESTART_OPTIONS_INIT;
     if (context_begin_change(context, flags, MEMORIES_FROM_CACHE, error) ||
-        argument_options(&options, sizeof options, ARGUMENT_BYTES(struct memories_restart_options, nodes), given,
-                         "memories_restart_options", error) ||
+        ARGUMENT_OPTIONS(memories_restart_options, nodes, &options, given, error) ||
         check_options(&options, flags, error))
         return NULL;
     AUTO_SESSION struct session *session = session_find(context, id, error);

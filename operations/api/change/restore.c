@@ -176,8 +176,7 @@ static memories_deployment *restore(memories_context *context, const char *id, c
     context_begin_writing(context);
     PACKING(context, PACK_TO_KEEP);
     if ((!given && argument_given(path, "file", error)) ||
-        argument_options(&known, sizeof known, ARGUMENT_BYTES(struct memories_restore_options, flags), options,
-                         "memories_restore_options", error) ||
+        ARGUMENT_OPTIONS(memories_restore_options, flags, &known, options, error) ||
         argument_flags(known.flags, MEMORIES_NO_WAIT, error))
         return NULL;
     AUTO_SESSION struct session *session = session_find(context, id, error);

@@ -169,8 +169,7 @@ memories_deployment *memories_rotate(memories_context *context, const char *id,
 {
     struct memories_rotate_options options = MEMORIES_ROTATE_OPTIONS_INIT;
     if (context_begin_change(context, flags, 0, error) ||
-        argument_options(&options, sizeof options, ARGUMENT_BYTES(struct memories_rotate_options, flags), given,
-                         "memories_rotate_options", error) ||
+        ARGUMENT_OPTIONS(memories_rotate_options, flags, &options, given, error) ||
         argument_flags(options.flags, MEMORIES_ROTATE_AUTHORITY | MEMORIES_ROTATE_PASSWORDS | MEMORIES_ROTATE_CUT_OFF,
                        error))
         return NULL;

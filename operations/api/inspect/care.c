@@ -93,9 +93,7 @@ int memories_context_set_purpose(memories_context *context, const struct memorie
                                  memories_error **error)
 {
     struct memories_purpose purpose = MEMORIES_PURPOSE_INIT;
-    if (context_check(context, error) ||
-        argument_options(&purpose, sizeof purpose, ARGUMENT_BYTES(struct memories_purpose, revision), given,
-                         "memories_purpose", error) ||
+    if (context_check(context, error) || ARGUMENT_OPTIONS(memories_purpose, revision, &purpose, given, error) ||
         argument_flags(purpose.flags, 0, error))
         return MEMORIES_INVALID;
     json_object *remark = given ? remark_new(purpose.program, purpose.reason, "reason", error) : NULL;

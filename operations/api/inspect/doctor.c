@@ -36,8 +36,7 @@ static json_object *examine(struct provider_questions *questions, memories_error
         json_set_int(request, "version", 1) || architecture_tell_lacking(request) || !file ||
         add_check(checks, "plugin", "ok", file, NULL))
         return error_null(error);
-    call_instance_report(provider, &questions->environment, "doctor", provider->ops.provider.doctor,
-                         questions->instance, request, &report, &problem);
+    call_instance_report(provider, &questions->environment, "doctor", questions->instance, request, &report, &problem);
     if (json_add_all(checks, json_get_array(report, "checks")) ||
         (problem && add_failure(checks, provider->name, problem)) ||
         json_set_bool(result, "well", !json_find(checks, "status", "failed")))

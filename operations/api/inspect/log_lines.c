@@ -280,8 +280,7 @@ static int read_bound(const char *text, const char *name, int64_t *time_ms, memo
 static int read_options(struct log_request *wanted, const struct memories_log_options *given, memories_error **error)
 {
     struct memories_log_options options = MEMORIES_LOG_OPTIONS_INIT;
-    if (argument_options(&options, sizeof options, ARGUMENT_BYTES(struct memories_log_options, until), given,
-                         "memories_log_options", error) ||
+    if (ARGUMENT_OPTIONS(memories_log_options, until, &options, given, error) ||
         argument_flags(options.flags, MEMORIES_LOG_FOLLOW | MEMORIES_LOG_CONSOLE, error))
         return MEMORIES_INVALID;
     *wanted = (struct log_request){ .node = options.node,

@@ -99,8 +99,7 @@ static json_object *ask(struct session *session, json_object *names, json_object
         json_set_int(request, "period_s", range->period_s) || json_set(request, "resources", json_ref(resources)))
         return error_null(error);
     json_object *answer = NULL;
-    if (call_instance_question(provider, &session->environment, "metrics", provider->ops.provider.metrics,
-                               session->instance, request, &answer, error))
+    if (call_instance_question(provider, &session->environment, "metrics", session->instance, request, &answer, error))
         return NULL;
     return answer;
 }

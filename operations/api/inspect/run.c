@@ -71,7 +71,7 @@ static bool needs_account(json_object *node, const char *service)
 static int read_options(struct memories_exec_options *options, const struct memories_exec_options *given,
                         memories_error **error)
 {
-    return argument_options(options, sizeof *options, ARGUMENT_BYTES(struct memories_exec_options, command), given,
+    return argument_options(options, sizeof *options, END_OF(memories_exec_options, command), given,
                             "struct memories_exec_options", error) ||
            argument_flags(options->flags, MEMORIES_EXEC_INPUT | MEMORIES_EXEC_TERMINAL, error);
 }
@@ -171,7 +171,7 @@ static int run(memories_context *context, const char *id, const struct memories_
     struct memories_exec_options options = MEMORIES_EXEC_OPTIONS_INIT;
     struct memories_streams streams = MEMORIES_STREAMS_INIT;
     if (read_options(&options, given, error) ||
-        argument_options(&streams, sizeof streams, ARGUMENT_BYTES(struct memories_streams, user_data), given_streams,
+        argument_options(&streams, sizeof streams, END_OF(memories_streams, user_data), given_streams,
                          "struct memories_streams", error) ||
         argument_flags(streams.flags, 0, error) ||
         (streams.input_bytes && argument_given(streams.input, "input", error)))

@@ -154,8 +154,7 @@ static int read_files(struct shelf *shelf, memories_error **error)
 /* Then only the archive's programs can log in. */
 static bool has_own_keys(const char *source, const struct memories_archive_options *options)
 {
-    return path_is_url(source) && options && options->size >= ARGUMENT_BYTES(struct memories_archive_options, keys) &&
-           options->keys;
+    return path_is_url(source) && options && options->size >= END_OF(memories_archive_options, keys) && options->keys;
 }
 
 /* Who has only backups need not have the archive's programs, nor a place that these can reach. */

@@ -235,7 +235,7 @@ char *memories_init(memories_context *context, const char *directory, const stru
 {
     struct memories_init_options options = MEMORIES_INIT_OPTIONS_INIT;
     if (context_check(context, error) || argument_given(directory, "directory", error) ||
-        argument_options(&options, sizeof options, ARGUMENT_BYTES(struct memories_init_options, assignments), given,
+        argument_options(&options, sizeof options, END_OF(memories_init_options, assignments), given,
                          "struct memories_init_options", error) ||
         argument_flags(options.flags, 0, error))
         return NULL;

@@ -375,9 +375,7 @@ char *memories_trial(memories_context *context, const memories_config *given,
 {
     struct memories_trial_options known = MEMORIES_TRIAL_OPTIONS_INIT;
     context_begin(context);
-    if (context_check(context, error) ||
-        argument_options(&known, sizeof known, ARGUMENT_BYTES(struct memories_trial_options, flags), options,
-                         "memories_trial_options", error) ||
+    if (context_check(context, error) || ARGUMENT_OPTIONS(memories_trial_options, flags, &known, options, error) ||
         argument_flags(known.flags, MEMORIES_TRIAL_DRY_RUN, error))
         return NULL;
     struct trial_target target = { 0 };

@@ -36,7 +36,6 @@ static json_object *ask_way(struct rehearsal *rehearsal, const struct object *no
                             const char *script, const char *service)
 {
     struct check *check = rehearsal->check;
-    const struct memories_provider_ops *ops = &check->plugin->ops.provider;
     AUTO_JSON json_object
         *answer = NULL,
         *request = json_tokener_parse(
@@ -48,9 +47,8 @@ static json_object *ask_way(struct rehearsal *rehearsal, const struct object *no
         json_set(resource, "outputs", json_ref(node->outputs)) || json_add_string(command, script) ||
         json_add_string(command, AWKWARD) || json_set_optional_string(request, "service", service))
         check_no_memory(check);
-    else if (call_instance_document(check->plugin, &check->environment, slot,
-                                    strcmp(slot, "enter") ? ops->tunnel : ops->enter, rehearsal->instance, request,
-                                    &answer, &error) == MEMORIES_UNSUPPORTED)
+    else if (call_instance_document(check->plugin, &check->environment, slot, rehearsal->instance, request, &answer,
+                                    &error) == MEMORIES_UNSUPPORTED)
         check_not_applicable(check, "with this configuration nobody can log in");
     else if (error)
         check_judge_error(check, slot, STEAL(error));

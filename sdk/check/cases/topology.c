@@ -294,8 +294,7 @@ static bool restores(struct scene *scene, const char *file, const char *director
             json_set_format(json_ensure_object(targets, json_get_string(node, "name")), place, "%s/%08x", directory,
                             arc4random());
     json_fill(request, JSON_TEXT("file", file), JSON_TEXT("token", "0123456789abcdef"));
-    call_document(check->plugin, &check->environment, "restore", check->plugin->ops.topology.restore, request, NULL,
-                  &error);
+    call_document(check->plugin, &check->environment, "restore", request, NULL, &error);
     if (!plugin_is_program(check->plugin->path) || !access(directory, F_OK)) /* an exception does refuse the rest */
         check_refusal(check, "restore", error);
     return !error && json_first_entry(targets) && !json_get_bool(check->plugin->description, "live_data", false);

@@ -8,6 +8,7 @@
 #define SDK_CHECK_GUARD_H
 
 #include "core/loader/decorator.h"
+#include "core/loader/isolate_wire.h"
 
 /* Memory for `bytes`, all zero. what: its name for the report, such as "the request" (a constant). Accesses up to align
  * - 1 bytes after its end may not be noticed. NULL without memory. May be called from several threads. */
@@ -35,10 +36,7 @@ int32_t lend_and_pass(const struct decorator *decorator, const struct invocation
 /* memory: from guard_new. */
 void *lend(const struct memories_call *call, void *memory);
 char *lend_text(const struct memories_call *call, const char *text, const char *what);
-const struct memories_http_response *lend_response(struct memories_call *call,
-                                                   const struct memories_http_response *response);
-const struct memories_command_result *lend_result(struct memories_call *call,
-                                                  const struct memories_command_result *result);
+void *lend_struct(const struct memories_call *call, const struct wire_type *type, const void *value, const char *what);
 
 /* ---- purity.c: keeps a pure slot from looking outside: at files, the network, other processes, or the time ----
  *

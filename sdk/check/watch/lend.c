@@ -51,39 +51,17 @@ static void take_back(const struct memories_call *call)
     }
 }
 
-const struct memories_http_response *lend_response(struct memories_call *call,
-                                                   const struct memories_http_response *response)
+void *lend_struct(const struct memories_call *call, const struct wire_type *type, const void *value, const char *what)
 {
-    static const char what[] = "an HTTP response that host->http had given";
-    struct memories_http_response copy = *response;
-    copy.body = lend_text(call, response->body, what);
-    copy.error = lend_text(call, response->error, what);
-    copy.request_id = lend_text(call, response->request_id, what);
-    return lend_bytes(call, &copy, sizeof copy, what);
-}
-
-const struct memories_command_result *lend_result(struct memories_call *call,
-                                                  const struct memories_command_result *result)
-{
-    static const char what[] = "a result that host->run had given";
-    struct memories_command_result copy = *result;
-    copy.output = lend_bytes(call, result->output, (size_t)result->output_bytes + 1, what);
-    copy.messages = lend_text(call, result->messages, what);
-    copy.error = lend_text(call, result->error, what);
-    return lend_bytes(call, &copy, sizeof copy, what);
-}
-
-static const struct memories_operation *lend_operation(const struct memories_call *call,
-                                                       const struct memories_operation *operation)
-{
-    static const char what[] = "an operation of a batch";
-    struct memories_operation copy = *operation;
-    copy.key = lend_text(call, operation->key, what);
-    copy.type = lend_text(call, operation->type, what);
-    copy.token = lend_text(call, operation->token, what);
-    copy.inputs = lend_text(call, operation->inputs, what);
-    copy.outputs = lend_text(call, operation->outputs, what);
-    return lend_bytes(call, &copy, sizeof copy, what);
+    void *copy = lend_bytes(call, value, type->size, what);
+    if (!copy)
+        return NULL;
+    for (const size_t *at = type->texts; *at; at++)
+        WIRE_FIELD(const char *, copy, *at) = lend_text(call, WIRE_FIELD(const char *, value, *at), what);
+    const char **body = &WIRE_FIELD(const char *, copy, type->body.bytes);
+    if (type->body.bytes && *body)
+        *body = lend_bytes(call, *body, (size_t)WIRE_FIELD(uint32_t, value, type->body.count) + 1, what);
+    return copy;
 }
 
 static const struct memories_operation *const *lend_operations(const struct memories_call *call,
@@ -92,7 +70,7 @@ static const struct memories_operation *const *lend_operations(const struct memo
     const struct memories_operation **copies =
         lend(call, guard_new((invocation->count + 1) * sizeof *copies, sizeof(void *), "the array of operations"));
     for (size_t i = 0; copies && i < invocation->count; i++) {
-        copies[i] = lend_operation(call, invocation->operations[i]);
+        copies[i] = lend_struct(call, &wire_operation, invocation->operations[i], "an operation of a batch");
         if (!copies[i])
             return NULL;
     }

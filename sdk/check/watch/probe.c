@@ -11,6 +11,7 @@
 
 #include "common/base/buffer.h"
 #include "common/base/condition.h"
+#include "core/base/argument.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
 #include "core/loader/call_object.h"
@@ -250,7 +251,8 @@ static int32_t probe_http(struct memories_call *call, const struct memories_http
         if (answer && !(responses[i] = canned_response(call, answer)))
             return MEMORIES_NO_MEMORY;
         watch_exchange(call, requests[i], responses[i]->status);
-        if (probe.lend && !(responses[i] = lend_response(call, responses[i])))
+        if (probe.lend && !(responses[i] = lend_struct(call, &wire_response, responses[i],
+                                                       "an HTTP response that host->http had given")))
             return MEMORIES_NO_MEMORY;
     }
     return code;
@@ -308,7 +310,8 @@ static int32_t probe_run(struct memories_call *call, const struct memories_comma
         if (answer && !(results[i] = canned_result(call, answer)))
             return MEMORIES_NO_MEMORY;
         watch_command(call, commands[i], results[i]->exit_code);
-        if (probe.lend && !(results[i] = lend_result(call, results[i])))
+        if (probe.lend &&
+            !(results[i] = lend_struct(call, &wire_result, results[i], "a result that host->run had given")))
             return MEMORIES_NO_MEMORY;
     }
     return code;
@@ -364,11 +367,12 @@ static void probe_release(struct memories_call *call, const void *first)
 }
 
 /* The end of the host's table in each minor version of the ABI that has appended something. */
-#define END_OF(field) (offsetof(struct memories_host, field) + sizeof(((struct memories_host *)0)->field))
 static const struct {
     uint32_t minor;
     size_t bytes;
-} host_ends[] = { { 0, END_OF(progress) }, { 2, END_OF(release) }, { 3, END_OF(run) } };
+} host_ends[] = { { 0, END_OF(memories_host, progress) },
+                  { 2, END_OF(memories_host, release) },
+                  { 3, END_OF(memories_host, run) } };
 
 /* The table as a core with this `minor` had it. Nothing after its end can be read. */
 static const struct memories_host *old_table(const struct memories_host *table, uint32_t minor)

@@ -77,8 +77,8 @@ static void reconcile(json_object *desired, size_t count)
     for (size_t i = 0; i < count; i++)
         ck_assert_str_eq(json_get_string(json_at(recorded, i), "state"), "ready");
     AUTO_JSON json_object *request = json_parse("{\"version\": 1, \"deployment\": \"" ID "\"}", "", NULL);
-    REQUIRE(!call_instance_document(engine.provider, &environment, "discover", engine.provider->ops.provider.discover,
-                                    engine.instance, request, &found, &error));
+    REQUIRE(
+        !call_instance_document(engine.provider, &environment, "discover", engine.instance, request, &found, &error));
     ck_assert_uint_eq(json_count(json_get(found, "resources")), count);
 }
 

@@ -58,8 +58,8 @@ static void teardown(void)
 }
 
 /* One operation as a batch of one; the answer is the caller's to clear. */
-static struct operation_answer operate(const char *name, batch_slot *slot, const char *key, const char *token,
-                                       const char *outputs, uint32_t power_on)
+static struct operation_answer operate(const char *name, const char *key, const char *token, const char *outputs,
+                                       uint32_t power_on)
 {
     struct memories_operation operation = { .size = sizeof operation,
                                             .key = key,
@@ -70,18 +70,18 @@ static struct operation_answer operate(const char *name, batch_slot *slot, const
                                             .power_on = power_on };
     const struct memories_operation *operations[] = { &operation };
     struct operation_answer answer;
-    ck_assert_int_eq(call_batch(provider, NULL, name, slot, instance, operations, 1, &answer, NULL), 0);
+    ck_assert_int_eq(call_batch(provider, NULL, name, instance, operations, 1, &answer, NULL), 0);
     return answer;
 }
 
 static struct operation_answer create(const char *key, const char *token)
 {
-    return operate("create", provider->ops.provider.create, key, token, NULL, 1);
+    return operate("create", key, token, NULL, 1);
 }
 
 static struct operation_answer read_by(const char *key, const char *token, const char *outputs)
 {
-    return operate("read", provider->ops.provider.read, key, token, outputs, 0);
+    return operate("read", key, token, outputs, 0);
 }
 
 static size_t discovered(const char *deployment)
@@ -90,9 +90,7 @@ static size_t discovered(const char *deployment)
     AUTO_FREE char *text = deployment ? text_format("{\"version\": 1, \"deployment\": \"%s\"}", deployment)
                                       : strdup("{\"version\": 1, \"deployment\": null}");
     AUTO_JSON json_object *request = parse(text);
-    ck_assert_int_eq(call_instance_document(provider, NULL, "discover", provider->ops.provider.discover, instance,
-                                            request, &result, NULL),
-                     0);
+    ck_assert_int_eq(call_instance_document(provider, NULL, "discover", instance, request, &result, NULL), 0);
     return json_count(json_get(result, "resources"));
 }
 
@@ -143,12 +141,11 @@ START_TEST(power_and_destroy)
 {
     open_instance("d1", "{}");
     assert_state(create("node/node1", "t1"), MEMORIES_STATE_READY);
-    assert_state(operate("power", provider->ops.provider.power, "node/node1", "t1", NULL, 0), MEMORIES_STATE_STOPPED);
+    assert_state(operate("power", "node/node1", "t1", NULL, 0), MEMORIES_STATE_STOPPED);
     assert_state(read_by("node/node1", "t1", NULL), MEMORIES_STATE_STOPPED);
-    assert_state(operate("power", provider->ops.provider.power, "node/node1", "t1", NULL, 1), MEMORIES_STATE_READY);
+    assert_state(operate("power", "node/node1", "t1", NULL, 1), MEMORIES_STATE_READY);
     for (int twice = 0; twice < 2; twice++)
-        assert_state(operate("destroy", provider->ops.provider.destroy, "node/node1", "t1", NULL, 0),
-                     MEMORIES_STATE_ABSENT);
+        assert_state(operate("destroy", "node/node1", "t1", NULL, 0), MEMORIES_STATE_ABSENT);
     AUTO_FREE char *file = text_format("%s/fake/d1.json", state_dir);
     ck_assert_int_eq(access(file, F_OK), -1);
 }
@@ -218,15 +215,11 @@ START_TEST(keeps_addresses_that_were_chosen)
     open_instance("d1", "{}");
     AUTO_JSON json_object *request = parse("{\"version\": 1, \"deployment\": \"d1\", \"choices\": null,"
                                            " \"spec\": {\"nodes\": [{\"name\": \"a\"}, {\"name\": \"b\"}]}}");
-    ck_assert_int_eq(call_instance_document(provider, NULL, "prepare", provider->ops.provider.prepare, instance,
-                                            request, &first, NULL),
-                     0);
+    ck_assert_int_eq(call_instance_document(provider, NULL, "prepare", instance, request, &first, NULL), 0);
     AUTO_JSON json_object *grown = parse("{\"version\": 1, \"deployment\": \"d1\","
                                          " \"spec\": {\"nodes\": [{\"name\": \"c\"}, {\"name\": \"b\"}]}}");
     json_set(grown, "choices", json_ref(json_get(first, "choices")));
-    ck_assert_int_eq(call_instance_document(provider, NULL, "prepare", provider->ops.provider.prepare, instance, grown,
-                                            &second, NULL),
-                     0);
+    ck_assert_int_eq(call_instance_document(provider, NULL, "prepare", instance, grown, &second, NULL), 0);
     json_object *before = json_get(json_get(first, "choices"), "nodes"), *after = json_get(json_get(second, "choices"), "nodes");
     ck_assert_str_eq(json_get_string(json_get(before, "b"), "address"), "10.99.0.2");
     ck_assert(json_equal(json_get(before, "b"), json_get(after, "b")));

@@ -189,7 +189,7 @@ static int32_t sends_a_short_request(struct memories_call *call, const char *req
     return send_one(call, NULL, 12);
 }
 
-#define DEFECT "the plugin provider test is defective: slot plan "
+#define DEFECT "the plugin provider test is defective: slot lower "
 
 static const struct {
     document_slot *slot;
@@ -210,44 +210,57 @@ static const struct {
     { reports_a_good_code, MEMORIES_INTERNAL,
       DEFECT "reported an error with code 0, which is not an error code of memories/plugin.h (message: odd)" },
     { answers_outside_a_batch, MEMORIES_INTERNAL, DEFECT "answered for operation 0 of 0" },
-    { uses_another_identity, MEMORIES_INTERNAL,
-      DEFECT "sent HTTP request 0 without an identity that plugin.h names" },
+    { uses_another_identity, MEMORIES_INTERNAL, DEFECT "sent HTTP request 0 without an identity that plugin.h names" },
     { sends_a_short_request, MEMORIES_INTERNAL,
       DEFECT "sent HTTP request 0 without a complete struct memories_http_request" },
     { runs_out_of_memory, MEMORIES_NO_MEMORY, "out of memory" },
     { fails, MEMORIES_QUOTA, "no more machines" },
     { asks_for_a_secret, MEMORIES_NOT_FOUND, "there is no secret secret:client/key: this call has no deployment" },
     { asks_for_no_secret, MEMORIES_INTERNAL, DEFECT "asked for a secret without saying which" },
-    { uses_http, MEMORIES_UNSUPPORTED, "slot plan may not use HTTP" },
+    { uses_http, MEMORIES_UNSUPPORTED, "slot lower may not use HTTP" },
     { uses_the_identity, MEMORIES_NOT_FOUND, "there is no identity \"deployment\": this call has no deployment" },
-    { NULL, MEMORIES_UNSUPPORTED, "provider test can't do this: it has no slot plan" },
+    { NULL, MEMORIES_UNSUPPORTED, "provider test can't do this: it has no slot lower" },
 };
 
-static int run_plan(const struct call_environment *environment, document_slot *slot, json_object **result,
+static int32_t call_instance(void *instance, struct memories_call *call, const char *request)
+{
+    return (*(document_slot **)instance)(call, request);
+}
+
+/* Calls a function as the plugin's slot `lower`. */
+static int lower(const struct call_environment *environment, document_slot *slot, json_object *request,
+                 json_object **result, memories_error **error)
+{
+    struct plugin with_slot = plugin;
+    with_slot.ops.provider.lower = slot ? call_instance : NULL;
+    return call_instance_document(&with_slot, environment, "lower", &slot, request, result, error);
+}
+
+static int run_lower(const struct call_environment *environment, document_slot *slot, json_object **result,
                     memories_error **error)
 {
     AUTO_JSON json_object *request = json_parse("{\"question\": [1, \"two\"]}", "request", NULL);
-    return call_document(&plugin, environment, "plan", slot, request, result, error);
+    return lower(environment, slot, request, result, error);
 }
 
 START_TEST(failures)
 {
     AUTO_ERROR memories_error *error = NULL;
     json_object *result = NULL;
-    int code = run_plan(NULL, failing[_i].slot, &result, &error);
+    int code = run_lower(NULL, failing[_i].slot, &result, &error);
     ck_assert_str_eq(memories_error_message(error), failing[_i].message);
     ck_assert_int_eq(code, failing[_i].code);
     ck_assert_int_eq(memories_error_code(error), failing[_i].code);
     ck_assert_ptr_null(result);
     /* Nobody has to want the error. */
-    ck_assert_int_eq(run_plan(NULL, failing[_i].slot, NULL, NULL), failing[_i].code);
+    ck_assert_int_eq(run_lower(NULL, failing[_i].slot, NULL, NULL), failing[_i].code);
 }
 END_TEST
 
 START_TEST(defects_name_file_and_next_step)
 {
     AUTO_ERROR memories_error *error = NULL;
-    run_plan(NULL, fails_silently, NULL, &error);
+    run_lower(NULL, fails_silently, NULL, &error);
     ck_assert_str_eq(memories_error_where(error), "/plugins/provider-test.so");
     ck_assert_str_eq(memories_error_hint(error), "report this to the plugin's author: https://example.org/; the "
                                                  "configuration is not at fault");
@@ -257,7 +270,7 @@ END_TEST
 START_TEST(an_error_arrives_whole)
 {
     AUTO_ERROR memories_error *error = NULL;
-    run_plan(NULL, fails, NULL, &error);
+    run_lower(NULL, fails, NULL, &error);
     ck_assert_str_eq(memories_error_where(error), "config.nodes");
     ck_assert_str_eq(memories_error_cause(error), "LimitExceeded");
     ck_assert_str_eq(memories_error_request_id(error), "r-1");
@@ -271,11 +284,11 @@ START_TEST(documents)
 {
     AUTO_JSON json_object *echoed = NULL, *replaced = NULL, *nothing = NULL;
     AUTO_JSON json_object *request = json_parse("{\"question\": [1, \"two\"]}", "request", NULL);
-    ck_assert_int_eq(run_plan(NULL, echoes, &echoed, NULL), 0);
+    ck_assert_int_eq(run_lower(NULL, echoes, &echoed, NULL), 0);
     ck_assert(json_equal(echoed, request));
-    ck_assert_int_eq(run_plan(NULL, replaces_its_result, &replaced, NULL), 0);
+    ck_assert_int_eq(run_lower(NULL, replaces_its_result, &replaced, NULL), 0);
     ck_assert_int_eq(json_get_int(replaced, "a", 0), 2);
-    ck_assert_int_eq(run_plan(NULL, gives_nothing, &nothing, NULL), 0);
+    ck_assert_int_eq(run_lower(NULL, gives_nothing, &nothing, NULL), 0);
     ck_assert_ptr_null(nothing);
 }
 END_TEST
@@ -307,8 +320,8 @@ START_TEST(questions_are_asked_again)
     AUTO_JSON json_object *result = NULL;
     AUTO_ERROR memories_error *error = NULL;
     questions = 0;
-    int failed =
-        call_instance_question(&plugin, &environment, "prepare", hesitates, &_i, request, &result, &error);
+    plugin.ops.provider.prepare = hesitates;
+    int failed = call_instance_question(&plugin, &environment, "prepare", &_i, request, &result, &error);
     bool succeeds = patience[_i].asked == patience[_i].refusals + 1;
     ck_assert_int_eq(failed, succeeds ? 0 : patience[_i].code);
     ck_assert_int_eq(questions, patience[_i].asked);
@@ -328,7 +341,7 @@ START_TEST(finishing_after_a_cancelled_request_is_not_a_defect)
     atomic_int cancel = _i;
     const struct call_environment environment = { .cancel = &cancel };
     AUTO_ERROR memories_error *error = NULL;
-    ck_assert_int_eq(run_plan(&environment, finishes_although_stopped, NULL, &error),
+    ck_assert_int_eq(run_lower(&environment, finishes_although_stopped, NULL, &error),
                      _i ? MEMORIES_CANCELLED : MEMORIES_INTERNAL);
 }
 END_TEST
@@ -338,10 +351,10 @@ START_TEST(cancelling)
     AUTO_ERROR memories_error *error = NULL;
     atomic_int cancel = 0;
     struct call_environment environment = { .cancel = &cancel };
-    ck_assert_int_eq(run_plan(&environment, stops_when_asked, NULL, &error), 0);
+    ck_assert_int_eq(run_lower(&environment, stops_when_asked, NULL, &error), 0);
     atomic_store(&cancel, 1);
-    ck_assert_int_eq(run_plan(&environment, stops_when_asked, NULL, &error), MEMORIES_CANCELLED);
-    ck_assert_str_eq(memories_error_message(error), "plan of provider test was stopped on request");
+    ck_assert_int_eq(run_lower(&environment, stops_when_asked, NULL, &error), MEMORIES_CANCELLED);
+    ck_assert_str_eq(memories_error_message(error), "lower of provider test was stopped on request");
 }
 END_TEST
 
@@ -406,9 +419,9 @@ START_TEST(services)
     AUTO_ERROR memories_error *error = NULL;
     struct buffer heard = { 0 };
     struct call_environment environment = { .on_log = keep_log, .on_stream = keep_stream, .user_data = &heard };
-    ck_assert_int_eq(run_plan(NULL, uses_memory, NULL, &error), 0);
-    ck_assert_int_eq(run_plan(NULL, works_in_rounds, NULL, &error), 0);
-    ck_assert_msg(!run_plan(&environment, speaks, NULL, &error), "%s", memories_error_message(error));
+    ck_assert_int_eq(run_lower(NULL, uses_memory, NULL, &error), 0);
+    ck_assert_int_eq(run_lower(NULL, works_in_rounds, NULL, &error), 0);
+    ck_assert_msg(!run_lower(&environment, speaks, NULL, &error), "%s", memories_error_message(error));
     AUTO_FREE char *text = buffer_take(&heard);
     ck_assert_str_eq(text, "test 4 hello\nnode1 abc\nnode1 stop\n");
 }
@@ -537,8 +550,8 @@ START_TEST(batch_answers)
     struct operation_answer answers[3];
     struct buffer heard = { 0 };
     struct call_environment environment = { .on_log = keep_log, .on_progress = keep_progress, .user_data = &heard };
-    ck_assert_int_eq(call_batch(&plugin, &environment, "create", batches[_i].slot, NULL, operations, 3, answers, NULL),
-                     0);
+    plugin.ops.provider.create = batches[_i].slot;
+    ck_assert_int_eq(call_batch(&plugin, &environment, "create", NULL, operations, 3, answers, NULL), 0);
     for (size_t i = 0; i < 3; i++) {
         ck_assert(answers[i].answered);
         ck_assert_int_eq(memories_error_code(answers[i].error), batches[_i].answers[i].code);
@@ -555,8 +568,10 @@ END_TEST
 
 START_TEST(an_empty_batch_is_not_sent)
 {
-    ck_assert_int_eq(call_batch(&plugin, NULL, "create", fails_half_way, NULL, NULL, 0, NULL, NULL), 0);
-    ck_assert_int_eq(call_batch(&plugin, NULL, "update", NULL, NULL, NULL, 0, NULL, NULL), MEMORIES_UNSUPPORTED);
+    plugin.ops.provider.create = fails_half_way;
+    ck_assert_int_eq(call_batch(&plugin, NULL, "create", NULL, NULL, 0, NULL, NULL), 0);
+    plugin.ops.provider.update = NULL;
+    ck_assert_int_eq(call_batch(&plugin, NULL, "update", NULL, NULL, 0, NULL, NULL), MEMORIES_UNSUPPORTED);
 }
 END_TEST
 
@@ -584,7 +599,7 @@ static int32_t meets_the_others(struct memories_call *call, const char *request)
 
 static void *run_slot(void *slot)
 {
-    run_plan(NULL, *(document_slot **)slot, NULL, NULL);
+    run_lower(NULL, *(document_slot **)slot, NULL, NULL);
     return NULL;
 }
 
@@ -640,7 +655,7 @@ static int32_t uses_threads(struct memories_call *call, const char *request)
 START_TEST(a_call_serves_threads_of_the_plugin)
 {
     AUTO_ERROR memories_error *error = NULL;
-    ck_assert_int_eq(run_plan(NULL, uses_threads, NULL, &error), MEMORIES_FAILED);
+    ck_assert_int_eq(run_lower(NULL, uses_threads, NULL, &error), MEMORIES_FAILED);
     ck_assert_str_eq(memories_error_message(error), "told by a thread");
 }
 END_TEST
@@ -667,7 +682,7 @@ static int32_t note_and_pass(struct decorator *decorator, const struct invocatio
     int32_t code = noting->answers ? fail_with(call, MEMORIES_QUOTA, "answered outside")
                                    : decorator_pass(decorator, invocation, call);
     note((char)(noting->letter - 'a' + 'A'));
-    ck_assert_str_eq(invocation->slot_name, "plan");
+    ck_assert_str_eq(invocation->slot_name, "lower");
     ck_assert_str_eq(invocation->request, "{\"a\":1}");
     return code;
 }
@@ -686,14 +701,14 @@ START_TEST(decorators_stand_round_each_other)
     plugin.decorator = &outer.decorator;
     AUTO_JSON json_object *request = json_object_new_object();
     json_set_int(request, "a", 1);
-    ck_assert_int_eq(call_document(&plugin, NULL, "plan", notes_and_echoes, request, &result, NULL), 0);
+    ck_assert_int_eq(lower(NULL, notes_and_echoes, request, &result, NULL), 0);
     ck_assert_str_eq(notes, "ab.BA");
     ck_assert_int_eq(json_get_int(result, "a", 0), 1);
 
     memset(notes, 0, sizeof notes);
     inner.answers = true;
     AUTO_ERROR memories_error *error = NULL;
-    ck_assert_int_eq(call_document(&plugin, NULL, "plan", notes_and_echoes, request, NULL, &error), MEMORIES_QUOTA);
+    ck_assert_int_eq(lower(NULL, notes_and_echoes, request, NULL, &error), MEMORIES_QUOTA);
     ck_assert_str_eq(memories_error_message(error), "answered outside");
     ck_assert_str_eq(notes, "abBA");
     plugin.decorator = NULL;
@@ -735,7 +750,7 @@ static int32_t updates_with_an_old_kit(void *instance, struct memories_call *cal
 START_TEST(an_old_kit_reads_text_beyond_ascii)
 {
     AUTO_JSON json_object *request = json_parse(FOREIGN_DOCUMENT, "request", NULL), *result = NULL;
-    ck_assert_int_eq(call_document(&plugin, NULL, "plan", plans_with_an_old_kit, request, &result, NULL), 0);
+    ck_assert_int_eq(lower(NULL, plans_with_an_old_kit, request, &result, NULL), 0);
     ck_assert_pstr_eq(json_get_string(result, "city"), FOREIGN);
 
     static const struct memories_operation a = { .size = sizeof a, .key = "node/a", .inputs = "{}" };
@@ -744,8 +759,8 @@ START_TEST(an_old_kit_reads_text_beyond_ascii)
     };
     const struct memories_operation *operations[] = { &a, &b };
     struct operation_answer answers[2];
-    ck_assert_int_eq(call_batch(&plugin, NULL, "update", updates_with_an_old_kit, NULL, operations, 2, answers, NULL),
-                     0);
+    plugin.ops.provider.update = updates_with_an_old_kit;
+    ck_assert_int_eq(call_batch(&plugin, NULL, "update", NULL, operations, 2, answers, NULL), 0);
     for (size_t i = 0; i < 2; i++) {
         ck_assert_pstr_eq(json_get_string(answers[i].outputs, "city"), FOREIGN);
         operation_answer_clear(&answers[i]);

@@ -13,6 +13,7 @@
 #include "core/base/file.h"
 #include "core/base/json.h"
 #include "core/loader/call.h"
+#include "core/loader/call_object.h"
 #include "core/loader/isolate_wire.h"
 #include "core/loader/open.h"
 
@@ -51,12 +52,6 @@ START_TEST(messages_give_back_what_was_put)
 }
 END_TEST
 
-static void *allocate(void *data, size_t bytes)
-{
-    void **place = data;
-    return *place = calloc(1, bytes);
-}
-
 /* Whatever length is cut off: nothing is read beyond it, and it is noticed. */
 START_TEST(messages_that_are_cut)
 {
@@ -65,14 +60,14 @@ START_TEST(messages_that_are_cut)
         .size = sizeof full, .status = 200, .body = "body", .body_bytes = 4, .headers = headers
     };
     AUTO_MESSAGE struct message whole = { 0 };
-    wire_put_response(&whole, &full);
+    wire_put(&whole, &wire_response, &full);
     for (size_t length = 0; length < whole.length; length++) {
         AUTO_FREE char *bytes = malloc(length + 1); /* of its own, so that AddressSanitizer sees its end */
-        AUTO_FREE void *list = NULL;
-        struct memories_http_response response;
+        struct memories_call call = { .lock = PTHREAD_MUTEX_INITIALIZER };
         memcpy(bytes, whole.bytes, length);
         struct message cut = { .bytes = bytes, .length = length };
-        wire_response(&cut, &response, allocate, &list);
+        wire_take(&cut, &wire_response, &call);
+        call_object_clear(&call);
         ck_assert(cut.failed);
     }
 }
@@ -142,7 +137,7 @@ static void *plan_many(void *argument)
         json_set_int(config, "fake_nodes", nodes);
         json_set_string(request, "deployment", "d");
         json_set(request, "config", config);
-        ck_assert_int_eq(call_document(plugin, NULL, "plan", plugin->ops.topology.plan, request, &spec, &error), 0);
+        ck_assert_int_eq(call_document(plugin, NULL, "plan", request, &spec, &error), 0);
         ck_assert_uint_eq(json_count(json_get_array(spec, "nodes")), (size_t)nodes);
     }
     return NULL;
@@ -177,8 +172,7 @@ static int read_one(struct deployment *deployment, const char *key, memories_err
     };
     const struct memories_operation *operations[] = { &operation };
     struct operation_answer answer;
-    call_batch(deployment->plugin, NULL, "read", deployment->plugin->ops.provider.read, deployment->instance,
-               operations, 1, &answer, NULL);
+    call_batch(deployment->plugin, NULL, "read", deployment->instance, operations, 1, &answer, NULL);
     int code = memories_error_code(answer.error);
     if (code)
         *error = error_copy(answer.error);

@@ -441,8 +441,9 @@ START_TEST(work_that_wakes_before_its_renewer_begins_nothing)
     lease_renewer_free(STEAL(session->renewer));
     slots_called = 0;
     for (int i = 0; i < 2; i++) {
-        call_document(session->provider, &session->environment, "create", _i ? sleep_then_run : sleep_then_request,
-                      session->record, NULL, &error);
+        struct plugin topology = *session->topology;
+        topology.ops.topology.converge = _i ? sleep_then_run : sleep_then_request;
+        call_document(&topology, &session->environment, "converge", session->record, NULL, &error);
         failed_with(MEMORIES_CANCELLED, "its lease is lost");
     }
     ck_assert_int_eq(slots_called, 1);

@@ -120,8 +120,7 @@ START_TEST(calls_without_secrets)
         .deployment = "d", .secrets = secrets, .get_secret = secrets_get, .http = http
     };
     AUTO_JSON json_object *request = json_object_new_object(), *result = NULL;
-    ck_assert_int_eq(call_document(plugin, &environment, "plan", plugin->ops.topology.plan, request, &result, &error),
-                     0);
+    ck_assert_int_eq(call_document(plugin, &environment, "plan", request, &result, &error), 0);
     ck_assert_str_eq(json_get_string(result, "shown"), key); /* what the plugin gives is not touched */
 
     AUTO_FREE char *trace = read_back(file);

@@ -92,9 +92,7 @@ static json_object *plan(void)
     AUTO_JSON json_object *request = json_tokener_parse("{\"version\":1,\"deployment\":\"" DEPLOYMENT
                                                         "\",\"config\":{\"logging\":{\"level\":\"error\"}}}");
     AUTO_JSON json_object *spec = NULL;
-    must(call_document(&cluster.plugin, &cluster.environment, "plan", cluster.plugin.ops.topology.plan, request, &spec,
-                       &error),
-         error);
+    must(call_document(&cluster.plugin, &cluster.environment, "plan", request, &spec, &error), error);
     AUTO_JSON json_object *choices = json_object_new_object();
     json_object *nodes = json_object_new_object();
     json_set(choices, "nodes", nodes);
@@ -231,18 +229,18 @@ static json_object *request_for(const char *reason)
     return request;
 }
 
-static json_object *ask(const char *slot_name, document_slot *slot)
+static json_object *ask(const char *slot_name)
 {
     memories_error *error = NULL;
     AUTO_JSON json_object *request = request_for("deploy");
     json_object *result = NULL;
-    must(call_document(&cluster.plugin, &cluster.environment, slot_name, slot, request, &result, &error), error);
+    must(call_document(&cluster.plugin, &cluster.environment, slot_name, request, &result, &error), error);
     return result;
 }
 
 static json_object *status(void)
 {
-    return ask("status", cluster.plugin.ops.topology.status);
+    return ask("status");
 }
 
 /* What deploy returns, once converge is done. */
@@ -250,7 +248,7 @@ static json_object *converge(void)
 {
     int64_t deadline = clock_monotonic_ms() + PATIENCE_MS;
     for (;;) {
-        AUTO_JSON json_object *answer = ask("converge", cluster.plugin.ops.topology.converge);
+        AUTO_JSON json_object *answer = ask("converge");
         if (json_get_bool(answer, "done", false))
             return json_ref(json_get_object(answer, "result"));
         ck_assert_msg(clock_monotonic_ms() < deadline, "still %s", json_get_string(answer, "message"));
