@@ -14,7 +14,8 @@
 struct family {
     const char *name, *help;
     void (*add)(const struct family *family, struct buffer *text, json_object *entry, json_object *incidents);
-    const char *key; /* of the member that has the value, where `add` serves several */
+    const char *path; /* where `add` serves several: a JSON pointer into the entry, */
+    const char *key;  /* and the member there that has the value */
 };
 
 /* ---- The format ---- */
@@ -61,9 +62,10 @@ static void add_sample(const struct family *family, struct buffer *text, json_ob
 
 /* ---- The samples of one deployment ---- */
 
-static int64_t seconds_of(int64_t ms)
+static json_object *part_of(const struct family *family, json_object *entry)
 {
-    return ms < 0 ? -1 : ms / 1000;
+    json_object *part = NULL;
+    return json_pointer_get(entry, family->path, &part) ? NULL : part;
 }
 
 /* id: NULL for those of the agent as a whole. */
@@ -104,12 +106,13 @@ static void add_busy(const struct family *family, struct buffer *text, json_obje
 
 static void add_count(const struct family *family, struct buffer *text, json_object *entry, json_object *incidents)
 {
-    add_sample(family, text, entry, json_get_int(entry, family->key, -1));
+    add_sample(family, text, entry, json_get_int(part_of(family, entry), family->key, -1));
 }
 
 static void add_time(const struct family *family, struct buffer *text, json_object *entry, json_object *incidents)
 {
-    add_sample(family, text, entry, seconds_of(json_get_int(entry, family->key, -1)));
+    int64_t ms = json_get_int(part_of(family, entry), family->key, -1);
+    add_sample(family, text, entry, ms < 0 ? -1 : ms / 1000);
 }
 
 static void add_incidents(const struct family *family, struct buffer *text, json_object *entry, json_object *incidents)
@@ -123,32 +126,6 @@ static void add_expiry(const struct family *family, struct buffer *text, json_ob
     add_sample(family, text, entry, clock_time_parse(until));
 }
 
-static int64_t of_backup(json_object *entry, const char *key)
-{
-    return json_get_int(json_get(json_get(entry, "duties"), "backup"), key, -1);
-}
-
-static void add_backup_size(const struct family *family, struct buffer *text, json_object *entry,
-                            json_object *incidents)
-{
-    add_sample(family, text, entry, of_backup(entry, family->key));
-}
-
-static void add_backup_time(const struct family *family, struct buffer *text, json_object *entry,
-                            json_object *incidents)
-{
-    add_sample(family, text, entry, seconds_of(of_backup(entry, family->key)));
-}
-
-/* With a key the time of its restore test. */
-static void add_archive(const struct family *family, struct buffer *text, json_object *entry, json_object *incidents)
-{
-    json_object *tested = json_get(json_get(entry, "duties"), "archive_proof");
-    add_sample(family, text, entry,
-               family->key ? seconds_of(json_get_int(tested, family->key, -1))
-                           : json_get_int(json_get(json_get(entry, "seen"), "archive"), "at_risk_s", -1));
-}
-
 static void add_attempts(const struct family *family, struct buffer *text, json_object *entry, json_object *incidents)
 {
     json_each_member(json_get_object(entry, "duties"), duty, state) {
@@ -160,11 +137,11 @@ static void add_attempts(const struct family *family, struct buffer *text, json_
     }
 }
 
-/* A sample for each element of an array in the status, whose name is this label. */
-static void add_each(const struct family *family, struct buffer *text, json_object *entry, const char *array,
-                     const char *label)
+/* A sample for each node or service of an array. */
+static void add_each(const struct family *family, struct buffer *text, json_object *entry, json_object *incidents)
 {
-    json_each(json_get_array(json_get(entry, "seen"), array), element) {
+    const char *label = text_begins_with(family->name, "memories_node_") ? "node" : "service";
+    json_each(part_of(family, entry), element) {
         json_object *value = json_get(element, family->key);
         if (!value)
             continue;
@@ -174,16 +151,6 @@ static void add_each(const struct family *family, struct buffer *text, json_obje
             add_label(text, ',', "mountpoint", json_get_string(element, "path"));
         end_sample(text, json_object_get_int64(value));
     }
-}
-
-static void add_nodes(const struct family *family, struct buffer *text, json_object *entry, json_object *incidents)
-{
-    add_each(family, text, entry, strstr(family->name, "_disk_") ? "space" : "members", "node");
-}
-
-static void add_services(const struct family *family, struct buffer *text, json_object *entry, json_object *incidents)
-{
-    add_each(family, text, entry, "services", "service");
 }
 
 /* With a key its time; without, whether all is well. */
@@ -201,33 +168,38 @@ static void add_sites(const struct family *family, struct buffer *text, json_obj
 }
 
 static const struct family families[] = {
-    { "memories_deployment_info", "Always 1, with the topology and the provider.", add_info, NULL },
-    { "memories_deployment_status", "Always 1, with the status.", add_status, NULL },
+    { "memories_deployment_info", "Always 1, with the topology and the provider.", .add = add_info },
+    { "memories_deployment_status", "Always 1, with the status.", .add = add_status },
     { "memories_deployment_up",
-      "1 if all was well at the last reconcile pass, else 0; only for those that are meant to run.", add_up, NULL },
-    { "memories_deployment_busy", "1 while the agent or somebody else works on it, else 0.", add_busy, NULL },
-    { "memories_deployment_visited_timestamp_seconds", "Time of the last reconcile pass.", add_time, "seen_ms" },
-    { "memories_deployment_nodes", "Its nodes.", add_count, "member_count" },
-    { "memories_deployment_healthy_nodes", "Its nodes that are healthy.", add_count, "healthy_count" },
-    { "memories_deployment_incidents", "Its incidents that are open, with its alerts.", add_incidents, NULL },
-    { "memories_deployment_attempts", "Actions of a controller that have not helped yet.", add_attempts, NULL },
-    { "memories_node_healthy", "1 if the node is healthy, else 0.", add_nodes, "healthy" },
-    { "memories_node_disk_free_bytes", "What services can still write to a file system.", add_nodes, "free_bytes" },
-    { "memories_node_disk_used_percent", "How full it is, in bytes or else in inodes.", add_nodes, "used_percent" },
-    { "memories_service_replicas", "Tasks that the service is to have.", add_services, "replicas" },
-    { "memories_service_running_replicas", "Tasks of the service that run.", add_services, "running" },
-    { "memories_certificates_expiry_timestamp_seconds", "Time at which the first certificate ends.", add_expiry, NULL },
+      "1 if all was well at the last reconcile pass, else 0; only for those that are meant to run.", .add = add_up },
+    { "memories_deployment_busy", "1 while the agent or somebody else works on it, else 0.", .add = add_busy },
+    { "memories_deployment_visited_timestamp_seconds", "Time of the last reconcile pass.", add_time, "", "seen_ms" },
+    { "memories_deployment_nodes", "Its nodes.", add_count, "", "member_count" },
+    { "memories_deployment_healthy_nodes", "Its nodes that are healthy.", add_count, "", "healthy_count" },
+    { "memories_deployment_incidents", "Its incidents that are open, with its alerts.", .add = add_incidents },
+    { "memories_deployment_attempts", "Actions of a controller that have not helped yet.", .add = add_attempts },
+    { "memories_node_healthy", "1 if the node is healthy, else 0.", add_each, "/seen/members", "healthy" },
+    { "memories_node_disk_free_bytes", "What services can still write to a file system.", add_each, "/seen/space",
+      "free_bytes" },
+    { "memories_node_disk_used_percent", "How full it is, in bytes or else in inodes.", add_each, "/seen/space",
+      "used_percent" },
+    { "memories_service_replicas", "Tasks that the service is to have.", add_each, "/seen/services", "replicas" },
+    { "memories_service_running_replicas", "Tasks of the service that run.", add_each, "/seen/services", "running" },
+    { "memories_certificates_expiry_timestamp_seconds", "Time at which the first certificate ends.",
+      .add = add_expiry },
     { "memories_site_certificate_healthy", "1 if the site has a valid certificate and no renewal fails, else 0.",
-      add_sites, NULL },
-    { "memories_site_certificate_expiry_timestamp_seconds", "Time at which it ends.", add_sites, "valid_until" },
-    { "memories_backup_timestamp_seconds", "Time of the agent's last backup.", add_backup_time, "last_ms" },
-    { "memories_backup_size_bytes", "Size of that backup.", add_backup_size, "last_bytes" },
-    { "memories_backup_proven_timestamp_seconds", "Time of the last restore test that passed.", add_backup_time,
-      "proven_ms" },
-    { "memories_backup_copied_timestamp_seconds", "Time of the last copy elsewhere.", add_backup_time, "copied_ms" },
-    { "memories_archive_at_risk_seconds", "How much of the latest writes the archive lacks.", add_archive, NULL },
-    { "memories_archive_proven_timestamp_seconds", "Time of its last restore test that passed.", add_archive,
-      "proven_ms" },
+      .add = add_sites },
+    { "memories_site_certificate_expiry_timestamp_seconds", "Time at which it ends.", add_sites, .key = "valid_until" },
+    { "memories_backup_timestamp_seconds", "Time of the agent's last backup.", add_time, "/duties/backup", "last_ms" },
+    { "memories_backup_size_bytes", "Size of that backup.", add_count, "/duties/backup", "last_bytes" },
+    { "memories_backup_proven_timestamp_seconds", "Time of the last restore test that passed.", add_time,
+      "/duties/backup", "proven_ms" },
+    { "memories_backup_copied_timestamp_seconds", "Time of the last copy elsewhere.", add_time, "/duties/backup",
+      "copied_ms" },
+    { "memories_archive_at_risk_seconds", "How much of the latest writes the archive lacks.", add_count,
+      "/seen/archive", "at_risk_s" },
+    { "memories_archive_proven_timestamp_seconds", "Time of its last restore test that passed.", add_time,
+      "/duties/archive_proof", "proven_ms" },
 };
 
 /* ---- All of them ---- */

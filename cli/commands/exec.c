@@ -9,6 +9,7 @@
 
 #include "cli/command.h"
 #include "cli/report.h"
+#include "common/base/child.h"
 #include "common/base/json.h"
 
 /* The exit codes that shells use for programs that can't be run. */
@@ -26,12 +27,9 @@ static uint32_t flags_of(const struct program *program)
 /* The program replaces this process, so input, output, signals and exit code are its own. */
 static int run_words(const struct program *program, json_object *words, bool has_input)
 {
-    size_t count = json_object_array_length(words);
-    AUTO_FREE const char **command = calloc(count + 1, sizeof *command);
+    AUTO_FREE const char **command = child_arguments(words);
     if (!command)
         return report_no_memory(program);
-    for (size_t i = 0; i < count; i++)
-        command[i] = json_object_get_string(json_object_array_get_idx(words, i));
     int nothing = has_input ? -1 : open("/dev/null", O_RDONLY | O_CLOEXEC);
     if (nothing >= 0)
         dup2(nothing, STDIN_FILENO);

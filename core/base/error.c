@@ -307,14 +307,9 @@ const char *memories_error_deployment_id(const memories_error *error)
     return error ? error->deployment_id : NULL;
 }
 
-json_object *error_holder_of(const memories_error *error)
-{
-    return error ? error->holder : NULL;
-}
-
 int memories_error_holder(const memories_error *error, struct memories_holder *holder)
 {
-    return holder_read(error_holder_of(error), holder);
+    return holder_read(error ? error->holder : NULL, holder);
 }
 
 const memories_error *memories_error_next(const memories_error *error)

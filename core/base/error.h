@@ -68,8 +68,6 @@ bool error_is_open(memories_error **error);
 void error_from_converge(memories_error **error, bool is_unhealthy);
 /* Adds who has the lease. Takes `holder` over. */
 void error_holder(memories_error **error, json_object *holder);
-/* That object; NULL if the error has none. Borrowed. */
-json_object *error_holder_of(const memories_error *error);
 
 /* Adds `more` after the errors in *error, unless one of them says the same. Takes `more` over. */
 void error_chain(memories_error **error, memories_error *more);

@@ -6,8 +6,10 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "common/base/entries.h"
 #include "common/base/fs.h"
 #include "common/base/io.h"
+#include "common/base/json.h"
 #include "common/base/path.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
@@ -96,6 +98,23 @@ int directory_make(const char *path, mode_t mode, memories_error **error)
         return error_no_memory(error);
     return number ? error_set_errno(error, number, "can't make the directory %s", fault.name)
                   : check_directory(path, error);
+}
+
+json_object *directory_names(const char *path)
+{
+    struct dirent **entries;
+    int count = scandir(path, &entries, NULL, alphasort);
+    if (count < 0)
+        return NULL;
+    json_object *names = json_object_new_array();
+    for (int i = 0; i < count; i++) {
+        const char *name = entries[i]->d_name;
+        if (strcmp(name, ".") && strcmp(name, "..") && json_add_string(names, name))
+            json_replace(&names, NULL);
+        free(entries[i]);
+    }
+    free(entries);
+    return names;
 }
 
 int directory_remove(const char *path, memories_error **error)

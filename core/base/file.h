@@ -20,6 +20,8 @@ int file_sync_disk(const char *path, memories_error **error);
 /* Creates the directory and its missing parents. An existing directory must belong to this user, and others must not be
  * able to write to it. */
 int directory_make(const char *path, mode_t mode, memories_error **error);
+/* The sorted names in a directory, without "." and "..". New reference; NULL with errno. */
+struct json_object *directory_names(const char *path);
 /* Removes a directory and its content, without following links or entering other file systems. If it does not exist,
  * that is not an error. */
 int directory_remove(const char *path, memories_error **error);

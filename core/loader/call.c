@@ -200,8 +200,9 @@ static int run(const struct plugin *plugin, const struct call_environment *envir
                                   .number = atomic_fetch_add(&calls, 1) + 1,
                                   .operations = invocation->operations,
                                   .answers = answers,
-                                  .count = invocation->count };
-    int failed = FIRST_FAILURE(call_check_lease(call.environment, error), call_object_init(&call, error));
+                                  .count = invocation->count,
+                                  .lock = PTHREAD_MUTEX_INITIALIZER };
+    int failed = call_check_lease(call.environment, error);
     if (failed)
         return failed;
     call.observer = plugin->kind == MEMORIES_PLUGIN_PROVIDER ? http_observer(call.environment->http) : NULL;

@@ -34,7 +34,6 @@ struct memories_call {
     json_object *nodes, *planned; /* {name: node} of the request and of its spec, once host->run has needed them */
 };
 
-int call_object_init(struct memories_call *call, memories_error **error);
 /* Frees everything that the call has handed out. The memory is overwritten first, because a plugin may have put a
  * secret there. */
 void call_object_clear(struct memories_call *call);

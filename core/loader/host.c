@@ -27,12 +27,6 @@ struct call_memory {
     max_align_t content[];
 };
 
-int call_object_init(struct memories_call *call, memories_error **error)
-{
-    int number = pthread_mutex_init(&call->lock, NULL);
-    return number ? error_set_errno(error, number, "can't call a plugin") : 0;
-}
-
 static void free_memory(struct call_memory *memory)
 {
     while (memory) {

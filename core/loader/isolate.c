@@ -146,7 +146,8 @@ static int32_t carry(struct remote *remote, const struct invocation *invocation,
         enum isolate_service service = (enum isolate_service)message_number(&question);
         if (service == SERVICE_RETURN) {
             int32_t code = (int32_t)message_number(&question);
-            *opened = message_number(&question);
+            if (opened)
+                *opened = message_number(&question);
             return code;
         }
         isolate_serve(host_of(remote), call, service, &question, &answer);
@@ -185,8 +186,7 @@ static int restart(struct remote *remote, memories_error **error)
 static int32_t initialise(struct remote *remote, struct target process, struct memories_call *call)
 {
     struct invocation invocation = slot_invocation(remote->plugin, "init");
-    int64_t unused;
-    return invocation.slot.init ? carry(remote, &invocation, process, call, &unused) : MEMORIES_OK;
+    return invocation.slot.init ? carry(remote, &invocation, process, call, NULL) : MEMORIES_OK;
 }
 
 static int32_t ensure_started(struct remote *remote, bool is_init, struct memories_call *call, struct target *process)
@@ -252,12 +252,11 @@ static int32_t open_remote(struct remote *remote, const struct invocation *invoc
 static int32_t close_remote(struct remote *remote, const struct invocation *invocation, struct memories_call *call)
 {
     struct remote_instance *instance = invocation->instance;
-    int64_t unused;
     pthread_mutex_lock(&remote->lock);
     bool there = remote->process.pid && instance->target.generation == remote->process.generation;
     pthread_mutex_unlock(&remote->lock);
     if (there)
-        carry(remote, invocation, instance->target, call, &unused);
+        carry(remote, invocation, instance->target, call, NULL);
     free(instance->request);
     free(instance);
     return MEMORIES_OK;
@@ -267,7 +266,6 @@ static int32_t remote_call(struct decorator *decorator, const struct invocation 
 {
     struct remote *remote = (struct remote *)decorator;
     struct target target;
-    int64_t unused;
     if (invocation->shape == INVOCATION_CLOSE)
         return close_remote(remote, invocation, call);
     if (invocation->shape == INVOCATION_INIT)
@@ -277,7 +275,7 @@ static int32_t remote_call(struct decorator *decorator, const struct invocation 
         return code;
     if (invocation->shape == INVOCATION_OPEN)
         return open_remote(remote, invocation, target, call);
-    return carry(remote, invocation, target, call, &unused);
+    return carry(remote, invocation, target, call, NULL);
 }
 
 /* ---- Loading ----------------------------------------------------------------------------------------------------- */
@@ -324,14 +322,15 @@ static enum load_failure read_plugin(struct remote *remote, struct plugin *plugi
 
 enum load_failure isolate_start(struct plugin *plugin, struct decorator **innermost, memories_error **error)
 {
-    struct remote *remote = calloc(1, sizeof *remote);
-    if (!remote || pthread_mutex_init(&remote->lock, NULL) || pthread_mutex_init(&remote->start_lock, NULL)) {
-        free(remote);
+    struct remote *remote = malloc(sizeof *remote);
+    if (!remote) {
         error_no_memory(error);
         return LOAD_LINK;
     }
-    remote->decorator.call = remote_call;
-    remote->plugin = plugin;
+    *remote = (struct remote){ .decorator.call = remote_call,
+                               .plugin = plugin,
+                               .start_lock = PTHREAD_MUTEX_INITIALIZER,
+                               .lock = PTHREAD_MUTEX_INITIALIZER };
     enum load_failure failure = plugin_process_start(&remote->process, remote->plugin->path, error)
                                     ? LOAD_LINK
                                     : read_plugin(remote, plugin, error);
@@ -341,8 +340,6 @@ enum load_failure isolate_start(struct plugin *plugin, struct decorator **innerm
     }
     if (remote->process.pid)
         plugin_process_bury(&remote->process);
-    pthread_mutex_destroy(&remote->start_lock);
-    pthread_mutex_destroy(&remote->lock);
     free(remote->process.ending);
     free(remote);
     return failure;

@@ -314,25 +314,6 @@ static struct module *module_of_path(const char *path, bool isolated)
     return NULL;
 }
 
-/* Loads a plugin into a process of its own. After a failure nothing of it is left, and the next call tries again. */
-static enum load_failure load_isolated(const char *path, const struct stat *info, struct module **module,
-                                       memories_error **error)
-{
-    struct module *known = module_new(path, error);
-    if (!known)
-        return LOAD_LINK;
-    known->isolated = true;
-    enum load_failure failure = isolate_start(&known->plugin, &known->innermost, error);
-    if (failure) {
-        descriptor_clear(&known->plugin);
-        return failure;
-    }
-    known->device = info->st_dev;
-    known->inode = info->st_ino;
-    *module = known;
-    return LOAD_OK;
-}
-
 static enum load_failure load_module(const char *path, const struct plugin_file_name *file, const struct stat *info,
                                      bool isolated, struct module **module, memories_error **error)
 {
@@ -340,15 +321,18 @@ static enum load_failure load_module(const char *path, const struct plugin_file_
     enum load_failure failure = loader_check_metadata(path, file, error);
     if (!failure && !plugin_is_program(path))
         failure = loader_check_object(path, error);
-    if (!failure && isolated)
-        return load_isolated(path, info, module, error);
-    if (!failure)
+    if (!failure && !isolated)
         failure = load_code(path, &query, error);
     if (failure)
         return failure;
     *module = module_new(path, error);
     if (!*module)
         return LOAD_LINK;
+    (*module)->isolated = isolated;
+    if (isolated && (failure = isolate_start(&(*module)->plugin, &(*module)->innermost, error))) {
+        descriptor_clear(&(*module)->plugin); /* it gets no inode, so the next call tries again */
+        return failure;
+    }
     (*module)->device = info->st_dev;
     (*module)->inode = info->st_ino;
     (*module)->query = query;

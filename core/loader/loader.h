@@ -66,7 +66,7 @@ const struct plugin *loader_open(uint32_t kind, const char *name, const char *se
                                  memories_error **error);
 /* The same with the plugin in a process of its own (isolate.h). Returns another object than loader_open. */
 const struct plugin *loader_open_isolated(uint32_t kind, const char *name, const char *search_path,
-                                          enum load_failure *failure, memories_error **error);
+                                          memories_error **error);
 /* Whether there is a plugin with this name. "NAME" means either kind, "provider-NAME" one of this kind. Opens
  * nothing. */
 enum load_failure loader_find(const char *name, const char *search_path, memories_error **error);

@@ -5,7 +5,6 @@ core_sources += \
 	%D%/channel.c \
 	%D%/decorator.h \
 	%D%/descriptor.c %D%/descriptor.h \
-	%D%/document.c %D%/document.h \
 	%D%/host.c \
 	%D%/isolate.c %D%/isolate.h \
 	%D%/isolate_process.c \

@@ -12,25 +12,16 @@
 
 #define PROGRAM_SUFFIX ".exec"
 
-static const struct {
-    uint32_t kind;
-    const char *name;
-} kinds[] = { { MEMORIES_PLUGIN_PROVIDER, "provider" }, { MEMORIES_PLUGIN_TOPOLOGY, "topology" } };
-
 const char *plugin_kind_name(uint32_t kind)
 {
-    for (size_t i = 0; i < ARRAY_COUNT(kinds); i++)
-        if (kinds[i].kind == kind)
-            return kinds[i].name;
-    return "plugin";
+    return kind == MEMORIES_PLUGIN_PROVIDER ? "provider" : kind == MEMORIES_PLUGIN_TOPOLOGY ? "topology" : "plugin";
 }
 
 uint32_t plugin_kind_of(const char *text)
 {
-    for (size_t i = 0; i < ARRAY_COUNT(kinds); i++)
-        if (!strcmp(kinds[i].name, text))
-            return kinds[i].kind;
-    return 0;
+    return !strcmp(text, "provider")   ? MEMORIES_PLUGIN_PROVIDER
+           : !strcmp(text, "topology") ? MEMORIES_PLUGIN_TOPOLOGY
+                                       : 0;
 }
 
 bool plugin_name_is_valid(const char *name)

@@ -20,6 +20,7 @@ extern const struct builtin_plugin builtin_plugins[] __attribute__((weak, visibi
 
 /* That list, or an empty one. */
 const struct builtin_plugin *loader_builtins(void);
+const struct builtin_plugin *loader_find_builtin(uint32_t kind, const char *name);
 const struct plugin *loader_open_builtin(const struct builtin_plugin *builtin, enum load_failure *failure,
                                          memories_error **error);
 

@@ -46,11 +46,23 @@ const struct schema *schemas_of_pair(const struct plugin *topology, const struct
     return add(provider->schemas, provider, topology, document, name, error);
 }
 
-const struct schema *schemas_document(const struct plugin *plugin, const char *text, const char *name,
-                                      memories_error **error)
+int document_check(const char *schema_text, json_object *document, const struct plugin *plugin, const char *what,
+                   memories_error **error)
 {
-    const struct schema *schema = find(*plugin->schemas, text, NULL);
-    return schema ? schema : add(plugin->schemas, text, NULL, json_parse(text, name, error), name, error);
+    const struct schema *schema = find(*plugin->schemas, schema_text, NULL);
+    if (!schema)
+        schema = add(plugin->schemas, schema_text, NULL, json_parse(schema_text, what, error), what, error);
+    if (!schema)
+        return MEMORIES_INTERNAL;
+    AUTO_ERROR memories_error *problem = NULL;
+    if (!schema_require(schema, document, what, &problem))
+        return 0;
+    error_set(error, MEMORIES_INTERNAL, "plugin %s returned a wrong document: %s", plugin->name,
+              memories_error_message(problem));
+    if (memories_error_where(problem))
+        error_where(error, "%s", memories_error_where(problem));
+    error_hint(error, "this is a defect of the plugin %s; docs/documents.md describes the document", plugin->path);
+    return MEMORIES_INTERNAL;
 }
 
 void schemas_free(struct known_schema *schemas)

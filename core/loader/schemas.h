@@ -17,9 +17,10 @@ typedef json_object *schemas_combiner(json_object *topology, json_object *provid
  */
 const struct schema *schemas_of_pair(const struct plugin *topology, const struct plugin *provider,
                                      schemas_combiner *combine, const char *name, memories_error **error);
-/* text: a JSON Schema that is compiled in. name: for errors. Borrowed. */
-const struct schema *schemas_document(const struct plugin *plugin, const char *text, const char *name,
-                                      memories_error **error);
+/* Checks a document that a plugin has returned. schema_text: is compiled in. what: the document's name, for errors. A
+ * mismatch is a defect of the plugin, not the user's fault: MEMORIES_INTERNAL. */
+int document_check(const char *schema_text, json_object *document, const struct plugin *plugin, const char *what,
+                   memories_error **error);
 void schemas_free(struct known_schema *schemas);
 
 #endif

@@ -4,17 +4,16 @@
  * Built-in plugins come first, then the directories of the path in their order. The first file with the right name is
  * used, even if it is refused: to go on to the next directory would hide what is wrong with the first one.
  */
-#include <dirent.h>
 #include <errno.h>
 #include <pthread.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 
-#include "common/base/buffer.h"
 #include "common/base/text.h"
 #include "common/product/installation.h"
 #include "core/base/cleanup.h"
+#include "core/base/file.h"
 #include "core/base/json.h"
 #include "core/loader/descriptor.h"
 #include "core/loader/isolate.h"
@@ -57,6 +56,17 @@ char *search_path_next(const char **at)
     return strndup(start, (size_t)(*at - start));
 }
 
+json_object *search_path_files(const char *search_path)
+{
+    json_object *paths = json_object_new_array();
+    for (char *directory; (directory = search_path_next(&search_path)); free(directory)) {
+        AUTO_JSON json_object *names = directory_names(directory);
+        json_each_string(names, name)
+            json_add_format(paths, "%s/%s", directory, name);
+    }
+    return paths;
+}
+
 static enum load_failure refuse_relative(const char *directory, memories_error **error)
 {
     return refuse(LOAD_UNTRUSTED_PATH, directory, PATH_HINT "; write every directory from / on", error,
@@ -86,30 +96,12 @@ static char *find_file(uint32_t kind, const char *name, const char *search_path)
     return NULL;
 }
 
-static const struct builtin_plugin *find_builtin(uint32_t kind, const char *name)
+const struct builtin_plugin *loader_find_builtin(uint32_t kind, const char *name)
 {
     for (const struct builtin_plugin *builtin = loader_builtins(); builtin->name; builtin++)
         if (builtin->kind == kind && !strcmp(builtin->name, name))
             return builtin;
     return NULL;
-}
-
-static void append_name(struct buffer *names, const char *name)
-{
-    buffer_printf(names, "%s%s", names->length ? ", " : "", name);
-}
-
-static void append_directory(struct buffer *names, const char *directory, uint32_t kind)
-{
-    struct dirent **entries = NULL;
-    int count = scandir(directory, &entries, NULL, alphasort);
-    for (int i = 0; i < count; i++) {
-        struct plugin_file_name file;
-        if (plugin_file_name_parse(entries[i]->d_name, &file) && file.kind == kind)
-            append_name(names, file.name);
-        free(entries[i]);
-    }
-    free(entries);
 }
 
 static bool is_searched(const char *wanted, const char *search_path)
@@ -136,13 +128,15 @@ static char *what_is_left_out(uint32_t kind, const char *name, const char *searc
 /* The names of the plugins that were found: "found there: fake, local". */
 static char *what_there_is(uint32_t kind, const char *search_path)
 {
-    struct buffer names = { 0 };
+    AUTO_JSON json_object *paths = search_path_files(search_path), *names = json_object_new_array();
+    struct plugin_file_name file;
     for (const struct builtin_plugin *builtin = loader_builtins(); builtin->name; builtin++)
         if (builtin->kind == kind)
-            append_name(&names, builtin->name);
-    for (char *directory; (directory = search_path_next(&search_path)); free(directory))
-        append_directory(&names, directory, kind);
-    AUTO_FREE char *list = buffer_take(&names);
+            json_add_string(names, builtin->name);
+    json_each_string(paths, path)
+        if (plugin_file_name_parse(path, &file) && file.kind == kind)
+            json_add_string(names, file.name);
+    AUTO_FREE char *list = json_join(names, NULL, ", ", SIZE_MAX);
     if (list && *list)
         return text_format("there are: %s", list);
     return text_format("there is none at all; set MEMORIES_PLUGIN_PATH to the directory of the plugins");
@@ -192,7 +186,8 @@ enum load_failure loader_find(const char *name, const char *search_path, memorie
         AUTO_FREE char *path = NULL;
         if (has_kind && file.kind != kinds[i])
             continue;
-        if (find_builtin(kinds[i], bare) || !find(kinds[i], bare, search_path_or_default(search_path), &path, &problem))
+        if (loader_find_builtin(kinds[i], bare) ||
+            !find(kinds[i], bare, search_path_or_default(search_path), &path, &problem))
             return LOAD_OK;
     }
     error_move(error, STEAL(problem));
@@ -202,7 +197,7 @@ enum load_failure loader_find(const char *name, const char *search_path, memorie
 const struct plugin *loader_open(uint32_t kind, const char *name, const char *search_path, enum load_failure *failure,
                                  memories_error **error)
 {
-    const struct builtin_plugin *builtin = find_builtin(kind, name);
+    const struct builtin_plugin *builtin = loader_find_builtin(kind, name);
     if (builtin)
         return loader_open_builtin(builtin, failure, error);
     AUTO_FREE char *path = NULL;
@@ -215,19 +210,14 @@ const struct plugin *loader_open(uint32_t kind, const char *name, const char *se
 }
 
 const struct plugin *loader_open_isolated(uint32_t kind, const char *name, const char *search_path,
-                                          enum load_failure *failure, memories_error **error)
+                                          memories_error **error)
 {
     AUTO_FREE char *path = NULL;
-    enum load_failure result = LOAD_NOT_FOUND;
-    if (find_builtin(kind, name))
-        result = refuse(LOAD_NOT_FOUND, NULL, "use a build of memories with plugins in files of their own", error,
-                        "%s %s is part of the library, and can't be isolated", plugin_kind_name(kind), name);
-    else
-        result = find(kind, name, search_path_or_default(search_path), &path, error);
-    if (!result)
-        return loader_open_isolated_file(path, failure, error);
-    if (failure)
-        *failure = result;
+    if (loader_find_builtin(kind, name))
+        refuse(LOAD_NOT_FOUND, NULL, "use a build of memories with plugins in files of their own", error,
+               "%s %s is part of the library, and can't be isolated", plugin_kind_name(kind), name);
+    else if (!find(kind, name, search_path_or_default(search_path), &path, error))
+        return loader_open_isolated_file(path, NULL, error);
     return NULL;
 }
 
@@ -331,19 +321,14 @@ static int list_refused_directory(struct listing *listing, const char *directory
 
 static int list_directory(struct listing *listing, const char *directory)
 {
-    struct dirent **entries = NULL;
     if (directory[0] != '/')
         return list_refused_directory(listing, directory, 0);
-    int count = scandir(directory, &entries, NULL, alphasort);
-    if (count < 0)
+    AUTO_JSON json_object *names = directory_names(directory);
+    if (!names)
         return errno == ENOENT ? 0 : list_refused_directory(listing, directory, errno);
     int failed = 0;
-    for (int i = 0; i < count; i++) {
-        if (!failed)
-            failed = list_entry(listing, directory, entries[i]->d_name);
-        free(entries[i]);
-    }
-    free(entries);
+    json_each_string_while(names, name, !failed)
+        failed = list_entry(listing, directory, name);
     return failed;
 }
 

@@ -107,21 +107,14 @@ int deployment_insert(struct store *store, json_object *record, memories_error *
     return database_error(store, "record the deployment", error);
 }
 
-int store_deployment_insert(struct store *store, json_object *record, memories_error **error)
-{
-    return TRANSACTION(store, COMMIT_NOW, deployment_insert(store, record, error), error);
-}
-
 int store_deployment_adopt(struct store *store, json_object *record, json_object *resources, json_object *files,
                            memories_error **error)
 {
-    int failed = database_begin(store, error);
-    if (failed)
-        return failed;
-    failed = FIRST_FAILURE(deployment_insert(store, record, error),
-                           resources_insert(store, json_get_string(record, "id"), resources, error),
-                           files_change(store, record_id(record), STORE_WITHOUT_LEASE, files, error));
-    return database_end(store, failed, error);
+    return TRANSACTION(store, COMMIT_NOW,
+                       FIRST_FAILURE(deployment_insert(store, record, error),
+                                     resources_insert(store, record_id(record), resources, error),
+                                     files_change(store, record_id(record), STORE_WITHOUT_LEASE, files, error)),
+                       error);
 }
 
 /* "SELECT id, name, …" with the wanted columns and the lease. */

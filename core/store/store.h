@@ -52,9 +52,8 @@ int64_t store_now_ms(const struct store *store);
  * and if so "holder": {"pid", "user", "host", "since"}, with "program" and "reason" if the work has a purpose;
  * if not, "last_work" as in memories_records */
 
-/* Adds the record. MEMORIES_CONFLICT if the id or the name is in use. */
-int store_deployment_insert(struct store *store, json_object *record, memories_error **error);
-/* Adds the record together with its resources, which exist already, and its files (files.c), in one transaction. */
+/* Adds the record together with its resources, which exist already, and its files (files.c), in one transaction.
+ * MEMORIES_CONFLICT if the id or the name is in use. */
 int store_deployment_adopt(struct store *store, json_object *record, json_object *resources, json_object *files,
                            memories_error **error);
 /* Adds the record, without a lease, and all else that `from` has of it, in one transaction. files: as in replica.h. */

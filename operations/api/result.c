@@ -71,12 +71,6 @@ static json_object *json_of(const void *result)
     return document ? document->json : NULL;
 }
 
-static const char *text_of(const void *result)
-{
-    const struct document *document = result;
-    return document ? document->text : NULL;
-}
-
 static const char *element_string(json_object *object, const char *key, size_t index)
 {
     json_object *value = json_at(json_get(object, key), index);
@@ -87,6 +81,40 @@ static json_object *element_object(json_object *object, const char *key, size_t 
 {
     return json_at(json_get(object, key), index);
 }
+
+/* ---- Each of these defines memories_TYPE_NAME for the member NAME; or for one ITEM of the array "ITEMs". ---- */
+
+#define JSON(type)                                                    \
+    const char *memories_##type##_json(const memories_##type *result) \
+    {                                                                 \
+        return result ? result->document.text : NULL;                 \
+    }
+#define STRING(type, name)                                              \
+    const char *memories_##type##_##name(const memories_##type *result) \
+    {                                                                   \
+        return json_get_string(json_of(result), #name);                 \
+    }
+#define NUMBER(type, name)                                               \
+    uint64_t memories_##type##_##name(const memories_##type *result)     \
+    {                                                                    \
+        return json_object_get_uint64(json_get(json_of(result), #name)); \
+    }
+#define COUNT(type, item)                                                  \
+    size_t memories_##type##_##item##_count(const memories_##type *result) \
+    {                                                                      \
+        return json_count(json_get(json_of(result), #item "s"));           \
+    }
+#define STRINGS(type, item)                                                           \
+    COUNT(type, item)                                                                 \
+    const char *memories_##type##_##item(const memories_##type *result, size_t index) \
+    {                                                                                 \
+        return element_string(json_of(result), #item "s", index);                     \
+    }
+#define ITEM_STRING(type, item, name)                                                          \
+    const char *memories_##type##_##item##_##name(const memories_##type *result, size_t index) \
+    {                                                                                          \
+        return json_get_string(element_object(json_of(result), #item "s", index), #name);      \
+    }
 
 /* ---- Deployment ---- */
 
@@ -100,10 +128,7 @@ void memories_deployment_free(memories_deployment *deployment)
     document_free(deployment);
 }
 
-const char *memories_deployment_json(const memories_deployment *deployment)
-{
-    return text_of(deployment);
-}
+JSON(deployment)
 
 const char *memories_deployment_id(const memories_deployment *deployment)
 {
@@ -111,84 +136,40 @@ const char *memories_deployment_id(const memories_deployment *deployment)
     return id ? id : json_get_string(json_of(deployment), "id");
 }
 
-#define DEPLOYMENT_STRING(name)                                                      \
-    const char *memories_deployment_##name(const memories_deployment *deployment)    \
-    {                                                                                \
-        return json_get_string(json_of(deployment), #name);                    \
-    }
-DEPLOYMENT_STRING(name)
-DEPLOYMENT_STRING(type)
-DEPLOYMENT_STRING(provider)
-DEPLOYMENT_STRING(status)
-DEPLOYMENT_STRING(created_at)
-DEPLOYMENT_STRING(instance_id)
-DEPLOYMENT_STRING(public_ip)
-DEPLOYMENT_STRING(leader_node)
+STRING(deployment, name)
+STRING(deployment, type)
+STRING(deployment, provider)
+STRING(deployment, status)
+STRING(deployment, created_at)
+STRING(deployment, instance_id)
+STRING(deployment, public_ip)
+STRING(deployment, leader_node)
 
-#define DEPLOYMENT_NODES(role)                                                                        \
-    size_t memories_deployment_##role##_node_count(const memories_deployment *deployment)             \
-    {                                                                                                 \
-        return json_count(json_get_array(json_of(deployment), #role "_nodes"));                 \
-    }                                                                                                 \
-    const char *memories_deployment_##role##_node(const memories_deployment *deployment, size_t index) \
-    {                                                                                                 \
-        return element_string(json_of(deployment), #role "_nodes", index);                      \
-    }
-DEPLOYMENT_NODES(follower)
-DEPLOYMENT_NODES(manager)
-DEPLOYMENT_NODES(worker)
+STRINGS(deployment, follower_node)
+STRINGS(deployment, manager_node)
+STRINGS(deployment, worker_node)
+STRINGS(deployment, endpoint)
 
-#define DEPLOYMENT_NUMBER(name)                                                \
-    uint64_t memories_deployment_##name(const memories_deployment *deployment) \
-    {                                                                          \
-        return json_object_get_uint64(json_get(json_of(deployment), #name));   \
-    }
-DEPLOYMENT_NUMBER(worker_count)
-DEPLOYMENT_NUMBER(manager_count)
+NUMBER(deployment, worker_count)
+NUMBER(deployment, manager_count)
 
-size_t memories_deployment_resource_count(const memories_deployment *deployment)
-{
-    return json_count(json_get_array(json_of(deployment), "resources"));
-}
+COUNT(deployment, resource)
+ITEM_STRING(deployment, resource, key)
+ITEM_STRING(deployment, resource, type)
+ITEM_STRING(deployment, resource, state)
 
-#define DEPLOYMENT_RESOURCE(name)                                                                             \
-    const char *memories_deployment_resource_##name(const memories_deployment *deployment, size_t index)      \
-    {                                                                                                         \
-        return json_get_string(element_object(json_of(deployment), "resources", index), #name);         \
-    }
-DEPLOYMENT_RESOURCE(key)
-DEPLOYMENT_RESOURCE(type)
-DEPLOYMENT_RESOURCE(state)
-
-size_t memories_deployment_note_count(const memories_deployment *deployment)
-{
-    return json_count(json_get_array(json_of(deployment), "notes"));
-}
+COUNT(deployment, note)
+ITEM_STRING(deployment, note, where)
 
 const char *memories_deployment_note(const memories_deployment *deployment, size_t index)
 {
     return json_get_string(element_object(json_of(deployment), "notes", index), "text");
 }
 
-const char *memories_deployment_note_where(const memories_deployment *deployment, size_t index)
-{
-    return json_get_string(element_object(json_of(deployment), "notes", index), "where");
-}
-
-size_t memories_deployment_endpoint_count(const memories_deployment *deployment)
-{
-    return json_count(json_get_array(json_of(deployment), "endpoints"));
-}
-
-const char *memories_deployment_endpoint(const memories_deployment *deployment, size_t index)
-{
-    return element_string(json_of(deployment), "endpoints", index);
-}
-
-#define DEPLOYMENT_FILE(name)                                                           \
+#define DEPLOYMENT_FILE(name)                                                            \
     const char *memories_deployment_##name##_file(const memories_deployment *deployment) \
-    {                                                                                   \
-        return json_get_string(json_get_object(json_of(deployment), "client"), #name);  \
+    {                                                                                    \
+        return json_get_string(json_get_object(json_of(deployment), "client"), #name);   \
     }
 DEPLOYMENT_FILE(ca_certificate)
 DEPLOYMENT_FILE(client_certificate)
@@ -228,10 +209,7 @@ const memories_deployment *memories_deployment_list_at(const memories_deployment
     return index < memories_deployment_list_count(list) ? &list->items[index] : NULL;
 }
 
-const char *memories_deployment_list_json(const memories_deployment_list *list)
-{
-    return text_of(list);
-}
+JSON(deployment_list)
 
 void memories_deployment_list_free(memories_deployment_list *list)
 {
@@ -255,47 +233,25 @@ void memories_cluster_status_free(memories_cluster_status *status)
     document_free(status);
 }
 
-const char *memories_cluster_status_json(const memories_cluster_status *status)
-{
-    return text_of(status);
-}
+JSON(cluster_status)
 
-#define STATUS_STRING(name)                                                                \
-    const char *memories_cluster_status_##name(const memories_cluster_status *status)      \
-    {                                                                                      \
-        return json_get_string(json_of(status), #name);                              \
-    }
-STATUS_STRING(deployment_id)
-STATUS_STRING(status)
-STATUS_STRING(leader)
+STRING(cluster_status, deployment_id)
+STRING(cluster_status, status)
+STRING(cluster_status, leader)
 
 int memories_cluster_status_holder(const memories_cluster_status *status, struct memories_holder *holder)
 {
     return holder_read(json_get_object(json_of(status), "holder"), holder);
 }
 
-#define STATUS_NUMBER(name)                                                        \
-    uint64_t memories_cluster_status_##name(const memories_cluster_status *status) \
-    {                                                                              \
-        return json_object_get_uint64(json_get(json_of(status), #name));           \
-    }
-STATUS_NUMBER(term)
-STATUS_NUMBER(committed_index)
-STATUS_NUMBER(applied_index)
+NUMBER(cluster_status, term)
+NUMBER(cluster_status, committed_index)
+NUMBER(cluster_status, applied_index)
 
-size_t memories_cluster_status_member_count(const memories_cluster_status *status)
-{
-    return json_count(json_get_array(json_of(status), "members"));
-}
-
-#define STATUS_MEMBER(name)                                                                                \
-    const char *memories_cluster_status_member_##name(const memories_cluster_status *status, size_t index) \
-    {                                                                                                      \
-        return json_get_string(element_object(json_of(status), "members", index), #name);            \
-    }
-STATUS_MEMBER(name)
-STATUS_MEMBER(role)
-STATUS_MEMBER(address)
+COUNT(cluster_status, member)
+ITEM_STRING(cluster_status, member, name)
+ITEM_STRING(cluster_status, member, role)
+ITEM_STRING(cluster_status, member, address)
 
 int memories_cluster_status_member_healthy(const memories_cluster_status *status, size_t index)
 {
@@ -314,10 +270,7 @@ void memories_services_free(memories_services *services)
     document_free(services);
 }
 
-const char *memories_services_json(const memories_services *services)
-{
-    return text_of(services);
-}
+JSON(services)
 
 size_t memories_services_count(const memories_services *services)
 {
@@ -329,10 +282,10 @@ static json_object *service_at(const memories_services *services, size_t index)
     return json_at(json_of(services), index);
 }
 
-#define SERVICE_STRING(name)                                                               \
-    const char *memories_services_##name(const memories_services *services, size_t index)  \
-    {                                                                                      \
-        return json_get_string(service_at(services, index), #name);                        \
+#define SERVICE_STRING(name)                                                              \
+    const char *memories_services_##name(const memories_services *services, size_t index) \
+    {                                                                                     \
+        return json_get_string(service_at(services, index), #name);                       \
     }
 SERVICE_STRING(name)
 SERVICE_STRING(status)
@@ -382,10 +335,7 @@ void memories_metrics_free(memories_metrics *metrics)
     document_free(metrics);
 }
 
-const char *memories_metrics_json(const memories_metrics *metrics)
-{
-    return text_of(metrics);
-}
+JSON(metrics)
 
 size_t memories_metrics_count(const memories_metrics *metrics)
 {

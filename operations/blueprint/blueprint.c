@@ -14,7 +14,7 @@
 #include "core/engine/effect.h"
 #include "core/engine/engine.h"
 #include "core/engine/graph.h"
-#include "core/loader/document.h"
+#include "core/loader/schemas.h"
 #include "core/validator/schema.h"
 #include "core/validator/schema_node.h"
 #include "operations/blueprint/certificates.h"

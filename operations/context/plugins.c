@@ -86,7 +86,7 @@ static const struct plugin *open_plugin(memories_context *context, uint32_t kind
     const struct plugin *known = isolated ? NULL : find_loaded(context, kind, name);
     if (known)
         return known;
-    const struct plugin *loaded = isolated ? loader_open_isolated(kind, name, context->plugin_path, NULL, error)
+    const struct plugin *loaded = isolated ? loader_open_isolated(kind, name, context->plugin_path, error)
                                            : loader_open(kind, name, context->plugin_path, NULL, error);
     return loaded ? own_plugin(context, loaded, isolated, error) : NULL;
 }

@@ -7,7 +7,7 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/loader/document.h"
+#include "core/loader/schemas.h"
 #include "operations/bootstrap/shipment.h"
 #include "operations/record/names.h"
 #include "operations/session/topology_request.h"

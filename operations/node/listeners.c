@@ -8,10 +8,8 @@
 
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
-#include "operations/node/node_command.h"
 #include "operations/node/units.h"
 
-#define TIMEOUT_MS 10000
 /* USER_HZ is 100 on the CPUs that nodes have. */
 #define TICK_MS 10
 
@@ -63,15 +61,7 @@ json_object *listeners_ask(struct session *session, json_object *resources, cons
     const char *units = units_are_used(session) ? units_prefix(session) : "";
     const char *const words[] = { "sh", "-c", script_listeners, "sh", units, NULL };
     struct buffer text = { 0 };
-    const struct node_command command = { .node = node,
-                                          .resources = resources,
-                                          .words = words,
-                                          .trust = units_trust(session, resources, node),
-                                          .is_optional = true,
-                                          .doing = "list its sockets",
-                                          .output = &text,
-                                          .timeout_ms = TIMEOUT_MS };
-    int failed = node_command_run(session, &command, NULL);
+    int failed = units_query(session, resources, node, words, "list its sockets", &text, NULL);
     AUTO_FREE char *output = buffer_take(&text);
     return failed || !output ? NULL : listeners_parse(output);
 }

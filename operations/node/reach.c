@@ -6,10 +6,7 @@
 
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
-#include "operations/node/node_command.h"
 #include "operations/node/units.h"
-
-#define TIMEOUT_MS 10000
 
 /* $1: words of the form ADDRESS/PORT. It prints those that refuse (1) or stay silent (124); other codes tell of a
  * missing tool. Two seconds are enough for a lost packet to be sent again. */
@@ -38,13 +35,6 @@ json_object *reach_ask(struct session *session, json_object *resources, const ch
         json_each(ports, port)
             buffer_printf(&targets, "%s/%d ", address, json_object_get_int(port));
     const char *const words[] = { "sh", "-c", script, "sh", targets.data, NULL };
-    const struct node_command command = { .node = node,
-                                          .resources = resources,
-                                          .words = words,
-                                          .trust = units_trust(session, resources, node),
-                                          .is_optional = true,
-                                          .doing = "connect to the others",
-                                          .output = &output,
-                                          .timeout_ms = TIMEOUT_MS };
-    return node_command_run(session, &command, NULL) ? NULL : parse(output.data);
+    return units_query(session, resources, node, words, "connect to the others", &output, NULL) ? NULL
+                                                                                                : parse(output.data);
 }

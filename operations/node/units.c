@@ -119,6 +119,20 @@ enum exec_trust units_trust(const struct session *session, json_object *resource
     return login_is_new_machine(session, NULL) ? EXEC_NEW_MACHINE : EXEC_KNOWN_MACHINE;
 }
 
+int units_query(struct session *session, json_object *resources, const char *node, const char *const *words,
+                const char *doing, struct buffer *output, memories_error **error)
+{
+    const struct node_command command = { .node = node,
+                                          .resources = resources,
+                                          .words = words,
+                                          .trust = units_trust(session, resources, node),
+                                          .is_optional = true,
+                                          .doing = doing,
+                                          .output = output,
+                                          .timeout_ms = TIMEOUT_MS };
+    return node_command_run(session, &command, error);
+}
+
 json_object *units_refresh(struct session *session, uint32_t lines, memories_error **error)
 {
     if (!units_are_used(session) || !json_get_bool(session->provider->description, "read_probes", false))
@@ -159,15 +173,8 @@ int units_ask_node(struct session *session, json_object *resources, const char *
     AUTO_FREE char *script = script_of(session);
     const char *const words[] = { "sh", "-c", script, "sh", logs, units_prefix(session), count, NULL };
     struct buffer text = { 0 };
-    const struct node_command command = { .node = node,
-                                          .resources = resources,
-                                          .words = words,
-                                          .trust = units_trust(session, resources, node),
-                                          .is_optional = true,
-                                          .doing = "tell the state of its programs",
-                                          .output = &text,
-                                          .timeout_ms = TIMEOUT_MS };
-    int failed = script ? node_command_run(session, &command, error) : error_no_memory(error);
+    int failed = script ? units_query(session, resources, node, words, "tell the state of its programs", &text, error)
+                        : error_no_memory(error);
     AUTO_FREE char *output = buffer_take(&text);
     if (session->told)
         json_set_string(session->told, node, output);

@@ -1,7 +1,6 @@
 /* scheme.c - finds the provider that serves an address, see backend.h */
 #include "operations/place/backend.h"
 
-#include <dirent.h>
 #include <string.h>
 
 #include "common/base/buffer.h"
@@ -42,27 +41,14 @@ static void try_provider(struct search *search, const char *name)
 }
 
 /* A plugin whose file tells that it lacks the scheme is not loaded. */
-static void try_file(struct search *search, const char *directory, const char *file_name)
+static void try_file(struct search *search, const char *path)
 {
     struct plugin_file_name file;
-    if (!plugin_file_name_parse(file_name, &file) || file.kind != MEMORIES_PLUGIN_PROVIDER)
+    if (!plugin_file_name_parse(path, &file) || file.kind != MEMORIES_PLUGIN_PROVIDER)
         return;
-    AUTO_FREE char *path = text_format("%s/%s", directory, file_name);
-    AUTO_JSON json_object *description = path ? metadata_description(path, NULL) : NULL;
+    AUTO_JSON json_object *description = metadata_description(path, NULL);
     if (!description || has_scheme(search, description))
         try_provider(search, file.name);
-}
-
-static void try_directory(struct search *search, const char *directory)
-{
-    struct dirent **entries = NULL;
-    int count = scandir(directory, &entries, NULL, alphasort);
-    for (int i = 0; i < count; i++) {
-        if (!search->found)
-            try_file(search, directory, entries[i]->d_name);
-        free(entries[i]);
-    }
-    free(entries);
 }
 
 static void refuse(struct search *search, const char *url, memories_error **error)
@@ -84,9 +70,9 @@ const struct plugin *scheme_provider(memories_context *context, const char *url,
     for (const struct builtin_plugin *builtin = loader_builtins(); !search.found && builtin->name; builtin++)
         if (builtin->kind == MEMORIES_PLUGIN_PROVIDER)
             try_provider(&search, builtin->name);
-    const char *path = search_path_or_default(context->plugin_path);
-    for (char *directory; !search.found && (directory = search_path_next(&path)); free(directory))
-        try_directory(&search, directory);
+    AUTO_JSON json_object *paths = search_path_files(search_path_or_default(context->plugin_path));
+    json_each_string_while(paths, path, !search.found)
+        try_file(&search, path);
     if (!search.found)
         refuse(&search, url, error);
     buffer_clear(&search.others);

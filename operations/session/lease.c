@@ -62,7 +62,7 @@ static int take_lease(struct session *session, memories_error **error)
         int failed = store_lease_take_for(session->store, session->id, purpose, store_lease_ms(session->store),
                                           &session->lease, &problem);
         int64_t patience_ms = purpose->revision ? 0 : session->context->busy_patience_ms;
-        if (claim_way(session, error_holder_of(problem), !has_claimed)) {
+        if (claim_way(session, problem ? problem->holder : NULL, !has_claimed)) {
             has_claimed = true;
             patience_ms = patience_ms > GIVE_WAY_MS ? patience_ms : GIVE_WAY_MS;
         }

@@ -5,7 +5,7 @@
 #include "common/base/clock.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
-#include "core/loader/document.h"
+#include "core/loader/schemas.h"
 #include "operations/blueprint/login_plan.h"
 #include "operations/bootstrap/explicit.h"
 #include "operations/bootstrap/shipment.h"

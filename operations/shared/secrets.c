@@ -53,16 +53,13 @@ static int read_entry(const char *parent, const char *prefix, const char *entry,
 
 static int read_tree(const char *path, const char *prefix, json_object *files, memories_error **error)
 {
-    struct dirent **entries;
-    int failed = 0, count = scandir(path, &entries, NULL, NULL);
-    if (count < 0)
+    AUTO_JSON json_object *names = directory_names(path);
+    if (!names)
         return errno == ENOENT ? 0 : error_set_errno(error, errno, "can't list %s", path);
-    for (int i = 0; i < count; i++) {
-        if (!failed && place_is_name(entries[i]->d_name))
-            failed = read_entry(path, prefix, entries[i]->d_name, files, error);
-        free(entries[i]);
-    }
-    free(entries);
+    int failed = 0;
+    json_each_string_while(names, name, !failed)
+        if (place_is_name(name))
+            failed = read_entry(path, prefix, name, files, error);
     return failed;
 }
 

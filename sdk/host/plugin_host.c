@@ -289,36 +289,18 @@ static void run_call(struct served_call *served, struct message *request)
         _exit(1);
 }
 
-static void *serve_call(void *argument)
+static void *serve_call(void *socket)
 {
-    struct served_call *served = argument;
+    AUTO_FD int fd = (int)(intptr_t)socket;
+    struct served_call served = { fd, PTHREAD_MUTEX_INITIALIZER,
+                                  .call = { plugin, &served.environment, .lock = PTHREAD_MUTEX_INITIALIZER },
+                                  .environment.user_data = &served };
     AUTO_MESSAGE struct message request = { 0 };
-    served->environment.user_data = served;
-    served->call.plugin = plugin;
-    served->call.environment = &served->environment;
-    if (pthread_mutex_init(&served->lock, NULL) || call_object_init(&served->call, NULL) ||
-        channel_receive(served->fd, &request))
+    if (channel_receive(fd, &request))
         _exit(1);
-    run_call(served, &request);
-    call_object_clear(&served->call);
-    pthread_mutex_destroy(&served->lock);
-    close(served->fd);
-    free(served);
+    run_call(&served, &request);
+    call_object_clear(&served.call);
     return NULL;
-}
-
-/* Begins a call. If that is impossible, the process ends, which closes the call's socket: the core reports that, and
- * goes on. */
-static void begin_call(int fd)
-{
-    struct served_call *served = calloc(1, sizeof *served);
-    pthread_t thread;
-    if (!served)
-        _exit(1);
-    served->fd = fd;
-    if (pthread_create(&thread, NULL, serve_call, served))
-        _exit(1);
-    pthread_detach(thread);
 }
 
 /* ---- The process ------------------------------------------------------------------------------------------------- */
@@ -371,7 +353,9 @@ int main(int argc, char **argv)
     forward_host.monotonic_ms = call_host()->monotonic_ms;
     if (say_hello(argv[1]) || !plugin)
         return 1;
+    pthread_t thread;
     for (int fd; (fd = channel_receive_descriptor(ISOLATE_DESCRIPTOR)) >= 0;)
-        begin_call(fd);
-    _exit(0); /* the plugin's destructors are not called, because its threads may still be running */
+        if (pthread_create(&thread, NULL, serve_call, (void *)(intptr_t)fd) || pthread_detach(thread))
+            _exit(1); /* that closes the call's socket: the core reports it, and goes on */
+    _exit(0);         /* the plugin's destructors are not called, because its threads may still be running */
 }

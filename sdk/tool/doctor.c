@@ -288,48 +288,36 @@ static void search_all(struct diagnosis *diagnosis)
 }
 
 /* Looks for the wanted plugin in a file with another name. */
-static void look_for_misnamed(struct diagnosis *diagnosis, const char *directory, const char *file_name)
+static void look_for_misnamed(struct diagnosis *diagnosis, const char *path)
 {
     const struct plugin_file_name *wanted = &diagnosis->wanted;
-    const char *dot = strrchr(file_name, '.');
-    AUTO_FREE char *path = dot && !strcmp(dot, ".so") ? text_format("%s/%s", directory, file_name) : NULL;
-    AUTO_JSON json_object *metadata = path ? metadata_read(path, NULL) : NULL;
+    AUTO_JSON json_object *metadata = text_equals(strrchr(path, '.'), ".so") ? metadata_read(path, NULL) : NULL;
     if (!metadata || strcmp(json_get_string(metadata, "name"), wanted->name) ||
         strcmp(json_get_string(metadata, "kind"), plugin_kind_name(wanted->kind)))
         return;
     AUTO_FREE char *message = text_format("%s holds it, under a name by which it isn't found", path);
-    AUTO_FREE char *hint =
-        text_format("rename it: mv %s %s/%s-%s.so", path, directory, plugin_kind_name(wanted->kind), wanted->name);
+    AUTO_FREE char *hint = text_format("rename it: mv %s %.*s/%s-%s.so", path, (int)(strrchr(path, '/') - path), path,
+                                       plugin_kind_name(wanted->kind), wanted->name);
     add_problem(diagnosis, load_failure_name(LOAD_NAME_MISMATCH), message, hint);
-}
-
-/* Fills names[] with the plugins of the wanted kind in the search path, as new strings. */
-static size_t known_names(struct diagnosis *diagnosis, char **names, size_t names_max)
-{
-    size_t count = 0;
-    const char *at = diagnosis->search_path;
-    for (char *directory; (directory = search_path_next(&at)); free(directory)) {
-        struct dirent **entries = NULL;
-        int found = directory[0] == '/' ? scandir(directory, &entries, NULL, alphasort) : 0;
-        for (int i = 0; i < found; i++) {
-            struct plugin_file_name file;
-            look_for_misnamed(diagnosis, directory, entries[i]->d_name);
-            if (count < names_max && plugin_file_name_parse(entries[i]->d_name, &file) &&
-                file.kind == diagnosis->wanted.kind && (names[count] = strdup(file.name)))
-                count++;
-            free(entries[i]);
-        }
-        free(entries);
-    }
-    return count;
 }
 
 static void explain_absence(struct diagnosis *diagnosis)
 {
     const struct plugin_file_name *wanted = &diagnosis->wanted;
-    char *names[64];
-    size_t count = known_names(diagnosis, names, ARRAY_COUNT(names));
-    const char *meant = suggest_name(wanted->name, (const char *const *)names, count);
+    AUTO_JSON json_object *paths = search_path_files(diagnosis->search_path);
+    struct plugin_file_name files[64];
+    const char *names[ARRAY_COUNT(files)];
+    size_t count = 0;
+    json_each_string(paths, path) {
+        if (*path == '/')
+            look_for_misnamed(diagnosis, path);
+        if (count < ARRAY_COUNT(files) && plugin_file_name_parse(path, &files[count]) &&
+            files[count].kind == wanted->kind) {
+            names[count] = files[count].name;
+            count++;
+        }
+    }
+    const char *meant = count ? suggest_name(wanted->name, names, count) : NULL;
     if (healthy(diagnosis)) {
         AUTO_FREE char *message =
             text_format("no directory has a file %s-%s.so", plugin_kind_name(wanted->kind), wanted->name);
@@ -339,8 +327,6 @@ static void explain_absence(struct diagnosis *diagnosis)
                                 diagnosis->search_path);
         add_problem(diagnosis, load_failure_name(LOAD_NOT_FOUND), message, hint);
     }
-    for (size_t i = 0; i < count; i++)
-        free(names[i]);
 }
 
 static bool is_same_file(const char *one, const char *other)
@@ -364,17 +350,9 @@ static void explain_shadow(struct diagnosis *diagnosis, const char *found)
                 hint);
 }
 
-static bool is_built_in(const struct plugin_file_name *wanted)
-{
-    for (const struct builtin_plugin *builtin = loader_builtins(); builtin->name; builtin++)
-        if (builtin->kind == wanted->kind && !strcmp(builtin->name, wanted->name))
-            return true;
-    return false;
-}
-
 static void diagnose_name(struct diagnosis *diagnosis)
 {
-    if (is_built_in(&diagnosis->wanted)) {
+    if (loader_find_builtin(diagnosis->wanted.kind, diagnosis->wanted.name)) {
         diagnosis->loads = true;
         diagnosis->file = strdup("(built in)");
         return;

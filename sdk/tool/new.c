@@ -5,7 +5,6 @@
  * NAME), and the others of fill_in. If a file name begins with "dot-", it gets a dot instead. A project is made of
  * several: `common` is for all in C, and `store` has what the topologies of both languages run.
  */
-#include <dirent.h>
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -20,6 +19,7 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
+#include "core/base/json.h"
 #include "core/loader/name.h"
 #include "sdk/tool/tool.h"
 
@@ -101,21 +101,16 @@ static int copy_entry(const struct project *project, const char *from, const cha
 
 static int copy_directory(const struct project *project, const char *from, const char *to, memories_error **error)
 {
-    struct dirent **entries = NULL;
-    int count = scandir(from, &entries, NULL, alphasort), failed = 0;
-    if (count < 0)
+    AUTO_JSON json_object *names = directory_names(from);
+    if (!names)
         return error_set_errno(error, errno, "can't read the templates in %s", from);
-    for (int i = 0; i < count; i++) {
-        const char *name = entries[i]->d_name;
-        if (!failed && strcmp(name, ".") && strcmp(name, "..")) {
-            AUTO_FREE char *new_name = file_name(project, name);
-            AUTO_FREE char *source = text_format("%s/%s", from, name);
-            AUTO_FREE char *target = new_name ? text_format("%s/%s", to, new_name) : NULL;
-            failed = source && target ? copy_entry(project, source, target, error) : error_no_memory(error);
-        }
-        free(entries[i]);
+    int failed = 0;
+    json_each_string_while(names, name, !failed) {
+        AUTO_FREE char *new_name = file_name(project, name);
+        AUTO_FREE char *source = text_format("%s/%s", from, name);
+        AUTO_FREE char *target = new_name ? text_format("%s/%s", to, new_name) : NULL;
+        failed = source && target ? copy_entry(project, source, target, error) : error_no_memory(error);
     }
-    free(entries);
     return failed;
 }
 

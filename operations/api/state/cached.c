@@ -1,11 +1,11 @@
 /* cached.c - holds this machine's cache against a shared state, see verb.h; and memories_state_reset */
 #include "operations/api/state/verb.h"
 
-#include <dirent.h>
 #include <string.h>
 
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
+#include "core/base/file.h"
 #include "operations/record/find.h"
 #include "operations/shared/bundles.h"
 #include "operations/shared/cache.h"
@@ -124,11 +124,6 @@ static int require_copies_at(struct state *state, memories_error **error)
     return failed;
 }
 
-static int is_visible(const struct dirent *entry)
-{
-    return entry->d_name[0] != '.';
-}
-
 struct leaving {
     memories_context *context;
     struct team *team; /* NULL: no catalog is at hand */
@@ -167,16 +162,14 @@ static int require_copies_of(memories_context *context, const char *directory, m
 
 int cached_require_copies(memories_context *context, memories_error **error)
 {
-    struct dirent **entries = NULL;
     AUTO_FREE char *top = text_format("%s/shared", context->state_dir);
-    int failed = top ? 0 : error_no_memory(error), count = top ? scandir(top, &entries, is_visible, NULL) : 0;
-    for (int i = 0; i < count; i++) {
-        AUTO_FREE char *directory = text_format("%s/%s", top, entries[i]->d_name);
-        if (!failed)
+    AUTO_JSON json_object *names = top ? directory_names(top) : NULL;
+    int failed = top ? 0 : error_no_memory(error);
+    json_each_string_while(names, name, !failed) {
+        AUTO_FREE char *directory = text_format("%s/%s", top, name);
+        if (*name != '.')
             failed = directory ? require_copies_of(context, directory, error) : error_no_memory(error);
-        free(entries[i]);
     }
-    free(entries);
     return failed;
 }
 

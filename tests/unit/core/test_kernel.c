@@ -44,7 +44,7 @@ static void record_deployment(void)
                    "", NULL);
     engine.store = store_open(directory, NULL, &error);
     REQUIRE(engine.store);
-    REQUIRE(!store_deployment_insert(engine.store, record, &error));
+    REQUIRE(!store_deployment_adopt(engine.store, record, NULL, NULL, &error));
     REQUIRE(!store_lease_take(engine.store, ID, 600000, &lease, &error));
     engine.fence = lease->fence;
 }

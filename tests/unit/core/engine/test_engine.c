@@ -96,7 +96,7 @@ static void setup(void)
         json_parse("{\"id\":\"" ID "\",\"topology\":\"test\",\"provider\":\"fake\",\"status\":\"deploying\","
                    "\"goal\":\"running\",\"created_at_ms\":1,\"updated_at_ms\":1,\"generation\":1}",
                    "record", NULL);
-    int failed = store_deployment_insert(store, record, &error);
+    int failed = store_deployment_adopt(store, record, NULL, NULL, &error);
     ok(failed, error);
     store_close(store);
     environment.deadline_ms = 0;

@@ -42,8 +42,8 @@ static void setup(void)
     cancel = 0;
     plugin = (struct plugin){ .kind = MEMORIES_PLUGIN_TOPOLOGY, .name = (char *)"test" };
     environment = (struct call_environment){ .cancel = &cancel, .log_in = log_in };
-    call = (struct memories_call){ &plugin, &environment, &invocation, .slot = "converge" };
-    ck_assert_int_eq(call_object_init(&call, NULL), 0);
+    call = (struct memories_call){ &plugin, &environment, &invocation, .slot = "converge",
+                                   .lock = PTHREAD_MUTEX_INITIALIZER };
     snprintf(directory, sizeof directory, "/tmp/memories-run-XXXXXX");
     ck_assert_ptr_nonnull(mkdtemp(directory));
     ck_assert_int_eq(chdir(directory), 0);

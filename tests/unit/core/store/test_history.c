@@ -29,7 +29,7 @@ static void insert(const char *id)
         json_tokener_parse("{\"topology\":\"standalone\",\"provider\":\"local\",\"status\":\"running\","
                            "\"goal\":\"running\",\"created_at_ms\":5,\"updated_at_ms\":5,\"generation\":1}");
     json_set_string(record, "id", id);
-    ck_assert_int_eq(store_deployment_insert(store, record, NULL), 0);
+    ck_assert_int_eq(store_deployment_adopt(store, record, NULL, NULL, NULL), 0);
 }
 
 static void setup(void)

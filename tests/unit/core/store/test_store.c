@@ -70,7 +70,7 @@ static int insert(struct store *into, const char *id, const char *name, memories
                                           "\"generation\":1,\"config\":{\"nodes\":3},\"resources\":[]}");
     json_set_string(record, "id", id);
     json_set_string(record, "name", name);
-    return store_deployment_insert(into, record, error);
+    return store_deployment_adopt(into, record, NULL, NULL, error);
 }
 
 static struct lease *lease_new_deployment(void)

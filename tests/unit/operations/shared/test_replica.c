@@ -174,7 +174,7 @@ static int add(memories_context *who, const char *provider, const char *id, cons
     json_set_string(record, "provider", provider);
     context_begin(who);
     struct store *store = who->store;
-    return shared_place_new(who, record, &store, &error) || store_deployment_insert(store, record, &error);
+    return shared_place_new(who, record, &store, &error) || store_deployment_adopt(store, record, NULL, NULL, &error);
 }
 
 static json_object *find(memories_context *who, const char *word)
