@@ -12,7 +12,6 @@
 #include <time.h>
 
 #include "common/base/buffer.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/engine/plan.h"

@@ -10,7 +10,6 @@
 #include <memories/environments.h>
 
 #include "cli/report.h"
-#include "common/base/cleanup.h"
 #include "common/base/path.h"
 #include "common/base/text.h"
 #include "common/product/names.h"

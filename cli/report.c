@@ -4,15 +4,12 @@
 #include <errno.h>
 #include <signal.h>
 #include <stdarg.h>
-#include <stdio.h>
 #include <string.h>
 #include <unistd.h>
 
 #include "cli/terminal/screen.h"
-#include "cli/terminal/table.h"
 #include "cli/work.h"
 #include "common/base/json.h"
-#include "common/base/text.h"
 #include "common/base/variadic.h"
 #include "common/product/wrap.h"
 

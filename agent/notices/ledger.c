@@ -8,7 +8,6 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "agent/base/text.h"
 #include "common/base/cleanup.h"
 #include "common/base/fnv.h"
 #include "common/base/fs.h"

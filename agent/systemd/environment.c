@@ -4,9 +4,7 @@
 #include <fnmatch.h>
 #include <string.h>
 
-#include "agent/base/text.h"
 #include "agent/systemd/install.h"
-#include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/path.h"
 

@@ -2,12 +2,10 @@
 #include "agent/systemd/unit.h"
 
 #include <errno.h>
-#include <stdio.h>
 #include <string.h>
 #include <sys/wait.h>
 #include <time.h>
 
-#include "common/base/cleanup.h"
 #include "common/base/io.h"
 #include "common/base/spawn.h"
 #include "common/base/text.h"

@@ -8,7 +8,6 @@
 
 #include "agent/systemd/install.h"
 #include "common/base/buffer.h"
-#include "common/base/cleanup.h"
 #include "common/base/fnv.h"
 #include "common/base/json.h"
 #include "common/base/utf8.h"

@@ -3,7 +3,6 @@
 
 #include <sys/statvfs.h>
 
-#include "common/base/json.h"
 #include "common/base/variadic.h"
 
 /* With less room a disk counts as full: etcd takes so much at once for its log. */

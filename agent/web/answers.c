@@ -1,7 +1,6 @@
 /* answers.c - keeps providers' answers for a while, see routes.h */
 #include "agent/web/routes.h"
 
-#include <pthread.h>
 #include <string.h>
 
 #include "common/base/cleanup.h"

@@ -6,7 +6,6 @@
 #include <string.h>
 #include <sys/param.h>
 #include <sys/stat.h>
-#include <time.h>
 
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"

@@ -1,7 +1,6 @@
 /* table.c - prints a table with aligned columns, see table.h */
 #include "cli/terminal/table.h"
 
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

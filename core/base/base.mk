@@ -1,7 +1,6 @@
 core_sources += \
 	%D%/argument.c %D%/argument.h \
 	%D%/backoff.c %D%/backoff.h \
-	%D%/cleanup.h \
 	%D%/error.c %D%/error.h \
 	%D%/file.c %D%/file.h \
 	%D%/gcm.c %D%/gcm.h \

@@ -9,7 +9,6 @@
 #include "common/base/buffer.h"
 #include "common/base/utf8.h"
 #include "common/base/variadic.h"
-#include "core/base/cleanup.h"
 #include "core/base/holder.h"
 #include "core/base/json.h"
 

@@ -13,6 +13,7 @@
 
 #include <memories/memories.h>
 
+#include "common/base/cleanup.h"
 #include "common/base/text.h"
 
 struct memories_error {
@@ -41,6 +42,9 @@ struct memories_error {
     json_object *holder; /* for MEMORIES_BUSY: who has the lease, as in core/store/store.h; or NULL */
     struct memories_error *next;
 };
+
+DEFINE_CLEANUP(cleanup_error, memories_error, memories_error_free)
+#define AUTO_ERROR __attribute__((cleanup(cleanup_error), unused))
 
 /* Sets *error unless it is set already. Returns `code`, so that `return error_set(…);` is possible. */
 int error_set(memories_error **error, int code, const char *format, ...) PRINTF_LIKE(3, 4);

@@ -11,7 +11,6 @@
 #include "common/base/io.h"
 #include "common/base/json.h"
 #include "common/base/path.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/user.h"
 

@@ -4,8 +4,8 @@
 #include <stdbool.h>
 #include <string.h>
 
+#include "common/base/cleanup.h"
 #include "common/product/names.h"
-#include "core/base/cleanup.h"
 #include "core/base/json.h"
 
 #define LOWER "abcdefghijklmnopqrstuvwxyz"

@@ -9,7 +9,6 @@
 
 #include "common/base/text.h"
 #include "common/base/utf8.h"
-#include "core/base/cleanup.h"
 
 /* The entry of a user in a directory service may be long. */
 #define ENTRY_BYTES_MIN 4096

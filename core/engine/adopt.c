@@ -8,7 +8,6 @@
 
 #include "common/base/array.h"
 #include "core/base/backoff.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/engine/graph.h"

@@ -9,11 +9,9 @@
 #include "common/base/clock.h"
 #include "common/base/hex.h"
 #include "common/base/text.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/engine/executor.h"
-#include "core/engine/plan.h"
 
 #define ROUNDS_MAX 3
 #define TOKEN_GROUPS_MAX 1000

@@ -17,7 +17,6 @@
 #include "common/base/condition.h"
 #include "common/base/text.h"
 #include "core/base/backoff.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/engine/graph.h"

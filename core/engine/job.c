@@ -5,7 +5,6 @@
 
 #include "common/base/clock.h"
 #include "common/product/state.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/engine/executor.h"
 

@@ -1,7 +1,6 @@
 /* reference.c - finds references to outputs, and replaces them by the outputs */
 #include "core/engine/graph.h"
 
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 

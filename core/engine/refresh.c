@@ -6,7 +6,6 @@
 #include "common/base/text.h"
 #include "common/base/variadic.h"
 #include "common/product/state.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/engine/executor.h"

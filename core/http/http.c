@@ -21,7 +21,6 @@
 #include "common/base/http_date.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/http/transfer.h"
 

@@ -5,10 +5,9 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "common/base/cleanup.h"
 #include "common/base/tcp.h"
 #include "common/base/text.h"
-#include "core/base/cleanup.h"
-#include "core/http/curl.h"
 
 #define PROBE_ANSWERED 200
 

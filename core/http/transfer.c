@@ -8,7 +8,6 @@
 #include <strings.h>
 
 #include "common/base/text.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 
 #define CONNECT_TIMEOUT_MS 10000

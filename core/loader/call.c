@@ -10,7 +10,6 @@
 #include "common/base/text.h"
 #include "common/base/variadic.h"
 #include "core/base/backoff.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/http/http.h"
 #include "core/loader/call_object.h"

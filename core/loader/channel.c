@@ -2,8 +2,6 @@
 #include "core/loader/isolate_wire.h"
 
 #include <errno.h>
-#include <stdbool.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>

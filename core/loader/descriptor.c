@@ -7,7 +7,6 @@
 #include "common/base/array.h"
 #include "common/base/buffer.h"
 #include "core/base/argument.h"
-#include "core/base/cleanup.h"
 #include "core/base/json.h"
 #include "core/loader/slot.h"
 

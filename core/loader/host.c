@@ -4,7 +4,7 @@
 
 #include "common/base/text.h"
 #include "core/base/argument.h"
-#include "core/base/cleanup.h"
+#include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/base/true_clock.h"
 #include "core/http/http.h"

@@ -10,12 +10,10 @@
 #include <unistd.h>
 
 #include "common/base/text.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/loader/call_object.h"
 #include "core/loader/decorator.h"
 #include "core/loader/descriptor.h"
-#include "core/loader/isolate_wire.h"
 #include "core/loader/name.h"
 #include "core/loader/slot.h"
 

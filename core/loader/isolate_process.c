@@ -14,7 +14,6 @@
 #include "common/base/clock.h"
 #include "common/base/text.h"
 #include "common/product/installation.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 
 /* How long a process may take to end when it is not needed any more. */

@@ -3,7 +3,6 @@
 
 #include "common/base/clock.h"
 #include "core/loader/call_object.h"
-#include "core/loader/isolate_wire.h"
 #include "core/loader/name.h"
 
 /* For host->http and host->run. */

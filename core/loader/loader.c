@@ -17,7 +17,7 @@
 #include <sys/stat.h>
 
 #include "common/base/text.h"
-#include "core/base/cleanup.h"
+#include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/loader/decorator.h"
 #include "core/loader/descriptor.h"

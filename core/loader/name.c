@@ -7,8 +7,8 @@
 
 #include <memories/plugin.h>
 
+#include "common/base/cleanup.h"
 #include "common/base/text.h"
-#include "core/base/cleanup.h"
 
 #define PROGRAM_SUFFIX ".exec"
 

@@ -14,7 +14,6 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 
 /* The ELF header of this program or library: plugins have to be made for the same machine. */

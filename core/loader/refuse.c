@@ -2,7 +2,6 @@
 #include "core/loader/descriptor.h"
 
 #include "common/base/variadic.h"
-#include "core/base/cleanup.h"
 
 static const struct {
     const char *name;

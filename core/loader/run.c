@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "common/base/mask.h"
-#include "core/base/cleanup.h"
+#include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/loader/call_object.h"
 #include "core/loader/decorator.h"

@@ -3,7 +3,6 @@
 
 #include <stdlib.h>
 
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 

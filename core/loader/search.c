@@ -12,7 +12,7 @@
 
 #include "common/base/text.h"
 #include "common/product/installation.h"
-#include "core/base/cleanup.h"
+#include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
 #include "core/loader/descriptor.h"

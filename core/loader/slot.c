@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "core/base/cleanup.h"
+#include "common/base/cleanup.h"
 
 #define PROVIDER(slot) #slot, MEMORIES_PLUGIN_PROVIDER, offsetof(struct memories_provider_ops, slot)
 #define TOPOLOGY(slot) #slot, MEMORIES_PLUGIN_TOPOLOGY, offsetof(struct memories_topology_ops, slot)

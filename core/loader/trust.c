@@ -18,7 +18,6 @@
 #include <unistd.h>
 
 #include "common/base/text.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/loader/loader.h"
 

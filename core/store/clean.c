@@ -5,7 +5,6 @@
 
 #include "common/base/json_walk.h"
 #include "common/base/text.h"
-#include "core/base/cleanup.h"
 #include "core/base/json.h"
 #include "core/base/secret.h"
 

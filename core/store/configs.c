@@ -1,6 +1,5 @@
 /* configs.c - all configurations that a deployment has or can go back to */
 #include "common/base/text.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/store/database.h"
 

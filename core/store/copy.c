@@ -1,5 +1,5 @@
 /* copy.c - copies a deployment from one store to another, see store.h */
-#include "core/base/cleanup.h"
+#include "common/base/cleanup.h"
 #include "core/store/database.h"
 #include "core/store/replica.h"
 

@@ -15,7 +15,6 @@
 
 #include "common/base/clock.h"
 #include "common/base/text.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/base/user.h"
@@ -420,12 +419,7 @@ int database_begin(struct store *store, memories_error **error)
     return failed;
 }
 
-int database_end(struct store *store, int failed, memories_error **error)
-{
-    return database_end_as(store, COMMIT_NOW, failed, error);
-}
-
-int database_end_as(struct store *store, enum commit commit, int failed, memories_error **error)
+int database_end(struct store *store, enum commit commit, int failed, memories_error **error)
 {
     if (!failed) {
         crash_point();

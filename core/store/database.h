@@ -58,14 +58,13 @@ int database_error(struct store *store, const char *doing, memories_error **erro
 int database_begin(struct store *store, memories_error **error);
 /* Commits if `failed` is 0, and gives the lock back. When it returns 0, the changes are on disk. Otherwise they are
  * rolled back, and it returns the first failure. */
-int database_end(struct store *store, int failed, memories_error **error);
-int database_end_as(struct store *store, enum commit commit, int failed, memories_error **error);
+int database_end(struct store *store, enum commit commit, int failed, memories_error **error);
 /* Evaluates `work` between the two, and again whenever another writer of a shared store was first. */
 #define TRANSACTION(store, commit, work, error)                                      \
     __extension__({                                                                  \
         int code_ = COMMIT_OVERTAKEN;                                                \
         while (code_ == COMMIT_OVERTAKEN && !(code_ = database_begin(store, error))) \
-            code_ = database_end_as(store, commit, work, error);                     \
+            code_ = database_end(store, commit, work, error);                        \
         code_;                                                                       \
     })
 

@@ -1,7 +1,6 @@
 /* files.c - named texts of a shared deployment, see replica.h */
 #include "core/store/replica.h"
 
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/store/database.h"

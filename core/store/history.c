@@ -1,8 +1,6 @@
 /* history.c - keeps the audit trail and the journal within their bounds, see database.h */
 #include "core/store/database.h"
 
-#include "common/base/cleanup.h"
-
 /* An audit trail is trimmed when it has this many entries too many, so that most entries cost one transaction. */
 #define AUDIT_SLACK 50
 
@@ -23,7 +21,7 @@ static void remove_up_to(struct store *store, const char *const *statements, con
     int failed = 0;
     for (const char *const *sql = statements; *sql && !failed; sql++)
         failed = DATABASE_RUN(store, "remove old history", NULL, *sql, SQL_TEXT(deployment), SQL_INT(last));
-    database_end_as(store, COMMIT_SOON, failed, NULL);
+    database_end(store, COMMIT_SOON, failed, NULL);
 }
 
 /* The newest row of a deployment that is not among its last ?2. */

@@ -4,7 +4,6 @@
  * They have their own table, which is created when it is first needed. Older versions ignore the table, so the version
  * of the store's format stays the same. A row is deleted together with its deployment.
  */
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/store/database.h"
 

@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "core/base/cleanup.h"
+#include "common/base/cleanup.h"
 #include "core/store/database.h"
 
 /* A number that grows with each change. The pragma counts only those of other connections. -1: it is not known. */

@@ -6,7 +6,6 @@
  * latest release, and is moved here when the next one is kept. The rows are deleted together with the deployment.
  */
 #include "common/base/text.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/store/database.h"
 

@@ -12,7 +12,6 @@
 #include <openssl/rand.h>
 #include <string.h>
 
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/store/database.h"
 #include "core/store/seal.h"

@@ -3,13 +3,11 @@
 
 #include <fcntl.h>
 #include <stddef.h>
-#include <stdint.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <unistd.h>
 
 #include "common/base/text.h"
-#include "core/base/cleanup.h"
 
 /* If less than this is free, the disk counts as full. The value is larger than the kept files, so that creating them
  * does not fill the disk. */

@@ -12,7 +12,6 @@
 
 #include "common/base/hex.h"
 #include "common/base/text.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/gcm.h"

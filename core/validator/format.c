@@ -7,9 +7,9 @@
 #include <string.h>
 
 #include "common/base/array.h"
+#include "common/base/cleanup.h"
 #include "common/base/digits.h"
 #include "common/base/text.h"
-#include "core/base/cleanup.h"
 #include "core/validator/address.h"
 #include "core/validator/protocol.h"
 

@@ -5,9 +5,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/cleanup.h"
 #include "common/base/suggest.h"
 #include "common/base/text.h"
-#include "core/base/cleanup.h"
 
 #define PROTOCOL_MAX 255
 #define PROTOCOL_ALL (PROTOCOL_MAX + 1)

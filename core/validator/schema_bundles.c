@@ -1,7 +1,7 @@
 /* schema_bundles.c - finds the values that name files of this machine: the formats "bundle" and "file-bundle" */
 #include <stdlib.h>
 
-#include "core/base/cleanup.h"
+#include "common/base/cleanup.h"
 #include "core/base/json.h"
 #include "core/validator/schema.h"
 #include "core/validator/schema_checker.h"

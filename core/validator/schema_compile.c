@@ -11,7 +11,6 @@
 #include "common/base/array.h"
 #include "common/base/buffer.h"
 #include "common/base/variadic.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/validator/schema.h"

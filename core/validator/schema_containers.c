@@ -4,9 +4,9 @@
 
 #include "common/base/array.h"
 #include "common/base/buffer.h"
+#include "common/base/cleanup.h"
 #include "common/base/fnv.h"
 #include "common/base/suggest.h"
-#include "core/base/cleanup.h"
 #include "core/base/json.h"
 #include "core/validator/schema_checker.h"
 

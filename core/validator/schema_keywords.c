@@ -9,7 +9,6 @@
 
 #include "common/base/array.h"
 #include "common/base/suggest.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/validator/schema_compiler.h"

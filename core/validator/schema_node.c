@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "core/base/cleanup.h"
+#include "common/base/cleanup.h"
 #include "core/validator/schema.h"
 
 static int compare_named(const void *a, const void *b)

@@ -4,8 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/cleanup.h"
 #include "common/base/utf8.h"
-#include "core/base/cleanup.h"
 #include "core/base/json.h"
 #include "core/validator/schema_node.h"
 

@@ -1,8 +1,8 @@
 /* schema_secrets.c - finds and hides the values that a schema marks as secret (writeOnly) */
 #include <stdlib.h>
 
+#include "common/base/cleanup.h"
 #include "common/base/json_walk.h"
-#include "core/base/cleanup.h"
 #include "core/base/json.h"
 #include "core/base/secret.h"
 #include "core/validator/schema.h"

@@ -9,7 +9,6 @@
 #include "common/base/path.h"
 #include "common/base/text.h"
 #include "core/base/argument.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/user.h"
 #include "operations/context/care_lock.h"

@@ -1,12 +1,9 @@
 /* archive.c - archives a directory with the system's tar, see archive.h */
 #include "operations/archive/archive.h"
 
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/base/child.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 

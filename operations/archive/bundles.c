@@ -8,7 +8,7 @@
 
 #include "common/base/array.h"
 #include "common/base/io.h"
-#include "core/base/cleanup.h"
+#include "core/base/error.h"
 #include "core/base/json.h"
 
 typedef int object_fn(const struct entry *entry, void *user_data, memories_error **error);

@@ -8,7 +8,7 @@
 #include <unistd.h>
 
 #include "common/base/buffer.h"
-#include "core/base/cleanup.h"
+#include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/archive/format.h"
 #include "operations/archive/sealing.h"

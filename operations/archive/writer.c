@@ -7,11 +7,10 @@
 #include <unistd.h>
 
 #include "common/base/io.h"
-#include "core/base/cleanup.h"
+#include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/archive/format.h"
 #include "operations/archive/glance.h"
-#include "operations/archive/sealing.h"
 #include "operations/bundle/bundle.h"
 
 struct backup_writer {

@@ -5,7 +5,6 @@
 
 #include "common/base/clock.h"
 #include "common/base/path.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "operations/archive/source.h"
 #include "operations/archive/writer.h"

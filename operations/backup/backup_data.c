@@ -5,8 +5,6 @@
 
 #include "common/base/buffer.h"
 #include "common/base/child.h"
-#include "core/base/cleanup.h"
-#include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/archive/archive.h"
 #include "operations/backup/hooks.h"

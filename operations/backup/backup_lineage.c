@@ -5,7 +5,6 @@
 
 #include "common/base/clock.h"
 #include "common/base/path.h"
-#include "core/base/cleanup.h"
 #include "core/base/json.h"
 #include "operations/data/data_check.h"
 #include "operations/record/lineage.h"

@@ -8,8 +8,6 @@
 #include "common/base/clock.h"
 #include "common/base/path.h"
 #include "common/base/variadic.h"
-#include "core/base/cleanup.h"
-#include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/archive/bundles.h"
 #include "operations/backup/backup_secrets.h"

@@ -7,8 +7,6 @@
 #include <sys/statvfs.h>
 
 #include "common/base/text.h"
-#include "core/base/cleanup.h"
-#include "core/base/error.h"
 #include "operations/backup/hooks.h"
 #include "operations/backup/node_data.h"
 #include "operations/backup/restore.h"

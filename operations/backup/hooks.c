@@ -5,7 +5,6 @@
 
 #include "common/base/child.h"
 #include "common/base/text.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "operations/node/enter.h"
 

@@ -1,5 +1,4 @@
 /* offsite_download.c - opens a backup at a URL, see operations/backup/offsite.h */
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "operations/archive/source.h"
 #include "operations/backup/backup_output.h"

@@ -5,7 +5,6 @@
 
 #include "common/base/path.h"
 #include "common/base/text.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "operations/archive/source.h"

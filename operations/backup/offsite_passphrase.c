@@ -6,7 +6,6 @@
 
 #include "common/base/base64.h"
 #include "common/base/text.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "operations/archive/source.h"
 #include "operations/backup/backup_secrets.h"

@@ -8,7 +8,6 @@
 #include "common/base/path.h"
 #include "common/base/text.h"
 #include "common/product/own_files.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "operations/backup/offsite.h"

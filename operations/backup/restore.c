@@ -5,7 +5,6 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "operations/archive/source.h"
 #include "operations/backup/restore_record.h"

@@ -17,7 +17,6 @@
 
 #include "common/base/io.h"
 #include "common/base/text.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "operations/archive/backup_file.h"

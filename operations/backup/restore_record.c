@@ -12,7 +12,6 @@
 #include "common/base/path.h"
 #include "common/base/text.h"
 #include "common/base/utf8.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"

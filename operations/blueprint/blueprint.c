@@ -7,7 +7,6 @@
 #include "common/product/architecture.h"
 #include "common/product/sites.h"
 #include "common/product/specifiers.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/base/secret.h"

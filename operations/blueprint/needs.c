@@ -1,6 +1,5 @@
 /* needs.c - what a topology needs of a provider, see checks.h */
 #include "common/base/array.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/loader/slot.h"

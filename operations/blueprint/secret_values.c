@@ -11,7 +11,6 @@
 #include "common/base/json_walk.h"
 #include "common/product/names.h"
 #include "common/product/specifiers.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/base/secret.h"

@@ -5,7 +5,6 @@
 #include <string.h>
 
 #include "common/base/buffer.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/secret.h"
 #include "operations/bootstrap/notes.h"

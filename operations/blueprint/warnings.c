@@ -1,9 +1,9 @@
 /* warnings.c - notes on what a deployment will not do as its configuration suggests, see checks.h */
 #include "operations/blueprint/checks.h"
 
+#include "common/base/cleanup.h"
 #include "common/base/text.h"
 #include "common/product/gateway.h"
-#include "core/base/cleanup.h"
 #include "core/base/json.h"
 #include "operations/bootstrap/notes.h"
 #include "operations/pki/sites.h"

@@ -10,9 +10,7 @@
 #include "common/product/architecture.h"
 #include "common/product/gateway.h"
 #include "common/product/installation.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
-#include "core/base/json.h"
 #include "operations/bootstrap/shipment.h"
 
 struct knowledge {

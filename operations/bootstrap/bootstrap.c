@@ -6,9 +6,7 @@
 #include "common/base/buffer.h"
 #include "common/base/json_walk.h"
 #include "common/product/specifiers.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
-#include "core/base/json.h"
 #include "operations/bootstrap/shipment.h"
 
 struct resolver {

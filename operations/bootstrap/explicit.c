@@ -7,9 +7,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/cleanup.h"
 #include "common/base/text.h"
 #include "common/product/gateway.h"
-#include "core/base/cleanup.h"
 #include "core/base/json.h"
 #include "operations/bootstrap/shipment.h"
 

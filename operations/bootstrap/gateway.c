@@ -4,8 +4,8 @@
 #include <string.h>
 
 #include "common/base/buffer.h"
+#include "common/base/cleanup.h"
 #include "common/product/gateway.h"
-#include "core/base/cleanup.h"
 #include "core/base/json.h"
 
 #define MEMBER "memories_gateway"

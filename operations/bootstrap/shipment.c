@@ -6,7 +6,6 @@
 #include "common/base/text.h"
 #include "common/product/packages.h"
 #include "common/product/specifiers.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/bootstrap/archive_service.h"

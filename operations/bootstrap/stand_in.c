@@ -4,8 +4,8 @@
  * Such a shipment lists its own services and files, and takes nothing out of the bootstrap. A service of the bootstrap
  * that has the name of a shipped one is its stand-in, and runs until the shipment has arrived.
  */
+#include "common/base/cleanup.h"
 #include "common/base/text.h"
-#include "core/base/cleanup.h"
 #include "core/base/json.h"
 #include "operations/bootstrap/shipment.h"
 

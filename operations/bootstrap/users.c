@@ -7,8 +7,8 @@
  */
 #include <string.h>
 
+#include "common/base/cleanup.h"
 #include "common/base/text.h"
-#include "core/base/cleanup.h"
 #include "core/base/json.h"
 #include "operations/bootstrap/bootstrap.h"
 #include "operations/bootstrap/notes.h"

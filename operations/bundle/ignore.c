@@ -6,7 +6,6 @@
 #include "common/base/encoding.h"
 #include "common/base/text.h"
 #include "common/base/utf8.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 
 #define DEFAULT_RULES ".git\n/" IGNORE_FILE "\n"

@@ -11,7 +11,6 @@
 #include "common/base/array.h"
 #include "common/base/io.h"
 #include "common/base/text.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 

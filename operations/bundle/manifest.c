@@ -8,7 +8,6 @@
 #include "common/base/array.h"
 #include "common/base/buffer.h"
 #include "common/base/utf8.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 

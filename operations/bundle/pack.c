@@ -5,7 +5,6 @@
 #include <fcntl.h>
 #include <string.h>
 
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "operations/bundle/ignore.h"
 

@@ -10,7 +10,6 @@
 #include "common/base/text.h"
 #include "common/base/utf8.h"
 #include "common/product/own_files.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"

@@ -1,7 +1,6 @@
 /* care_change.c - an update of nothing but the keys healing, backup and notify, see update.h */
 #include "operations/change/update.h"
 
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/change/last_good.h"

@@ -2,11 +2,9 @@
 #include "operations/change/change.h"
 
 #include "common/base/text.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/change/redesign.h"
-#include "operations/change/update.h"
 #include "operations/preview/differences.h"
 #include "operations/realize/realize.h"
 #include "operations/realize/release.h"

@@ -1,7 +1,6 @@
 /* membership.c - which nodes a deployment has had, and has after an update, see membership.h */
 #include "operations/change/membership.h"
 
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/session/topology_request.h"

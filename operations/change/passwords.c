@@ -2,7 +2,7 @@
 #include "operations/change/passwords.h"
 
 #include "common/base/text.h"
-#include "core/base/cleanup.h"
+#include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/blueprint/certificates.h"
 #include "operations/change/change.h"

@@ -2,7 +2,6 @@
 #include "operations/change/redesign.h"
 
 #include "common/base/clock.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/engine/effect.h"
@@ -15,7 +14,6 @@
 #include "operations/change/membership.h"
 #include "operations/change/named_addresses.h"
 #include "operations/change/successors.h"
-#include "operations/change/update.h"
 #include "operations/config/config.h"
 #include "operations/converge/admit.h"
 #include "operations/converge/copies.h"

@@ -2,7 +2,6 @@
 #include "operations/change/service_restart.h"
 
 #include "common/base/clock.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/node/enter.h"

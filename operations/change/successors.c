@@ -1,7 +1,6 @@
 /* successors.c - which of the nodes that `heal` replaces go on with their data disks, see successors.h */
 #include "operations/change/successors.h"
 
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/converge/copies.h"

@@ -1,7 +1,6 @@
 /* update_check.c - what a topology says of an update before it is recorded, see update.h */
 #include "operations/change/update.h"
 
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/change/last_good.h"

@@ -8,7 +8,6 @@
 
 #include "common/base/utf8.h"
 #include "core/base/argument.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/validator/schema.h"

@@ -1,6 +1,5 @@
 /* combine.c - combines three JSON Schemas: the core's keys, the topology's and the provider's */
 #include "common/base/text.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/loader/schemas.h"

@@ -18,7 +18,6 @@
 #include "common/base/suggest.h"
 #include "common/base/text.h"
 #include "core/base/argument.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"

@@ -12,7 +12,6 @@
 #include "common/base/encoding.h"
 #include "common/base/text.h"
 #include "common/base/variadic.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/config/config.h"

@@ -1,7 +1,6 @@
 /* resolve.c - gives a configuration the form that plugins expect, see config.h */
 #include "operations/config/config.h"
 
-#include "core/base/cleanup.h"
 #include "core/base/json.h"
 #include "core/validator/address.h"
 #include "core/validator/protocol.h"

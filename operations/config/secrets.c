@@ -4,7 +4,6 @@
 #include "common/base/encoding.h"
 #include "common/base/utf8.h"
 #include "core/base/argument.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/base/secret.h"

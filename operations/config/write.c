@@ -9,7 +9,7 @@
 #include <yaml.h>
 
 #include "common/base/buffer.h"
-#include "core/base/cleanup.h"
+#include "common/base/cleanup.h"
 #include "core/base/json.h"
 #include "operations/config/config.h"
 

@@ -5,9 +5,9 @@
 
 #include "common/base/array.h"
 #include "common/base/buffer.h"
+#include "common/base/cleanup.h"
 #include "common/base/suggest.h"
 #include "common/base/variadic.h"
-#include "core/base/cleanup.h"
 #include "core/base/json.h"
 #include "core/base/secret.h"
 #include "core/loader/name.h"

@@ -1,16 +1,12 @@
 /* context.c - the context: state directory, store, plugins, events */
 #include "operations/context/context.h"
 
-#include <pthread.h>
 #include <string.h>
-
-#include <memories/state.h>
 
 #include "common/base/clock.h"
 #include "common/base/text.h"
 #include "common/base/utf8.h"
 #include "core/base/argument.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"

@@ -4,7 +4,6 @@
 
 #include "common/base/text.h"
 #include "core/base/argument.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/loader/isolate.h"
 #include "core/loader/name.h"

@@ -4,8 +4,8 @@
 #include <fcntl.h>
 #include <unistd.h>
 
+#include "common/base/cleanup.h"
 #include "common/base/text.h"
-#include "core/base/cleanup.h"
 #include "core/base/file.h"
 
 #define DIRECTORY "%s/unwell"

@@ -2,7 +2,7 @@
 #include "operations/converge/copies.h"
 
 #include "common/base/clock.h"
-#include "core/base/cleanup.h"
+#include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/converge/replacement.h"
 #include "operations/data/data_check.h"

@@ -3,8 +3,8 @@
 
 #include <string.h>
 
+#include "common/base/cleanup.h"
 #include "common/base/text.h"
-#include "core/base/cleanup.h"
 #include "core/base/json.h"
 #include "operations/blueprint/kept.h"
 #include "operations/pki/sites.h"

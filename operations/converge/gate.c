@@ -4,7 +4,6 @@
 #include "common/base/clock.h"
 #include "common/base/text.h"
 #include "common/product/majority.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/converge/repeat.h"

@@ -6,7 +6,6 @@
 
 #include "common/base/clock.h"
 #include "common/base/text.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/data/data_check.h"

@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "core/base/cleanup.h"
+#include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/context/care_lock.h"
 #include "operations/data/data_disks.h"

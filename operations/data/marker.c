@@ -15,10 +15,10 @@
 
 #include <openssl/rand.h>
 
+#include "common/base/cleanup.h"
 #include "common/base/entries.h"
 #include "common/base/hex.h"
 #include "common/base/io.h"
-#include "core/base/cleanup.h"
 #include "core/base/json.h"
 #include "operations/archive/archive.h"
 #include "operations/node/node_command.h"

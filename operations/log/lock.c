@@ -1,7 +1,6 @@
 /* lock.c - tests whether the place still honours "create if absent", see log.h */
 #include "operations/log/log.h"
 
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 
 #define TRIES 3 /* the first may create the object, and so may the next one after a rekey */

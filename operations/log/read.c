@@ -9,7 +9,6 @@
 #include <string.h>
 
 #include "common/base/array.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "operations/log/log.h"
 #include "operations/log/record.h"

@@ -1,5 +1,4 @@
 /* rekey.c - the first and the last step of a change of keys */
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "operations/log/log.h"
 #include "operations/log/team_private.h"

@@ -7,7 +7,6 @@
 
 #include <string.h>
 
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "operations/log/objects.h"
 #include "operations/log/team_private.h"

@@ -7,7 +7,7 @@
 #include "common/base/clock.h"
 #include "common/base/text.h"
 #include "common/product/log_header.h"
-#include "core/base/cleanup.h"
+#include "core/base/error.h"
 #include "operations/logs/provider_logs.h"
 #include "operations/session/topology_request.h"
 

@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "common/product/log_header.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/logs/service_logs.h"

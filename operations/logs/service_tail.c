@@ -7,7 +7,6 @@
 #include "common/base/text.h"
 #include "common/product/gateway.h"
 #include "common/product/log_header.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/logs/service_logs.h"

@@ -4,7 +4,6 @@
 #include <pthread.h>
 #include <stdlib.h>
 
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 
 struct early_offer {

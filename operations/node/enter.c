@@ -3,8 +3,6 @@
 
 #include <string.h>
 
-#include "common/base/child.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/loader/schemas.h"

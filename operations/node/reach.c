@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "core/base/cleanup.h"
+#include "common/base/cleanup.h"
 #include "core/base/json.h"
 #include "operations/node/units.h"
 

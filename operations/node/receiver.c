@@ -11,7 +11,6 @@
 #include "common/base/clock.h"
 #include "common/base/text.h"
 #include "common/base/utf8.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/bundle/bundle.h"

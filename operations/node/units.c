@@ -6,7 +6,6 @@
 
 #include "common/base/buffer.h"
 #include "common/base/shell.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/context/care_lock.h"

@@ -6,7 +6,6 @@
 
 #include "common/base/text.h"
 #include "common/product/installation.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 
 /* In the background, because the program waits for this session to end. */

@@ -2,8 +2,8 @@
 #include <fnmatch.h>
 #include <string.h>
 
+#include "common/base/cleanup.h"
 #include "common/base/encoding.h"
-#include "core/base/cleanup.h"
 #include "core/base/file.h"
 #include "operations/archive/source.h"
 #include "operations/config/config.h"

@@ -8,7 +8,6 @@
 #include <openssl/x509v3.h>
 
 #include "common/base/buffer.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/pki/certificate.h"

@@ -18,7 +18,6 @@
 #include <unistd.h>
 
 #include "common/base/buffer.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/true_clock.h"
 #include "operations/pki/certificate.h"

@@ -12,7 +12,6 @@
 #include <unistd.h>
 
 #include "common/base/text.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/true_clock.h"
 #include "operations/pki/secrets.h"

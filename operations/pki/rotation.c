@@ -12,12 +12,10 @@
 
 #include <errno.h>
 #include <openssl/crypto.h>
-#include <stdbool.h>
 #include <string.h>
 #include <unistd.h>
 
 #include "common/base/text.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 

@@ -15,7 +15,6 @@
 
 #include "common/base/text.h"
 #include "common/product/sites.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"

@@ -12,7 +12,6 @@
 
 #include "common/base/buffer.h"
 #include "common/base/hex.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"

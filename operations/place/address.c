@@ -6,7 +6,6 @@
 #include <string.h>
 
 #include "common/base/buffer.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 
 #define LOWER_CASE "abcdefghijklmnopqrstuvwxyz"

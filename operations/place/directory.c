@@ -14,7 +14,6 @@
 #include "common/base/entries.h"
 #include "common/base/fs.h"
 #include "common/base/io.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "operations/place/backend.h"
 #include "operations/place/place.h"

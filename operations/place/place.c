@@ -5,7 +5,6 @@
 
 #include "common/base/clock.h"
 #include "core/base/backoff.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "operations/place/backend.h"
 

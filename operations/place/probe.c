@@ -3,7 +3,6 @@
 #include <string.h>
 
 #include "common/base/array.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "operations/place/place.h"
 

@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "common/base/base64.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/loader/call_object.h"

@@ -3,8 +3,8 @@
 
 #include <memories/plugin.h>
 
+#include "common/base/cleanup.h"
 #include "common/base/text.h"
-#include "core/base/cleanup.h"
 #include "core/base/json.h"
 
 static int add_line(json_object *lines, const char *input, const char *effect)

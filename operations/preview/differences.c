@@ -3,9 +3,9 @@
 
 #include <string.h>
 
+#include "common/base/cleanup.h"
 #include "common/base/text.h"
 #include "common/base/utf8.h"
-#include "core/base/cleanup.h"
 #include "core/base/json.h"
 #include "core/validator/schema.h"
 #include "operations/bundle/bundle.h"

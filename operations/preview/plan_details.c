@@ -5,7 +5,6 @@
 
 #include "common/base/array.h"
 #include "common/base/buffer.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/blueprint/secret_values.h"

@@ -1,6 +1,5 @@
 /* plan_text.c - a plan as a document for the caller */
 
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/preview/plan_details.h"

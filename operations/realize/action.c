@@ -1,7 +1,7 @@
 /* action.c - carries out an action of the topology, see action.h */
 #include "operations/realize/action.h"
 
-#include "core/base/cleanup.h"
+#include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/backup/restore_record.h"
 #include "operations/converge/repeat.h"

@@ -4,7 +4,6 @@
 #include <openssl/rand.h>
 
 #include "common/base/hex.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/validator/schema.h"

@@ -1,7 +1,6 @@
 /* create.c - creates and updates what the record wants, see create.h */
 #include "operations/realize/create.h"
 
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/config/config.h"

@@ -1,7 +1,6 @@
 /* deletion.c - deletes a deployment as far as that is possible, see deletion.h */
 #include "operations/realize/deletion.h"
 
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/backup/restore_record.h"

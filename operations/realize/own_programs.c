@@ -6,7 +6,6 @@
 
 #include "common/product/architecture.h"
 #include "common/product/installation.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/bootstrap/legacy.h"

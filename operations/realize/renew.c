@@ -1,7 +1,6 @@
 /* renew.c - brings new certificates to the nodes, see realize.h */
 #include "operations/realize/realize.h"
 
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "operations/converge/run.h"
 #include "operations/pki/sites.h"

@@ -2,7 +2,6 @@
 #include "operations/realize/restarts.h"
 
 #include "common/base/text.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/converge/traffic.h"

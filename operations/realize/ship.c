@@ -5,7 +5,6 @@
 #include "common/base/clock.h"
 #include "common/base/text.h"
 #include "common/product/sites.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/engine/graph.h"

@@ -1,7 +1,6 @@
 /* turns.c - what is done to some nodes at a time, see turns.h */
 #include "operations/realize/turns.h"
 
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/converge/gate.h"

@@ -2,7 +2,6 @@
 #include "operations/realize/realize.h"
 
 #include "common/base/array.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/converge/run.h"

@@ -3,9 +3,9 @@
 
 #include <stdlib.h>
 
+#include "common/base/cleanup.h"
 #include "common/base/text.h"
 #include "common/product/specifiers.h"
-#include "core/base/cleanup.h"
 #include "core/base/json.h"
 #include "core/base/secret.h"
 #include "operations/config/care_keys.h"

@@ -3,7 +3,6 @@
 
 #include <string.h>
 
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "operations/shared/shared.h"
 

@@ -2,7 +2,6 @@
 #include "operations/record/pending.h"
 
 #include "common/base/text.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "operations/record/record.h"
 

@@ -1,7 +1,6 @@
 /* discover.c - the objects that a provider finds by their tags, see discover.h */
 #include "operations/session/discover.h"
 
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 

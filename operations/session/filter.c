@@ -1,7 +1,7 @@
 /* filter.c - takes a deployment's secrets out of the text that comes from its nodes, see session.h */
 #include "common/base/json_walk.h"
 #include "common/base/mask.h"
-#include "core/base/cleanup.h"
+#include "core/base/error.h"
 #include "core/base/file.h"
 #include "operations/pki/tokens.h"
 #include "operations/session/session.h"

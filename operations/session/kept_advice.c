@@ -2,7 +2,6 @@
 #include "operations/session/addresses.h"
 
 #include "common/base/text.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/blueprint/kept.h"

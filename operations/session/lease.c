@@ -1,6 +1,6 @@
 /* lease.c - a session takes the lease of its deployment, see session.h */
 #include "common/base/clock.h"
-#include "core/base/cleanup.h"
+#include "core/base/error.h"
 #include "operations/record/find.h"
 #include "operations/session/session.h"
 #include "operations/shared/shared.h"

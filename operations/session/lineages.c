@@ -1,7 +1,7 @@
 /* lineages.c - reads and changes what is on record of a deployment's data, see lineages.h */
 #include "operations/session/lineages.h"
 
-#include "core/base/cleanup.h"
+#include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/record/lineage.h"
 

@@ -3,7 +3,7 @@
 
 #include "common/base/child.h"
 #include "common/base/clock.h"
-#include "core/base/cleanup.h"
+#include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/loader/schemas.h"
 #include "operations/blueprint/login_plan.h"

@@ -6,7 +6,6 @@
 
 #include "common/base/text.h"
 #include "common/product/sites.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/base/true_clock.h"

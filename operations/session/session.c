@@ -8,8 +8,6 @@
 #include "common/base/clock.h"
 #include "common/base/text.h"
 #include "common/base/variadic.h"
-#include "core/base/cleanup.h"
-#include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/engine/adopt.h"
 #include "operations/blueprint/joins.h"

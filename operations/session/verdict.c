@@ -3,8 +3,8 @@
 
 #include <memories/plugin.h>
 
+#include "common/base/cleanup.h"
 #include "common/base/text.h"
-#include "core/base/cleanup.h"
 
 static int explain(json_object *document, const char *why)
 {

@@ -10,7 +10,6 @@
 #include "common/base/clock.h"
 #include "common/base/entries.h"
 #include "common/base/fs.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/store/replica.h"

@@ -6,7 +6,6 @@
 #include <sys/file.h>
 
 #include "common/base/fs.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "operations/shared/cache.h"

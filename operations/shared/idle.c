@@ -4,8 +4,8 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "common/base/cleanup.h"
 #include "common/base/clock.h"
-#include "core/base/cleanup.h"
 #include "operations/context/care_lock.h"
 #include "operations/shared/cache.h"
 

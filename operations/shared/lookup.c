@@ -1,7 +1,6 @@
 /* lookup.c - finds and lists shared deployments for the core, see operations/shared/shared.h */
 #include <string.h>
 
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "operations/shared/cache.h"
 #include "operations/shared/replica.h"

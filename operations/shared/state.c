@@ -13,7 +13,6 @@
 #include "common/base/hex.h"
 #include "common/base/variadic.h"
 #include "common/product/names.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "operations/context/care_lock.h"

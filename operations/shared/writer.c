@@ -10,7 +10,6 @@
  * The transactions of a replica that is offline go to its draft instead (draft.c).
  */
 #include "common/base/clock.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "operations/log/log.h"
 #include "operations/shared/cache.h"

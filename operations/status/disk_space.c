@@ -6,8 +6,8 @@
 #include <sys/param.h>
 #include <sys/stat.h>
 
+#include "common/base/cleanup.h"
 #include "common/base/clock.h"
-#include "core/base/cleanup.h"
 #include "core/base/json.h"
 #include "operations/node/node_command.h"
 #include "operations/node/units.h"

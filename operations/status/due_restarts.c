@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "common/base/buffer.h"
-#include "core/base/cleanup.h"
+#include "common/base/cleanup.h"
 #include "core/base/json.h"
 #include "operations/session/topology_request.h"
 

@@ -1,8 +1,8 @@
 /* host_changes.c - how machines have changed below their nodes, in a status, see report.h */
 #include "operations/status/report.h"
 
+#include "common/base/cleanup.h"
 #include "common/base/text.h"
-#include "core/base/cleanup.h"
 #include "core/base/json.h"
 #include "operations/session/topology_request.h"
 

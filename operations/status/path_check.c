@@ -1,8 +1,8 @@
 /* path_check.c - tells a node that hangs from one whose ports this machine can't reach, see report.h */
 #include "operations/status/report.h"
 
+#include "common/base/cleanup.h"
 #include "common/base/text.h"
-#include "core/base/cleanup.h"
 #include "core/base/json.h"
 #include "operations/session/login.h"
 #include "operations/session/topology_request.h"

@@ -8,12 +8,12 @@
 
 #include "common/base/arena.h"
 #include "common/base/buffer.h"
+#include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/fnv.h"
 #include "common/base/hex.h"
 #include "common/product/gateway.h"
 #include "common/product/sites.h"
-#include "core/base/cleanup.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
 #include "operations/bundle/manifest.h"

@@ -4,8 +4,8 @@
 #include <netdb.h>
 #include <string.h>
 
+#include "common/base/cleanup.h"
 #include "common/base/text.h"
-#include "core/base/cleanup.h"
 
 #define TIMEOUT_MS 3000
 

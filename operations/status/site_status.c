@@ -1,9 +1,9 @@
 /* site_status.c - merges what the gateways say of their certificates, see report.h */
 #include "operations/status/report.h"
 
+#include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/text.h"
-#include "core/base/cleanup.h"
 #include "core/base/json.h"
 #include "operations/session/topology_request.h"
 

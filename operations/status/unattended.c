@@ -5,7 +5,6 @@
 
 #include "common/base/buffer.h"
 #include "common/base/path.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/config/care_keys.h"

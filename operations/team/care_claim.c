@@ -7,7 +7,7 @@
 #include <memories/state.h>
 
 #include "core/base/argument.h"
-#include "core/base/cleanup.h"
+#include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/store/replica.h"
 #include "operations/record/find.h"

@@ -5,7 +5,7 @@
 
 #include "common/base/fnv.h"
 #include "common/base/text.h"
-#include "core/base/cleanup.h"
+#include "core/base/error.h"
 #include "core/base/file.h"
 #include "operations/shared/shared.h"
 #include "operations/team/sharing.h"

@@ -6,7 +6,7 @@
 #include <string.h>
 #include <sys/socket.h>
 
-#include "core/base/cleanup.h"
+#include "common/base/cleanup.h"
 
 /* A request of SOCKS4a: version, command, port, an address that is not used; then user and host, each with a NUL. */
 #define SOCKS_CONNECT "\4\1"

@@ -10,9 +10,9 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/spawn.h"
-#include "core/base/cleanup.h"
 
 #define READY "\nmemories-relay-ready\n" /* the login's startup files may print before it */
 #define HEAD_BYTES 9

@@ -14,10 +14,8 @@
 #include "common/base/child.h"
 #include "common/base/clock.h"
 #include "common/base/hex.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/http/http.h"
 
 #define START_MS 60000    /* a login that has not started the relay by then is ended */
 #define AWAIT_MS 15000    /* for so long requests wait for a login before their own time limits begin */

@@ -1,6 +1,6 @@
 /* admission.c - lets a deployment in to those that it uses, by their firewalls and accounts, see uses.h */
 #include "common/base/text.h"
-#include "core/base/cleanup.h"
+#include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/converge/admit.h"
 #include "operations/record/find.h"

@@ -6,7 +6,6 @@
 #include "common/base/buffer.h"
 #include "common/base/io.h"
 #include "common/base/variadic.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/loader/slot.h"

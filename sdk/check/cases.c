@@ -1,5 +1,5 @@
 /* cases.c - the table of all cases; docs/man/memories-plugin.1 has the same list */
-#include "core/base/cleanup.h"
+#include "common/base/cleanup.h"
 #include "sdk/check/live/live.h"
 
 #define PROVIDER MEMORIES_PLUGIN_PROVIDER

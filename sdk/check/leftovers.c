@@ -4,10 +4,8 @@
 #include <string.h>
 
 #include "common/base/text.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "sdk/tool/child.h"
 
 struct removal {
     const struct check_subject *subject;

@@ -5,8 +5,8 @@
 #include <string.h>
 
 #include "common/base/buffer.h"
+#include "common/base/cleanup.h"
 #include "common/base/text.h"
-#include "core/base/cleanup.h"
 #include "core/base/json.h"
 #include "core/engine/engine.h"
 #include "core/engine/graph.h"

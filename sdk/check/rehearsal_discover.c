@@ -1,7 +1,7 @@
 /* rehearsal_discover.c - finds the objects of a deployment without its records, see rehearsal.h */
 #include <string.h>
 
-#include "core/base/cleanup.h"
+#include "common/base/cleanup.h"
 #include "core/base/json.h"
 #include "core/engine/engine.h"
 #include "sdk/check/rehearsal.h"

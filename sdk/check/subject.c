@@ -3,7 +3,6 @@
 
 #include <stdio.h>
 
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/loader/name.h"
@@ -12,7 +11,6 @@
 #include "operations/blueprint/used.h"
 #include "operations/config/config.h"
 #include "sdk/check/rehearsal.h"
-#include "sdk/tool/child.h"
 
 #define OWN CHECK_PLANNED_DEPLOYMENT
 

@@ -11,7 +11,7 @@
 #include "common/base/child.h"
 #include "common/base/clock.h"
 #include "common/product/installation.h"
-#include "core/base/cleanup.h"
+#include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/loader/call_object.h"
 #include "core/loader/descriptor.h"

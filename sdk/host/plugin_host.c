@@ -13,7 +13,6 @@
 #include <sys/prctl.h>
 #include <unistd.h>
 
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/loader/call_object.h"
 #include "core/loader/decorator.h"

@@ -6,9 +6,9 @@
 #include <memories/kit.h>
 
 #include "common/base/array.h"
+#include "common/base/cleanup.h"
 #include "common/base/utf8.h"
 #include "common/product/state.h"
-#include "core/base/cleanup.h"
 #include "core/base/json.h"
 
 /* ---- Values. A failed allocation is remembered by the kit, which then sends and runs nothing. -------------------- */

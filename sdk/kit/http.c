@@ -8,7 +8,6 @@
 #include "common/base/http_date.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
-#include "sdk/kit/plugin.h"
 
 const char *http_authority(struct memories_call *call, const char *address, int port)
 {

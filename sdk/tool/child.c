@@ -16,7 +16,6 @@
 
 #include "common/base/buffer.h"
 #include "common/base/clock.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 
 /* A plugin that prints without end must not fill the memory of this process. */

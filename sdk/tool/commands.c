@@ -4,10 +4,10 @@
 #include <string.h>
 
 #include "cli/terminal/screen.h"
+#include "common/base/cleanup.h"
 #include "common/base/suggest.h"
 #include "common/product/commit.h"
 #include "common/product/wrap.h"
-#include "core/base/cleanup.h"
 #include "sdk/tool/tool.h"
 
 static const struct option_description tool_options[TOOL_OPTION_COUNT] = {

@@ -16,7 +16,6 @@
 #include "common/base/suggest.h"
 #include "common/base/text.h"
 #include "common/product/wrap.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/loader/loader.h"

@@ -16,7 +16,6 @@
 #include "common/base/http_date.h"
 #include "common/base/text.h"
 #include "common/product/installation.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"

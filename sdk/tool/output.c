@@ -5,7 +5,6 @@
 #include "cli/terminal/screen.h"
 #include "common/base/variadic.h"
 #include "common/product/wrap.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "sdk/tool/tool.h"

@@ -34,7 +34,6 @@
 
 #include "common/base/clock.h"
 #include "common/base/text.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "operations/api/outcome.h"
 #include "tests/cli/fake_core.h"

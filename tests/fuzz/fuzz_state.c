@@ -6,7 +6,7 @@
  */
 #include <string.h>
 
-#include "core/base/cleanup.h"
+#include "core/base/error.h"
 #include "operations/log/log.h"
 #include "operations/log/team_private.h"
 #include "tests/unit/operations/log/fake_place.h"

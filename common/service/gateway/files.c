@@ -10,7 +10,6 @@
 #include "common/base/fs.h"
 #include "common/base/io.h"
 #include "common/base/text.h"
-#include "common/service/support/problem.h"
 
 #define NAME_BYTES 64
 #define PEM_BYTES_MAX (1 << 20)

@@ -6,7 +6,6 @@
 
 #include "common/base/cleanup.h"
 #include "common/service/gateway/configuration.h"
-#include "common/service/gateway/haproxy.h"
 
 struct gateway {
     struct gateway_settings settings;

@@ -5,7 +5,6 @@
 #include <nettle/memops.h>
 #include <nettle/sha2.h>
 #include <stdio.h>
-#include <string.h>
 
 #include "common/base/array.h"
 #include "common/base/base64.h"

@@ -2,7 +2,7 @@
 #include "operations/realize/action.h"
 #include "common/base/suggest.h"
 #include "core/base/argument.h"
-#include "core/base/cleanup.h"
+#include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/backup/restore_record.h"
 #include "operations/converge/admit.h"

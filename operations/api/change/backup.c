@@ -5,7 +5,6 @@
 #include <memories/state.h>
 
 #include "core/base/argument.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "operations/backup/backup_output.h"
 #include "operations/backup/hooks.h"

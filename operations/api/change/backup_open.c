@@ -2,7 +2,6 @@
 #include "common/base/path.h"
 #include "common/base/text.h"
 #include "core/base/argument.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/archive/backup_file.h"

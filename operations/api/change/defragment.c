@@ -7,7 +7,6 @@
 #include <stdlib.h>
 
 #include "core/base/argument.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/backup/restore_record.h"

@@ -1,6 +1,5 @@
 /* heal.c - replaces nodes that are lost, broken or named by the caller */
 #include "core/base/argument.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/api/outcome.h"

@@ -1,7 +1,6 @@
 /* manage.c - stop, start, delete, resume */
 #include <string.h>
 
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "operations/api/outcome.h"
 #include "operations/change/rollback.h"

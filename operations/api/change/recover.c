@@ -14,7 +14,6 @@
 #include "common/base/clock.h"
 #include "common/base/text.h"
 #include "core/base/argument.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/api/export.h"

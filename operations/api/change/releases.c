@@ -1,7 +1,7 @@
 /* releases.c - memories_releases, the roll-backs, and their plan */
 #include "operations/change/releases.h"
 
-#include "core/base/cleanup.h"
+#include "common/base/cleanup.h"
 #include "core/base/json.h"
 #include "operations/api/outcome.h"
 #include "operations/change/rollback.h"

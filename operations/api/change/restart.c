@@ -1,6 +1,5 @@
 /* restart.c - memories_restart: switches nodes off and on again in turns, or restarts one service */
 #include "core/base/argument.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/api/outcome.h"

@@ -1,7 +1,6 @@
 /* update.c - memories_update and its plan */
 #include <string.h>
 
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "operations/api/export.h"
 #include "operations/api/outcome.h"

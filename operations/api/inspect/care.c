@@ -5,7 +5,6 @@
 #include <string.h>
 
 #include "core/base/argument.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/store/memo.h"

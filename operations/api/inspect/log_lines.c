@@ -16,7 +16,6 @@
 #include "common/base/utf8.h"
 #include "common/product/log_header.h"
 #include "core/base/argument.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "operations/api/inspect/log_merge.h"
 #include "operations/logs/log_names.h"

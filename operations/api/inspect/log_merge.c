@@ -12,7 +12,6 @@
 #include "common/base/clock.h"
 #include "common/base/io.h"
 #include "common/base/text.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 
 #define MEMORY_BYTES (32u << 20)

@@ -10,7 +10,6 @@
 #include "common/base/buffer.h"
 #include "common/base/mask.h"
 #include "core/base/argument.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "operations/logs/provider_logs.h"
 #include "operations/logs/service_logs.h"

@@ -12,7 +12,6 @@
 
 #include "common/base/array.h"
 #include "common/base/clock.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/api/outcome.h"

@@ -6,7 +6,6 @@
 
 #include "common/base/child.h"
 #include "core/base/argument.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/bootstrap/shipment.h"

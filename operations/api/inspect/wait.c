@@ -4,7 +4,6 @@
 
 #include "common/base/clock.h"
 #include "core/base/argument.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/api/inspect/show.h"

@@ -6,7 +6,6 @@
 #include "common/base/array.h"
 #include "common/base/path.h"
 #include "core/base/argument.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/backup/offsite_object.h"

@@ -1,6 +1,5 @@
 /* forget.c - memories_state_forget: drops a log that is damaged, or that of a deployment that was pulled */
 #include "core/base/argument.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "operations/api/state/verb.h"

@@ -2,7 +2,6 @@
 #include "operations/api/state/verb.h"
 
 #include "common/base/clock.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 
 #define BUSY_LOOK_MS 200

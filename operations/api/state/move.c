@@ -11,7 +11,6 @@
 #include <openssl/rand.h>
 
 #include "common/base/hex.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"

@@ -1,5 +1,4 @@
 /* rekey.c - memories_state_rekey: the three steps that operations/log/team.h describes */
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "operations/api/state/verb.h"
 #include "operations/shared/bundles.h"

@@ -13,7 +13,6 @@
 #include "common/product/names.h"
 #include "common/product/own_files.h"
 #include "core/base/argument.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/archive/source.h"

@@ -6,7 +6,6 @@
 
 #include "common/base/encoding.h"
 #include "core/base/argument.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 
 #define PASSPHRASE_BYTES_MAX 1024

@@ -10,7 +10,6 @@
 #include <string.h>
 
 #include "common/base/json_walk.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/loader/call_object.h"

@@ -10,7 +10,6 @@
 #include <memories/run.h>
 
 #include "common/base/child.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "operations/config/config.h"
 #include "operations/session/login.h"

@@ -6,7 +6,6 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
-#include "operations/tools/trial/anonymous.h"
 
 /* Azure's list of the machine sizes in a region takes some megabytes. */
 #define REPLY_BYTES_MAX (8u << 20)

@@ -7,15 +7,14 @@
 #include <string.h>
 
 #include "common/base/array.h"
+#include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/product/installation.h"
-#include "core/base/cleanup.h"
 #include "core/base/json.h"
 #include "core/http/http.h"
 #include "core/loader/call_object.h"
 #include "core/loader/decorator.h"
 #include "operations/context/context.h"
-#include "operations/tools/trial/anonymous.h"
 
 /* About what json-c takes for an object or array, and for any other value. */
 #define CONTAINER_BYTES 800

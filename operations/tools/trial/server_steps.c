@@ -2,7 +2,6 @@
 #include <inttypes.h>
 
 #include "common/base/clock.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/tools/trial/trial_steps.h"

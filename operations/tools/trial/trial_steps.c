@@ -12,9 +12,7 @@
 
 #include "common/base/buffer.h"
 #include "common/base/clock.h"
-#include "common/base/text.h"
 #include "common/base/variadic.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"

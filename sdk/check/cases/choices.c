@@ -2,7 +2,7 @@
 #include <stdlib.h>
 
 #include "common/base/text.h"
-#include "core/base/cleanup.h"
+#include "core/base/error.h"
 #include "core/base/json.h"
 #include "sdk/check/rehearsal.h"
 

@@ -6,7 +6,6 @@
 #include <unistd.h>
 
 #include "common/base/array.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/loader/isolate.h"

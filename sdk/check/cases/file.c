@@ -2,7 +2,7 @@
 #include <string.h>
 
 #include "common/base/buffer.h"
-#include "core/base/cleanup.h"
+#include "common/base/cleanup.h"
 #include "core/base/json.h"
 #include "core/loader/name.h"
 #include "sdk/check/check.h"

@@ -1,7 +1,6 @@
 /* health.c - cases that compare a topology's verdicts with what is true of its nodes */
 #include <string.h>
 
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "sdk/check/scene.h"

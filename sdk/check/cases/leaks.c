@@ -2,7 +2,6 @@
 #include <malloc.h>
 
 #include "common/base/entries.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "sdk/check/rehearsal.h"

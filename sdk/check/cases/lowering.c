@@ -1,7 +1,7 @@
 /* lowering.c - cases for the slots that turn a spec into resources: prepare and lower */
 #include <string.h>
 
-#include "core/base/cleanup.h"
+#include "common/base/cleanup.h"
 #include "core/base/json.h"
 #include "sdk/check/rehearsal.h"
 

@@ -5,7 +5,6 @@
 
 #include "common/base/child.h"
 #include "common/base/clock.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "sdk/check/rehearsal.h"

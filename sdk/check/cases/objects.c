@@ -1,7 +1,7 @@
 /* objects.c - cases for the slots that create, read, change and delete a provider's objects */
 #include <string.h>
 
-#include "core/base/cleanup.h"
+#include "common/base/cleanup.h"
 #include "core/base/json.h"
 #include "sdk/check/rehearsal.h"
 

@@ -1,7 +1,6 @@
 /* place.c - the case of the slot `objects`, at the address that the user gives */
 #include <string.h>
 
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "operations/place/backend.h"

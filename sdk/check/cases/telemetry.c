@@ -3,8 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/cleanup.h"
 #include "common/base/clock.h"
-#include "core/base/cleanup.h"
 #include "core/base/json.h"
 #include "sdk/check/rehearsal.h"
 #include "sdk/check/scene.h"

@@ -6,8 +6,8 @@
 
 #include <memories/actions.h>
 
+#include "common/base/cleanup.h"
 #include "common/base/tcp.h"
-#include "core/base/cleanup.h"
 #include "core/base/json.h"
 #include "sdk/check/watch/probe.h"
 

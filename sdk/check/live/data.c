@@ -6,7 +6,7 @@
 #include <sys/stat.h>
 
 #include "common/base/io.h"
-#include "core/base/cleanup.h"
+#include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
 #include "sdk/check/watch/probe.h"

@@ -7,7 +7,7 @@
 #include "common/base/child.h"
 #include "common/base/clock.h"
 #include "common/base/variadic.h"
-#include "core/base/cleanup.h"
+#include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/loader/search.h"
 #include "operations/session/topology_request.h"

@@ -7,9 +7,9 @@
 #include <sys/socket.h>
 #include <sys/un.h>
 
+#include "common/base/cleanup.h"
 #include "common/base/entries.h"
 #include "common/base/fs.h"
-#include "core/base/cleanup.h"
 #include "core/base/json.h"
 #include "sdk/check/watch/probe.h"
 

@@ -3,7 +3,7 @@
 
 #include <sys/param.h>
 
-#include "core/base/cleanup.h"
+#include "core/base/error.h"
 #include "core/base/json.h"
 
 static const char *members_problem(struct live *live)

@@ -9,7 +9,7 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
-#include "core/base/cleanup.h"
+#include "common/base/cleanup.h"
 
 struct piece {
     struct piece *next;

@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "core/base/cleanup.h"
+#include "common/base/cleanup.h"
 #include "core/loader/call_object.h"
 
 struct loan {

@@ -5,8 +5,8 @@
 #include <string.h>
 
 #include "common/base/base64.h"
+#include "common/base/cleanup.h"
 #include "common/base/hex.h"
-#include "core/base/cleanup.h"
 #include "core/base/json.h"
 
 enum { SECRET_BYTES_MIN = 8 };

@@ -4,15 +4,14 @@
 #include <ctype.h>
 #include <errno.h>
 #include <pthread.h>
-#include <stdatomic.h>
 #include <string.h>
 #include <sys/resource.h>
 #include <time.h>
 
 #include "common/base/buffer.h"
+#include "common/base/cleanup.h"
 #include "common/base/condition.h"
 #include "core/base/argument.h"
-#include "core/base/cleanup.h"
 #include "core/base/json.h"
 #include "core/loader/call_object.h"
 #include "core/loader/decorator.h"

@@ -11,7 +11,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "core/base/cleanup.h"
+#include "common/base/cleanup.h"
 #include "sdk/check/watch/watch.h"
 
 /* ---- Clocks ------------------------------------------------------------------------------------------------------ */

@@ -11,7 +11,7 @@
 #include <string.h>
 #include <sys/resource.h>
 
-#include "core/base/cleanup.h"
+#include "core/base/error.h"
 #include "operations/place/place.h"
 
 static char **parse(char **words, struct place_request *request)

@@ -7,7 +7,7 @@
 
 #include "common/base/text.h"
 #include "common/base/utf8.h"
-#include "core/base/cleanup.h"
+#include "core/base/error.h"
 #include "core/base/file.h"
 
 #define SOMEBODY 65534

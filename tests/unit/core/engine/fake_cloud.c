@@ -8,7 +8,7 @@
 #include <sys/mman.h>
 
 #include "common/base/text.h"
-#include "core/base/cleanup.h"
+#include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/loader/call.h"
 

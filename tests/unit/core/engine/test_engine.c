@@ -15,7 +15,6 @@
 #include "common/base/buffer.h"
 #include "common/base/clock.h"
 #include "core/base/backoff.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"

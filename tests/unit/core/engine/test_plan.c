@@ -6,7 +6,7 @@
 #include <time.h>
 
 #include "common/base/buffer.h"
-#include "core/base/cleanup.h"
+#include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/engine/plan.h"
 

@@ -8,7 +8,6 @@
 #include <unistd.h>
 
 #include "common/base/text.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"

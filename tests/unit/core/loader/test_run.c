@@ -10,7 +10,7 @@
 
 #include "common/base/clock.h"
 #include "common/base/text.h"
-#include "core/base/cleanup.h"
+#include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/loader/call_object.h"
 #include "core/loader/decorator.h"

@@ -17,7 +17,6 @@
 #include <unistd.h>
 
 #include "common/base/buffer.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"

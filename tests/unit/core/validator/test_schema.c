@@ -4,7 +4,6 @@
 #include <stdlib.h>
 #include <time.h>
 
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/validator/schema.h"
 #include "tests/unit/operations/config/cases.h"

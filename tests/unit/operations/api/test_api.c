@@ -12,7 +12,7 @@
 #include <memories/memories.h>
 
 #include "common/base/buffer.h"
-#include "core/base/cleanup.h"
+#include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
 

@@ -7,7 +7,7 @@
 #include <unistd.h>
 
 #include "common/base/text.h"
-#include "core/base/cleanup.h"
+#include "core/base/error.h"
 #include "tests/unit/support/api_fixture.h"
 
 static void expect_refused(const char *call, intptr_t result, memories_error *error, const char *message)

@@ -6,7 +6,7 @@
 
 #include "common/base/clock.h"
 #include "common/base/text.h"
-#include "core/base/cleanup.h"
+#include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/store/store.h"
 #include "tests/unit/support/api_fixture.h"

@@ -6,7 +6,6 @@
 #include <memories/care.h>
 
 #include "common/base/text.h"
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "tests/unit/support/api_fixture.h"

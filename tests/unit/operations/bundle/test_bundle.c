@@ -10,7 +10,7 @@
 #include "common/base/buffer.h"
 #include "common/base/hex.h"
 #include "common/base/utf8.h"
-#include "core/base/cleanup.h"
+#include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
 #include "operations/archive/bundles.h"

@@ -7,7 +7,6 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/validator/schema.h"
 #include "tests/unit/operations/config/cases.h"

@@ -4,7 +4,7 @@
 #include <sys/wait.h>
 
 #include "common/base/text.h"
-#include "core/base/cleanup.h"
+#include "core/base/error.h"
 #include "tests/unit/support/api_fixture.h"
 
 static void expect_children(bool expected)

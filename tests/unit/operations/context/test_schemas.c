@@ -1,7 +1,6 @@
 /* test_schemas.c - a context compiles each schema once, and shares none with another context */
 #include <stdlib.h>
 
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/validator/schema.h"
 #include "operations/config/config.h"

@@ -10,7 +10,7 @@
 #include <string.h>
 
 #include "common/base/text.h"
-#include "core/base/cleanup.h"
+#include "core/base/error.h"
 #include "tests/unit/support/api_fixture.h"
 
 #define THREADS 4

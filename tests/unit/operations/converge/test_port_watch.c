@@ -2,7 +2,7 @@
 #include <check.h>
 #include <string.h>
 
-#include "core/base/cleanup.h"
+#include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/converge/port_watch.h"
 #include "operations/node/listeners.h"

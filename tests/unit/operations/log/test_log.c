@@ -5,7 +5,7 @@
 #include "common/base/base64.h"
 #include "common/base/fs.h"
 #include "common/base/json.h"
-#include "core/base/cleanup.h"
+#include "core/base/error.h"
 #include "operations/log/envelope.h"
 #include "operations/log/log.h"
 #include "operations/log/record.h"

@@ -15,7 +15,7 @@
 
 #include "common/base/base64.h"
 #include "common/base/json.h"
-#include "core/base/cleanup.h"
+#include "core/base/error.h"
 #include "operations/log/layout.h"
 #include "operations/log/log.h"
 #include "tests/unit/operations/log/fake_place.h"

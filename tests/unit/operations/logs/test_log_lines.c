@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "common/base/buffer.h"
-#include "core/base/cleanup.h"
+#include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/loader/call.h"
 #include "operations/logs/log_names.h"

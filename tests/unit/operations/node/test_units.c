@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "common/base/buffer.h"
-#include "core/base/cleanup.h"
+#include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/node/units.h"
 #include "operations/status/programs.h"

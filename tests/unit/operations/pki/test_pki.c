@@ -9,7 +9,7 @@
 #include <sys/stat.h>
 
 #include "common/base/text.h"
-#include "core/base/cleanup.h"
+#include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
 #include "core/base/true_clock.h"

@@ -7,7 +7,7 @@
 
 #include "common/base/text.h"
 #include "common/product/sites.h"
-#include "core/base/cleanup.h"
+#include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/pki/sites.h"
 

@@ -8,7 +8,7 @@
 
 #include "common/base/fs.h"
 #include "common/base/text.h"
-#include "core/base/cleanup.h"
+#include "core/base/error.h"
 #include "operations/place/place.h"
 
 #define ROOT "it's $HOME \\n" /* which no shell may interpret */

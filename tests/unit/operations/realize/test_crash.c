@@ -19,7 +19,7 @@
 
 #include "common/base/spawn.h"
 #include "common/base/text.h"
-#include "core/base/cleanup.h"
+#include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
 

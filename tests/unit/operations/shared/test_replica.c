@@ -9,7 +9,6 @@
 
 #include <memories/state.h>
 
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"

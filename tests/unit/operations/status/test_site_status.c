@@ -2,7 +2,7 @@
 #include <check.h>
 
 #include "common/base/text.h"
-#include "core/base/cleanup.h"
+#include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/converge/run.h"
 #include "operations/status/report.h"

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "common/base/buffer.h"
-#include "core/base/cleanup.h"
+#include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/http/http.h"
 #include "core/loader/call_object.h"

@@ -18,7 +18,7 @@
 #include <unistd.h>
 
 #include "common/base/buffer.h"
-#include "core/base/cleanup.h"
+#include "core/base/error.h"
 #include "core/base/json.h"
 #include "plugins/providers/local/balancer/configuration.h"
 #include "plugins/providers/local/fabric.h"

@@ -13,7 +13,7 @@
 #include <unistd.h>
 
 #include "common/base/text.h"
-#include "core/base/cleanup.h"
+#include "core/base/error.h"
 #include "core/base/json.h"
 #include "plugins/providers/local/node/node_client.h"
 #include "tests/unit/plugins/providers/local/local_fixture.h"

@@ -12,7 +12,7 @@
 #include <unistd.h>
 
 #include "common/base/buffer.h"
-#include "core/base/cleanup.h"
+#include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/engine/graph.h"
 #include "core/validator/schema.h"

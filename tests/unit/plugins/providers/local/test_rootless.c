@@ -20,7 +20,7 @@
 #include <unistd.h>
 
 #include "common/base/text.h"
-#include "core/base/cleanup.h"
+#include "core/base/error.h"
 #include "core/base/json.h"
 #include "plugins/providers/local/rootless.h"
 #include "plugins/providers/local/rootless/holder.h"
