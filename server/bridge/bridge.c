@@ -58,11 +58,11 @@ static int respond(struct bridge *bridge, struct post *post, const struct proble
         buffer_clear(&post->answer);
         message_add_failure(&post->answer, post->message, failure);
     }
-    if (text_equals(message_text(post->message, "method", &post->arena), "initialize")) {
+    if (text_equals(json_value_member_text(post->message, "method", &post->arena), "initialize")) {
         bridge->owes_list_change = failure && failure->status == SERVER_IS_OFF;
         struct json_span agreed = json_value_member(json_value_in(&post->answer), "result");
         text_wipe(&bridge->revision);
-        if (!text_keep(&bridge->revision, message_text(agreed, "protocolVersion", &post->arena)))
+        if (!text_keep(&bridge->revision, json_value_member_text(agreed, "protocolVersion", &post->arena)))
             return problem_no_memory(problem);
     }
     int status = print_line(&post->answer, problem);
@@ -107,7 +107,7 @@ static int advance_posts(struct bridge *bridge, struct problem *problem)
 static bool is_cancellation(struct json_span message)
 {
     AUTO_ARENA struct arena arena = { 0 };
-    return text_equals(message_text(message, "method", &arena), "notifications/cancelled");
+    return text_equals(json_value_member_text(message, "method", &arena), "notifications/cancelled");
 }
 
 /* Over HTTP a request is cancelled by closing its connection. */

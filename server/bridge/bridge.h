@@ -38,9 +38,6 @@ int bridge_run(const struct target_options *options, struct problem *problem);
 /* ---- message.c: the little that the bridge reads and writes of JSON-RPC. Judging a message is left to the
  * server. ---- */
 
-/* The value of a member; NULL unless it is a string. */
-const char *message_text(struct json_span object, const char *name, struct arena *arena);
-
 /* Whether it is a response or a batch of them, and not the refusal of a gateway or a proxy. */
 bool message_is_response(struct json_span message);
 

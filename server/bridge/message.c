@@ -6,12 +6,6 @@
 #define INTERNAL_ERROR (-32603)
 #define NO_CACHING "\"ttlMs\":0,\"cacheScope\":\"private\","
 
-const char *message_text(struct json_span object, const char *name, struct arena *arena)
-{
-    struct json_reader reader = json_value_reader(json_value_member(object, name));
-    return json_reader_text(&reader, arena);
-}
-
 bool message_is_response(struct json_span message)
 {
     struct json_reader reader = json_value_reader(message);
@@ -27,14 +21,15 @@ static bool stand_in(struct buffer *response, struct json_span request, const ch
     static const char *const methods[] = { "initialize", "ping", "server/discover", "tools/list", "tools/call", NULL };
     AUTO_ARENA struct arena arena = { 0 };
     struct json_span params = json_value_member(request, "params");
-    const char *method = message_text(request, "method", &arena);
-    bool is_modern =
-        text_equals(message_text(json_value_member(params, "_meta"), META "protocolVersion", &arena), MODERN_REVISION);
+    const char *method = json_value_member_text(request, "method", &arena);
+    bool is_modern = text_equals(
+        json_value_member_text(json_value_member(params, "_meta"), META "protocolVersion", &arena), MODERN_REVISION);
     if (!method || !text_is_listed(method, methods))
         return false;
     buffer_printf(response, "\"result\":{%s", is_modern && !text_equals(method, "ping") ? MODERN_RESULT_MEMBERS : "");
     if (text_equals(method, "initialize")) {
-        protocol_add_agreement(response, message_text(params, "protocolVersion", &arena), "{\"listChanged\":true}");
+        protocol_add_agreement(response, json_value_member_text(params, "protocolVersion", &arena),
+                               "{\"listChanged\":true}");
     } else if (text_equals(method, "server/discover")) {
         buffer_add(response, NO_CACHING);
         protocol_add_discovery(response);

@@ -5,6 +5,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
+#include "server/mcp/protocol.h"
 
 #define ANSWER_BYTES_MAX ((size_t)64 << 20)
 #define CONNECT_TIMEOUT_S 10L
@@ -34,13 +35,12 @@ static bool add_header(struct post *post, const char *beginning, const char *val
 static bool add_headers(struct post *post, const char *token, const char *revision)
 {
     struct json_span params = json_value_member(post->message, "params");
-    const char *own =
-        message_text(json_value_member(params, "_meta"), "io.modelcontextprotocol/protocolVersion", &post->arena);
+    const char *own = json_value_member_text(json_value_member(params, "_meta"), META "protocolVersion", &post->arena);
     return add_header(post, "Authorization: Bearer", token) && add_header(post, "Content-Type:", "application/json") &&
            add_header(post, "Accept:", "application/json,text/event-stream") &&
            add_header(post, "MCP-Protocol-Version:", own ? own : revision) &&
-           (!own || (add_header(post, "Mcp-Method:", message_text(post->message, "method", &post->arena)) &&
-                     add_header(post, "Mcp-Name:", message_text(params, "name", &post->arena))));
+           (!own || (add_header(post, "Mcp-Method:", json_value_member_text(post->message, "method", &post->arena)) &&
+                     add_header(post, "Mcp-Name:", json_value_member_text(params, "name", &post->arena))));
 }
 
 static bool aim(CURL *transfer, const struct target *target)
@@ -119,7 +119,7 @@ int post_check(struct post *post, CURLcode result, struct problem *problem)
     if (message_is_response(answer) &&
         (json_value_member(answer, "id").length || !json_value_member(post->message, "id").length))
         return 0;
-    const char *reason = message_text(json_value_member(answer, "error"), "message", &post->arena);
+    const char *reason = json_value_member_text(json_value_member(answer, "error"), "message", &post->arena);
     if (status >= 500) /* as of a gateway whose server has yet to start */
         return problem_set(problem, SERVER_IS_OFF, "refused",
                            "the Memories Server answered with status %ld: %s. " START_ADVICE, status,

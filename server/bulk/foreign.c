@@ -218,8 +218,9 @@ int relation_read(struct json_span record, const struct tag_list *owners, struct
     AUTO_BUFFER struct buffer subject = { 0 }; /* two users may have the same relation */
     buffer_add(&subject, from);
     for (const char *const *name = owner_names; *name; name++) {
-        struct json_reader own = json_value_reader(json_value_member(record, *name));
-        const char *owner = json_reader_text(&own, arena) ?: owners ? find_owner(owners, *name, from, input) : NULL;
+        const char *owner = json_value_member_text(record, *name, arena)
+                                ?: owners ? find_owner(owners, *name, from, input)
+                                          : NULL;
         if (owner) {
             buffer_add_string(draft_tag(&draft, *name), owner);
             buffer_printf(&subject, "\n%s=%s", *name, owner);

@@ -248,13 +248,19 @@ static void add_array(struct conversion *conversion, struct json_span value, str
         add(conversion, has_type(value, "Point") && coordinates.length ? coordinates : value);
 }
 
-/* A number as an id is left to the tool, for which 17.0 is 17. */
-static void add_string(struct conversion *conversion, struct json_span value, bool is_id)
+/* The string in a list of one; otherwise the value itself. */
+static struct json_span unlist(struct json_span value)
 {
     struct json_reader reader = json_value_reader(value);
     if (json_value_count(value) == 1 && json_reader_enter(&reader, JSON_KIND_ARRAY) && json_reader_item(&reader) &&
         json_reader_peek(&reader) == JSON_KIND_STRING)
         json_reader_skip(&reader, &value);
+    return value;
+}
+
+/* A number as an id is left to the tool, for which 17.0 is 17. */
+static void add_string(struct conversion *conversion, struct json_span value, bool is_id)
+{
     const char *quote = json_value_kind(value) == JSON_KIND_NUMBER && !is_id ? "\"" : "";
     buffer_printf(conversion->normal, "%s%.*s%s", quote, SPAN_WHOLE(value), quote);
 }
@@ -286,6 +292,7 @@ static void add_argument(struct conversion *conversion, const char *name, struct
 {
     if (schema.length && (!has_type(schema, "string") || is_time(name)))
         value = unquote(conversion, value);
+    value = has_type(schema, "string") ? unlist(value) : value;
     bool is_empty = schema.length && is_nothing(value);
     if (is_empty && (!conversion->tool->sees_empty_arguments || json_value_kind(value) == JSON_KIND_NULL))
         return;

@@ -125,7 +125,7 @@ void excerpt_write(struct buffer *result, struct json_span memory, struct excerp
     }
     AUTO_ARENA struct arena arena = { 0 };
     AUTO_BUFFER struct buffer cut = { 0 };
-    const char *text = json_member_text(&(struct json_member){ .value = json_value_member(memory, "text") }, &arena);
+    const char *text = json_value_member_text(memory, "text", &arena);
     size_t end = result->length + excerpt->bytes - REMARKS_BYTES;
     buffer_add(result, "{");
     add_all_but_text(result, memory, excerpt->bytes / MEMBER_SHARE, &cut);

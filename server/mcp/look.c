@@ -36,12 +36,8 @@ static void add_measure_names(struct buffer *text, const struct worker_source *s
     const char *separator = " (measures: ";
     if (!json_reader_enter(&reader, JSON_KIND_ARRAY))
         return;
-    for (struct json_span entry; json_reader_item(&reader) && json_reader_skip(&reader, &entry); separator = ", ") {
-        struct json_member members[] = { { .name = "name" }, { 0 } };
-        json_members_take(entry, members, NULL, &(struct problem){ 0 });
-        const char *name = json_member_text(&members[0], arena);
-        buffer_printf(text, "%s%s", separator, name ? name : "");
-    }
+    for (struct json_span entry; json_reader_item(&reader) && json_reader_skip(&reader, &entry); separator = ", ")
+        buffer_printf(text, "%s%s", separator, json_value_member_text(entry, "name", arena) ?: "");
     buffer_add(text, *separator == ',' ? ")" : "");
 }
 

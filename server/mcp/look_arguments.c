@@ -13,17 +13,11 @@
 #define RADIUS_MAX_M 100000
 #define METRES_PER_DEGREE 111195.0
 
+/* Those before RADIUS give the place. */
 enum { POINT, BBOX, FEATURE, MEMORY, RADIUS, DATETIME, SOURCE, MEASURE, PICTURE, LIMIT, AFTER, MEMBER_COUNT };
 static const char *const member_names[MEMBER_COUNT] = { "point",    "bbox",     "feature", "memory",
                                                         "radius_m", "datetime", "source",  "measure",
                                                         "picture",  "limit",    "after" };
-
-struct reading {
-    struct json_reader reader;
-    struct arena *arena;
-    struct look_arguments *arguments;
-    int place_count;
-};
 
 struct box look_widen(struct box box, double by_m)
 {
@@ -55,31 +49,6 @@ static int read_point(struct json_reader *reader, struct box *box, struct proble
     return 0;
 }
 
-/* An empty text is how models leave an argument out. */
-static int read_text(struct reading *reading, const char **text, struct problem *problem)
-{
-    if (member_read_text(&reading->reader, reading->arena, text, problem))
-        return problem->status;
-    *text = text_or_null(*text);
-    return 0;
-}
-
-static int read_datetime(struct reading *reading, const char **text, struct problem *problem)
-{
-    if (read_text(reading, text, problem))
-        return problem->status;
-    return *text ? period_parse(*text, &(struct period){ 0 }, problem) : 0;
-}
-
-static int read_feature(struct reading *reading, const char **text, struct problem *problem)
-{
-    if (read_text(reading, text, problem))
-        return problem->status;
-    if (*text && !strchr(*text, '/'))
-        return problem_invalid(problem, NULL, "a source's name and a feature's id are expected, such as parcels/17");
-    return 0;
-}
-
 static int read_limit(struct json_reader *reader, int *limit, struct problem *problem)
 {
     double value;
@@ -96,57 +65,52 @@ static int read_radius(struct json_reader *reader, double *radius_m, struct prob
     return 0;
 }
 
-static int read_member(struct reading *reading, size_t member, struct problem *problem)
+static int read_member(size_t member, struct json_reader *reader, struct arena *arena, struct look_arguments *arguments,
+                       struct problem *problem)
 {
-    struct json_reader *reader = &reading->reader;
-    struct look_arguments *arguments = reading->arguments;
-    if (member == MEMBER_COUNT)
-        return problem_invalid(problem, NULL,
-                               "look has no such argument; it has point, bbox, feature, memory, radius_m, datetime, "
-                               "source, measure, picture, limit and after");
-    if (json_reader_null(reader))
-        return 0;
-    reading->place_count += member == POINT || member == BBOX;
+    const char **texts[MEMBER_COUNT] = {
+        [FEATURE] = &arguments->feature, [MEMORY] = &arguments->memory,   [DATETIME] = &arguments->datetime,
+        [SOURCE] = &arguments->source,   [MEASURE] = &arguments->measure, [AFTER] = &arguments->after
+    };
     switch (member) {
     case POINT:
         return read_point(reader, &arguments->box, problem);
     case BBOX:
-        return box_read(reader, reading->arena, &arguments->box, problem);
-    case FEATURE:
-        return read_feature(reading, &arguments->feature, problem);
-    case MEMORY:
-        return read_text(reading, &arguments->memory, problem);
+        return box_read(reader, arena, &arguments->box, problem);
     case RADIUS:
         return read_radius(reader, &arguments->radius_m, problem);
-    case DATETIME:
-        return read_datetime(reading, &arguments->datetime, problem);
-    case SOURCE:
-        return read_text(reading, &arguments->source, problem);
-    case MEASURE:
-        return read_text(reading, &arguments->measure, problem);
-    case AFTER:
-        return read_text(reading, &arguments->after, problem);
     case PICTURE:
         return json_reader_boolean(reader, &arguments->wants_picture) ? 0
                                                                       : member_mismatch(reader, "a boolean", problem);
-    default:
+    case LIMIT:
         return read_limit(reader, &arguments->limit, problem);
+    case MEMBER_COUNT:
+        return problem_invalid(problem, NULL,
+                               "look has no such argument; it has point, bbox, feature, memory, radius_m, datetime, "
+                               "source, measure, picture, limit and after");
+    default:
+        return member_read_text(reader, arena, texts[member], problem);
     }
 }
 
 int look_arguments_parse(struct json_span object, struct arena *arena, struct look_arguments *arguments,
                          struct problem *problem)
 {
-    struct reading reading = { json_reader_of(object.bytes, object.length), arena, .arguments = arguments };
+    struct json_reader reader = json_reader_of(object.bytes, object.length);
     uint32_t seen = 0;
-    size_t member;
+    size_t member, place_count = 0;
     *arguments = (struct look_arguments){ .limit = LOOK_LIMIT_DEFAULT };
-    json_reader_enter(&reading.reader, JSON_KIND_OBJECT);
-    for (struct json_span name; json_reader_member(&reading.reader, &name);)
+    json_reader_enter(&reader, JSON_KIND_OBJECT);
+    for (struct json_span name; json_reader_member(&reader, &name); place_count += member < RADIUS)
         if (member_find(name, member_names, MEMBER_COUNT, &seen, &member, problem) ||
-            read_member(&reading, member, problem))
+            read_member(member, &reader, arena, arguments, problem))
             return problem_within(problem, "%.*s", SPAN_SHOWN(name));
-    if (reading.place_count + !!arguments->feature + !!arguments->memory != 1)
+    if (arguments->datetime && period_parse(arguments->datetime, &(struct period){ 0 }, problem))
+        return problem_within(problem, "datetime");
+    if (arguments->feature && !strchr(arguments->feature, '/'))
+        return problem_invalid(problem, "feature",
+                               "a source's name and a feature's id are expected, such as parcels/17");
+    if (place_count != 1)
         return problem_invalid(problem, NULL,
                                "give either a point, [longitude, latitude], or a bbox, [west, south, east, north], "
                                "or a feature, SOURCE/ID, or the id of a memory");

@@ -129,17 +129,11 @@ static int add_feature(struct finding *finding, const struct look *look, struct 
 
 static void note_if_clearer(struct finding *finding, struct json_span value, double *best)
 {
-    JSON_MEMBERS(members, valid, evidence);
-    struct json_member evidence[] = { { .name = "item" }, { 0 } };
-    struct problem unused;
-    if (json_members_take(value, members.all, NULL, &unused) ||
-        json_members_take(members.evidence.value, evidence, NULL, &unused))
-        return;
-    struct json_reader reader = json_member_reader(&members.valid);
+    struct json_reader reader = json_value_reader(json_value_member(value, "valid"));
     double valid;
     if (json_reader_double(&reader, &valid) && valid > *best) {
         *best = valid;
-        finding->clearest_item = json_member_text(&evidence[0], &finding->arena);
+        finding->clearest_item = json_value_member_text(json_value_member(value, "evidence"), "item", &finding->arena);
     }
 }
 

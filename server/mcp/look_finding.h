@@ -18,7 +18,7 @@ struct look_arguments {
     int limit;
 };
 
-/* The texts lie in the arena. */
+/* The object is from arguments_normalize, so it has no empty members. The texts lie in the arena. */
 int look_arguments_parse(struct json_span object, struct arena *arena, struct look_arguments *arguments,
                          struct problem *problem);
 

@@ -35,6 +35,13 @@ static inline struct json_span json_value_member(struct json_span object, const 
     return (struct json_span){ 0 };
 }
 
+/* The value of a member. NULL if it is not a string, or memory runs out. */
+static inline char *json_value_member_text(struct json_span object, const char *name, struct arena *arena)
+{
+    struct json_reader reader = json_value_reader(json_value_member(object, name));
+    return json_reader_text(&reader, arena);
+}
+
 /* How many items an array has, or members an object; otherwise 0. */
 static inline size_t json_value_count(struct json_span value)
 {
