@@ -39,23 +39,29 @@ static void transcript_clear(struct transcript *transcript)
     buffer_clear(&transcript->gaps);
 }
 
-static void add_letters(struct transcript *transcript, unsigned gap, struct key typed)
+static void add_letters(struct transcript *transcript, unsigned gap, struct key folded)
 {
-    struct letters folded, plain;
-    folded.length = plain.length = 0;
+    uint8_t *gaps = folded.length ? (uint8_t *)buffer_extend(&transcript->gaps, folded.length) : NULL;
+    if (!gaps)
+        return;
+    memset(gaps, GAP_NONE, folded.length);
+    *gaps = (uint8_t)gap;
+    buffer_add_bytes(&transcript->letters, folded.bytes, folded.length);
+}
+
+static void add_folded(struct transcript *transcript, unsigned gap, struct key typed)
+{
+    struct letters folded = { 0 }, plain = { 0 };
     fold_cases(typed, &folded);
     fold_marks(letters_key(&folded), &plain);
-    buffer_add_bytes(&transcript->letters, plain.bytes, plain.length);
-    memset(plain.bytes, GAP_NONE, plain.length);
-    plain.bytes[0] = (char)gap;
-    buffer_add_bytes(&transcript->gaps, plain.bytes, plain.length);
+    add_letters(transcript, gap, letters_key(&plain));
 }
 
 static unsigned gap_between(const char *at, const char *end)
 {
     unsigned sign = 0, spaced = at == end ? GAP_SPACED : 0;
     for (; at < end; at++)
-        if (ispunct((unsigned char)*at) && *at != '"' && *at != '\'')
+        if (*at != ' ' && ispunct((unsigned char)*at) && *at != '"' && *at != '\'')
             sign = (unsigned char)*at;
         else
             spaced = GAP_SPACED;
@@ -72,9 +78,9 @@ static bool transcribe(struct transcript *transcript, const char *text)
         struct key parts[WORD_PARTS_MAX];
         size_t count = word_parts(&word, parts);
         for (size_t i = 0; i < count; i++)
-            add_letters(transcript, i ? GAP_PART : gap, parts[i]);
+            add_folded(transcript, i ? GAP_PART : gap, parts[i]);
         if (!count && !word.is_unspaced)
-            add_letters(transcript, gap, letters_key(&word.letters));
+            (word.is_ascii ? add_letters : add_folded)(transcript, gap, letters_key(&word.letters));
         for (const char *at = word.begin; word.is_unspaced && at < word.end; at += utf8_announced_bytes(*at))
             add_letters(transcript, GAP_SPACED, (struct key){ at, utf8_announced_bytes(*at) });
     }
@@ -100,8 +106,9 @@ static enum closeness find_in(const struct transcript *text, const struct transc
 {
     const uint8_t *gaps = (const uint8_t *)text->gaps.data;
     size_t length = phrase->letters.length, left = OCCURRENCES_MAX;
+    const char *letters = text->letters.data, *wanted = phrase->letters.data;
     for (size_t at = 0; at + length <= text->letters.length && left && best < VERBATIM; at++) {
-        if (!gaps[at] || !gaps[at + length] || memcmp(text->letters.data + at, phrase->letters.data, length))
+        if (letters[at] != *wanted || !gaps[at] || !gaps[at + length] || memcmp(letters + at, wanted, length))
             continue;
         enum closeness closeness = compare_gaps((const uint8_t *)phrase->gaps.data, gaps + at, length);
         best = MAX(best, closeness);
@@ -242,7 +249,7 @@ void phrases_clear(struct phrases *phrases)
 bool phrases_quote(const struct phrases *phrases, const struct word *word)
 {
     __attribute__((cleanup(transcript_clear))) struct transcript alone = { 0 };
-    add_letters(&alone, GAP_SPACED, letters_key(&word->letters));
+    add_folded(&alone, GAP_SPACED, letters_key(&word->letters));
     array_each_while(phrases->items, phrases->count, phrase, alone.letters.length && alone.gaps.length)
         if (phrase->kind == PHRASE_QUOTED && find_in(&phrase->transcript, &alone, ABSENT))
             return true;

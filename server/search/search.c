@@ -12,6 +12,7 @@
 
 /* For a brief query, single sentences with its words are equally good, so that their age decides. */
 #define SENTENCE_TERMS 24
+#define FRAGMENT_TERMS 10 /* for other queries */
 #define MODELS_NAMED_MAX 4
 #define ATTEMPTS_MAX 3 /* each after the first has an index that was mended */
 
@@ -154,7 +155,7 @@ static int rank_with_text(const struct search *search, struct reader *reader, st
                           const struct query *query, struct findings *findings, struct problem *problem)
 {
     view->mean_terms = view_mean_terms(view);
-    view->short_terms = text_is_brief(query->text) ? SENTENCE_TERMS : 0;
+    view->short_terms = text_is_brief(query->text) ? SENTENCE_TERMS : FRAGMENT_TERMS;
     context_measure(view);
     struct text_ranking *text = NULL;
     __attribute__((cleanup(phrases_clear))) struct phrases phrases = { 0 };

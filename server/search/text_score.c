@@ -4,7 +4,7 @@
 #include <math.h>
 
 #define BELOW_CEILING 0.9f
-#define AGE_LOSS_MAX 0.06f /* less than another spelling loses */
+#define AGE_LOSS_MAX 0.04f /* less than another spelling loses */
 #define AGE_HALF_DAYS 365  /* at which a note has lost half of that */
 #define DAY_US 86400e6
 

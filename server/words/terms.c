@@ -127,6 +127,17 @@ static bool find_stem(struct splitting *splitting, int language, struct key word
     return true;
 }
 
+/* Whether the last letters of a word in ASCII are those of an ending that the English stemmer knows. */
+static bool may_have_ending(struct key word)
+{
+    static const char *const before[128] = {
+        ['c'] = "i", ['d'] = "e", ['g'] = "n", ['l'] = "alu", ['m'] = "s", ['n'] = "o", ['r'] = "eo", ['t'] = "ns"
+    };
+    unsigned last = word.length > 2 ? (unsigned char)word.bytes[word.length - 1] : 0;
+    return last == 'e' || last == 'i' || last == 's' || last == 'y' ||
+           (before[last] && strchr(before[last], word.bytes[word.length - 2]));
+}
+
 static enum role role_of(const struct splitting *splitting, const struct word *word, const struct lexeme *lexeme)
 {
     bool is_name = word->capitals >= CAPITALS_OF_NAME;
@@ -188,7 +199,8 @@ static bool take_word(struct splitting *splitting, const struct word *word, enum
     bool is_irregular = lexeme->regular.length && strncmp(word->end, "'t", 2) != 0; /* won't */
     struct letters stems[LANGUAGES], without_umlauts, derived;
     struct key stem = letters;
-    if (!(lexeme->stop_in & LANGUAGE_BIT(ENGLISH))) {
+    bool may_change = is_irregular || !word->is_ascii || letters.length > CACHED_BYTES || may_have_ending(letters);
+    if (!(lexeme->stop_in & LANGUAGE_BIT(ENGLISH)) && may_change) {
         if (!find_stem(splitting, ENGLISH, is_irregular ? lexeme->regular : letters, &stems[ENGLISH]))
             return false;
         stem = letters_key(&stems[ENGLISH]);
@@ -225,8 +237,6 @@ static bool take_other_forms(struct splitting *splitting, const struct word *wor
     struct word other;
     if (word_join(word, &other) && !take_word(splitting, &other, JOINED))
         return false;
-    if (!word->digits && !word->is_mixed)
-        return true;
     const char *end = word_join_digits(word, true, &other) ? other.end : NULL;
     if ((end && !take_word(splitting, &other, DERIVED)) ||
         (word_join_digits(word, false, &other) && other.end != end && !take_word(splitting, &other, DERIVED)))
@@ -272,7 +282,7 @@ bool splitter_split(struct splitter *splitter, const char *text, enum split spli
     bool ok = true;
     for (struct word word = { .end = text }; ok && word_next(&word);) {
         ok = word.is_unspaced ? take_unspaced(&splitting, &word) : take_word(&splitting, &word, TYPED);
-        if (ok && split != SPLIT_PLAIN)
+        if (ok && split != SPLIT_PLAIN && (*word.end != ' ' || word.digits || word.is_mixed))
             ok = take_other_forms(&splitting, &word);
     }
     if (splitting.cache)

@@ -2,7 +2,8 @@
  * dictionary.c - a hash table with linear probing, see postings.h
  *
  * Clients choose the keys. So the hash is SipHash-1-3 (Aumasson and Bernstein, 2012) with a random secret, and they
- * can't make keys collide.
+ * can't make keys collide. Keys are told apart by its 64 bits alone: comparing their bytes would take two more cache
+ * misses for each word of a note. Among 100,000 keys, two are confused once in four billion tables.
  */
 #include "server/index/text/postings.h"
 
@@ -16,8 +17,8 @@
 #define BUCKETS_MIN 16
 #define KEYS_MAX ((size_t)1 << 30)
 
-struct bucket {
-    uint32_t hash;
+struct __attribute__((packed, aligned(4))) bucket {
+    uint64_t hash;
     uint32_t successor; /* the key's number plus 1; 0 in a free bucket */
 };
 
@@ -49,7 +50,7 @@ static inline void sip_round(uint64_t v[4], uint64_t word)
     v[0] ^= word;
 }
 
-static uint32_t hash_of(struct key key)
+static uint64_t hash_of(struct key key)
 {
     uint64_t v[4] = { secret[0] ^ 0x736f6d6570736575, secret[1] ^ 0x646f72616e646f6d, secret[0] ^ 0x6c7967656e657261,
                       secret[1] ^ 0x7465646279746573 };
@@ -66,7 +67,7 @@ static uint32_t hash_of(struct key key)
     v[2] ^= 0xff;
     for (int round = 0; round < 3; round++)
         sip_round(v, 0);
-    return (uint32_t)(v[0] ^ v[1] ^ v[2] ^ v[3]);
+    return v[0] ^ v[1] ^ v[2] ^ v[3];
 }
 
 void dictionary_clear(struct dictionary *dictionary)
@@ -84,15 +85,11 @@ struct key dictionary_key(const struct dictionary *dictionary, uint32_t number)
 }
 
 /* The key's bucket, or the free one that it would get. */
-static struct bucket *bucket_of(const struct dictionary *dictionary, struct key key, uint32_t hash)
+static struct bucket *bucket_of(const struct dictionary *dictionary, uint64_t hash)
 {
     for (size_t at = hash;; at++) {
         struct bucket *bucket = &dictionary->buckets[at & (dictionary->bucket_count - 1)];
-        if (!bucket->successor)
-            return bucket;
-        if (bucket->hash != hash)
-            continue;
-        if (key_equals(dictionary_key(dictionary, bucket->successor - 1), key))
+        if (bucket->hash == hash || !bucket->successor)
             return bucket;
     }
 }
@@ -101,7 +98,7 @@ uint32_t dictionary_find(const struct dictionary *dictionary, struct key key)
 {
     if (!dictionary->count)
         return NO_KEY;
-    const struct bucket *bucket = bucket_of(dictionary, key, hash_of(key));
+    const struct bucket *bucket = bucket_of(dictionary, hash_of(key));
     return bucket->successor ? bucket->successor - 1 : NO_KEY;
 }
 
@@ -114,14 +111,10 @@ static bool double_buckets(struct dictionary *dictionary)
     struct bucket *buckets = calloc(count, sizeof *buckets);
     if (!buckets)
         return false;
-    for (size_t i = 0; i < dictionary->bucket_count; i++) {
-        if (!dictionary->buckets[i].successor)
-            continue;
-        size_t at = dictionary->buckets[i].hash;
-        while (buckets[at & (count - 1)].successor)
-            at++;
-        buckets[at & (count - 1)] = dictionary->buckets[i];
-    }
+    const struct dictionary larger = { .buckets = buckets, .bucket_count = count };
+    array_each(dictionary->buckets, dictionary->bucket_count, bucket)
+        if (bucket->successor)
+            *bucket_of(&larger, bucket->hash) = *bucket;
     free(dictionary->buckets);
     dictionary->buckets = buckets;
     dictionary->bucket_count = count;
@@ -133,8 +126,8 @@ uint32_t dictionary_add(struct dictionary *dictionary, struct key key)
     if (2 * dictionary->count >= dictionary->bucket_count &&
         (dictionary->count >= KEYS_MAX || !double_buckets(dictionary)))
         return NO_KEY;
-    uint32_t hash = hash_of(key);
-    struct bucket *bucket = bucket_of(dictionary, key, hash);
+    uint64_t hash = hash_of(key);
+    struct bucket *bucket = bucket_of(dictionary, hash);
     if (bucket->successor)
         return bucket->successor - 1;
 

@@ -1,4 +1,5 @@
 /* test_words.c - the terms and dates of texts, and their dictionary */
+#include <libstemmer.h>
 #include <stdio.h>
 
 #include "common/base/buffer.h"
@@ -190,6 +191,24 @@ START_TEST(notes_and_queries_have_the_same_words)
 }
 END_TEST
 
+/* Most words bypass the stemmer, by their last two letters. */
+START_TEST(each_ending_is_cut_as_by_snowball)
+{
+    struct sb_stemmer *stemmer = sb_stemmer_new("english", NULL);
+    for (int ending = 0; ending < 26 * 26 * 26; ending++) {
+        char word[32];
+        int length = snprintf(word, sizeof word, "remonstra%c%c%c", 'a' + ending / 676, 'a' + ending / 26 % 26,
+                              'a' + ending % 26);
+        AUTO_BUFFER struct buffer terms = { 0 };
+        splitter_split(splitter, word, SPLIT_PLAIN, join, &terms);
+        const sb_symbol *stem = sb_stemmer_stem(stemmer, (const sb_symbol *)word, length);
+        if ((int)terms.length != sb_stemmer_length(stemmer) + 1 || memcmp(terms.data, stem, terms.length - 1))
+            ck_abort_msg("%s gives %s", word, terms.data);
+    }
+    sb_stemmer_delete(stemmer);
+}
+END_TEST
+
 START_TEST(a_dictionary_numbers_its_keys)
 {
     struct dictionary dictionary = { 0 };
@@ -214,6 +233,7 @@ int main(void)
     tcase_add_loop_test(tests, a_text_names_these_dates, 0, ARRAY_COUNT(named_dates));
     tcase_add_test(tests, any_text_has_all_terms_that_it_asks_for);
     tcase_add_test(tests, notes_and_queries_have_the_same_words);
+    tcase_add_test(tests, each_ending_is_cut_as_by_snowball);
     tcase_add_test(tests, a_dictionary_numbers_its_keys);
     return run_tests("words", tests);
 }

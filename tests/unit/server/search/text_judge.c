@@ -243,7 +243,7 @@ static double apply_factors(struct scoring *scoring)
         double factor = (tally->has_named_tag ? 1.4 : 1) * (tally->entry.is_question ? 0.85 : 1) *
                         (1 + 0.02 * count_bits(scoring->stop_words & tally->entry.stop_words));
         double days = fmax(0, floor((present_us - (double)scoring->notes[tally - scoring->tallies].time_us) / 86400e6));
-        factor *= 1 - 0.06 * days / (days + 365);
+        factor *= 1 - 0.04 * days / (days + 365);
         tally->own *= factor;
         tally->borrowed *= tally->own > 0 ? factor : 0;
         if (tally->own > 0 && tally->terms == scoring->terms && !tally->entry.is_question)
