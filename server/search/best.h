@@ -1,5 +1,4 @@
-/* best.h - keeps the best few of many notes. Of two with the same score, the newer is better, then the later written.
- */
+/* best.h - keeps the best few of many notes. Of equal scores, the newer note is better, then the later written. */
 #ifndef SERVER_SEARCH_BEST_H
 #define SERVER_SEARCH_BEST_H
 

@@ -3,6 +3,7 @@
 
 #include <math.h>
 
+#include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "server/search/text_kernels.h"
 
@@ -129,25 +130,17 @@ static void keep_with_capitals(struct matches *matches)
     matches->count = kept;
 }
 
-static void subtract(struct matches *matches, const struct matches *others)
+/* Adds those of the others whose notes it lacks. */
+static bool unite(struct matches *matches, struct matches *others)
 {
-    size_t kept = 0;
-    for (size_t i = 0, at = 0; i < matches->count; i++)
-        if (!matches_reach(others, &at, matches->items[i].position))
-            matches->items[kept++] = matches->items[i];
-    matches->count = kept;
-}
-
-/* Of two that have no note in common. */
-static bool unite(struct matches *matches, const struct matches *others)
-{
-    size_t own = matches->count, added = others->count;
-    struct match *items = reallocarray(matches->items, own + added, sizeof *items);
-    if (!items)
+    size_t own = matches->count, added = 0;
+    for (size_t i = 0, at = 0; i < others->count; i++)
+        if (!matches_reach(matches, &at, others->items[i].position))
+            others->items[added++] = others->items[i];
+    if (!ARRAY_RESERVE(matches->items, (size_t){ own }, own + added))
         return false;
-    matches->items = items;
-    matches->count += added;
-    for (size_t to = own + added; added;) {
+    struct match *items = matches->items;
+    for (size_t to = matches->count += added; added;) {
         bool is_own = own && items[own - 1].position > others->items[added - 1].position;
         items[--to] = is_own ? items[--own] : others->items[--added];
     }
@@ -166,8 +159,7 @@ static bool list_stem(struct matches *matches, size_t stem)
         matches->count = found.count;
         return true;
     }
-    subtract(&found, matches);
-    return !found.count || unite(matches, &found);
+    return unite(matches, &found);
 }
 
 static unsigned kinds_in(const struct matches *matches)
