@@ -25,6 +25,7 @@ static struct reader reader;
 static struct splitter *splitter;
 static struct snapshot *snapshot;
 static struct view view;
+static struct phrases no_phrases;
 static struct problem problem;
 
 static void set_up(void)
@@ -153,7 +154,7 @@ static bool rank(const struct query *query, struct best *best)
     struct text_ranking *text = NULL;
     AUTO_COMPARISON struct comparison comparison = { 0 };
     ck_assert(!comparison_init(&comparison, &reader, &view, query, &problem));
-    ck_assert(!query->text || !rank_by_text(&view, splitter, query->text, best, &text, &problem));
+    ck_assert(!query->text || !rank_by_text(&view, splitter, query, &no_phrases, best, &text, &problem));
     ck_assert(!(text ? rank_by_both(&comparison, text, best, &problem) : rank_by_vector(&comparison, best, &problem)));
     text_ranking_free(text);
     scored_sort(best->notes, best->count);
@@ -192,7 +193,7 @@ static void judge(const struct query *query, struct best *best)
     struct baseline baseline = { 0 };
     ck_assert(!comparison_init(&comparison, &reader, &view, query, &problem));
     ck_assert(!query->text ||
-              !rank_by_text(&view, splitter, query->text, &(struct best){ .limit = 1 }, &text, &problem));
+              !rank_by_text(&view, splitter, query, &no_phrases, &(struct best){ .limit = 1 }, &text, &problem));
     ck_assert(!text || baseline_measure(&comparison, centred, &baseline));
     *best = (struct best){ .limit = query->limit };
     for (uint32_t position = 0; position < view.count; position++) {
