@@ -16,9 +16,9 @@ static int check_role(const struct store *store, enum store_role role, struct pr
                        role == STORE_PRIMARY ? "primary" : "replica");
 }
 
-static void write_changes(struct transaction *transaction, const struct job *job)
+static void write_changes(struct transaction *transaction, const struct job *job, int64_t now_us)
 {
-    struct change_run run = { 0 };
+    struct change_run run = { .now_us = now_us };
     array_each(job->changes, job->count, change) {
         struct effect effect = change->is_embedding
                                    ? embeddings_write(transaction->database, change)
@@ -73,19 +73,6 @@ void store_stamp(struct change *change, bool replaces, int64_t created_us, int64
     }
 }
 
-static void stamp(struct database *database, struct change *change, int64_t now_us)
-{
-    if (change->is_deletion || change->is_embedding)
-        return;
-    sqlite3_stmt *row = database_query(database,
-                                       "SELECT created FROM note LEFT JOIN supplement USING (number)"
-                                       " WHERE note.space = (SELECT number FROM space WHERE name = ?) AND id = ?",
-                                       "tt", change->note.space, change->note.id);
-    bool replaces = database_step(database, row);
-    store_stamp(change, replaces, replaces ? sqlite3_column_int64(row, 0) : 0, now_us);
-    sqlite3_reset(row);
-}
-
 static int run_change(struct transaction *transaction, const struct job *job)
 {
     struct change *changes = job->changes;
@@ -95,13 +82,12 @@ static int run_change(struct transaction *transaction, const struct job *job)
     if (!transaction->has_own_history)
         history_begin(transaction->database, &transaction->state);
     transaction->has_own_history = true;
-    int64_t revision = ++transaction->state.checkpoint.revision, now_us = instant_now_us();
+    int64_t revision = ++transaction->state.checkpoint.revision;
     for (size_t i = 0; i < job->count; i++) {
-        stamp(transaction->database, &changes[i], now_us);
         changes[i].note.revision = revision;
         changes[i].note.position = (uint32_t)i;
     }
-    write_changes(transaction, job);
+    write_changes(transaction, job, instant_now_us());
     return 0;
 }
 
@@ -162,7 +148,7 @@ static int run_apply(struct transaction *transaction, const struct job *job)
     const struct checkpoint *reached = job->context, *present = &transaction->state.checkpoint;
     if (!job->count && reached->revision == present->revision && !strcmp(reached->history, present->history))
         return 0;
-    write_changes(transaction, job);
+    write_changes(transaction, job, 0);
     history_follow(transaction->database, &transaction->state, reached);
     return 0;
 }
@@ -228,7 +214,7 @@ static bool delete_stale_note(struct transaction *transaction, const struct relo
     if (!number || number > reload->mark || !rows_read_note(database, number, false, &arena, &change.note))
         return false;
     change.note.revision = reload->reached->revision;
-    write_changes(transaction, &(struct job){ .changes = &change, .count = 1 });
+    write_changes(transaction, &(struct job){ .changes = &change, .count = 1 }, 0);
     return true;
 }
 

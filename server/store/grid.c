@@ -58,10 +58,11 @@ int grid_level(int64_t cell)
     return (int)(cell >> 2 * AXIS_BITS);
 }
 
-int64_t grid_cell(const struct box *bounds)
+int64_t grid_cell(const struct box *bounds, int64_t number)
 {
     struct steps steps = steps_of(bounds);
-    return cell_at(level_of((steps.east - steps.west) | (steps.north - steps.south)), steps.west, steps.south);
+    int level = level_of((steps.east - steps.west) | (steps.north - steps.south));
+    return cell_at(level ?: (int)PLACE_STRIPE(number), steps.west, steps.south);
 }
 
 static uint64_t count_squares(const struct steps *steps, int shift)

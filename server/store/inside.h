@@ -29,6 +29,7 @@ struct reader {
     struct database database;
     struct state state; /* that it sees */
     struct store *store;
+    bool uses_mapping;
 };
 
 /* Waits for a free reader. A thread borrows one at a time, and not for long. The observer has been told of all that the
@@ -37,6 +38,10 @@ int reader_borrow(struct store *store, struct reader **reader, struct problem *p
 /* Does nothing for NULL. */
 void reader_return(struct reader **reader);
 #define AUTO_READER __attribute__((cleanup(reader_return)))
+
+/* Until it is returned, the reader takes pages from a mapping, which is faster. Only reader_note notices an I/O error
+ * then, also an earlier one. */
+void reader_use_mapping(struct reader *reader);
 
 /* The note with this number, with its parts in the arena. 404 if the reader sees none. */
 int reader_note(struct reader *reader, int64_t number, bool with_vector, struct arena *arena, struct note *note,

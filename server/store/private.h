@@ -3,6 +3,7 @@
 #define SERVER_STORE_PRIVATE_H
 
 #include <pthread.h>
+#include <stdatomic.h>
 
 #include "server/store/files.h"
 #include "server/store/inside.h"
@@ -60,10 +61,23 @@ bool room_make(struct room *room, bool adds_notes);
 /* Tries to leave nothing of deleted notes in the log. Returns whether it has. */
 bool room_wipe_log(struct room *room);
 
+/* ---- pages.c: the database file, mapped once for all readers ---- */
+
+struct pages {
+    int file;                /* or -1 */
+    struct mapping *mapping; /* or NULL */
+    atomic_bool has_failed;  /* a page has read as zeros; the mapping is not used again */
+};
+
+void pages_map(struct pages *pages, const struct files *files);
+/* Only after all connections are closed: closing any descriptor of a file drops the process's locks on it. */
+void pages_unmap(struct pages *pages);
+
 /* ---- The store and its readers ---- */
 
 struct reader_slot {
-    struct reader reader; /* its database is opened when it is first lent */
+    struct reader reader;       /* its database is opened when it is first lent */
+    sqlite3_io_methods methods; /* of its file, see pages.c */
     bool is_lent;
 };
 
@@ -80,6 +94,7 @@ struct writer {
 struct store {
     enum store_role role;
     struct files files;
+    struct pages pages;
     struct writer writer;
     struct checker checker;
     _Atomic bool refuses_reads_while_loading, is_forked;

@@ -54,6 +54,7 @@ int reader_borrow(struct store *store, struct reader **borrowed, struct problem 
     AUTO_READER struct reader *reader = &take_slot(store)->reader;
     struct database *database = &reader->database;
     reader->store = store;
+    reader->uses_mapping = false;
     if (!database->sqlite && store_check_files(store, problem)) {
         give_back(STEAL(reader));
         return problem->status;
@@ -88,7 +89,10 @@ void reader_return(struct reader **borrowed)
 int reader_note(struct reader *reader, int64_t number, bool with_vector, struct arena *arena, struct note *note,
                 struct problem *problem)
 {
-    if (!rows_read_note(&reader->database, number, with_vector, arena, note) && !reader->database.failure)
+    bool is_found = rows_read_note(&reader->database, number, with_vector, arena, note);
+    if (reader->uses_mapping && reader->store->pages.has_failed)
+        database_fail(&reader->database, SQLITE_IOERR);
+    if (!is_found && !reader->database.failure)
         return problem_set(problem, 404, "not_found", "there is no memory with the number %" PRId64, number);
     return database_problem(&reader->database, problem);
 }

@@ -11,7 +11,6 @@
 #include "server/store/select.h"
 
 #define NO_CELL ((int64_t)-1)
-#define RECENT_PLACES_MAX 4096
 
 void state_read(struct database *database, struct state *state)
 {
@@ -206,19 +205,19 @@ static void add_place(struct database *database, int64_t space, int64_t number, 
     for (size_t i = 0; i < count; i++) {
         const struct box *box = &bounds[i];
         int64_t part = count == 1 ? 0 : (int64_t)i + 1;
-        cells[i] = grid_cell(box);
-        database_run(database, "INSERT INTO place VALUES(1, ?1, ?2, ?3, ?4, ?5, ?6, nullif(?7, ?5), nullif(?8, ?6))",
+        cells[i] = grid_cell(box, number);
+        database_run(database, "INSERT INTO place VALUES(0, ?1, ?2, ?3, ?4, ?5, ?6, nullif(?7, ?5), nullif(?8, ?6))",
                      "iiiiffff", space, cells[i], number, part, box->west, box->south, box->east, box->north);
     }
 }
 
-/* In one large index each new place would dirty a page of its own, which doubles the cost of loading. So recent ones
- * lie together in a small part of the index, and move to the rest all at once. */
-static void settle_places(struct database *database)
+static void add_period(struct database *database, int64_t space, int64_t number, const struct period *period)
 {
-    database_script(database,
-                    "INSERT INTO place SELECT 0, space, cell, number, part, west, south, east, north FROM place"
-                    " WHERE is_recent = 1; DELETE FROM place WHERE is_recent = 1");
+    int64_t level = period_level(period);
+    if (!level && (level = INSTANT_STRIPE(number)))
+        schema_allow_stripes(database);
+    database_run(database, "INSERT INTO period VALUES(?, ?, ?, ?, ?)", "iiiii", space, level, period->begins_us, number,
+                 period->ends_us);
 }
 
 void rows_add_vector(struct database *database, int64_t number, const struct note *note)
@@ -269,13 +268,10 @@ static void add_note(struct database *database, int64_t space, int64_t number, c
     add_supplement(database, space, number, note, &tags);
     if (tags.failed)
         database_fail(database, SQLITE_NOMEM);
-    if (number % RECENT_PLACES_MAX == 0)
-        settle_places(database);
     if (note->place)
         add_place(database, space, number, note->place, cells);
     if (note->time)
-        database_run(database, "INSERT INTO period VALUES(?, ?, ?, ?, ?)", "iiiii", space,
-                     (int64_t)period_level(&period), period.begins_us, number, period.ends_us);
+        add_period(database, space, number, &period);
     if (note->vector)
         rows_add_vector(database, number, note);
     database_run(database, "INSERT INTO note VALUES(?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)", "iitiittiiiibtt",
@@ -329,15 +325,20 @@ void rows_end_run(struct database *database, const struct change_run *run)
 }
 
 struct effect rows_write_change(struct database *database, struct state *state, struct change_run *run,
-                                const struct change *change)
+                                struct change *change)
 {
     const struct note *note = &change->note;
     if (!run->name || strcmp(run->name, note->space)) {
         rows_end_run(database, run);
-        *run = (struct change_run){ .name = note->space, .space = ensure_space(database, note->space) };
+        *run = (struct change_run){ run->now_us, note->space, .space = ensure_space(database, note->space) };
     }
     struct effect effect = { .space = run->space };
     effect.removed = rows_find_note(database, effect.space, note->id);
+    if (run->now_us && !change->is_deletion) {
+        const char *sql = "SELECT created FROM supplement WHERE number = ?";
+        store_stamp(change, effect.removed, effect.removed ? database_run(database, sql, "i", effect.removed) : 0,
+                    run->now_us);
+    }
     if (effect.removed) {
         remove_note(database, state, effect.space, effect.removed);
     } else if (state->deletions) {

@@ -29,15 +29,16 @@ void rows_add_vector(struct database *database, int64_t number, const struct not
 /* A copy of the value's bytes, with a NUL behind them; NULL for SQL's NULL, and after a failure. */
 void *rows_copy_column(struct database *database, sqlite3_stmt *row, int column, struct arena *arena);
 
-/* Changes that follow each other in one space look it up once, and count its notes once. It begins as all zero. */
+/* Changes that follow each other in one space look it up once, and count its notes once. */
 struct change_run {
-    const char *name; /* borrowed from a change */
+    int64_t now_us;   /* for store_stamp; 0: the notes have their times of writing */
+    const char *name; /* borrowed from a change; NULL at first */
     int64_t space, growth;
 };
 
 /* Writes the note, or the deletion, in place of what the store has for its id, and counts it in the state. */
 struct effect rows_write_change(struct database *database, struct state *state, struct change_run *run,
-                                const struct change *change);
+                                struct change *change);
 void rows_end_run(struct database *database, const struct change_run *run);
 
 #define PAGE_BYTES ((size_t)4 << 20) /* a page of notes or changes ends when their sizes have reached this */
@@ -70,6 +71,8 @@ void schema_create(struct database *database);
 bool schema_is_outdated(struct database *database);
 /* Adds what an outdated one lacks, within the open transaction. */
 void schema_upgrade(struct database *database);
+/* Before an instant is written to a stripe (select.h): sees to it that the row goes with its note. */
+void schema_allow_stripes(struct database *database);
 /* Fails with SQLITE_ERROR if a table or an index is missing. */
 void schema_check(struct database *database);
 /* Deletes all notes, and all that is known about them, within the open transaction. */

@@ -25,8 +25,8 @@ static const char format_1[] =
     "CREATE TABLE vector(number INTEGER PRIMARY KEY, floats BLOB NOT NULL);"
 
     /* The indexes of the filters; select.h explains `cell` and `level`. A place has the bounds of its whole (part 0),
-     * or those of parts 1 and 2. `east` and `north` are NULL where they equal `west` and `south`. rows.c explains
-     * `is_recent`. */
+     * or those of parts 1 and 2. `east` and `north` are NULL where they equal `west` and `south`. Only earlier
+     * releases set `is_recent`. */
     "CREATE TABLE place(is_recent INTEGER, space INTEGER, cell INTEGER, number INTEGER, part INTEGER,"
     " west REAL NOT NULL, south REAL NOT NULL, east REAL, north REAL,"
     " PRIMARY KEY(is_recent, space, cell, number, part)) WITHOUT ROWID;"
@@ -95,6 +95,17 @@ void schema_upgrade(struct database *database)
     database_script(database, supplements);
     database_script(database, SHORT_TEXT(96, "PRAGMA application_id = %d; PRAGMA user_version = %d",
                                          STORE_APPLICATION_ID, STORE_FORMAT));
+}
+
+/* Earlier releases find an instant in any stripe, but would delete it only from the first. */
+void schema_allow_stripes(struct database *database)
+{
+    database_run(
+        database,
+        "CREATE TRIGGER IF NOT EXISTS instant_deleted AFTER DELETE ON note BEGIN DELETE FROM period WHERE"
+        " space = old.space AND level = old.number / 65536 % 16 AND begins = old.begins AND number = old.number;"
+        " END",
+        "");
 }
 
 void schema_check(struct database *database)

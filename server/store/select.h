@@ -15,16 +15,24 @@ bool select_within(struct database *database, const struct filter *filter, size_
  * overlaps a query begins within it, or at most that size before it. Boxes begin at their south-west corner, and
  * corners are ordered along a Z-order curve. Such a key costs one insertion into an ordinary index.
  *
+ * A higher level than its size needs does no harm to a thing. So the lowest levels serve as stripes: points and
+ * instants that are written at about the same time share one. A commit of scattered ones then dirties the pages of one
+ * stripe, and not those of the whole index.
+ *
  * The keys are part of the store's format. */
 
-#define GRID_RANGES_MAX 128
+#define GRID_RANGES_MAX 48
+#define PLACE_STRIPE(number) ((number) / 131072 % 8) /* of up to 19 m */
+#define INSTANT_STRIPE(number)                                                            \
+    ((number) / 65536 % 16) /* of up to 33 ms; a trigger in schema.c has the same formula \
+                             */
 
 struct cell_range {
     int64_t first, last;
 };
 
 /* The boxes here don't cross 180°. */
-int64_t grid_cell(const struct box *bounds);
+int64_t grid_cell(const struct box *bounds, int64_t number);
 int grid_level(int64_t cell);
 int64_t grid_first_cell(int level);
 /* Ranges that hold the cells of all bounds of this level that overlap the box, and some more. Returns how many. */

@@ -1,6 +1,5 @@
 /* store.c - opens and closes a store, and tells how far it is, see store.h */
 #include <errno.h>
-#include <stdatomic.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -19,6 +18,7 @@ static void free_store(struct store *store)
     for (size_t i = 0; i < READERS_MAX; i++)
         database_close(&store->readers[i].reader.database);
     database_close(&store->writer.database); /* the last connection empties the log */
+    pages_unmap(&store->pages);
     files_close(&store->files);
     pthread_cond_destroy(&store->checker.changed);
     pthread_cond_destroy(&store->reader_returned);
@@ -63,6 +63,7 @@ static int start(struct store *store, const char *directory, struct problem *pro
     writer->has_own_history = !files_bytes(&store->files, DATABASE_FILE); /* it is created with one */
     if (files_open_database(&store->files, store->role, &writer->database, &store->state, problem))
         return problem->status;
+    pages_map(&store->pages, &store->files);
     if (store->role == STORE_PRIMARY)
         history_make_whole(&writer->database, &store->state);
     store->is_forked = !faccessat(store->files.directory, FORKED_FILE, F_OK, 0);
@@ -85,6 +86,7 @@ int store_open(const char *directory, enum store_role role, struct store **opene
     if (!store)
         return problem_no_memory(problem);
     store->role = role;
+    store->pages.file = -1;
     pthread_mutex_init(&store->lock, NULL);
     condition_init(&store->committed);
     condition_init(&store->job_added);

@@ -6,7 +6,6 @@
 #ifndef SERVER_INDEX_FOLDER_H
 #define SERVER_INDEX_FOLDER_H
 
-#include <stdatomic.h>
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -27,18 +26,5 @@ uint64_t folder_room(int directory);
 
 /* Removes all files except those with these names, which it sorts. */
 void folder_sweep(int directory, uint64_t *kept, size_t count);
-
-/* ---- mapping.c: files that are mapped for reading, and can't end the process ----
- *
- * A page that was cut off the file, or that the disk can't read, raises SIGBUS. Here it reads as zeros instead, and a
- * flag is set. Threads that read must not block that signal. */
-
-struct mapping;
-
-/* The file may be closed afterwards. NULL with errno. */
-struct mapping *mapping_open(int file, size_t length, atomic_bool *has_failed);
-void mapping_close(struct mapping *mapping);
-
-const void *mapping_bytes(const struct mapping *mapping);
 
 #endif

@@ -9,6 +9,7 @@
 #include "server/index/segment/folder.h"
 #include "server/index/segment/processor.h"
 #include "server/notes/filter.h"
+#include "server/store/mapping.h"
 
 int order_compare(const void *left, const void *right)
 {

@@ -370,6 +370,50 @@ START_TEST(a_release_without_lists_deletes_all_their_values)
     store_close(store);
 }
 
+START_TEST(points_and_instants_are_found_and_deleted_in_any_stripe)
+{
+    const struct period instant = { .begins_us = 5000000, .ends_us = 5000000 };
+    const struct filter at_place = { .box = &(struct box){ 15, 48, 15, 48 } }, at_time = { .period = &instant };
+    store_close(open_store("store", STORE_PRIMARY));
+    for (int i = 0; i < 18; i++) {
+        run_sql("UPDATE state SET last_number = last_number + 65536");
+        struct change change = writing(SHORT_TEXT(16, "%d", i), "");
+        change.note.place = "{\"type\":\"Point\",\"coordinates\":[15,48]}";
+        change.note.time = "1970-01-01T00:00:05Z";
+        change.note.period = instant;
+        struct store *store = open_store("store", STORE_PRIMARY);
+        OK(change_one(store, change));
+        OK(change_one(store, change));
+        expect_count(store, at_place, i + 1);
+        expect_count(store, at_time, i + 1);
+        expect_count(store, (struct filter){ .box = &(struct box){ 15.000001, 48, 16, 49 } }, 0);
+        expect_count(store, (struct filter){ .period = &(struct period){ .begins_us = 5000001, .ends_us = 6000000 } },
+                     0);
+        store_close(store);
+    }
+    run_sql("DELETE FROM period WHERE level = 0; DELETE FROM note"); /* as a release without stripes does */
+    struct store *store = open_store("store", STORE_PRIMARY);
+    expect_count(store, at_time, 0);
+    store_close(store);
+}
+
+START_TEST(a_file_that_is_cut_under_its_mapping_gives_an_error)
+{
+    create_store();
+    struct store *store = open_store("store", STORE_PRIMARY);
+    AUTO_ARENA struct arena arena = { 0 };
+    struct reader *reader;
+    struct note note;
+    OK(reader_borrow(store, &reader, &problem));
+    reader_use_mapping(reader);
+    OK(reader_note(reader, 1, false, &arena, &note, &problem));
+    ck_assert(!truncate(DATABASE, 8192));
+    FAILS(reader_note(reader, 1, false, &arena, &note, &problem), 500, "the store");
+    ck_assert(store->pages.has_failed);
+    reader_return(&reader);
+    store_close(store);
+}
+
 int main(void)
 {
     const char *srcdir = getenv("srcdir");
@@ -390,5 +434,7 @@ int main(void)
     tcase_add_test(tests, a_store_of_format_1_opens_whole);
     tcase_add_test(tests, the_first_writing_of_an_old_note_stays_unknown);
     tcase_add_test(tests, a_release_without_lists_deletes_all_their_values);
+    tcase_add_test(tests, points_and_instants_are_found_and_deleted_in_any_stripe);
+    tcase_add_test(tests, a_file_that_is_cut_under_its_mapping_gives_an_error);
     return run_case("files", tests);
 }

@@ -1,5 +1,5 @@
-/* mapping.c - files that are mapped for reading, see folder.h */
-#include "server/index/segment/folder.h"
+/* mapping.c - files that are mapped for reading, see mapping.h */
+#include "server/store/mapping.h"
 
 #include <errno.h>
 #include <pthread.h>
@@ -87,7 +87,7 @@ void mapping_close(struct mapping *mapping)
     mapping->has_failed = NULL;
 }
 
-const void *mapping_bytes(const struct mapping *mapping)
+void *mapping_bytes(const struct mapping *mapping)
 {
     return mapping->bytes;
 }
