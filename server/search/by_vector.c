@@ -1,6 +1,7 @@
 /* by_vector.c - the notes of a view that are nearest to a vector, see by_vector.h */
 #include "server/search/by_vector.h"
 
+#include "common/base/cleanup.h"
 #include "server/search/shortlist.h"
 
 struct nearest {
@@ -22,9 +23,9 @@ int rank_by_vector(struct comparison *comparison, struct best *best, struct prob
         .collector = { .floor = -INFINITY, .aim = -INFINITY, .take = take },
         .shortlist.certain.limit = probe_limit(comparison, best->limit),
     };
-    int status = probe_view(comparison, &nearest.collector, problem);
-    if (!status)
-        status = shortlist_check(&nearest.shortlist, comparison, best, problem);
+    int status = FIRST_FAILURE(probe_view(comparison, &nearest.collector, problem),
+                               database_problem(&comparison->reader->database, problem),
+                               shortlist_check(&nearest.shortlist, comparison, best, problem));
     shortlist_clear(&nearest.shortlist);
     return status;
 }

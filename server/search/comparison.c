@@ -97,21 +97,18 @@ void comparison_estimate(const struct comparison *comparison, const struct coded
         estimate_batch(comparison, vectors + at, count - at < BATCH_ROWS ? count - at : BATCH_ROWS, estimates + at);
 }
 
-void comparison_offer(const struct comparison *comparison, const struct vector_layer *layer, const uint32_t *rows,
+void comparison_offer(const struct comparison *comparison, const struct coded_vector *vectors, const struct spot *spots,
                       size_t count, struct collector *collector)
 {
-    struct coded_vector vectors[BATCH_ROWS];
     struct estimate estimates[BATCH_ROWS];
-    vectors_at(&layer->set, rows, count, vectors);
     comparison_estimate(comparison, vectors, count, estimates);
 
     struct sample samples[BATCH_ROWS];
     size_t kept = 0;
     for (size_t i = 0; i < count; i++) {
-        if (estimates[i].cosine + estimates[i].error < collector->floor)
-            continue;
-        struct spot spot = { layer->of_view->part, vector_slot(&layer->set, rows[i]) };
-        if (spot.slot != NO_SLOT)
+        struct spot spot = spots[i];
+        if (estimates[i].cosine + estimates[i].error >= collector->floor && spot.slot != NO_SLOT &&
+            view_admits(spot.part, comparison->reader, spot.slot))
             samples[kept++] = (struct sample){ spot, view_position(spot.part, spot.slot), estimates[i] };
     }
     if (kept)
@@ -121,6 +118,12 @@ void comparison_offer(const struct comparison *comparison, const struct vector_l
 void comparison_scan(const struct comparison *comparison, const struct vector_layer *layer, struct collector *collector)
 {
     uint32_t next = 0, rows[BATCH_ROWS];
-    for (size_t count; (count = vector_rows_within(&layer->set, layer->of_view->passing, &next, rows, BATCH_ROWS));)
-        comparison_offer(comparison, layer, rows, count, collector);
+    struct coded_vector vectors[BATCH_ROWS];
+    struct spot spots[BATCH_ROWS];
+    for (size_t count; (count = vector_rows_within(&layer->set, layer->of_view->passing, &next, rows, BATCH_ROWS));) {
+        vectors_at(&layer->set, rows, count, vectors);
+        for (size_t i = 0; i < count; i++)
+            spots[i] = (struct spot){ layer->of_view->part, vector_slot(&layer->set, rows[i]) };
+        comparison_offer(comparison, vectors, spots, count, collector);
+    }
 }

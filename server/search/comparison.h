@@ -61,8 +61,8 @@ struct collector {
     void (*take)(struct collector *collector, const struct sample *samples, size_t count);
 };
 
-/* Offers at most BATCH_ROWS rows, whose notes pass. */
-void comparison_offer(const struct comparison *comparison, const struct vector_layer *layer, const uint32_t *rows,
+/* Offers at most BATCH_ROWS notes of the view, with their vectors. */
+void comparison_offer(const struct comparison *comparison, const struct coded_vector *vectors, const struct spot *spots,
                       size_t count, struct collector *collector);
 /* Offers all whose notes pass. */
 void comparison_scan(const struct comparison *comparison, const struct vector_layer *layer,

@@ -180,10 +180,13 @@ static int find(const struct search *search, const struct visit *visit, const st
 {
     struct best *best = &findings->best;
     AUTO_VIEW struct view view = { 0 };
-    int status = view_init(&view, visit->snapshot, visit->reader, &query->filter, problem);
+    bool has_text = query->text && *query->text, may_defer = query->may_approximate && query->vector && !has_text;
+    int status =
+        (may_defer ? view_init_deferring : view_init)(&view, visit->snapshot, visit->reader, &query->filter, problem);
     if (status)
         return status;
-    if (query->text && *query->text)
+    reader_use_mapping(visit->reader);
+    if (has_text)
         status = rank_with_text(search, visit->reader, &view, query, findings, problem);
     else if (!query->vector)
         rank_by_writing(&view, best);

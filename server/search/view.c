@@ -12,9 +12,12 @@
 #include "server/index/segment/facets.h"
 #include "server/index/snapshot.h"
 #include "server/index/text/inverted.h"
+#include "server/store/rows.h"
 #include "server/store/select.h"
 
 #define NOTES_PER_ROW 512 /* one row of the store's indexes is read for so many notes */
+#define SAMPLES_MAX 128   /* of a segment, to estimate how many of its notes pass */
+#define NOTES_PER_SAMPLE 32
 
 /* ---- Filtering ---- */
 
@@ -22,7 +25,18 @@ struct sieve {
     struct reader *reader;
     const struct filter *filter;
     const struct selection *few; /* no other notes pass; or NULL */
+    bool may_defer;
 };
+
+/* About which share of the segment's notes passes the filter's box and period. 0 without these, and for a small one. */
+static double sampled_share(const struct segment *segment, const struct filter *filter)
+{
+    const struct facet_test test = facet_test_of(segment, filter);
+    uint32_t count = segment->summary.count, samples = MIN(count / NOTES_PER_SAMPLE, SAMPLES_MAX), passing = 0;
+    for (uint32_t i = 0; i < samples && (filter->box || filter->period); i++)
+        passing += facet_test_passes(&test, scattered(i, count));
+    return passing ? (double)passing / samples : 0;
+}
 
 /* Whether so few notes pass one of the conditions that the store has named them. It would have to read notes for their
  * zones, which the facets have at hand. */
@@ -30,6 +44,10 @@ static bool select_few(const struct snapshot *snapshot, struct reader *reader, c
                        struct selection *few)
 {
     size_t budget = reader ? snapshot_notes(snapshot) / NOTES_PER_ROW : 0;
+    double likely = 0;
+    for (const struct part *part = snapshot->parts; budget && part < snapshot->parts + snapshot->count; part++)
+        if ((likely += sampled_share(part_segment(part), filter) * part_notes(part)) > 3.0 * (double)budget)
+            return false;
     if (budget && filter->period) {
         int offset_minutes = 0;
         for (size_t i = 0; i < snapshot->count; i++)
@@ -61,20 +79,31 @@ static void keep_marked(uint64_t *slots, uint64_t *marks, size_t words)
     }
 }
 
+/* For a note whose bounds meet the box. A failure is recorded in the reader's database. */
+static bool is_in_box(struct reader *reader, const struct segment *segment, const struct box *box, uint32_t slot)
+{
+    if (facets_is_within(segment, box, slot))
+        return true;
+    AUTO_ARENA struct arena arena = { 0 };
+    struct note note;
+    return rows_read_indexed_note(&reader->database, segment_number(segment, slot), false, &arena, &note) &&
+           note.place && place_meets(note.place, box);
+}
+
 static int keep_in_box(const struct sieve *sieve, const struct segment *segment, uint64_t *slots,
                        struct problem *problem)
 {
-    FOR_EACH_SLOT(slot, slots, segment->summary.count) {
-        if (facets_is_within(segment, sieve->filter->box, slot))
-            continue;
-        AUTO_ARENA struct arena arena = { 0 };
-        struct note note;
-        if (reader_note(sieve->reader, segment_number(segment, slot), false, &arena, &note, problem))
-            return problem->status;
-        if (!note.place || !place_meets(note.place, sieve->filter->box))
+    FOR_EACH_SLOT(slot, slots, segment->summary.count)
+        if (!is_in_box(sieve->reader, segment, sieve->filter->box, slot))
             bits_remove(slots, slot);
-    }
-    return 0;
+    return database_problem(&sieve->reader->database, problem);
+}
+
+bool view_admits(const struct view_part *part, struct reader *reader, uint32_t slot)
+{
+    const struct facet_test *test = part->deferred;
+    return !test || (facet_test_passes(test, slot) &&
+                     (!test->filter->box || is_in_box(reader, part->segment, test->filter->box, slot)));
 }
 
 static int keep_passing(const struct sieve *sieve, const struct segment *segment, uint64_t *slots,
@@ -143,8 +172,28 @@ static int sift(const struct sieve *sieve, struct view_part *part, struct arena 
         return problem->status;
     uint32_t passing = bits_rank(slots, count, ranks);
     if (passing < part->count)
-        *part = (struct view_part){ segment, slots, ranks, part->first, passing };
+        *part = (struct view_part){ segment, slots, ranks, part->first, passing, NULL };
     return 0;
+}
+
+/* Defers the box and the period, if enough notes seem to pass them and the other conditions. */
+static int sift_or_defer(const struct sieve *sieve, struct view_part *part, struct arena *arena,
+                         struct problem *problem)
+{
+    const struct segment *segment = part->segment;
+    bool may_defer = sieve->may_defer && !sieve->few && segment->sections[SECTION_CLUSTERS].length;
+    double share = may_defer ? sampled_share(segment, sieve->filter) : 0;
+    if (share < PROBED_SHARE_MIN)
+        return sift(sieve, part, arena, problem);
+    struct filter others = *sieve->filter;
+    const struct filter facets = { .box = STEAL(others.box), .period = STEAL(others.period) };
+    if (filter_conditions(&others) && sift(&(struct sieve){ sieve->reader, .filter = &others }, part, arena, problem))
+        return problem->status;
+    if (share * part->count < PROBED_SHARE_MIN * segment->summary.count)
+        return sift(&(struct sieve){ sieve->reader, .filter = &facets }, part, arena, problem);
+    const struct facet_test test = facet_test_of(segment, sieve->filter);
+    part->deferred = (const void *)arena_copy(arena, &test, sizeof test);
+    return part->deferred ? 0 : problem_no_memory(problem);
 }
 
 /* ---- Putting it together ---- */
@@ -175,8 +224,8 @@ static int add_part(struct view *view, const struct part *part, const struct sie
 {
     struct view_part *added = &view->parts[view->part_count];
     *added = (struct view_part){ part_segment(part), subset_bits(part->live), part->live ? part->live->ranks : NULL,
-                                 view->count, part_notes(part) };
-    if (sieve && sift(sieve, added, &view->arena, problem))
+                                 view->count,        part_notes(part),        NULL };
+    if (sieve && sift_or_defer(sieve, added, &view->arena, problem))
         return problem->status;
     if (!added->count)
         return 0;
@@ -188,21 +237,32 @@ static int add_part(struct view *view, const struct part *part, const struct sie
     return 0;
 }
 
-int view_init(struct view *view, struct snapshot *snapshot, struct reader *reader, const struct filter *filter,
-              struct problem *problem)
+static int assemble(struct view *view, struct snapshot *snapshot, struct sieve sieve, struct problem *problem)
 {
-    bool is_filtered = filter_conditions(filter);
+    bool is_filtered = filter_conditions(sieve.filter);
     *view = (struct view){ .snapshot = snapshot, .memo = is_filtered ? NULL : &snapshot->memo };
     view->parts = arena_take(&view->arena, snapshot->count, sizeof *view->parts);
     view->layers = arena_take(&view->arena, snapshot->count * LAYERS_MAX, sizeof *view->layers);
     if (!view->parts || !view->layers)
         return problem_no_memory(problem);
     AUTO_SELECTION struct selection few = { 0 };
-    const struct sieve sieve = { reader, filter, select_few(snapshot, reader, filter, &few) ? &few : NULL };
-    int status = reader ? database_problem(&reader->database, problem) : 0;
+    sieve.few = is_filtered && select_few(snapshot, sieve.reader, sieve.filter, &few) ? &few : NULL;
+    int status = sieve.reader ? database_problem(&sieve.reader->database, problem) : 0;
     for (size_t i = 0; !status && i < snapshot->count; i++)
         status = add_part(view, &snapshot->parts[i], is_filtered ? &sieve : NULL, problem);
     return status;
+}
+
+int view_init(struct view *view, struct snapshot *snapshot, struct reader *reader, const struct filter *filter,
+              struct problem *problem)
+{
+    return assemble(view, snapshot, (struct sieve){ reader, filter, .may_defer = false }, problem);
+}
+
+int view_init_deferring(struct view *view, struct snapshot *snapshot, struct reader *reader,
+                        const struct filter *filter, struct problem *problem)
+{
+    return assemble(view, snapshot, (struct sieve){ reader, filter, .may_defer = true }, problem);
 }
 
 void view_clear(struct view *view)

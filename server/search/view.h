@@ -13,6 +13,8 @@
 
 struct snapshot;
 
+#define PROBED_SHARE_MIN 0.02 /* under a narrower filter, an approximate search would test too many notes in vain */
+
 /* How much context counts, from 0 to 1. */
 struct cohesion {
     float of_all, of_answers;
@@ -21,9 +23,10 @@ struct cohesion {
 /* The notes of one segment that are in the view: at least one. */
 struct view_part {
     const struct segment *segment;
-    const uint64_t *passing; /* by slot; NULL: all */
-    const uint32_t *ranks;   /* for each word of `passing`, how many pass before it */
-    uint32_t first, count;   /* of their positions */
+    const uint64_t *passing;           /* by slot; NULL: all */
+    const uint32_t *ranks;             /* for each word of `passing`, how many pass before it */
+    uint32_t first, count;             /* of their positions */
+    const struct facet_test *deferred; /* or NULL: see view_init_deferring */
 };
 
 /* Vectors of a part's notes, by the part's slots: those of its own segment, or of a patch with later embeddings. No
@@ -55,6 +58,12 @@ struct view {
 /* The view has to be cleared also after a failure. Without a box in the filter, the reader may be NULL. */
 int view_init(struct view *view, struct snapshot *snapshot, struct reader *reader, const struct filter *filter,
               struct problem *problem);
+/* For a search that looks at few notes, and needs no statistics of the others. Where many notes pass the filter's box
+ * and period, these are not applied: a note of the view is a hit only if view_admits it. */
+int view_init_deferring(struct view *view, struct snapshot *snapshot, struct reader *reader,
+                        const struct filter *filter, struct problem *problem);
+/* A failure is recorded in the reader's database. */
+bool view_admits(const struct view_part *part, struct reader *reader, uint32_t slot);
 void view_clear(struct view *view);
 #define AUTO_VIEW __attribute__((cleanup(view_clear)))
 

@@ -73,6 +73,13 @@ static inline uint32_t bits_next(const uint64_t *bits, uint32_t slot, uint32_t c
     return slot < count ? slot : count;
 }
 
+/* The results for 0, 1, 2, … are scattered below `count`, and all come once before one comes again. */
+static inline uint32_t scattered(uint32_t number, uint32_t count)
+{
+    const uint64_t prime = 2654435761;
+    return (uint32_t)(number * prime % count);
+}
+
 #define FOR_EACH_SLOT(slot, bits, count) \
     for (uint32_t slot = bits_next(bits, 0, count); slot < (count); slot = bits_next(bits, slot + 1, count))
 

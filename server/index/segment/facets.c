@@ -186,19 +186,48 @@ static void keep_near(const struct run *run, const struct bounds parts[2], bool 
     KEEP_IF(run, i, (has_two_parts && bounds_meet(&own[i], &parts[1])) | bounds_meet(&own[i], &parts[0]));
 }
 
+struct facet_test facet_test_of(const struct segment *segment, const struct filter *filter)
+{
+    struct facet_test test = { segment, filter, .parts = { no_bounds, no_bounds } };
+    if (filter->period)
+        test.times = period_bounds(filter->period, segment->summary.offset_minutes);
+    struct box boxes[2];
+    for (size_t i = 0, count = filter->box ? box_split(filter->box, boxes) : 0; i < count; i++)
+        test.parts[i] = bounds_around(&boxes[i]);
+    return test;
+}
+
+bool facet_test_passes(const struct facet_test *test, uint32_t slot)
+{
+    const struct section *sections = test->segment->sections;
+    if (test->filter->box) {
+        const struct bounds *own = SECTION_ITEMS(&sections[SECTION_BOUNDS], struct bounds, slot, 1) ?: &no_bounds;
+        if (!bounds_meet(own, &test->parts[0]) && !bounds_meet(own, &test->parts[1]))
+            return false;
+    }
+    if (!test->filter->period)
+        return true;
+    const struct interval *own = SECTION_ITEMS(&sections[SECTION_PERIODS], struct interval, slot, 1) ?: &no_interval;
+    if (!overlaps(&test->times.outer, own->begins_us, own->ends_us))
+        return false;
+    const struct stored_zones *zones = SECTION_ITEMS(&sections[SECTION_ZONES], struct stored_zones, slot, 1);
+    return overlaps(&test->times.inner, own->begins_us, own->ends_us) ||
+           (zones && meets_in_its_zones(test->filter->period, *own, *zones));
+}
+
+void facet_test_prefetch(const struct facet_test *test, uint32_t slot)
+{
+    const struct section *sections = test->segment->sections;
+    __builtin_prefetch(test->filter->box
+                           ? SECTION_ITEMS(&sections[SECTION_BOUNDS], char, slot * sizeof(struct bounds), 1)
+                           : SECTION_ITEMS(&sections[SECTION_PERIODS], char, slot * sizeof(struct interval), 1));
+}
+
 void facets_keep(const struct segment *segment, const struct filter *filter, uint64_t *slots)
 {
     if (!filter->period && !filter->created && !filter->updated && !filter->box)
         return;
-    struct period_bounds times = { 0 };
-    if (filter->period)
-        times = period_bounds(filter->period, segment->summary.offset_minutes);
-    struct box boxes[2];
-    struct bounds parts[2] = { no_bounds, no_bounds };
-    size_t part_count = filter->box ? box_split(filter->box, boxes) : 0;
-    for (size_t i = 0; i < part_count; i++)
-        parts[i] = bounds_around(&boxes[i]);
-
+    const struct facet_test test = facet_test_of(segment, filter);
     uint32_t count = segment->summary.count;
     for (uint32_t first = 0; (first = bits_next(slots, first, count)) < count; first += EXTENT_SLOTS) {
         first -= first % EXTENT_SLOTS;
@@ -210,9 +239,9 @@ void facets_keep(const struct segment *segment, const struct filter *filter, uin
         if (filter->updated)
             keep_written(&run, filter->updated, true);
         if (filter->period)
-            keep_period(&run, filter->period, &times);
+            keep_period(&run, filter->period, &test.times);
         if (filter->box)
-            keep_near(&run, parts, part_count == 2);
+            keep_near(&run, test.parts, test.parts[1].west <= test.parts[1].east);
     }
 }
 

@@ -53,6 +53,19 @@ void facets_write_extents(const struct source *sources, size_t count, struct sin
  */
 void facets_keep(const struct segment *segment, const struct filter *filter, uint64_t *slots);
 
+/* A filter's period and box, in the form in which they are compared with a segment's columns. */
+struct facet_test {
+    const struct segment *segment;
+    const struct filter *filter;
+    struct period_bounds times;
+    struct bounds parts[2]; /* of the box; the second is empty unless the box crosses 180° */
+};
+
+struct facet_test facet_test_of(const struct segment *segment, const struct filter *filter);
+/* As facets_keep, for one slot and only these two conditions. */
+bool facet_test_passes(const struct facet_test *test, uint32_t slot);
+void facet_test_prefetch(const struct facet_test *test, uint32_t slot);
+
 /* Whether the bounds alone show that the place meets the box. */
 bool facets_is_within(const struct segment *segment, const struct box *box, uint32_t slot);
 

@@ -20,6 +20,14 @@ static inline bool has_avx2(void)
 #define has_avx2() false
 #endif
 
+/* For plain C that the compiler vectorizes: it is compiled twice, and the loader chooses. Both give the same numbers.
+ */
+#if defined __x86_64__ && !defined __clang__
+#define ALSO_WITH_AVX2 __attribute__((target_clones("avx2", "default"), flatten))
+#else
+#define ALSO_WITH_AVX2
+#endif
+
 /* In place of such a test, for a kernel that needs nothing. */
 static inline bool always(void)
 {

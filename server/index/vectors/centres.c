@@ -13,6 +13,7 @@
 #define CLUSTER_ROWS_MIN 64 /* on average: the last block of each is half empty */
 #define ROUNDS 4
 #define SAMPLES_PER_CENTRE 20
+#define RIVALS_AT_ONCE 8
 #define CEILING_DEVIATIONS 1.5f
 
 float centre_cosine(const struct centres *centres, size_t number, struct coded_vector vector)
@@ -23,22 +24,44 @@ float centre_cosine(const struct centres *centres, size_t number, struct coded_v
     return codes_estimate(*centre.coding, *vector.coding, product).cosine;
 }
 
+/* Compares so many centres by their codes, which come from memory side by side. */
+static void compare_centres(const struct centres *centres, const struct sign_query *query, const uint32_t *numbers,
+                            size_t count, float *cosines, struct near_centre *nearest)
+{
+    const int8_t *codes[2 * LOOKUP_LANES] = { 0 };
+    int32_t products[2 * LOOKUP_LANES];
+    for (size_t i = 0; i < count; i++)
+        prefetch_bytes(codes[i] = centre_at(centres, numbers[i]).codes, codes_bytes(centres->dimensions));
+    query->kernel->multiply(query->vector.codes, codes, count, codes_bytes(centres->dimensions), products);
+    for (size_t i = 0; i < count; i++) {
+        cosines[numbers[i]] = codes_estimate(centres->codings[numbers[i]], *query->vector.coding, products[i]).cosine;
+        if (cosines[numbers[i]] > nearest->cosine)
+            *nearest = (struct near_centre){ numbers[i], cosines[numbers[i]] };
+    }
+}
+
 struct near_centre centres_nearest(const struct centres *centres, const struct sign_query *query, float *ceilings)
 {
-    float mean_cosine = centre_cosine(centres, centres->count, query->vector);
-    struct near_centre nearest = { .cosine = -1 };
+    float mean_cosine = centre_cosine(centres, centres->count, query->vector), tops[CENTRES_MAX / LOOKUP_LANES];
+    uint32_t likeliest = 0;
     for (uint32_t first = 0; first < centres->count; first += LOOKUP_LANES) {
         size_t later = MIN(first + LOOKUP_LANES, centres->count - 1);
         signs_estimate(query, sign_block_of(centres->blocks, first, centres->dimensions),
                        sign_block_of(centres->blocks, later, centres->dimensions), mean_cosine, CEILING_DEVIATIONS,
                        ceilings + first);
-        for (uint32_t lanes = lanes_reaching(ceilings + first, nearest.cosine); lanes; lanes &= lanes - 1) {
-            uint32_t number = first + (uint32_t)__builtin_ctz(lanes);
-            if (ceilings[number] <= nearest.cosine)
-                continue;
-            float cosine = centre_cosine(centres, number, query->vector);
-            if (cosine > nearest.cosine)
-                nearest = (struct near_centre){ number, cosine };
+        uint32_t top = first + best_lane(ceilings + first);
+        tops[first / LOOKUP_LANES] = ceilings[top];
+        likeliest = ceilings[top] > ceilings[likeliest] ? top : likeliest;
+    }
+    struct near_centre nearest = { likeliest, centre_cosine(centres, likeliest, query->vector) };
+    uint32_t rivals[2 * LOOKUP_LANES], count = 0;
+    for (uint32_t first = 0; first < centres->count; first += LOOKUP_LANES) {
+        if (tops[first / LOOKUP_LANES] > nearest.cosine)
+            for (uint32_t lanes = lanes_reaching(ceilings + first, nearest.cosine); lanes; lanes &= lanes - 1)
+                rivals[count++] = first + (uint32_t)__builtin_ctz(lanes);
+        if (count >= RIVALS_AT_ONCE || first + LOOKUP_LANES == centres->count) {
+            compare_centres(centres, query, rivals, count, ceilings, &nearest);
+            count = 0;
         }
     }
     return nearest;
@@ -57,7 +80,7 @@ struct training {
 
 static uint32_t draw_row(struct training *training)
 {
-    return scattered_row(training->set, training->drawn++);
+    return scattered(training->drawn++, training->set->count);
 }
 
 /* Fills the partition with so many rows of the sample. */

@@ -2,6 +2,7 @@
 #ifndef SERVER_INDEX_CENTRES_H
 #define SERVER_INDEX_CENTRES_H
 
+#include "server/index/segment/bits.h"
 #include "server/index/vectors/signs.h"
 #include "server/index/vectors/vectors.h"
 
@@ -43,12 +44,5 @@ struct partition {
 /* For a set of a thousand rows or more. The result lies in the arena. NULL if the sink has failed, which gets no bytes.
  */
 struct partition *partition_make(const struct vector_set *set, struct arena *arena, struct sink *sink);
-
-/* The rows for 0, 1, 2, … are scattered over the set, and all come once before one comes again. */
-static inline uint32_t scattered_row(const struct vector_set *set, uint32_t number)
-{
-    const uint64_t prime = 2654435761;
-    return (uint32_t)(number * prime % set->count);
-}
 
 #endif

@@ -16,7 +16,11 @@
 #define ALIGNMENT 64
 #define TRIALS 192
 #define TRIAL_NEIGHBOURS 10
-#define TRIAL_RECALL 0.997
+#define TRIAL_RECALL 0.995
+#define COPY_DISTANCE 0.25f
+#define COPIES_MARGIN                                                                               \
+    0.15f /* on the share: where neighbours are copies of each other, the trials are a small sample \
+           */
 #define CHANCE_DEVIATIONS 4.5f /* of the cosine of two random directions: the least share */
 
 struct set_header {
@@ -58,26 +62,21 @@ struct cluster clusters_at(const struct clusters *clusters, uint32_t number)
     return (struct cluster){ header->count, bytes, (const uint8_t *)bytes + slots_bytes };
 }
 
-/* A sine is at most 1 - cosine² / 2. Without the root, and with the factors side by side, the loop is vectorized. */
-uint32_t clusters_may_reach(const struct cluster_header *headers, const float *cosines, float floor)
+/* A sine is at most 1 - cosine² / 2. Without the root, the loop is vectorized. */
+ALSO_WITH_AVX2 void clusters_reach(const struct cluster_header *restrict headers, float *restrict cosines)
 {
-    float tightness[LOOKUP_LANES], spreads[LOOKUP_LANES], bounds[LOOKUP_LANES];
-#pragma GCC unroll 32
     for (size_t i = 0; i < LOOKUP_LANES; i++) {
-        tightness[i] = headers[i].tightness;
-        spreads[i] = headers[i].spread;
+        float least = MIN(cosines[i], headers[i].tightness);
+        cosines[i] = headers[i].tightness * cosines[i] + headers[i].spread * (1 - least * least / 2);
     }
-    for (size_t i = 0; i < LOOKUP_LANES; i++) {
-        float least = MIN(cosines[i], tightness[i]);
-        bounds[i] = tightness[i] * cosines[i] + spreads[i] * (1 - least * least / 2);
-    }
-    return lanes_reaching(bounds, floor);
 }
 
 /* ---- Calibration: some of the vectors serve as queries ---- */
 
 struct trial {
     uint32_t row;
+    float copy_nearness; /* from which on a vector is a copy of the query */
+    uint32_t copies;     /* with itself */
     struct neighbour {
         float nearness; /* the cosine, but for the scale of the query */
         uint32_t row;
@@ -86,19 +85,43 @@ struct trial {
 
 static void offer_neighbour(struct trial *trial, struct neighbour neighbour)
 {
-    if (neighbour.nearness <= trial->neighbours[0].nearness || neighbour.row == trial->row)
+    if (neighbour.nearness <= trial->neighbours[0].nearness)
         return;
+    if (neighbour.nearness >= trial->copy_nearness || neighbour.row == trial->row) {
+        trial->copies++;
+        return;
+    }
     size_t at = 0;
     for (; at + 1 < TRIAL_NEIGHBOURS && trial->neighbours[at + 1].nearness < neighbour.nearness; at++)
         trial->neighbours[at] = trial->neighbours[at + 1];
     trial->neighbours[at] = neighbour;
 }
 
-static void find_neighbours(const struct vector_set *set, struct trial *trials, struct sink *sink)
+static int compare_floats(const void *left, const void *right)
+{
+    const float *a = left, *b = right;
+    return (*a > *b) - (*a < *b);
+}
+
+/* Real queries have no copies among the notes, so those of a trial are left out. A copy is much nearer than the last
+ * of the centres whose clusters each search reads. */
+static struct trial begin_trial(const struct vector_set *set, const struct centres *centres, uint32_t row)
+{
+    struct coded_vector query = vector_at(set, row);
+    float distances[CENTRES_MAX];
+    for (size_t i = 0; i < centres->count; i++)
+        distances[i] = 1 - centre_cosine(centres, i, query);
+    qsort(distances, centres->count, sizeof *distances, compare_floats);
+    return (struct trial){ row, .copy_nearness =
+                                    (1 - COPY_DISTANCE * distances[CLUSTERS_READ_MIN - 1]) / query.coding->scale };
+}
+
+static void find_neighbours(const struct vector_set *set, const struct centres *centres, struct trial *trials,
+                            struct sink *sink)
 {
     const int8_t *queries[TRIALS];
     for (uint32_t i = 0; i < TRIALS; i++) {
-        trials[i] = (struct trial){ .row = scattered_row(set, set->count - 1 - i) }; /* k-means draws these last */
+        trials[i] = begin_trial(set, centres, scattered(set->count - 1 - i, set->count)); /* k-means draws these last */
         queries[i] = vector_at(set, trials[i].row).codes;
     }
     const struct kernel *kernel = kernel_best();
@@ -124,24 +147,22 @@ static float share_needed(const struct vector_set *set, const struct partition *
     return fminf(1, lacking / (sine_for(tightness) * sine_for(fminf(cosine, tightness))));
 }
 
-static int compare_shares(const void *left, const void *right)
-{
-    const float *a = left, *b = right;
-    return (*a > *b) - (*a < *b);
-}
-
 /* Returns the share for `spread`. */
 static float calibrate(const struct vector_set *set, const struct partition *partition, struct sink *sink)
 {
     struct trial trials[TRIALS];
-    find_neighbours(set, trials, sink);
+    find_neighbours(set, &partition->centres, trials, sink);
     float shares[TRIALS * TRIAL_NEIGHBOURS];
     size_t count = 0;
-    for (const struct trial *trial = trials; trial < trials + TRIALS; trial++)
+    float margin = 1;
+    for (const struct trial *trial = trials; trial < trials + TRIALS; trial++) {
+        margin += trial->copies > 1 ? COPIES_MARGIN / TRIALS : 0;
         for (size_t i = 0; i < TRIAL_NEIGHBOURS; i++)
             shares[count++] = share_needed(set, partition, trial, trial->neighbours[i].row);
-    qsort(shares, count, sizeof *shares, compare_shares);
-    return fmaxf(shares[(size_t)(TRIAL_RECALL * (double)count)], CHANCE_DEVIATIONS / sqrtf((float)set->dimensions));
+    }
+    qsort(shares, count, sizeof *shares, compare_floats);
+    return margin *
+           fmaxf(shares[(size_t)(TRIAL_RECALL * (double)count)], CHANCE_DEVIATIONS / sqrtf((float)set->dimensions));
 }
 
 /* ---- Writing ---- */

@@ -7,6 +7,7 @@
 #include "server/index/vectors/centres.h"
 
 #define CLUSTERED_ROWS_MIN 2048
+#define CLUSTERS_READ_MIN 16 /* by each search, whatever their reach */
 
 /* Whether it has a large set, and no clusters yet. */
 bool clusters_are_wanted(const struct segment *segment);
@@ -32,8 +33,8 @@ static inline float cluster_reach(const struct cluster_header *header, float cos
            header->spread * sine_for(cosine < header->tightness ? cosine : header->tightness);
 }
 
-/* A bit for each of LOOKUP_LANES clusters whose reach is `floor` or more, and for a few whose reach is just below. */
-uint32_t clusters_may_reach(const struct cluster_header *headers, const float *cosines, float floor);
+/* Replaces the cosines of LOOKUP_LANES centres by the reaches of their clusters, or by a little more. */
+void clusters_reach(const struct cluster_header *headers, float *cosines);
 
 /* Those of one set. It points into the segment. */
 struct clusters {

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #define RUN 32
+#define STEP 8 /* floats in a register */
 #define ROTATION_ROUNDS 2
 #define QUERY_STEPS_MAX 31 /* four of them fit into an entry of a table */
 
@@ -17,11 +18,11 @@ static const uint32_t single_bits[32] = { FOUR_BITS(0),  FOUR_BITS(4),  FOUR_BIT
 
 static float dot(const float *a, const float *b, size_t count)
 {
-    float sums[4] = { 0 };
-    for (size_t at = 0; at < count; at += 4)
-        for (size_t i = 0; i < 4; i++)
+    float sums[STEP] = { 0 };
+    for (size_t at = 0; at < count; at += STEP)
+        for (size_t i = 0; i < STEP; i++)
             sums[i] += a[at + i] * b[at + i];
-    return sums[0] + sums[1] + sums[2] + sums[3];
+    return sums[0] + sums[1] + sums[2] + sums[3] + sums[4] + sums[5] + sums[6] + sums[7];
 }
 
 /* ---- The rotation: random signs, then sums and differences as in a Hadamard transform, but of any even length ---- */
@@ -39,8 +40,8 @@ static void flip_signs(float *numbers, size_t count, uint64_t *state)
 static void mix_halves(const float *restrict from, float *restrict to, size_t count)
 {
     const float *front = from, *back = from + count / 2;
-    for (; back < from + count; front += 4, back += 4, to += 8) {
-        for (size_t i = 0; i < 4; i++) {
+    for (; back < from + count; front += STEP, back += STEP, to += 2 * STEP) {
+        for (size_t i = 0; i < STEP; i++) {
             to[2 * i] = front[i] + back[i];
             to[2 * i + 1] = front[i] - back[i];
         }
@@ -83,8 +84,8 @@ static void fill_lane(struct coded_vector vector, const float *rotated_centre, s
             signs[at + i] = copysignf(1, rest[at + i]);
         }
         unsigned byte = 0;
-        for (size_t i = 8; i--;)
-            byte = 2 * byte + (signs[at + i] > 0);
+        for (size_t i = 0; i < 8; i++)
+            byte |= single_bits[i] & -(uint32_t)(signs[at + i] > 0);
         block->signs[at / 8 * LOOKUP_LANES + lane] = (uint8_t)byte;
     }
     float sizes = dot(signs, rest, count), factor = sizes > 0 ? dot(rest, rest, count) / sizes : 0;
@@ -92,8 +93,8 @@ static void fill_lane(struct coded_vector vector, const float *rotated_centre, s
     block->of_centre[lane] = along - factor * dot(signs, rotated_centre, count);
 }
 
-void signs_make(const struct coded_vector *vectors, size_t count, struct coded_vector centre, size_t dimensions,
-                void *block)
+ALSO_WITH_AVX2 void signs_make(const struct coded_vector *vectors, size_t count, struct coded_vector centre,
+                               size_t dimensions, void *block)
 {
     float rotated_centre[NOTE_DIMENSIONS_MAX];
     rotate(centre, dimensions, rotated_centre);
@@ -122,13 +123,12 @@ static int fill_table(uint8_t *restrict table, const int *restrict steps)
     return sizes;
 }
 
-void sign_query_init(struct sign_query *query, struct coded_vector vector, size_t dimensions)
+ALSO_WITH_AVX2 void sign_query_init(struct sign_query *query, struct coded_vector vector, size_t dimensions)
 {
     size_t count = codes_bytes(dimensions);
-    float rotated[NOTE_DIMENSIONS_MAX], largest = FLT_EPSILON;
+    float rotated[NOTE_DIMENSIONS_MAX];
     rotate(vector, dimensions, rotated);
-    for (size_t i = 0; i < count; i++)
-        largest = fabsf(rotated[i]) > largest ? fabsf(rotated[i]) : largest;
+    float largest = fmaxf(largest_size(rotated, count), FLT_EPSILON);
 
     query->kernel = kernel_best();
     query->vector = vector;
@@ -145,8 +145,9 @@ void sign_query_init(struct sign_query *query, struct coded_vector vector, size_
     query->sum_of_sizes = (float)sizes * query->step;
 }
 
-void signs_estimate(const struct sign_query *query, const struct sign_block *block, const struct sign_block *later,
-                    float centre_cosine, float margin, float *restrict cosines)
+ALSO_WITH_AVX2 void signs_estimate(const struct sign_query *query, const struct sign_block *block,
+                                   const struct sign_block *later, float centre_cosine, float margin,
+                                   float *restrict cosines)
 {
     float variance = (float)(1 - M_2_PI) * fabsf(1 - centre_cosine * centre_cosine) + query->rounding_variance;
     float scale = 2 * query->step, offset = margin * sqrtf(variance) - query->sum_of_sizes;
@@ -157,10 +158,21 @@ void signs_estimate(const struct sign_query *query, const struct sign_block *blo
         cosines[i] = block->of_centre[i] * centre_cosine + block->of_signs[i] * (scale * agreeing[i] + offset);
 }
 
-uint32_t lanes_reaching(const float *cosines, float floor)
+ALSO_WITH_AVX2 uint32_t lanes_reaching(const float *cosines, float floor)
 {
     uint32_t lanes = 0;
     for (size_t i = 0; i < LOOKUP_LANES; i++)
         lanes |= single_bits[i] & -(uint32_t)(cosines[i] >= floor);
     return lanes;
+}
+
+/* Floats of one sign are ordered as their bits are, and a maximum of integers is vectorized. */
+ALSO_WITH_AVX2 uint32_t best_lane(const float *cosines)
+{
+    int32_t best = INT32_MIN;
+    for (int32_t i = 0; i < LOOKUP_LANES; i++) {
+        int32_t key = (bits_of_float(cosines[i] + 2) & -LOOKUP_LANES) | i;
+        best = key > best ? key : best;
+    }
+    return (uint32_t)best % LOOKUP_LANES;
 }

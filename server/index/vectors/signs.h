@@ -61,5 +61,7 @@ void signs_estimate(const struct sign_query *query, const struct sign_block *blo
 
 /* A bit for each of LOOKUP_LANES cosines that is `floor` or more. */
 uint32_t lanes_reaching(const float *cosines, float floor);
+/* The lane with the highest of them, to five digits. */
+uint32_t best_lane(const float *cosines);
 
 #endif

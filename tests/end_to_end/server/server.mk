@@ -14,9 +14,10 @@ sanitized_tests += %D%/durability.sh
 EXTRA_DIST += %D%/durability.py
 
 # The quality of search
-sanitized_tests += %D%/index.sh %D%/large.sh %D%/matching.sh %D%/search.sh
+sanitized_tests += %D%/approximate.sh %D%/index.sh %D%/large.sh %D%/matching.sh %D%/search.sh
 plain_tests += %D%/recall.sh
 EXTRA_DIST += %D%/index.py %D%/large.py %D%/matching.py %D%/recall.py %D%/search.py tests/data/index-format-1.tar.xz
+EXTRA_DIST += %D%/approximate.py
 
 # Replicas
 sanitized_tests += %D%/etcd.sh %D%/linearizable.sh %D%/replicas.sh %D%/tunnel.sh

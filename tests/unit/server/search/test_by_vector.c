@@ -316,7 +316,7 @@ START_TEST(only_clusters_that_reach_the_aim_are_read)
     index_notes(NOTES_MAX, NOTES_MAX, 100);
     choose_view(NULL, 0);
     ck_assert_uint_eq(count_read(-1), NOTES_MAX);
-    ck_assert_uint_lt(count_read(0.8), 3 * NOTES_MAX / TOPICS);
+    ck_assert_uint_lt(count_read(0.8), NOTES_MAX / 4);
 }
 END_TEST
 
