@@ -18,6 +18,6 @@ EXTRA_DIST += bench/delay.py bench/gateway.py bench/maps.py bench/window.py
 EXTRA_DIST += $(bench_scripts) bench/server/compare.py bench/server/contender.py bench/server/memories_server.py \
 	bench/server/text_peers.py \
 	bench/server/libraries.py bench/server/postgres.py bench/server/search.py bench/server/trials.py \
-	bench/server/workload.py
+	bench/server/workload.py bench/server/copies.py bench/server/hnsw.cpp bench/server/vector_peers.py
 # Of the tests: the program without processes in the background, and the plugins that answer at once.
 bench_needs = tests/end_to_end/memories-crash$(EXEEXT) tests/plugins/provider-fake.la tests/plugins/topology-fake.la

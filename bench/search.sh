@@ -1,11 +1,18 @@
 #!/bin/sh
-# search.sh - the Memories Server's search beside hnswlib, SQLite's FTS5 and pgvector, and against its goals
+# search.sh - the Memories Server's search beside hnswlib, FAISS and Xapian, and against its goals
 #
 #     cd build && ../bench/search.sh [--notes 1000000] [--cache DIRECTORY] [--help]
 #
-# It needs python3-numpy and python3-hnswlib; with libopenblas0 its preparations are many times as fast.
-# PostgreSQL's programs are taken from PATH, or from $POSTGRES_BIN.
+# It needs g++, libhnswlib-dev, python3-numpy, python3-xapian, libopenblas0, and a FAISS with vector instructions.
+# Debian's has none, nor have conda-forge's builds after 1.7.4. For Debian 12's Python:
+#
+#     micromamba create -p DIRECTORY -c conda-forge 'faiss=1.7.4=py311*cpu'
+#     export FAISS_PATH=DIRECTORY/lib/python3.11/site-packages
+#
+# With --pgvector, PostgreSQL's programs are taken from PATH, or from $POSTGRES_BIN.
 srcdir=${srcdir:-$(dirname "$0")/..}
 may_fail=yes
 . "$srcdir/tests/env.sh"
-PATH=${POSTGRES_BIN:+$POSTGRES_BIN:}$PATH python3 -B "$srcdir/bench/server/search.py" "$MEMORIES_SERVER_PROGRAM" "$@"
+# The libraries get huge pages, which the server's mapped files may have too.
+GLIBC_TUNABLES=glibc.malloc.hugetlb=1 OPENBLAS_NUM_THREADS=1 PATH=${POSTGRES_BIN:+$POSTGRES_BIN:}$PATH \
+    python3 -B "$srcdir/bench/server/search.py" "$MEMORIES_SERVER_PROGRAM" "$@"

@@ -1,4 +1,4 @@
-"""The yardsticks that run within the benchmark's process: a plain scan, hnswlib, and SQLite's FTS5."""
+"""The yardsticks that run within the benchmark's process: a plain scan and SQLite's FTS5."""
 import contextlib
 import json
 import re
@@ -8,9 +8,7 @@ from collections.abc import Callable
 from pathlib import Path
 
 from contender import LIMIT, Call
-from workload import DIMENSIONS, Array, Batch, Query, Workload, note_id, numpy, require
-
-HNSW_M, HNSW_EF_CONSTRUCTION = 16, 100
+from workload import Array, Batch, Query, Workload, note_id, numpy
 
 
 def cached(path: Path, build: Callable[[Path], object]) -> Path:
@@ -57,27 +55,6 @@ def scan(workload: Workload, kinds: dict[str, list[Query]]) -> dict[str, list[li
                 best.extend(zip(cosines[rows].tolist(), (batch.first + rows).tolist()))
                 best[:] = sorted(best, reverse=True)[:LIMIT]
     return {name: [[note_id(number) for _, number in best] for best in nearest[name]] for name in kinds}
-
-
-class Hnswlib:
-    def __init__(self, workload: Workload, path: Path) -> None:
-        self.workload = workload
-        self.index = require("hnswlib").Index("ip", DIMENSIONS)  # all vectors have the length 1
-        self.index.load_index(str(cached(path, self.build)))
-
-    def build(self, path: Path) -> None:
-        index = require("hnswlib").Index("ip", DIMENSIONS)
-        index.init_index(self.workload.count, M=HNSW_M, ef_construction=HNSW_EF_CONSTRUCTION)
-        for batch in self.workload.batches():
-            index.add_items(self.workload.vectors(batch), num_threads=1)  # more would give another graph each time
-        index.save_index(str(path))
-
-    def set_ef(self, ef: int) -> None:
-        self.index.set_ef(ef)
-
-    def prepare(self, query: Query) -> Call:
-        vector = vector_of(query)
-        return lambda: list(map(note_id, self.index.knn_query(vector, LIMIT, num_threads=1)[0][0].tolist()))
 
 
 class Fts5:

@@ -59,7 +59,8 @@ class MemoriesServer(Contender):
     def start(self, *arguments: str) -> None:
         command = [self.program, "--port", "0", "--data", str(self.directory / "data"), *arguments]
         with self.log.open("w") as log:
-            self.process = subprocess.Popen(command, stderr=log, env=dict(os.environ, MEMORIES_SERVER_TOKEN=self.token))
+            self.process = subprocess.Popen(command, stderr=log,
+                                            env=dict(os.environ, MEMORIES_SERVER_TOKEN=self.token, GLIBC_TUNABLES=""))
         self.await_log(LISTENING.search)
         self.connection = http.client.HTTPConnection("127.0.0.1", int(LISTENING.findall(self.log.read_text())[0]),
                                                      timeout=PATIENCE_S)

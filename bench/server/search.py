@@ -15,19 +15,23 @@ from pathlib import Path
 from typing import Any
 
 from contender import Contender
-from libraries import Fts5, Hnswlib, cached, scan
+from copies import COPIES, measure_recall, read_halves, variants
+from libraries import Fts5, cached, scan, vector_of
 from memories_server import MemoriesServer, line_of
 from postgres import Postgres
 from text_peers import Xapian
 from trials import RECALL_GOAL, Answers, Trial, interleave, recall, tune_ef
-from workload import DIMENSIONS, STOP_WORDS, VERSION, Query, Workload
+from vector_peers import Faiss, Hnswlib
+from workload import DIMENSIONS, STOP_WORDS, VERSION, Query, Workload, numpy
 
-PARTS = ["vector", "filters", "exact", "text", "hybrid", "start"]
+PARTS = ["vector", "filters", "exact", "text", "hybrid", "start", "copies"]
 QUERIES_MAX = 500
 SCANNING_SHARE, FTS5_SHARE = 10, 25  # slow searches get one in so many of the queries
 RESTARTS = 9
+COPIED_NOTES_MAX = 240000  # about one full segment, each of which is calibrated by itself
 FILTERS: dict[str, dict[str, Any]] = {
     "in a period of 50 %": {"period": 0.5},
+    "in a period of 10 %": {"period": 0.1},
     "in a box of 10 %": {"box": 0.1},
     "with a tag of 10 %": {"tag": "kind"},
     "with a tag of 10 %, near the query": {"tag": "own subject"},
@@ -39,7 +43,7 @@ FILTERS: dict[str, dict[str, Any]] = {
 TRIVIAL, VECTOR, EXACT, TEXT = "a trivial request", "by vector, approximate", "by vector, exact", "by text"
 HYBRID, EXACT_HYBRID = "hybrid, approximate", "hybrid, exact"
 FORMER, HNSWLIB, PGVECTOR = "by vector, the former server", "by vector, hnswlib", "by vector, pgvector"
-XAPIAN = "by text, Xapian"
+XAPIAN, FAISS = "by text, Xapian", "by vector, FAISS"
 METHOD = """
 CPU is the mean for a search, with a server's HTTP and its reading of ten notes, but without its client. Latencies
 include the client, which is in Python. Libraries are called within that client, and give only ids. Nothing is
@@ -160,9 +164,9 @@ class Benchmark:
                 name: list(self.workload.queries(QUERIES_MAX, vector=True, **FILTERS.get(name, {})))
                 for name in ["", *FILTERS]})))
 
-        return list(json.loads(cached(self.vector_cache / "truth.json", build).read_text())[name])
+        return list(json.loads(cached(self.vector_cache / f"truth-{len(FILTERS)}.json", build).read_text())[name])
 
-    def add(self, name: str, contender: Contender | Hnswlib | Fts5 | Xapian, queries: list[Query],
+    def add(self, name: str, contender: Contender | Hnswlib | Faiss | Fts5 | Xapian, queries: list[Query],
             truth: Answers | None = None) -> None:
         clock = contender.processor_s if isinstance(contender, Contender) else time.thread_time
         self.trials[name] = Trial(list(map(contender.prepare, queries)), clock)
@@ -178,14 +182,17 @@ class Benchmark:
         if parts & {"vector", "hybrid"}:
             self.add(VECTOR, self.server, self.queries(vector=True, is_exact=False), self.truth())
         if "vector" in parts and not self.options.alone:
-            self.add_graph(HNSWLIB, Hnswlib(self.workload, self.vector_cache / "hnswlib"))
+            self.add_graph(HNSWLIB, Hnswlib(self.workload, self.vector_cache / "hnswlib-native"))
+            faiss = Faiss(self.workload, self.vector_cache)
+            self.add(FAISS, faiss, self.queries(vector=True), self.truth())
+            self.remarks[FAISS] = ", " + faiss.tune(self.trials[FAISS].calls, self.truth())
         if postgres:
             self.add_graph(PGVECTOR, postgres)
         for name, conditions in FILTERS.items() if "filters" in parts else []:
-            queries = self.queries(2, vector=True, is_exact=False, **conditions)
+            queries = self.queries(vector=True, is_exact=False, **conditions)
             self.add(name, self.server, queries, self.truth(name))
             if postgres:
-                self.add(f"{name}, pgvector", postgres, queries[:len(queries) // 5], self.truth(name))
+                self.add(f"{name}, pgvector", postgres, queries[:len(queries) // 10], self.truth(name))
         if parts & {"exact", "hybrid"}:
             self.add(EXACT, self.server, self.queries(SCANNING_SHARE, vector=True), self.truth())
         if "exact" in parts and self.former:
@@ -199,6 +206,7 @@ class Benchmark:
             self.add("by text, in a box of 1 %", self.server, self.queries(5, text=True, box=0.01))
         if "text" in parts and not self.options.alone:
             self.add(XAPIAN, Xapian(self.workload, self.cache / "xapian"), self.queries(text=True))
+        if "text" in parts and self.options.fts5:
             fts5, whole = Fts5(self.workload, self.cache / "fts5.db"), self.queries(FTS5_SHARE, text=True)
             stripped = [Query(" ".join(word for word in str(query.text).split() if word.lower() not in STOP_WORDS))
                         for query in whole]
@@ -231,10 +239,13 @@ class Benchmark:
 
     def judge_times(self) -> None:
         whole = {name: trial.cpu_ms() for name, trial in self.trials.items()}
-        net = {name: ms if name.endswith(("hnswlib", "pgvector", "FTS5", "Xapian")) else ms - whole[TRIVIAL]
+        net = {name: ms if name.endswith(("hnswlib", "FAISS", "pgvector", "FTS5", "Xapian")) else ms - whole[TRIVIAL]
                for name, ms in whole.items()}
         for what, ours, others, goal in [
-            ("approximate vector search / hnswlib", VECTOR, [HNSWLIB], "≤ 1"),
+            ("approximate vector search / hnswlib", VECTOR, [HNSWLIB], "≤ 0.8"),
+            ("approximate vector search / FAISS", VECTOR, [FAISS], "≤ 0.8"),
+            ("in a box of 10 % / without a filter", "in a box of 10 %", [VECTOR], "≤ 3"),
+            ("in a period of 10 % / without a filter", "in a period of 10 %", [VECTOR], "≤ 3"),
             ("approximate vector search / pgvector", VECTOR, [PGVECTOR], ""),
             ("text search / Xapian", TEXT, [XAPIAN], "≤ 1"),
             ("text search / FTS5", "by text, whole queries", ["by text, whole queries, FTS5"], "≤ 0.01"),
@@ -254,6 +265,26 @@ class Benchmark:
             if names[0] in recalls:
                 self.goals.append((what, min(recalls[name] for name in names), "", f"≥ {goal}"))
 
+    def measure_copies(self) -> None:
+        count = min(self.options.notes, COPIED_NOTES_MAX)
+        generated = [self.workload.vectors(batch) for batch in Workload(count, None).batches()]
+        sets = {"generated": (numpy.concatenate(generated), numpy.array([*map(vector_of, self.queries(vector=True))]))}
+        for directory, dimensions in self.options.real:
+            notes, queries = (read_halves(Path(directory), kind, int(dimensions)) for kind in ("notes", "questions"))
+            sets[Path(directory).name] = notes, queries
+        heading("recall@10 (notes)", "each vector once", f"{COPIES} copies", f"{COPIES} near copies")
+        worst = 1.0
+        for name, (notes, queries) in sets.items():
+            cells = []
+            for vectors in variants(notes, count):
+                server = self.started(self.options.program, self.scratch / "copies")
+                worst = min(worst, share := measure_recall(server, vectors, queries))
+                cells.append(f"{share:.4f} ({len(vectors):,})")
+                server.stop()
+                shutil.rmtree(server.directory)
+            row(name, *cells)
+        self.goals.append(("the worst recall with real vectors or copies", worst, "", f"≥ {RECALL_GOAL}"))
+
     # ---- Loading and starting ----
 
     def report_loads(self) -> None:
@@ -264,7 +295,8 @@ class Benchmark:
         ours, former = self.loads.get("this server"), self.loads.get("the former")
         if ours and former:
             self.goals.append(("loading / the former server's", ours.answered_s / former.answered_s, "", "≤ 1"))
-            self.goals.append(("the same in CPU time, until idle", ours.settled_cpu_s / former.settled_cpu_s, "", ""))
+            self.goals.append(("the same in CPU time, until idle", ours.settled_cpu_s / former.settled_cpu_s, "",
+                               "≤ 0.7"))
         if ours:
             self.goals.append(("memory that is not of files, MB: at the peak of loading", ours.peak_mb, "", "≤ 150"))
 
@@ -304,7 +336,10 @@ def parse_options() -> argparse.Namespace:
     parser.add_argument("--passes", type=int, default=3, help="through the queries")
     parser.add_argument("--only", nargs="*", choices=PARTS, default=PARTS, help="without a part, it only loads")
     parser.add_argument("--locomo", type=Path, help="for real texts: has *.notes.jsonl and *.questions.jsonl")
-    parser.add_argument("--alone", action="store_true", help="without hnswlib and FTS5")
+    parser.add_argument("--alone", action="store_true", help="without hnswlib, FAISS and Xapian")
+    parser.add_argument("--fts5", action="store_true", help="with SQLite's FTS5")
+    parser.add_argument("--real", nargs=2, action="append", default=[], metavar=("DIRECTORY", "DIMENSIONS"),
+                        help="for the part `copies`: has vectors of half floats in *.notes.f16 and *.questions.f16")
     parser.add_argument("--pgvector", action="store_true", help="with PostgreSQL: two minutes for 100,000 notes")
     parser.add_argument("--former", metavar="SERVER", help="an earlier memories-server, for loading and exact search")
     parser.add_argument("--cache", type=Path, help="keeps the stores, the true answers and the others' indexes")
@@ -324,10 +359,12 @@ def main() -> None:
     with contextlib.ExitStack() as stack:
         benchmark = Benchmark(options, stack)
         benchmark.report_loads()
-        if set(options.only) - {"start"}:
+        if set(options.only) - {"start", "copies"}:
             benchmark.measure_searches(set(options.only))
         if "start" in options.only:
             benchmark.measure_restarts()
+        if "copies" in options.only:
+            benchmark.measure_copies()
         benchmark.report_goals()
 
 

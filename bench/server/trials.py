@@ -20,8 +20,8 @@ def recall(answers: Answers, truth: Answers) -> float:
 
 
 def tune_ef(set_ef: Callable[[int], None], calls: list[Call], truth: Answers) -> int:
-    """Sets about the least `ef` of an HNSW index that reaches the recall."""
-    low, high = 10, EF_MAX
+    """Sets about the least `ef` of an HNSW index, or `nprobe` of an inverted one, that reaches the recall."""
+    low, high = 1, EF_MAX
     while high > low * 1.04 + 1:
         set_ef(middle := round((low * high) ** 0.5))
         low, high = (low, middle) if recall([call() for call in calls], truth) >= RECALL_GOAL else (middle, high)
