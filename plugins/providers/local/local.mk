@@ -25,6 +25,9 @@ plugins_providers_local_liblocal_la_SOURCES = $(local_node_client_sources) \
 	plugins/providers/local/enter.c \
 	plugins/providers/local/fabric.c \
 	plugins/providers/local/fabric.h \
+	plugins/providers/local/fabric_change.h \
+	plugins/providers/local/fabric_plug.c \
+	plugins/providers/local/fabric_probe.c \
 	plugins/providers/local/files.c \
 	plugins/providers/local/files.h \
 	plugins/providers/local/firewall.c \

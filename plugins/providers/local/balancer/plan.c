@@ -183,6 +183,12 @@ static int lower_member(const struct lowering *lowering, json_object *resource, 
     return failed | json_add_string(needed, node_key);
 }
 
+/* A rule has its ports as texts. */
+static int add_rule_port(json_object *ports, json_object *from, const char *key)
+{
+    return json_add_format(ports, "%d", (int)json_get_int(from, key, 0));
+}
+
 int balancer_admit(json_object *spec, json_object *choices, json_object *firewall)
 {
     json_object *wanted = json_get_object(spec, "load_balancer"), *balanced = json_get_array(wanted, "ports");
@@ -191,13 +197,13 @@ int balancer_admit(json_object *spec, json_object *choices, json_object *firewal
     json_object *rule = json_add_new_object(json_get_array(firewall, "rules"));
     int failed = json_fill(rule, JSON_TEXT("name", "memories-balancer"), JSON_TEXT("protocol", "tcp"));
     json_object *ports = json_set_new_array(rule, "ports");
-    failed |= json_add_format(ports, "%d", (int)json_get_int(wanted, "check_port", 0));
+    failed |= add_rule_port(ports, wanted, "check_port");
     json_each(balanced, entry) {
         json_object *check = primary_check_of(entry);
-        failed |= json_add_format(ports, "%d", (int)json_get_int(entry, "node_port", 0));
+        failed |= add_rule_port(ports, entry, "node_port");
         if (check) {
-            failed |= json_add_format(ports, "%d", (int)json_get_int(entry, "to", 0));
-            failed |= json_add_format(ports, "%d", (int)json_get_int(check, "port", 0));
+            failed |= add_rule_port(ports, entry, "to");
+            failed |= add_rule_port(ports, check, "port");
         }
     }
     const char *source = json_get_string(json_get_object(choices, "load_balancer"), "proxy_from");

@@ -1169,6 +1169,35 @@ START_TEST(release_checks_the_majority_and_changes_nothing)
 }
 END_TEST
 
+/* One step of move-leader. As in the core, an answer's progress replaces that of the request. */
+static bool move_leader_is_done(json_object *request, const struct script *nodes)
+{
+    stage.nodes = nodes;
+    fake_call_free(call);
+    call = fake_call_new();
+    ck_assert_int_eq(ops->act(call, json_object_to_json_string(request)), MEMORIES_OK);
+    json_object *answer = fake_call_result(call);
+    ck_assert_int_eq(json_set_optional_ref(request, "progress", json_get(answer, "progress")), 0);
+    return json_get_bool(answer, "done", false);
+}
+
+START_TEST(move_leader_keeps_its_successor_through_the_election)
+{
+    static const struct script before[] = { WHOLE };
+    static const struct script during[] = { BAD(LEADERLESS(ID1, "3")), BAD(LEADERLESS(ID2, "3")),
+                                            BAD(LEADERLESS(ID3, "3")) };
+    static const struct script after[] = { GOOD(FOLLOWS(ID1, ID1, "3")), GOOD(FOLLOWS(ID2, ID1, "3")),
+                                           GOOD(FOLLOWS(ID3, ID1, "3")) };
+    AUTO_JSON json_object *request = json_tokener_parse(request_for("ready ready ready", "action", 0));
+    ck_assert_int_eq(json_set_string(request, "action", "move-leader"), 0);
+    ck_assert(!move_leader_is_done(request, before));
+    ck_assert_ptr_nonnull(strstr(stage.changed, ID1));
+    ck_assert(!move_leader_is_done(request, during));
+    ck_assert(move_leader_is_done(request, after));
+    ck_assert_uint_eq(stage.changes, 1);
+}
+END_TEST
+
 START_TEST(a_request_without_nodes_is_a_defect)
 {
     ck_assert_int_eq(ops->status(call, "{\"version\":1,\"deployment\":\"x\",\"nodes\":[]}"), MEMORIES_INTERNAL);
@@ -1223,6 +1252,7 @@ int main(void)
     tcase_add_loop_test(test_case, converge_takes_in_nodes_that_are_no_members, 0, (int)ARRAY_COUNT(joins));
     tcase_add_loop_test(test_case, release_lets_members_go_one_by_one, 0, (int)ARRAY_COUNT(releases));
     tcase_add_loop_test(test_case, release_checks_the_majority_and_changes_nothing, 0, (int)ARRAY_COUNT(refusals));
+    tcase_add_test(test_case, move_leader_keeps_its_successor_through_the_election);
     tcase_add_test(test_case, a_request_without_nodes_is_a_defect);
     tcase_add_loop_test(test_case, memory_that_runs_out_is_reported, 0, 6);
     Suite *suite = suite_create("consensus_status");
