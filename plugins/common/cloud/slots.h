@@ -38,6 +38,11 @@ void cloud_instance_close(void *instance);
 typedef int32_t cloud_batch_slot(void *instance, struct memories_call *call,
                                  const struct memories_operation *const *operations, size_t count);
 cloud_batch_slot batch_create, batch_read, batch_update, batch_destroy, batch_power, batch_forget;
+/* Initializes those members of the struct that are the same for all clouds. bucket_slot is of bucket/bucket.h. */
+#define CLOUD_SLOTS                                                                                      \
+    .size = sizeof(struct memories_provider_ops), .close = cloud_instance_close, .create = batch_create, \
+    .read = batch_read, .update = batch_update, .destroy = batch_destroy, .power = batch_power,          \
+    .forget_secrets = batch_forget, .objects = bucket_slot
 
 /* ---- The slot `enter` of clouds: programs are run on a node by the system's ssh ---- */
 

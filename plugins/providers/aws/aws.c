@@ -151,26 +151,18 @@ static int32_t enter(void *instance, struct memories_call *call, const char *req
 }
 
 static const struct memories_provider_ops aws_ops = {
-    .size = sizeof aws_ops,
+    CLOUD_SLOTS,
     .init = init,
     .describe = describe,
     .open = open_instance,
-    .close = cloud_instance_close,
     .prepare = aws_prepare,
     .lower = aws_lower,
-    .create = batch_create,
-    .read = batch_read,
-    .update = batch_update,
-    .destroy = batch_destroy,
-    .power = batch_power,
     .discover = aws_discover,
     .metrics = aws_metrics_slot,
     .logs = aws_logs_slot,
     .doctor = aws_doctor,
     .estimate = aws_estimate,
     .enter = enter,
-    .forget_secrets = batch_forget,
-    .objects = bucket_slot,
 };
 
 MEMORIES_PLUGIN(provider, aws, MEMORIES_VERSION, "Apache-2.0", "https://github.com/memories-dev/memories",

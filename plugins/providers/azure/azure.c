@@ -66,50 +66,24 @@ static int32_t open_instance(struct memories_call *call, const char *request, vo
     return cloud_instance_open(&cloud_ops, call, request, instance);
 }
 
-static int32_t doctor(void *instance, struct memories_call *call, const char *request)
-{
-    struct azure *azure = instance;
-    return azure_doctor(&azure->client, azure->cloud.config, call, request);
-}
-
-static int32_t metrics(void *instance, struct memories_call *call, const char *request)
-{
-    struct azure *azure = instance;
-    return azure_metrics(&azure->client, call, request);
-}
-
-static int32_t logs(void *instance, struct memories_call *call, const char *request)
-{
-    struct azure *azure = instance;
-    return azure_logs(&azure->client, call, request);
-}
-
 static int32_t enter(void *instance, struct memories_call *call, const char *request)
 {
     return cloud_enter(call, request, "memories");
 }
 
 static const struct memories_provider_ops azure_ops = {
-    .size = sizeof azure_ops,
+    CLOUD_SLOTS,
     .init = plugin_init,
     .describe = describe,
     .open = open_instance,
-    .close = cloud_instance_close,
     .prepare = azure_prepare,
     .lower = azure_lower,
-    .create = batch_create,
-    .read = batch_read,
-    .update = batch_update,
-    .destroy = batch_destroy,
-    .power = batch_power,
-    .metrics = metrics,
-    .logs = logs,
+    .metrics = azure_metrics,
+    .logs = azure_logs,
     .discover = azure_discover,
-    .doctor = doctor,
+    .doctor = azure_doctor,
     .estimate = azure_estimate,
     .enter = enter,
-    .forget_secrets = batch_forget,
-    .objects = bucket_slot,
 };
 
 MEMORIES_PLUGIN(provider, azure, MEMORIES_VERSION, "Apache-2.0", "https://github.com/memories-dev/memories",

@@ -77,22 +77,6 @@ static int32_t open_instance(struct memories_call *call, const char *request, vo
     return cloud_instance_open(&cloud_ops, call, request, instance);
 }
 
-static int32_t metrics(void *instance, struct memories_call *call, const char *request)
-{
-    return gcp_metrics(&((struct gcp *)instance)->client, call, request);
-}
-
-static int32_t logs(void *instance, struct memories_call *call, const char *request)
-{
-    return gcp_logs(&((struct gcp *)instance)->client, call, request);
-}
-
-static int32_t doctor(void *instance, struct memories_call *call, const char *request)
-{
-    struct gcp *gcp = instance;
-    return gcp_doctor(&gcp->client, gcp->cloud.config, call, request);
-}
-
 static int32_t enter(void *instance, struct memories_call *call, const char *request)
 {
     const struct gcp *gcp = instance;
@@ -105,26 +89,18 @@ static int32_t enter(void *instance, struct memories_call *call, const char *req
 }
 
 static const struct memories_provider_ops gcp_ops = {
-    .size = sizeof gcp_ops,
+    CLOUD_SLOTS,
     .init = plugin_init,
     .describe = describe,
     .open = open_instance,
-    .close = cloud_instance_close,
     .prepare = gcp_prepare,
     .lower = gcp_lower,
-    .create = batch_create,
-    .read = batch_read,
-    .update = batch_update,
-    .destroy = batch_destroy,
-    .power = batch_power,
-    .metrics = metrics,
-    .logs = logs,
+    .metrics = gcp_metrics,
+    .logs = gcp_logs,
     .discover = gcp_discover,
-    .doctor = doctor,
+    .doctor = gcp_doctor,
     .estimate = gcp_estimate,
     .enter = enter,
-    .forget_secrets = batch_forget,
-    .objects = bucket_slot,
 };
 
 MEMORIES_PLUGIN(provider, gcp, MEMORIES_VERSION, "Apache-2.0", "https://github.com/memories-dev/memories",

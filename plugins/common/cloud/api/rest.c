@@ -32,10 +32,8 @@ struct memories_error_detail rest_error(struct memories_call *call, const struct
                                         const char *how)
 {
     const char *name = name_of(call, request), *message = name ? plugin_format(call, "%s %s", name, how) : NULL;
-    return message ? (struct memories_error_detail){ .size = sizeof(struct memories_error_detail),
-                                                     .code = code,
-                                                     .message = message }
-                   : rest_out_of_memory();
+    struct memories_error_detail error = { .size = sizeof error, .code = code, .message = message };
+    return message ? error : rest_out_of_memory();
 }
 
 /* ---- Asking ---- */
@@ -67,8 +65,6 @@ static int32_t compose(struct rest_message *message, struct memories_call *call,
     api->authorize(message, call, setting, request);
     if (request->body)
         rest_add_header(message, "Content-Type: application/json");
-    if (request->create_only)
-        rest_add_header(message, "If-None-Match: *");
     if (request->etag)
         rest_add_header(message, plugin_format(call, "If-Match: %s", request->etag));
     return message->failed || !message->http.url || (request->body && !body) ? plugin_no_memory(call) : MEMORIES_OK;

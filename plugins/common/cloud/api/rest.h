@@ -18,7 +18,6 @@ struct rest_request {
     const char *method;  /* "GET", "HEAD", "PUT", "PATCH", "POST", "DELETE" */
     const char *path;    /* as the provider's services have it, with its query by url_query; NULL: no memory */
     json_object *body;   /* borrowed; NULL: none */
-    bool create_only;    /* If-None-Match: *, so that what is there stays as it is */
     const char *etag;    /* If-Match, so that no change of somebody else is undone; or NULL */
     uint32_t timeout_ms; /* 0: a minute, or what the provider has for this one */
 };

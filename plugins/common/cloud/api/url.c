@@ -69,11 +69,30 @@ const char *url_query(struct memories_call *call, const char *path, ...)
     return buffer_text(&text);
 }
 
-int32_t url_fetch(struct memories_call *call, struct memories_http_request request,
-                  const struct memories_http_response **response)
+int32_t url_fetch(struct memories_call *call, const char *method, const char *url, const char *const *headers,
+                  const char *body, uint32_t timeout_ms, const struct memories_http_response **response)
 {
+    const struct memories_http_request request = { .size = sizeof request,
+                                                   .timeout_ms = timeout_ms,
+                                                   .method = method,
+                                                   .url = url,
+                                                   .headers = headers,
+                                                   .body = body,
+                                                   .body_bytes = body ? (uint32_t)strlen(body) : 0 };
     const struct memories_http_request *list[] = { &request };
-    request.size = sizeof request;
-    request.body_bytes = request.body ? (uint32_t)strlen(request.body) : 0;
-    return plugin_http(call, list, 1, response);
+    return url ? plugin_http(call, list, 1, response) : plugin_no_memory(call);
+}
+
+struct memories_error_detail url_refusal(struct memories_call *call, const struct memories_http_response *response,
+                                         const char *where, const char *message)
+{
+    int32_t code = response->status >= 500 ? MEMORIES_TRANSIENT : MEMORIES_DENIED;
+    return (struct memories_error_detail){
+        .size = sizeof(struct memories_error_detail),
+        .code = response->status ? code : response->error_code,
+        .http_status = response->status,
+        .where = where,
+        .message = message,
+        .cause = response->status ? plugin_format(call, "HTTP status %d", response->status) : response->error,
+    };
 }

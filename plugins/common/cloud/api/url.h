@@ -31,8 +31,11 @@ bool url_is_loopback(const char *url);
  * there is none. */
 const char *url_query(struct memories_call *call, const char *path, ...) __attribute__((sentinel));
 
-/* As plugin_http for one request, whose size is filled in, and the length of its body, which is text. */
-int32_t url_fetch(struct memories_call *call, struct memories_http_request request,
-                  const struct memories_http_response **response);
+/* As plugin_http for one request. body: text, or NULL. A URL that is NULL is reported as a failed allocation. */
+int32_t url_fetch(struct memories_call *call, const char *method, const char *url, const char *const *headers,
+                  const char *body, uint32_t timeout_ms, const struct memories_http_response **response);
+/* The error for a response that lacks the credentials that were asked for. */
+struct memories_error_detail url_refusal(struct memories_call *call, const struct memories_http_response *response,
+                                         const char *where, const char *message);
 
 #endif

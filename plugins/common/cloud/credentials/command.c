@@ -13,8 +13,6 @@
 
 #include "sdk/kit/plugin.h"
 
-extern char **environ;
-
 /* The intervals at which the program is checked while it runs and while it ends, and the time that it has to end. */
 #define LOOK_MS 50
 #define ENDED_LOOK_MS 5
@@ -136,17 +134,4 @@ const char *command_program(struct memories_call *call, const char *line)
 {
     line += strspn(line, " \t\n");
     return plugin_format(call, "%.*s", (int)strcspn(line, " \t\n="), line);
-}
-
-bool command_is_installed(struct memories_call *call, const char *program)
-{
-    const char *path = secure_getenv("PATH");
-    for (const char *at = path ? path : ""; *at; at += strspn(at, ":")) {
-        size_t length = strcspn(at, ":");
-        const char *file = plugin_format(call, "%.*s/%s", (int)length, at, program);
-        if (file && !access(file, X_OK))
-            return true;
-        at += length;
-    }
-    return false;
 }

@@ -6,8 +6,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/buffer.h"
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
+#include "plugins/common/cloud/names.h"
 
 #define BYTE_ORDER_MARK "\xef\xbb\xbf"
 
@@ -30,12 +32,6 @@ static char *trimmed(const char *text, size_t length)
         length--;
     }
     return strndup(text, length);
-}
-
-static void lower(char *text)
-{
-    for (; *text; text++)
-        *text = (char)tolower((unsigned char)*text);
 }
 
 /* "key = value": NULL in *key when there is no delimiter or no key. */
@@ -67,9 +63,7 @@ static bool begin_section(struct parser *parser, const char *line, size_t length
     AUTO_FREE char *name = end && end > line + 1 ? strndup(line + 1, (size_t)(end - line) - 1) : NULL;
     if (!name)
         return false;
-    parser->section = json_get_object(parser->sections, name);
-    if (!parser->section)
-        parser->section = json_set_new_object(parser->sections, name);
+    parser->section = json_ensure_object(parser->sections, name);
     parser->no_memory |= !parser->section;
     free(STEAL(parser->key));
     return parser->section;
@@ -77,16 +71,12 @@ static bool begin_section(struct parser *parser, const char *line, size_t length
 
 static bool add_line(struct parser *parser, const char *before, const char *line, size_t length)
 {
-    size_t kept = strlen(before), ends = parser->blank_lines + 1;
-    AUTO_FREE char *longer = malloc(kept + ends + length + 1);
-    parser->blank_lines = 0;
-    if (longer) {
-        memcpy(longer, before, kept);
-        memset(longer + kept, '\n', ends);
-        memcpy(longer + kept + ends, line, length);
-        longer[kept + ends + length] = '\0';
-    }
-    return set(parser, parser->section, parser->key, longer);
+    AUTO_BUFFER struct buffer longer = { 0 };
+    buffer_add(&longer, before);
+    for (; parser->blank_lines; parser->blank_lines--)
+        buffer_add(&longer, "\n");
+    buffer_printf(&longer, "\n%.*s", (int)length, line);
+    return set(parser, parser->section, parser->key, buffer_text(&longer));
 }
 
 /* A value that is empty so far becomes a nested section; one that is not gets another line. */
@@ -129,7 +119,7 @@ static bool parse_line(struct parser *parser, const char *line, size_t length)
     split(line, length, "=:", &parser->key, &value);
     if (!parser->section || !parser->key)
         return false;
-    lower(parser->key);
+    name_in_lower_case(parser->key);
     return set(parser, parser->section, parser->key, value);
 }
 

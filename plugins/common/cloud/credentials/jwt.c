@@ -38,10 +38,9 @@ static const char *sign(struct memories_call *call, EVP_PKEY *key, enum jwt_algo
 const char *jwt_sign(struct memories_call *call, EVP_PKEY *key, enum jwt_algorithm algorithm, const char *key_member,
                      const char *key_name, json_object *claims)
 {
-    AUTO_JSON json_object *header = json_object_new_object();
-    int failed = json_set_string(header, "alg", algorithm == JWT_RS256 ? "RS256" : "PS256") |
-                 json_set_string(header, "typ", "JWT") | (key_name ? json_set_string(header, key_member, key_name) : 0);
-    const char *first = failed ? NULL : encode_json(call, header), *second = encode_json(call, claims);
+    AUTO_JSON json_object *header = json_build(JSON_TEXT("alg", algorithm == JWT_RS256 ? "RS256" : "PS256"),
+                                               JSON_TEXT("typ", "JWT"), JSON_OPTIONAL_TEXT(key_member, key_name));
+    const char *first = header ? encode_json(call, header) : NULL, *second = encode_json(call, claims);
     const char *text = first && second ? plugin_format(call, "%s.%s", first, second) : NULL;
     const char *signature = text ? sign(call, key, algorithm, text) : NULL;
     return signature ? plugin_format(call, "%s.%s", text, signature) : NULL;

@@ -80,7 +80,4 @@ int32_t command_run(struct memories_call *call, const struct command *command, c
 /* The program in a command line, for messages: what follows may be a password. NULL: no memory. */
 const char *command_program(struct memories_call *call, const char *line);
 
-/* Whether a program is in one of the directories of PATH. */
-bool command_is_installed(struct memories_call *call, const char *program);
-
 #endif

@@ -27,9 +27,8 @@ int calls_add(json_object *calls, const char *step, const char *action, size_t c
     json_each(calls, line)
         if (!strcmp(json_get_string(line, "action"), action) && !strcmp(json_get_string(line, "step"), step))
             return json_set_int(line, "count", json_get_int(line, "count", 0) + (int64_t)count);
-    json_object *line = count ? json_add_new_object(calls) : NULL;
-    return count ? json_set_string(line, "step", step) | json_set_string(line, "action", action) |
-                       json_set_int(line, "count", (int64_t)count)
+    return count ? json_add_object(calls, JSON_TEXT("step", step), JSON_TEXT("action", action),
+                                   JSON_INT("count", (int64_t)count))
                  : 0;
 }
 

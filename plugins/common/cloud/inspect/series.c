@@ -42,23 +42,12 @@ int64_t series_step_s(const struct series *series, int64_t least_s)
 
 /* ---- The points of a node's metric by time: {"metric": {"node": {"ms": value}}} ---- */
 
-static json_object *inner_object(struct series *series, json_object *object, const char *key)
-{
-    json_object *inner = json_ensure_object(object, key);
-    series->failed |= !inner;
-    return inner;
-}
-
 void series_add(struct series *series, const char *metric, const char *node, int64_t at_ms, double value)
 {
-    json_object *points = inner_object(series, inner_object(series, series->sums, metric), node);
+    json_object *points = json_ensure_object(json_ensure_object(series->sums, metric), node);
     int64_t period_ms = series->period_s * 1000, number = (at_ms - series->start_ms) / period_ms;
     at_ms = series->start_ms + (at_ms < series->start_ms ? 0 : number) * period_ms;
-    const char *key = plugin_format(series->call, "%lld", (long long)at_ms);
-    if (!key) {
-        series->failed |= MEMORIES_NO_MEMORY;
-        return;
-    }
+    const char *key = SHORT_TEXT(32, "%lld", (long long)at_ms);
     value += json_get_double(points, key);
     series->failed |= json_set_new(points, key, json_object_new_double(value));
 }
@@ -91,8 +80,6 @@ int32_t series_finish(struct series *series)
     json_each_string(series->metrics, name) {
         json_object *list = json_set_new_array(metrics, name), *nodes = json_get_object(series->sums, name);
         series->failed |= !list;
-        if (!nodes)
-            continue;
         json_each_member(nodes, node, by_time)
             series->failed |=
                 json_add_object(list, JSON_TEXT("node", node), JSON_NEW("points", points_of(series, by_time)));

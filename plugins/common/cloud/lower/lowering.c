@@ -166,9 +166,8 @@ json_object *monitoring_receivers(json_object *spec)
 {
     AUTO_JSON json_object *receivers = json_object_new_array();
     json_each(monitoring_alerts(spec), alert)
-        json_each_string(json_get_array(alert, "notify"), address)
-            if (!json_has_string(receivers, address) && json_add_string(receivers, address))
-                return NULL;
+        if (json_add_missing(receivers, json_get_array(alert, "notify")))
+            return NULL;
     return STEAL(receivers);
 }
 

@@ -22,12 +22,9 @@ json_object *resources_add(struct resources *resources, const char *key, const c
 
 json_object *resources_find(const struct resources *resources, const char *prefix, const char *name)
 {
-    size_t length = strlen(prefix);
-    json_each(resources->list, element) {
-        const char *key = json_get_string(element, "key");
-        if (key && !strncmp(key, prefix, length) && !strcmp(key + length, name))
+    json_each(resources->list, element)
+        if (text_equals(text_after(json_get_string(element, "key"), prefix), name))
             return json_get_object(element, "inputs");
-    }
     return NULL;
 }
 

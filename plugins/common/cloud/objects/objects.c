@@ -48,11 +48,6 @@ void cloud_close(struct cloud *cloud)
 
 /* ---- Batches ---- */
 
-static json_object *parse_document(const char *text)
-{
-    return text ? json_tokener_parse(text) : NULL;
-}
-
 static void find_home(struct objects *objects, const struct object *object)
 {
     json_object *home = json_get_object(object->inputs, "home");
@@ -74,8 +69,8 @@ int32_t objects_parse(struct objects *objects, struct cloud *cloud, struct memor
     for (size_t i = 0; i < count; i++) {
         struct object *object = &objects->items[objects->count++];
         *object = (struct object){ .operation = operations[i], .index = i, .kind = kind_of(operations[i]->type) };
-        object->inputs = parse_document(operations[i]->inputs);
-        object->outputs = parse_document(operations[i]->outputs);
+        object->inputs = operations[i]->inputs ? json_tokener_parse(operations[i]->inputs) : NULL;
+        object->outputs = operations[i]->outputs ? json_tokener_parse(operations[i]->outputs) : NULL;
         if (!object->kind)
             return plugin_fail(call, MEMORIES_UNSUPPORTED, operations[i]->key, NULL,
                                "the provider for %s has no resources of the type %s", cloud->name, operations[i]->type);
@@ -141,19 +136,14 @@ void object_answer(const struct objects *objects, struct object *object, uint32_
                    uint32_t poll_after_ms)
 {
     object->answered = true;
-    if (plugin_lacks_memory()) {
+    if (!outputs && object->is_found)
+        outputs = json_ref(object->outputs);
+    bool is_new = outputs && !json_get(outputs, "home");
+    if (plugin_lacks_memory() || (is_new && (json_set(outputs, "home", json_ref(objects->home)) ||
+                                             add_creation_time(objects, object, outputs)))) {
         json_object_put(outputs);
         object_fail_for_memory(objects, object);
         return;
-    }
-    if (!outputs && object->is_found)
-        outputs = json_ref(object->outputs);
-    if (outputs && !json_get(outputs, "home")) {
-        if (json_set(outputs, "home", json_ref(objects->home)) || add_creation_time(objects, object, outputs)) {
-            json_object_put(outputs);
-            object_fail_for_memory(objects, object);
-            return;
-        }
     }
     plugin_operation_result(objects->call, object->index, state, outputs, poll_after_ms);
 }

@@ -112,7 +112,7 @@ static int32_t check_disk(struct preparation *preparation, const char *where, js
                                type->throughput_most);
 }
 
-int32_t disks_check(struct preparation *preparation)
+static int32_t disks_check(struct preparation *preparation)
 {
     int32_t code = MEMORIES_OK;
     array_each_while(preparation->demands, preparation->count, demand, !code) {

@@ -40,14 +40,12 @@ json_object *disks_of(const struct disk_types *types, json_object *node, int64_t
  * like its first disk, where the data would have been. New reference; NULL: no memory. */
 json_object *disks_lasting(const struct disk_types *types, json_object *node);
 
-/* A step of the preflight, after the demands are read: disks_check, and `has_data_disk` of each demand. */
+/* A step of the preflight, after the demands are read: checks that the cloud offers the disks, and sets `has_data_disk`
+ * of each demand. */
 int32_t disks_choose(struct preparation *preparation);
 /* For `lower`: completes the node's data_volume as the preflight has. 0 or MEMORIES_NO_MEMORY. */
 int disks_complete(json_object *node, json_object *choice);
 /* Sets "data_disk" in the choice of each node that has one. preparation_run does so after the last step. */
 void disks_note_choices(struct preparation *preparation);
-
-/* A step of the preflight: checks that the cloud offers the configured disks (`disks` of its terms). */
-int32_t disks_check(struct preparation *preparation);
 
 #endif

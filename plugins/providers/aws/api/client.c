@@ -64,23 +64,19 @@ static int32_t find_credentials(struct aws_client *client, struct memories_call 
     return token_keep(&client->credentials, call, &token);
 }
 
-static int32_t have_credentials(struct aws_client *client, struct memories_call *call, const char *region)
-{
-    int32_t code = load_settings(client, call);
-    return code || token_lasts(&client->credentials, call, RENEW_MS, NULL) ? code
-                                                                           : find_credentials(client, call, region);
-}
-
 /* ---- What a call takes with it ---- */
 
 int32_t aws_client_signer(struct aws_client *client, struct memories_call *call, const char *region,
                           struct aws_signer *signer)
 {
     LOCK_SCOPE(&client->lock);
-    int32_t code = have_credentials(client, call, region);
+    int32_t code = load_settings(client, call);
+    if (!code && !token_lasts(&client->credentials, call, RENEW_MS, NULL))
+        code = find_credentials(client, call, region);
     struct access_token token = { 0 };
     if (!code)
         code = token_copy(&client->credentials, call, &token);
+    signer->source = token.source;
     signer->identity = (struct aws_identity){ token.text, token.secret, token.session };
     signer->setting = (struct aws_setting){ &client->settings, region, client->clock_offset_ms, &signer->identity };
     return code;
@@ -93,24 +89,13 @@ const struct settings *aws_client_settings(struct aws_client *client, struct mem
     return code ? NULL : &client->settings;
 }
 
-const char *aws_client_source(struct aws_client *client, struct memories_call *call, const char *region)
-{
-    pthread_mutex_lock(&client->lock);
-    int32_t code = have_credentials(client, call, region);
-    const char *source = code ? NULL : plugin_copy(call, client->credentials.source);
-    pthread_mutex_unlock(&client->lock);
-    if (!code && !source)
-        plugin_no_memory(call);
-    return source;
-}
-
 /* ---- Putting right ---- */
 
 /* Sets our clock by the service's; false when it is right, or was set by another thread already to what it is. */
 static bool correct_clock(struct aws_client *client, struct memories_call *call, const struct aws_signer *signer,
                           const struct aws_reply *reply)
 {
-    if (!failure_is_clock(reply->code) || !reply->date_ms)
+    if (!failure_is(reply->code, FAILURE_CLOCK) || !reply->date_ms)
         return false;
     int64_t offset_ms = reply->date_ms - plugin_host->now_ms(call);
     int64_t change_ms = offset_ms - signer->setting.clock_offset_ms;
@@ -128,7 +113,7 @@ static bool correct_clock(struct aws_client *client, struct memories_call *call,
 static int32_t renew_credentials(struct aws_client *client, struct memories_call *call, const struct aws_signer *signer,
                                  const struct aws_reply *reply, bool *renewed)
 {
-    if (!failure_is_credentials(reply->code))
+    if (!failure_is(reply->code, FAILURE_CREDENTIALS))
         return MEMORIES_OK;
     LOCK_SCOPE(&client->lock);
     bool same = text_equals(client->credentials.text, signer->identity.access_key_id);
@@ -160,7 +145,7 @@ static int32_t send_refused_again(struct aws_client *client, struct memories_cal
     if (!again || !answers || !positions)
         return plugin_no_memory(call);
     for (size_t i = 0; i < count; i++) {
-        if (!failure_is_clock(replies[i].code) && !failure_is_credentials(replies[i].code))
+        if (!failure_is(replies[i].code, FAILURE_CLOCK | FAILURE_CREDENTIALS))
             continue;
         again[chosen] = requests[i];
         positions[chosen++] = i;
@@ -245,8 +230,7 @@ int32_t aws_collect(struct aws_client *client, struct memories_call *call, const
 void aws_lists_clear(struct aws_list *lists, size_t count)
 {
     for (size_t i = 0; i < count; i++) {
-        json_object_put(lists[i].items);
-        json_object_put(lists[i].parameters);
-        lists[i].items = lists[i].parameters = NULL;
+        json_object_put(STEAL(lists[i].items));
+        json_object_put(STEAL(lists[i].parameters));
     }
 }

@@ -27,13 +27,12 @@ void aws_client_clear(struct aws_client *client);
 
 /* The settings, read at the first call. NULL: reported. They stay the same for the life of the client. */
 const struct settings *aws_client_settings(struct aws_client *client, struct memories_call *call);
-/* Where the credentials in use come from; NULL: reported. In the call's memory. */
-const char *aws_client_source(struct aws_client *client, struct memories_call *call, const char *region);
 
 /* What a call signs with: a copy, so that another thread may renew what the client has. */
 struct aws_signer {
     struct aws_setting setting;
     struct aws_identity identity;
+    const char *source; /* where the credentials come from */
 };
 
 /* For requests that aws_send can't put into words. Failures are reported. */

@@ -10,7 +10,7 @@
 #include "plugins/providers/aws/objects/objects.h"
 
 /* If `reply` is such a denial, asks for the objects that `request` names. If one of them is not listed, the reply gets
- * a code for which failure_is_not_found holds. Otherwise the request is sent once more, and *reply is the new reply:
+ * a code of the kind FAILURE_NOT_FOUND. Otherwise the request is sent once more, and *reply is the new reply:
  * the object may have become visible in the meantime. Returns a code only if nothing could be sent. */
 int32_t denial_examine(struct objects *objects, const struct aws_request *request, struct aws_reply *reply);
 

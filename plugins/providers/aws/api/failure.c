@@ -7,16 +7,6 @@
 #include "common/base/text.h"
 #include "plugins/common/cloud/api/reason.h"
 
-/* What callers ask about; an error may be several of these. */
-enum {
-    NOT_FOUND = 1,
-    DUPLICATE = 2,
-    IN_USE = 4,
-    CLOCK = 8,
-    CREDENTIALS = 16,
-    UNKNOWN_KEY = 32,
-};
-
 static const struct reason reasons[] = {
     /* Rates */
     { "RequestLimitExceeded", MEMORIES_THROTTLED, 0, false },
@@ -76,19 +66,19 @@ static const struct reason reasons[] = {
     { "AccessDenied", MEMORIES_DENIED, 0, false },
     { "AccessDeniedException", MEMORIES_DENIED, 0, false },
     { "OptInRequired", MEMORIES_DENIED, 0, false },
-    { "AuthFailure", MEMORIES_DENIED, CLOCK | CREDENTIALS | UNKNOWN_KEY, false },
-    { "UnrecognizedClientException", MEMORIES_DENIED, CREDENTIALS | UNKNOWN_KEY, false },
-    { "InvalidClientTokenId", MEMORIES_DENIED, CREDENTIALS | UNKNOWN_KEY, false },
+    { "AuthFailure", MEMORIES_DENIED, FAILURE_CLOCK | FAILURE_CREDENTIALS | FAILURE_UNKNOWN_KEY, false },
+    { "UnrecognizedClientException", MEMORIES_DENIED, FAILURE_CREDENTIALS | FAILURE_UNKNOWN_KEY, false },
+    { "InvalidClientTokenId", MEMORIES_DENIED, FAILURE_CREDENTIALS | FAILURE_UNKNOWN_KEY, false },
     { "MissingAuthenticationToken", MEMORIES_DENIED, 0, false },
     { "MissingAuthenticationTokenException", MEMORIES_DENIED, 0, false },
     { "IncompleteSignature", MEMORIES_DENIED, 0, false },
-    { "InvalidSignatureException", MEMORIES_DENIED, CLOCK, false },
-    { "SignatureDoesNotMatch", MEMORIES_DENIED, CLOCK, false },
-    { "ExpiredToken", MEMORIES_DENIED, CREDENTIALS, false },
-    { "ExpiredTokenException", MEMORIES_DENIED, CREDENTIALS, false },
-    { "RequestExpired", MEMORIES_DENIED, CLOCK | CREDENTIALS, false },
-    { "RequestTimeTooSkewed", MEMORIES_DENIED, CLOCK, false },
-    { "RequestInTheFuture", MEMORIES_DENIED, CLOCK, false },
+    { "InvalidSignatureException", MEMORIES_DENIED, FAILURE_CLOCK, false },
+    { "SignatureDoesNotMatch", MEMORIES_DENIED, FAILURE_CLOCK, false },
+    { "ExpiredToken", MEMORIES_DENIED, FAILURE_CREDENTIALS, false },
+    { "ExpiredTokenException", MEMORIES_DENIED, FAILURE_CREDENTIALS, false },
+    { "RequestExpired", MEMORIES_DENIED, FAILURE_CLOCK | FAILURE_CREDENTIALS, false },
+    { "RequestTimeTooSkewed", MEMORIES_DENIED, FAILURE_CLOCK, false },
+    { "RequestInTheFuture", MEMORIES_DENIED, FAILURE_CLOCK, false },
     { "InvalidIdentityToken", MEMORIES_DENIED, 0, false },
     { "OperationNotPermitted", MEMORIES_DENIED, 0, false },
     /* What may pass */
@@ -105,101 +95,57 @@ static const struct reason reasons[] = {
     { "ServiceException", MEMORIES_TRANSIENT, 0, false },
     { "IDPCommunicationError", MEMORIES_TRANSIENT, 0, false },
     /* Something is on its way to a state that allows it. */
-    { "DependencyViolation", MEMORIES_TRANSIENT, IN_USE, false },
+    { "DependencyViolation", MEMORIES_TRANSIENT, FAILURE_IN_USE, false },
     { "IncorrectInstanceState", MEMORIES_TRANSIENT, 0, false },
     { "IncorrectState", MEMORIES_TRANSIENT, 0, false },
-    { "DeleteConflict", MEMORIES_TRANSIENT, IN_USE, false },
+    { "DeleteConflict", MEMORIES_TRANSIENT, FAILURE_IN_USE, false },
     { "ConcurrentModification", MEMORIES_TRANSIENT, 0, false },
     { "ConcurrentModificationException", MEMORIES_TRANSIENT, 0, false },
     { "EntityTemporarilyUnmodifiable", MEMORIES_TRANSIENT, 0, false },
-    { "ResourceInUse", MEMORIES_TRANSIENT, IN_USE, false },
+    { "ResourceInUse", MEMORIES_TRANSIENT, FAILURE_IN_USE, false },
     /* There, or not there */
-    { "NatGatewayNotFound", MEMORIES_NOT_FOUND, NOT_FOUND, false },
-    { "NoSuchEntity", MEMORIES_NOT_FOUND, NOT_FOUND, false },
-    { "ResourceNotFoundException", MEMORIES_NOT_FOUND, NOT_FOUND, false },
-    { "ResourceNotFound", MEMORIES_NOT_FOUND, NOT_FOUND, false },
-    { "NotFound", MEMORIES_NOT_FOUND, NOT_FOUND, false },
-    { "Gateway.NotAttached", MEMORIES_NOT_FOUND, NOT_FOUND, false },
-    { "ParameterNotFound", MEMORIES_NOT_FOUND, NOT_FOUND, false },
-    { "NoSuchResourceException", MEMORIES_NOT_FOUND, NOT_FOUND, false },
-    { "LoadBalancerNotFound", MEMORIES_NOT_FOUND, NOT_FOUND, false },
-    { "TargetGroupNotFound", MEMORIES_NOT_FOUND, NOT_FOUND, false },
-    { "ListenerNotFound", MEMORIES_NOT_FOUND, NOT_FOUND, false },
-    { "SubnetNotFound", MEMORIES_NOT_FOUND, NOT_FOUND, false },
-    { "InvalidGroup.Duplicate", MEMORIES_CONFLICT, DUPLICATE, false },
-    { "InvalidPermission.Duplicate", MEMORIES_CONFLICT, DUPLICATE, false },
-    { "InvalidKeyPair.Duplicate", MEMORIES_CONFLICT, DUPLICATE, false },
-    { "RouteAlreadyExists", MEMORIES_CONFLICT, DUPLICATE, false },
-    { "Resource.AlreadyAssociated", MEMORIES_CONFLICT, DUPLICATE, false },
-    { "InvalidSubnet.Conflict", MEMORIES_CONFLICT, DUPLICATE, false },
-    { "InvalidIPAddress.InUse", MEMORIES_CONFLICT, DUPLICATE | IN_USE, false },
-    { "VolumeInUse", MEMORIES_CONFLICT, IN_USE, false },
+    { "NatGatewayNotFound", MEMORIES_NOT_FOUND, FAILURE_NOT_FOUND, false },
+    { "NoSuchEntity", MEMORIES_NOT_FOUND, FAILURE_NOT_FOUND, false },
+    { "ResourceNotFoundException", MEMORIES_NOT_FOUND, FAILURE_NOT_FOUND, false },
+    { "ResourceNotFound", MEMORIES_NOT_FOUND, FAILURE_NOT_FOUND, false },
+    { "NotFound", MEMORIES_NOT_FOUND, FAILURE_NOT_FOUND, false },
+    { "Gateway.NotAttached", MEMORIES_NOT_FOUND, FAILURE_NOT_FOUND, false },
+    { "ParameterNotFound", MEMORIES_NOT_FOUND, FAILURE_NOT_FOUND, false },
+    { "NoSuchResourceException", MEMORIES_NOT_FOUND, FAILURE_NOT_FOUND, false },
+    { "LoadBalancerNotFound", MEMORIES_NOT_FOUND, FAILURE_NOT_FOUND, false },
+    { "TargetGroupNotFound", MEMORIES_NOT_FOUND, FAILURE_NOT_FOUND, false },
+    { "ListenerNotFound", MEMORIES_NOT_FOUND, FAILURE_NOT_FOUND, false },
+    { "SubnetNotFound", MEMORIES_NOT_FOUND, FAILURE_NOT_FOUND, false },
+    { "InvalidGroup.Duplicate", MEMORIES_CONFLICT, FAILURE_DUPLICATE, false },
+    { "InvalidPermission.Duplicate", MEMORIES_CONFLICT, FAILURE_DUPLICATE, false },
+    { "InvalidKeyPair.Duplicate", MEMORIES_CONFLICT, FAILURE_DUPLICATE, false },
+    { "RouteAlreadyExists", MEMORIES_CONFLICT, FAILURE_DUPLICATE, false },
+    { "Resource.AlreadyAssociated", MEMORIES_CONFLICT, FAILURE_DUPLICATE, false },
+    { "InvalidSubnet.Conflict", MEMORIES_CONFLICT, FAILURE_DUPLICATE, false },
+    { "InvalidIPAddress.InUse", MEMORIES_CONFLICT, FAILURE_DUPLICATE | FAILURE_IN_USE | FAILURE_TAKEN, false },
+    { "VolumeInUse", MEMORIES_CONFLICT, FAILURE_IN_USE, false },
     { "IncorrectModificationState", MEMORIES_CONFLICT, 0, false },
-    { "EntityAlreadyExists", MEMORIES_CONFLICT, DUPLICATE, false },
-    { "ResourceAlreadyExistsException", MEMORIES_CONFLICT, DUPLICATE, false },
-    { "IdempotentParameterMismatch", MEMORIES_CONFLICT, DUPLICATE, false },
-    { "DuplicateLoadBalancerName", MEMORIES_CONFLICT, DUPLICATE, false },
-    { "DuplicateTargetGroupName", MEMORIES_CONFLICT, DUPLICATE, false },
-    { "DuplicateListener", MEMORIES_CONFLICT, DUPLICATE, false },
-    { "InvalidGroup.InUse", MEMORIES_INVALID, IN_USE, false },
+    { "EntityAlreadyExists", MEMORIES_CONFLICT, FAILURE_DUPLICATE, false },
+    { "ResourceAlreadyExistsException", MEMORIES_CONFLICT, FAILURE_DUPLICATE, false },
+    { "IdempotentParameterMismatch", MEMORIES_CONFLICT, FAILURE_DUPLICATE | FAILURE_OTHER_REQUEST, false },
+    { "DuplicateLoadBalancerName", MEMORIES_CONFLICT, FAILURE_DUPLICATE, false },
+    { "DuplicateTargetGroupName", MEMORIES_CONFLICT, FAILURE_DUPLICATE, false },
+    { "DuplicateListener", MEMORIES_CONFLICT, FAILURE_DUPLICATE, false },
+    { "InvalidGroup.InUse", MEMORIES_INVALID, FAILURE_IN_USE, false },
 };
 
-static bool is_kind(const char *code, unsigned kind)
+bool failure_is(const char *code, unsigned kinds)
 {
     const struct reason *reason = reason_find(reasons, ARRAY_COUNT(reasons), code);
-    return reason && (reason->kind & kind);
-}
-
-static bool ends_with(const char *text, const char *end)
-{
-    size_t length = strlen(text), end_length = strlen(end);
-    return length >= end_length && !strcmp(text + length - end_length, end);
-}
-
-bool failure_is_not_found(const char *code)
-{
-    return code && (ends_with(code, ".NotFound") || is_kind(code, NOT_FOUND));
-}
-
-bool failure_is_duplicate(const char *code)
-{
-    return is_kind(code, DUPLICATE);
-}
-
-bool failure_is_taken(const char *code)
-{
-    return code && !strcmp(code, "InvalidIPAddress.InUse");
-}
-
-bool failure_is_other_request(const char *code)
-{
-    return code && !strcmp(code, "IdempotentParameterMismatch");
+    if (reason)
+        return reason->kind & kinds;
+    return code && kinds & FAILURE_NOT_FOUND && text_equals(strrchr(code, '.'), ".NotFound");
 }
 
 bool failure_is_no_image(const char *code, const char *text)
 {
     return code && (!strncmp(code, "InvalidAMIID.", strlen("InvalidAMIID.")) ||
                     (!strcmp(code, "AuthFailure") && text && strstr(text, "for images")));
-}
-
-bool failure_is_in_use(const char *code)
-{
-    return is_kind(code, IN_USE);
-}
-
-bool failure_is_clock(const char *code)
-{
-    return is_kind(code, CLOCK);
-}
-
-bool failure_is_credentials(const char *code)
-{
-    return is_kind(code, CREDENTIALS);
-}
-
-bool failure_is_unknown_key(const char *code)
-{
-    return is_kind(code, UNKNOWN_KEY);
 }
 
 bool failure_is_plan(const char *code, const char *text)
@@ -229,7 +175,7 @@ int32_t failure_code(const char *code, int32_t status)
     const struct reason *reason = reason_find(reasons, ARRAY_COUNT(reasons), code);
     if (reason)
         return reason->code;
-    if (failure_is_not_found(code))
+    if (failure_is(code, FAILURE_NOT_FOUND))
         return MEMORIES_NOT_FOUND;
     if (status == 429)
         return MEMORIES_THROTTLED;
@@ -265,7 +211,7 @@ bool failure_may_pass(int32_t result)
 
 const char *failure_hint(int32_t result, const char *code)
 {
-    if (failure_is_credentials(code))
+    if (failure_is(code, FAILURE_CREDENTIALS))
         return "look at the credentials with: memories doctor aws";
     if (is_disk_key(code))
         return "the disks are encrypted with the account's default EBS key: enable that key, and allow the caller "

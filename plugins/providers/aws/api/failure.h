@@ -22,18 +22,20 @@ bool failure_may_pass(int32_t result);
 /* What to do about it; NULL where AWS's own words say enough. */
 const char *failure_hint(int32_t result, const char *code);
 
-/* Questions that callers ask about AWS's error codes; `code` may be NULL. */
-bool failure_is_not_found(const char *code);
-bool failure_is_duplicate(const char *code);
-bool failure_is_taken(const char *code); /* something else has the address, or had it a moment ago */
-/* The token was used before, with other parameters: its object was created, and will be listed. */
-bool failure_is_other_request(const char *code);
+/* What callers ask about an error code of AWS, which may be of several kinds. */
+enum failure_kind {
+    FAILURE_NOT_FOUND = 1,
+    FAILURE_DUPLICATE = 2,
+    FAILURE_IN_USE = 4,         /* something else still needs what was to be deleted */
+    FAILURE_TAKEN = 8,          /* something else has the address, or had it a moment ago */
+    FAILURE_OTHER_REQUEST = 16, /* the token was used before, with other parameters: its object will be listed */
+    FAILURE_CLOCK = 32,         /* maybe: the clocks differ */
+    FAILURE_CREDENTIALS = 64,   /* the credentials have expired, or are not known yet */
+    FAILURE_UNKNOWN_KEY = 128,  /* of the access key; AWS says so in a region that is not enabled, too */
+};
+/* Whether it is of one of these kinds. Here and below `code` may be NULL. */
+bool failure_is(const char *code, unsigned kinds);
 bool failure_is_no_image(const char *code, const char *text); /* of a launch: its image is no longer available */
-bool failure_is_in_use(const char *code);                     /* something else still needs what was to be deleted */
-bool failure_is_clock(const char *code);                      /* maybe: the clocks differ */
-bool failure_is_credentials(const char *code);                /* the credentials have expired, or are not known yet */
-/* AWS does not know the access key; it says the same in a region that the account has not enabled. */
-bool failure_is_unknown_key(const char *code);
 /* Of a start: not all of AWS knows yet that the instance has another type. */
 bool failure_is_former_type(const char *text);
 /* The account is on the free plan, which does not have this instance type. */

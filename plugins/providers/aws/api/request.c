@@ -94,30 +94,17 @@ struct complaint {
     const char *code;
     const char *message;
     const char *request_id;
-    bool no_memory;
 };
-
-static const char *keep(struct complaint *complaint, const char *text, size_t length)
-{
-    const char *kept = text ? plugin_format(complaint->call, "%.*s", (int)length, text) : NULL;
-    complaint->no_memory |= text && !kept;
-    return kept;
-}
-
-static const char *keep_all(struct complaint *complaint, const char *text)
-{
-    return text ? keep(complaint, text, strlen(text)) : NULL;
-}
 
 static void read_xml_complaint(struct complaint *complaint, json_object *document)
 {
     json_object *errors = json_get_object(document, "Errors"); /* EC2's has them one level deeper */
     json_object *error = json_get_object(errors ? errors : document, "Error");
     const char *request_id = json_get_string_or(document, "RequestId", json_get_string(document, "RequestID"));
-    complaint->code = keep_all(complaint, json_get_string(error, "Code"));
-    complaint->message = keep_all(complaint, json_get_string(error, "Message"));
+    complaint->code = plugin_copy(complaint->call, json_get_string(error, "Code"));
+    complaint->message = plugin_copy(complaint->call, json_get_string(error, "Message"));
     if (request_id)
-        complaint->request_id = keep_all(complaint, request_id);
+        complaint->request_id = plugin_copy(complaint->call, request_id);
 }
 
 /* "com.amazonaws.logs#ResourceNotFoundException" and "Name:http://…" -> the name alone */
@@ -125,7 +112,7 @@ static const char *bare_name(struct complaint *complaint, const char *name)
 {
     const char *hash = name ? strchr(name, '#') : NULL;
     name = hash ? hash + 1 : name;
-    return name ? keep(complaint, name, strcspn(name, ":;")) : NULL;
+    return name ? plugin_format(complaint->call, "%.*s", (int)strcspn(name, ":;"), name) : NULL;
 }
 
 static void read_json_complaint(struct complaint *complaint, const struct memories_http_response *response,
@@ -136,7 +123,7 @@ static void read_json_complaint(struct complaint *complaint, const struct memori
     code = code ? code : header_find(response, "x-amzn-errortype");
     const char *message = json_get_string(document, "message");
     complaint->code = bare_name(complaint, code);
-    complaint->message = keep_all(complaint, message ? message : json_get_string(document, "Message"));
+    complaint->message = plugin_copy(complaint->call, message ? message : json_get_string(document, "Message"));
 }
 
 static json_object *parse(const struct aws_request *request, const struct memories_http_response *response,
@@ -152,24 +139,21 @@ static struct memories_error_detail make_error(struct memories_call *call, const
                                                int32_t code, const char *how)
 {
     const char *message = plugin_format(call, "%s %s", request->action, how);
-    return (struct memories_error_detail){
-        .size = sizeof(struct memories_error_detail),
-        .code = message ? code : MEMORIES_NO_MEMORY,
-        .message = message ? message : "memory ran out",
-    };
+    struct memories_error_detail error = { .size = sizeof error, .code = code, .message = message };
+    return message ? error : rest_out_of_memory();
 }
 
 static void read_error(struct memories_call *call, const struct aws_request *request,
                        const struct memories_http_response *response, json_object *document, struct aws_reply *reply)
 {
     struct complaint complaint = { .call = call };
-    complaint.request_id = keep_all(&complaint, response->request_id);
+    complaint.request_id = plugin_copy(call, response->request_id);
     if (request->service->protocol == AWS_PROTOCOL_JSON)
         read_json_complaint(&complaint, response, document);
     else
         read_xml_complaint(&complaint, document);
     bool is_plan = failure_is_plan(complaint.code, complaint.message);
-    int32_t result = complaint.no_memory                         ? MEMORIES_NO_MEMORY
+    int32_t result = plugin_lacks_memory()                       ? MEMORIES_NO_MEMORY
                      : is_plan                                   ? MEMORIES_QUOTA
                      : failure_is_former_type(complaint.message) ? MEMORIES_TRANSIENT
                                                                  : failure_code(complaint.code, response->status);
@@ -222,7 +206,7 @@ static void read_reply(struct memories_call *call, const struct aws_request *req
 
 static void suspect_region(struct memories_call *call, const char *region, struct aws_reply *reply)
 {
-    if (failure_is_unknown_key(reply->code) && aws_region_is_optional(region))
+    if (failure_is(reply->code, FAILURE_UNKNOWN_KEY) && aws_region_is_optional(region))
         reply->error.hint = plugin_format(call,
                                           "AWS answers so in a region that the account has not enabled: enable it "
                                           "(aws account enable-region --region-name %s), or choose another region; if "
@@ -274,12 +258,4 @@ bool aws_reply_may_have_effect(const struct aws_reply *reply)
     if (reply->error.http_status) /* what AWS refuses it has not done; what fails within it it may have */
         return reply->error.http_status >= 500 && reply->error.code == MEMORIES_TRANSIENT;
     return reply->was_sent;
-}
-
-struct memories_error_detail aws_reply_error(struct memories_call *call, const struct aws_reply *reply,
-                                             const char *where)
-{
-    struct memories_error_detail error = reply->error;
-    error.where = plugin_format(call, "%s", where);
-    return error;
 }

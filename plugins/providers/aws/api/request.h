@@ -59,10 +59,6 @@ int aws_add_filter(json_object *parameters, const char *name, const char *value)
 /* Whether the request may have done what it asks for: it has, or nobody knows. */
 bool aws_reply_may_have_effect(const struct aws_reply *reply);
 
-/* The error of a reply, with the place where it happened (a resource key, a config path). */
-struct memories_error_detail aws_reply_error(struct memories_call *call, const struct aws_reply *reply,
-                                             const char *where);
-
 /* ---- query.c: parameters as the form that the query protocols send ---- */
 
 /* {"Filter": [{"Name": "a", "Value": ["b"]}]} -> "Action=…&Version=…&Filter.1.Name=a&Filter.1.Value.1=b" (EC2; the

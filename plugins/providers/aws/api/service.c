@@ -84,10 +84,7 @@ bool aws_region_is_optional(const char *region)
                                            "eu-west-1",      "eu-west-2",      "eu-west-3",      "ap-south-1",
                                            "ap-northeast-1", "ap-northeast-2", "ap-northeast-3", "ap-southeast-1",
                                            "ap-southeast-2" };
-    for (size_t i = 0; i < ARRAY_COUNT(enabled); i++)
-        if (!strcmp(enabled[i], region))
-            return false;
-    return !strcmp(aws_partition_of(region)->id, "aws");
+    return !text_is_among(region, enabled, ARRAY_COUNT(enabled)) && !strcmp(aws_partition_of(region)->id, "aws");
 }
 
 /* ---- Endpoints that somebody asked for ---- */

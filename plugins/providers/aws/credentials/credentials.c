@@ -113,10 +113,15 @@ static int32_t first_of(const struct credential_search *search, source_fn *const
     return code;
 }
 
-static source_fn *const profile_sources[] = {
-    credentials_from_web_identity, credentials_from_sso, from_credentials_file, from_login,
-    credentials_from_process,      from_config_file,
-};
+/* What a profile has itself, without a role. */
+static int32_t from_profile(const struct credential_search *search, struct credentials *found)
+{
+    static source_fn *const sources[] = {
+        credentials_from_web_identity, credentials_from_sso, from_credentials_file, from_login,
+        credentials_from_process,      from_config_file,
+    };
+    return first_of(search, sources, ARRAY_COUNT(sources), found);
+}
 
 static bool assumes_role(const struct credential_search *search)
 {
@@ -167,9 +172,7 @@ static int32_t find_source_profiles(struct credential_search *search, const char
     for (;;) {
         chain[(*count)++] = next;
         search->profile = next;
-        bool again = false;
-        for (size_t i = 0; i + 1 < *count; i++)
-            again |= !strcmp(chain[i], next);
+        bool again = text_is_among(next, chain, *count - 1);
         /* Keys of a source profile count before its role: so may a profile name itself. */
         if ((*count > 1 && has_keys(search)) || !assumes_role(search))
             return MEMORIES_OK;
@@ -205,8 +208,7 @@ static int32_t from_assumed_role(const struct credential_search *search, struct 
     const char *named = credential_setting(&at, "credential_source");
     bool role_is_last = named && assumes_role(&at) && (count == 1 || !has_keys(&at));
     at.from_program = true;
-    code = role_is_last ? from_named_source(&at, named, &source)
-                        : first_of(&at, profile_sources, ARRAY_COUNT(profile_sources), &source);
+    code = role_is_last ? from_named_source(&at, named, &source) : from_profile(&at, &source);
     if (!code && !source.identity.access_key_id)
         code = wrong_profile(&at, at.profile, "give it keys, SSO, web identity or credential_process",
                              "is a source_profile and has no credentials");
@@ -224,10 +226,7 @@ static int32_t from_assumed_role(const struct credential_search *search, struct 
 int32_t credentials_find(struct memories_call *call, const struct aws_setting *setting, struct credentials *found)
 {
     static source_fn *const sources[] = {
-        from_environment,          from_assumed_role,     credentials_from_web_identity,
-        credentials_from_sso,      from_credentials_file, from_login,
-        credentials_from_process,  from_config_file,      credentials_from_container,
-        credentials_from_instance,
+        from_environment, from_assumed_role, from_profile, credentials_from_container, credentials_from_instance,
     };
     const struct settings *settings = setting->settings;
     const struct credential_search search = {

@@ -5,6 +5,7 @@
 #include <time.h>
 
 #include "common/base/cleanup.h"
+#include "plugins/common/cloud/api/url.h"
 #include "plugins/common/cloud/credentials/setting.h"
 #include "plugins/providers/aws/credentials/sources.h"
 #include "sdk/kit/plugin.h"
@@ -24,27 +25,14 @@ static const struct credential_names metadata_names = { "AccessKeyId", "SecretAc
 static int32_t get(struct memories_call *call, const char *method, const char *url, const char *header,
                    uint32_t timeout_ms, const struct memories_http_response **response)
 {
-    const char *const headers[] = { header, NULL };
-    const struct memories_http_request request = {
-        .size = sizeof request, .timeout_ms = timeout_ms, .method = method, .url = url, .headers = headers
-    };
-    const struct memories_http_request *list[] = { &request };
-    return url ? plugin_http(call, list, 1, response) : plugin_no_memory(call);
+    return url_fetch(call, method, url, (const char *const[]){ header, NULL }, NULL, timeout_ms, response);
 }
 
 static int32_t no_answer(struct memories_call *call, const char *who, const char *url,
                          const struct memories_http_response *response)
 {
-    struct memories_error_detail error = {
-        .size = sizeof error,
-        .code = !response->status         ? response->error_code
-                : response->status >= 500 ? MEMORIES_TRANSIENT
-                                          : MEMORIES_DENIED,
-        .http_status = response->status,
-        .where = url,
-        .message = plugin_format(call, "the %s gave no credentials", who),
-        .cause = response->status ? plugin_format(call, "HTTP status %d", response->status) : response->error,
-    };
+    struct memories_error_detail error =
+        url_refusal(call, response, url, plugin_format(call, "the %s gave no credentials", who));
     return error.message ? plugin_host->fail(call, &error) : plugin_no_memory(call);
 }
 

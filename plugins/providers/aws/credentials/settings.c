@@ -32,13 +32,8 @@ static char *name_of(const char *section, const char *kind)
 /* Adds the members of `from` to {name: {}} of `to`. */
 static int merge(json_object *to, const char *name, json_object *from)
 {
-    json_object *section = json_get_object(to, name);
-    if (!section)
-        section = json_set_new_object(to, name);
-    int failed = section ? 0 : MEMORIES_NO_MEMORY;
-    json_each_member(from, key, value)
-        failed |= json_set(section, key, json_ref(value));
-    return failed;
+    json_object *section = json_ensure_object(to, name);
+    return section ? json_set_all(section, from) : MEMORIES_NO_MEMORY;
 }
 
 /* Sections of another kind are none of our business. */

@@ -11,6 +11,7 @@
 #include "common/base/fs.h"
 #include "common/base/json.h"
 #include "plugins/common/cloud/api/formats.h"
+#include "plugins/common/cloud/api/url.h"
 #include "plugins/common/cloud/credentials/setting.h"
 #include "plugins/providers/aws/credentials/sources.h"
 #include "sdk/kit/plugin.h"
@@ -85,35 +86,19 @@ static int32_t read_session(struct sso *sso)
 
 /* ---- HTTP of these two services: REST, no signatures ---- */
 
-static int32_t send(const struct sso *sso, struct memories_http_request *request,
-                    const struct memories_http_response **response)
-{
-    const struct memories_http_request *list[] = { request };
-    request->size = sizeof *request;
-    request->timeout_ms = TIMEOUT_MS;
-    return plugin_http(sso->call, list, 1, response);
-}
-
 static int32_t refused(const struct sso *sso, const struct memories_http_response *response, const char *what)
 {
     AUTO_JSON json_object *document = response->body ? json_tokener_parse(response->body) : NULL;
     const char *said = json_get_string(document, "message");
     said = said ? said : json_get_string(document, "error_description");
-    struct memories_error_detail error = {
-        .size = sizeof error,
-        .code = !response->status         ? response->error_code
-                : response->status == 429 ? MEMORIES_THROTTLED
-                : response->status >= 500 ? MEMORIES_TRANSIENT
-                                          : MEMORIES_DENIED,
-        .http_status = response->status,
-        .where = sso->where,
-        .message = plugin_format(sso->call, "%s failed", what),
-        .cause = response->status ? plugin_format(sso->call, "HTTP status %d%s%s", response->status, said ? ": " : "",
-                                                  said ? said : "")
-                                  : response->error,
-        .request_id = response->request_id,
-        .hint = login_hint(sso),
-    };
+    struct memories_error_detail error =
+        url_refusal(sso->call, response, sso->where, plugin_format(sso->call, "%s failed", what));
+    if (response->status == 429)
+        error.code = MEMORIES_THROTTLED;
+    if (response->status && said)
+        error.cause = plugin_format(sso->call, "HTTP status %d: %s", response->status, said);
+    error.request_id = response->request_id;
+    error.hint = login_hint(sso);
     return error.message ? plugin_host->fail(sso->call, &error) : plugin_no_memory(sso->call);
 }
 
@@ -166,12 +151,7 @@ static int32_t refresh(struct sso *sso, bool holds)
     const char *url = code ? NULL : plugin_format(sso->call, "%stoken", endpoint.url);
     if (code)
         return code;
-    if (!text || !url)
-        return plugin_no_memory(sso->call);
-    struct memories_http_request request = {
-        .method = "POST", .url = url, .headers = headers, .body = text, .body_bytes = (uint32_t)strlen(text)
-    };
-    code = send(sso, &request, &response);
+    code = text ? url_fetch(sso->call, "POST", url, headers, text, TIMEOUT_MS, &response) : plugin_no_memory(sso->call);
     if (code)
         return code;
     AUTO_JSON json_object *answer = response->status == 200 ? json_tokener_parse(response->body) : NULL;
@@ -202,16 +182,6 @@ static int32_t make_valid(struct sso *sso)
 
 /* ---- Credentials ---- */
 
-static const char *credentials_url(const struct sso *sso, const struct aws_endpoint *endpoint)
-{
-    struct buffer url = plugin_buffer(sso->call);
-    buffer_printf(&url, "%sfederation/credentials?role_name=", endpoint->url);
-    buffer_add_encoded(&url, sso->role, strlen(sso->role), "");
-    buffer_add(&url, "&account_id=");
-    buffer_add_encoded(&url, sso->account, strlen(sso->account), "");
-    return buffer_text(&url);
-}
-
 static int32_t fetch(const struct sso *sso, struct credentials *found)
 {
     static const struct credential_names names = { "accessKeyId", "secretAccessKey", "sessionToken", "" };
@@ -220,14 +190,12 @@ static int32_t fetch(const struct sso *sso, struct credentials *found)
     int32_t code = aws_endpoint_find(sso->call, sso->search->setting->settings, &aws_sso, sso->region, &endpoint);
     if (code)
         return code;
-    const char *url = credentials_url(sso, &endpoint);
+    const char *url = url_query(sso->call, plugin_format(sso->call, "%sfederation/credentials", endpoint.url),
+                                "role_name", sso->role, "account_id", sso->account, NULL);
     const char *header =
         plugin_format(sso->call, "x-amz-sso_bearer_token: %s", json_get_string(sso->session, "accessToken"));
     const char *const headers[] = { header, NULL };
-    if (!url || !header)
-        return plugin_no_memory(sso->call);
-    struct memories_http_request request = { .method = "GET", .url = url, .headers = headers };
-    code = send(sso, &request, &response);
+    code = url_fetch(sso->call, "GET", url, headers, NULL, TIMEOUT_MS, &response);
     if (code)
         return code;
     AUTO_JSON json_object *answer = response->status == 200 ? json_tokener_parse(response->body) : NULL;

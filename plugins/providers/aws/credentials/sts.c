@@ -16,21 +16,17 @@ static int32_t ask(const struct credential_search *search, const struct aws_iden
     AUTO_JSON json_object *owned = parameters;
     struct aws_setting setting = *search->setting;
     const struct aws_request request = { &aws_sts, action, parameters };
-    struct aws_reply reply = { 0 };
+    AUTO_AWS_REPLY struct aws_reply reply = { 0 };
     setting.identity = identity;
-    if (!what)
+    if (!what || !parameters)
         return plugin_no_memory(search->call);
     int32_t code = aws_exchange(search->call, &setting, &request, 1, &reply);
-    if (!code && reply.error.code) {
-        struct memories_error_detail error = aws_reply_error(search->call, &reply, what);
-        code = plugin_host->fail(search->call, &error);
-    } else if (!code &&
-               !credentials_take(search->call, json_get_object(reply.document, "Credentials"), &sts_names, found)) {
-        code = plugin_fail(search->call, MEMORIES_TRANSIENT, what, NULL, "%s gave no credentials", action);
-    }
-    aws_replies_clear(&reply, 1);
-    found->source = what;
-    return code;
+    found->source = reply.error.where = what;
+    if (code || reply.error.code)
+        return code ? code : plugin_host->fail(search->call, &reply.error);
+    if (credentials_take(search->call, json_get_object(reply.document, "Credentials"), &sts_names, found))
+        return MEMORIES_OK;
+    return plugin_fail(search->call, MEMORIES_TRANSIENT, what, NULL, "%s gave no credentials", action);
 }
 
 /* Names the session in the trail of the account: by whom a call was made. */
@@ -53,15 +49,11 @@ int32_t credentials_from_role(const struct credential_search *search, const stru
                            plugin_format(search->call, "profile %s", search->profile),
                            "run: eval \"$(aws configure export-credentials --format env)\", which asks for it",
                            "the profile %s wants a one-time password (mfa_serial = %s)", search->profile, mfa);
-    json_object *parameters = json_object_new_object();
-    int failed =
-        json_set_string(parameters, "RoleArn", role) | json_set_string(parameters, "RoleSessionName", name) |
-        json_set_optional_string(parameters, "ExternalId", credential_setting(search, "external_id")) |
-        json_set_optional_string(parameters, "DurationSeconds", credential_setting(search, "duration_seconds"));
-    if (!failed && name)
-        return ask(search, &source->identity, "AssumeRole", parameters, what, found);
-    json_object_put(parameters);
-    return plugin_no_memory(search->call);
+    json_object *parameters =
+        json_build(JSON_TEXT("RoleArn", role), JSON_TEXT("RoleSessionName", name),
+                   JSON_OPTIONAL_TEXT("ExternalId", credential_setting(search, "external_id")),
+                   JSON_OPTIONAL_TEXT("DurationSeconds", credential_setting(search, "duration_seconds")));
+    return ask(search, &source->identity, "AssumeRole", parameters, what, found);
 }
 
 /* The environment's, unless the program named a profile, else the profile's. */
@@ -90,9 +82,6 @@ int32_t credentials_from_web_identity(const struct credential_search *search, st
     token[strcspn(token, "\r\n")] = '\0';
     json_object *parameters = json_build(JSON_TEXT("RoleArn", role), JSON_TEXT("RoleSessionName", name),
                                          JSON_TEXT("WebIdentityToken", token));
-    if (parameters && name)
-        return ask(search, NULL, "AssumeRoleWithWebIdentity", parameters,
-                   plugin_format(search->call, "role %s, assumed with the web identity token %s", role, file), found);
-    json_object_put(parameters);
-    return plugin_no_memory(search->call);
+    return ask(search, NULL, "AssumeRoleWithWebIdentity", parameters,
+               plugin_format(search->call, "role %s, assumed with the web identity token %s", role, file), found);
 }

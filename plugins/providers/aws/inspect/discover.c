@@ -204,15 +204,6 @@ static int32_t compare_objects(struct discovery *discovery, struct objects *obje
 
 /* ---- Secrets ---- */
 
-/* Only instances have a bootstrap. */
-static bool has_secrets(const struct object *object)
-{
-    bool has = false;
-    json_each(json_get_array(json_get_object(object->inputs, "bootstrap"), "files"), file)
-        has |= json_get_string(file, "secret") != NULL;
-    return has;
-}
-
 static bool is_first_instance(const struct objects *objects, const struct object *object)
 {
     size_t first = 0;
@@ -224,7 +215,8 @@ static bool is_first_instance(const struct objects *objects, const struct object
 /* AWS tells the user data of one instance a request. Any of them tells the login key, if there is one. */
 static bool ask_user_data(struct objects *objects, struct object *object, struct aws_request *request)
 {
-    if (!has_secrets(object) && !is_first_instance(objects, object))
+    json_object *files = json_get_array(json_get_object(object->inputs, "bootstrap"), "files");
+    if (!json_find_having(files, "secret") && !is_first_instance(objects, object))
         return false;
     AUTO_JSON json_object *parameters = json_object_new_object();
     int failed = json_set_string(parameters, "Attribute", "userData") |

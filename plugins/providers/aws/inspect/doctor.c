@@ -63,17 +63,17 @@ static int32_t check_endpoints(struct doctor *doctor, const struct settings *set
 
 static int32_t check_credentials(struct doctor *doctor, struct aws *aws, const char *region)
 {
-    const char *source = aws_client_source(&aws->client, doctor->call, region);
-    if (!source) /* the host has been told why, which names the code: any does here */
+    struct aws_signer signer;
+    if (aws_client_signer(&aws->client, doctor->call, region, &signer)) /* the host has been told why, with the code */
         return MEMORIES_DENIED;
-    doctor_add(doctor, "credentials", "ok", plugin_format(doctor->call, "of %s", source), NULL);
+    doctor_add(doctor, "credentials", "ok", plugin_format(doctor->call, "of %s", signer.source), NULL);
     return doctor_tell(doctor);
 }
 
 /* The usual hint for refused credentials is to run the doctor. */
 static const char *advice_for(const struct aws_reply *reply, const char *region)
 {
-    bool names_region = failure_is_unknown_key(reply->code) && aws_region_is_optional(region);
+    bool names_region = failure_is(reply->code, FAILURE_UNKNOWN_KEY) && aws_region_is_optional(region);
     if (names_region || reply->error.code != MEMORIES_DENIED)
         return reply->error.hint;
     return "get new credentials where these came from, or name another profile (AWS_PROFILE)";

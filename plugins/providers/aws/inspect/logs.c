@@ -121,17 +121,6 @@ static bool read_event(void *context, json_object *event, struct follow_line *li
     return stream != NULL;
 }
 
-static void find_group(struct reading *reading, json_object *resources)
-{
-    json_each(resources, resource) {
-        json_object *outputs = json_get_object(resource, "outputs");
-        if (!json_says(resource, "type", "aws.log_group"))
-            continue;
-        reading->log_group = json_get_string(outputs, "log_group");
-        reading->region = aws_region_of(outputs);
-    }
-}
-
 int32_t aws_logs_slot(void *instance, struct memories_call *call, const char *request)
 {
     AUTO_JSON json_object *document = plugin_parse(call, request, "request of logs");
@@ -141,7 +130,9 @@ int32_t aws_logs_slot(void *instance, struct memories_call *call, const char *re
         return console_send(call, document, aws_read_console, &((struct aws *)instance)->client);
     struct reading reading = { .aws = instance, .call = call, .node = json_get_string(document, "node") };
     const struct follow_source source = { &reading, events_between, read_event, LATE_MS };
-    find_group(&reading, json_get_array(document, "resources"));
+    json_object *group = json_get(json_find(json_get(document, "resources"), "type", "aws.log_group"), "outputs");
+    reading.log_group = json_get_string(group, "log_group");
+    reading.region = aws_region_of(group);
     if (!reading.log_group || !reading.region)
         return follow_refuse_uncollected(call, "cloudwatch");
     return follow_logs(call, &source, document);

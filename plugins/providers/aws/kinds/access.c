@@ -115,7 +115,7 @@ static void rules_look(const struct snapshot *snapshot, const struct object *obj
 
 /* Asks for the rules; where `done` says that there was nothing to do for one of them, which refuses all, for each. */
 static int32_t change_rules(struct objects *objects, struct object *object, const char *action, json_object *rules,
-                            bool (*done)(const char *code), struct memories_error_detail *error)
+                            enum failure_kind done, struct memories_error_detail *error)
 {
     AUTO_JSON json_object *parameters = json_object_new_object();
     const struct aws_request request = { &aws_ec2, action, parameters };
@@ -125,7 +125,7 @@ static int32_t change_rules(struct objects *objects, struct object *object, cons
     if (!json_count(rules))
         return MEMORIES_OK;
     int32_t code = FIRST_FAILURE(objects_send(objects, &request, 1, &reply), denial_examine(objects, &request, &reply));
-    bool nothing_to_do = !code && done(reply.code);
+    bool nothing_to_do = !code && failure_is(reply.code, done);
     if (!code && !nothing_to_do)
         *error = reply.error;
     json_each_while(rules, rule, nothing_to_do && json_count(rules) > 1 && !code && !error->code) {
@@ -144,9 +144,9 @@ static int32_t set_rules(struct objects *objects, json_object *present)
     AUTO_JSON json_object *added = firewall_rules_without(wanted, present);
     AUTO_JSON json_object *removed = firewall_rules_without(present, wanted);
     struct memories_error_detail error = { 0 };
-    int32_t code = change_rules(objects, object, "AuthorizeSecurityGroupIngress", added, failure_is_duplicate, &error);
+    int32_t code = change_rules(objects, object, "AuthorizeSecurityGroupIngress", added, FAILURE_DUPLICATE, &error);
     if (!code && !error.code)
-        code = change_rules(objects, object, "RevokeSecurityGroupIngress", removed, failure_is_not_found, &error);
+        code = change_rules(objects, object, "RevokeSecurityGroupIngress", removed, FAILURE_NOT_FOUND, &error);
     if (!code && error.code == MEMORIES_NOT_FOUND)
         object_fail_unsettled(objects, object, &error);
     else if (!code && error.code)

@@ -103,7 +103,7 @@ static int32_t join(struct objects *objects, const struct object *object, struct
 {
     int32_t code = ask_whose(objects, object, owners, reply);
     /* AWS has just said that the group exists, so "not found" is due to eventual consistency. */
-    if (!code && reply->error.code && failure_is_not_found(reply->code)) {
+    if (!code && reply->error.code && failure_is(reply->code, FAILURE_NOT_FOUND)) {
         reply->error.code = MEMORIES_TRANSIENT;
         reply->error.retry_after_ms = 1000;
     }
@@ -134,7 +134,7 @@ static int32_t log_group_create(struct objects *objects)
     AUTO_AWS_REPLY struct aws_reply reply = { 0 };
     int32_t code = ask(objects, "CreateLogGroup", with_user(objects, object, true), &reply);
     object_note_effect(objects, object, code == MEMORIES_CANCELLED || aws_reply_may_have_effect(&reply));
-    if (!code && failure_is_duplicate(reply.code))
+    if (!code && failure_is(reply.code, FAILURE_DUPLICATE))
         code = join(objects, object, &owners, &reply);
     bool is_creator = owners.creator && !strcmp(owners.creator, objects->cloud->deployment);
     if (!code && !reply.error.code && is_creator) {
@@ -143,7 +143,7 @@ static int32_t log_group_create(struct objects *objects)
             reply.error.code = MEMORIES_FAILED; /* the creation as such was not refused */
     }
     /* Whoever had it may just have deleted it. */
-    if (!code && failure_is_not_found(reply.code))
+    if (!code && failure_is(reply.code, FAILURE_NOT_FOUND))
         reply.error.code = MEMORIES_TRANSIENT;
     if (!code && reply.error.code)
         object_fail(objects, object, &reply.error);
@@ -185,7 +185,7 @@ static int32_t log_group_destroy(struct objects *objects)
         code = ask(objects, "ListTagsForResource", with_arn(objects, object), &reply);
     if (!code && !reply.error.code && !is_foreign(object) && !has_users(json_get_object(reply.document, "tags")))
         code = ask(objects, "DeleteLogGroup", with_name(object), &reply);
-    if (!code && reply.error.code && !failure_is_not_found(reply.code))
+    if (!code && reply.error.code && !failure_is(reply.code, FAILURE_NOT_FOUND))
         object_fail(objects, object, &reply.error);
     else if (!code)
         object_answer(objects, object, MEMORIES_STATE_ABSENT, NULL, 0);

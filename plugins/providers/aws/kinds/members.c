@@ -176,12 +176,12 @@ static void take_replies(struct objects *objects, struct object *object, const s
         if (!step->address_for(objects, object, json_get_string(requests[i].parameters, "TargetGroupArn")))
             continue;
         may_have_effect |= aws_reply_may_have_effect(&replies[i]);
-        if (!failed && replies[i].error.code && (step->registers || !failure_is_not_found(replies[i].code)))
+        if (!failed && replies[i].error.code && (step->registers || !failure_is(replies[i].code, FAILURE_NOT_FOUND)))
             failed = &replies[i];
     }
     if (!object->outputs)
         object_note_effect(objects, object, may_have_effect);
-    if (failed && failure_is_not_found(failed->code))
+    if (failed && failure_is(failed->code, FAILURE_NOT_FOUND))
         object_fail_unsettled(objects, object, &failed->error);
     else if (failed)
         object_fail(objects, object, &failed->error);

@@ -126,7 +126,7 @@ static int32_t delete_alarms(struct objects *objects, size_t first, size_t count
         return plugin_no_memory(objects->call);
     int32_t code =
         json_count(names) ? objects_request(objects, &aws_cloudwatch, "DeleteAlarms", parameters, &reply) : MEMORIES_OK;
-    if (failure_is_not_found(reply.code))
+    if (failure_is(reply.code, FAILURE_NOT_FOUND))
         reply.error.code = MEMORIES_OK;
     for (size_t i = first; !code && i < first + count; i++)
         if (!objects->items[i].answered)

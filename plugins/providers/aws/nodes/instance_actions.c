@@ -35,7 +35,7 @@ int32_t instances_ask(struct objects *objects, const char *action, struct object
 /* An unknown instance has no tags, so that a policy which asks for them denies the request (api/denial.h). */
 static bool may_name_unknown(const struct aws_reply *reply)
 {
-    return failure_is_not_found(reply->code) || text_equals(reply->code, "UnauthorizedOperation");
+    return failure_is(reply->code, FAILURE_NOT_FOUND) || text_equals(reply->code, "UnauthorizedOperation");
 }
 
 /* If instances can't be listed, all count as present. */

@@ -20,7 +20,7 @@
 /* AWS may not know yet of the address, of the gateway, or that the instance has left the state pending. */
 static bool may_be_too_early(const char *code)
 {
-    return failure_is_not_found(code) || text_equals(code, "InvalidInstanceID");
+    return failure_is(code, FAILURE_NOT_FOUND) || text_equals(code, "InvalidInstanceID");
 }
 
 int32_t instance_associate(struct objects *objects, struct object *object, struct observed *observed)
@@ -75,7 +75,7 @@ int32_t instance_disassociate(struct objects *objects, const struct object *obje
     if (json_set_string(parameters, "AssociationId", association))
         return plugin_no_memory(objects->call);
     code = objects_request(objects, &aws_ec2, "DisassociateAddress", parameters, reply);
-    if (failure_is_not_found(reply->code))
+    if (failure_is(reply->code, FAILURE_NOT_FOUND))
         reply->error.code = MEMORIES_OK;
     return code;
 }

@@ -73,7 +73,7 @@ static bool modify_volumes(struct object_step *step, json_object *instance)
 /* From its answer on the volume belongs to this instance, and the node waits for the device by itself. */
 static void take_attachment(struct object_step *step, const struct aws_reply *reply)
 {
-    if (failure_is_in_use(reply->code)) /* by the predecessor, or by this instance, whose list is behind */
+    if (failure_is(reply->code, FAILURE_IN_USE)) /* by the predecessor, or by this instance, whose list is behind */
         object_fail_in_use(step->objects, step->object, &reply->error, DETACHED_POLL_MS);
     else if (reply->error.code)
         step_conclude(step, reply);

@@ -145,8 +145,7 @@ static void take_refusal(struct objects *objects, const struct launch *launch, c
     for (size_t i = 0; i < launch->count; i++) {
         if (!launch->members[i])
             continue;
-        if (!no_image && (failure_is_not_found(reply->code) || failure_is_taken(reply->code) ||
-                          failure_is_other_request(reply->code)))
+        if (!no_image && failure_is(reply->code, FAILURE_NOT_FOUND | FAILURE_TAKEN | FAILURE_OTHER_REQUEST))
             object_fail_unsettled(objects, launch->members[i], &error);
         else
             object_fail(objects, launch->members[i], &error);

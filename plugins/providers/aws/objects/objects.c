@@ -169,13 +169,13 @@ static void adopt(struct objects *objects, struct object *object, struct observe
 static void take_creation(struct objects *objects, struct object *object, const struct aws_reply *reply)
 {
     const struct kind *kind = object->kind;
-    bool is_duplicate =
-        kind->duplicate_code ? text_equals(reply->code, kind->duplicate_code) : failure_is_duplicate(reply->code);
+    bool is_duplicate = kind->duplicate_code ? text_equals(reply->code, kind->duplicate_code)
+                                             : failure_is(reply->code, FAILURE_DUPLICATE);
     bool exists = is_duplicate && !kind->tag_type && !kind->has_token && !kind->is_sole;
     if (reply->error.code && !exists) {
         /* The one that is in doubt, which does not show itself yet. */
         bool is_first = kind->is_sole && is_duplicate && object_is_in_doubt(objects, object);
-        if (is_first || failure_is_not_found(reply->code))
+        if (is_first || failure_is(reply->code, FAILURE_NOT_FOUND))
             object_fail_unsettled(objects, object, &reply->error);
         else
             object_fail(objects, object, &reply->error);
@@ -208,7 +208,7 @@ int32_t objects_create(struct objects *objects)
 
 static void take_removal(struct objects *objects, struct object *object, const struct aws_reply *reply)
 {
-    bool is_unseen = failure_is_not_found(reply->code);
+    bool is_unseen = failure_is(reply->code, FAILURE_NOT_FOUND);
     if (is_unseen && object_may_be_hidden(objects, object))
         return;
     if (!reply->error.code || is_unseen) {
@@ -218,11 +218,11 @@ static void take_removal(struct objects *objects, struct object *object, const s
         return;
     }
     struct memories_error_detail error = reply->error;
-    if (object->kind->is_denied_in_use && (failure_is_credentials(reply->code) || failure_is_in_use(reply->code))) {
+    if (object->kind->is_denied_in_use && failure_is(reply->code, FAILURE_CREDENTIALS | FAILURE_IN_USE)) {
         object_fail_unsettled(objects, object, &error);
         return;
     }
-    if (!failure_is_in_use(reply->code)) {
+    if (!failure_is(reply->code, FAILURE_IN_USE)) {
         object_fail(objects, object, &error);
         return;
     }

@@ -95,7 +95,7 @@ static int flatten_instances(struct aws_list *list)
 
 int snapshot_settle(enum snapshot_list which, struct aws_list *list)
 {
-    if (list->error.code && failure_is_not_found(list->code)) {
+    if (list->error.code && failure_is(list->code, FAILURE_NOT_FOUND)) {
         list->error.code = 0;
         list->items = json_object_new_array();
     }

@@ -114,7 +114,7 @@ static int take_answer(const struct search *search, json_object *group, struct a
     struct aws_list *list = &search->snapshot->lists[search->list];
     bool is_instances = search->list == LIST_INSTANCES;
     int failed = 0;
-    if (is_instances && failure_is_not_found(answer->code))
+    if (is_instances && failure_is(answer->code, FAILURE_NOT_FOUND))
         return keep_unnamed(again, group, answer->error.cause);
     if (is_instances && snapshot_is_disturbed(answer))
         return note_unseen(search->snapshot, group);

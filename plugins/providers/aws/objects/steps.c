@@ -32,7 +32,7 @@ bool step_lacks_list(struct object_step *step, enum snapshot_list list)
 
 void step_conclude(struct object_step *step, const struct aws_reply *reply)
 {
-    if (failure_is_not_found(reply->code))
+    if (failure_is(reply->code, FAILURE_NOT_FOUND))
         object_fail_unsettled(step->objects, step->object, &reply->error);
     else if (reply->error.code)
         object_fail(step->objects, step->object, &reply->error);

@@ -58,24 +58,12 @@ bool azure_client_is_at_microsoft(struct azure_client *client, struct memories_c
     return !find_cloud(client, call, &cloud) && azure_cloud_is_microsofts(&cloud);
 }
 
-int32_t azure_client_identity(struct azure_client *client, struct memories_call *call, struct access_token *identity)
-{
-    struct azure_cloud cloud;
-    int32_t code = FIRST_FAILURE(find_cloud(client, call, &cloud),
-                                 take_identity(client, call, &cloud, AZURE_MANAGEMENT, NULL, identity));
-    identity->text = NULL;
-    return code;
-}
-
 int32_t azure_client_token(struct azure_client *client, struct memories_call *call, enum azure_service service,
-                           const char *refused, const char **token)
+                           const char *refused, struct access_token *token)
 {
     struct azure_cloud cloud;
-    struct access_token identity = { 0 };
-    int32_t code = FIRST_FAILURE(find_cloud(client, call, &cloud),
-                                 take_identity(client, call, &cloud, service, refused, &identity));
-    *token = identity.text;
-    return code;
+    return FIRST_FAILURE(find_cloud(client, call, &cloud),
+                         take_identity(client, call, &cloud, service, refused, token));
 }
 
 /* ---- Sending ---- */

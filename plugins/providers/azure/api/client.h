@@ -31,8 +31,8 @@ struct azure_setting {
 };
 
 /* `service` of its requests: enum azure_service. `path`: "/subscriptions/S/resourceGroups/G?api-version=…", or a whole
- * URL that the service gave, a poll or a next page: one of another host gets an error, and no token. A `create_only`
- * that finds an object fails with REASON_STALE. Its setting: struct azure_setting. */
+ * URL that the service gave, a poll or a next page: one of another host gets an error, and no token. Its setting:
+ * struct azure_setting. */
 extern const struct rest_api azure_api;
 
 /* ---- client.c ---- */
@@ -55,12 +55,9 @@ const struct azure_settings *azure_client_settings(struct azure_client *client, 
 /* Whether the Resource Manager is that of one of Microsoft's own clouds. */
 bool azure_client_is_at_microsoft(struct azure_client *client, struct memories_call *call);
 
-/* The identity of the credentials, without the token's `text`. Failures are reported. */
-int32_t azure_client_identity(struct azure_client *client, struct memories_call *call, struct access_token *identity);
-
 /* An access token in the call's memory. refused: one that is to be replaced, or NULL. Failures are reported. */
 int32_t azure_client_token(struct azure_client *client, struct memories_call *call, enum azure_service service,
-                           const char *refused, const char **token);
+                           const char *refused, struct access_token *token);
 
 /* The id of the subscription to work in: the configuration's, the environment's, that of az, or the only one that there
  * is. In the call's or the client's memory; NULL: reported. *source may be NULL. */

@@ -59,16 +59,6 @@ static const struct known_cloud *find_by_login(const char *url)
     return &clouds[0];
 }
 
-static void use_known(struct azure_cloud *cloud, const struct known_cloud *known)
-{
-    *cloud = (struct azure_cloud){
-        .name = known->names[0],
-        .login = known->login,
-        .services = { { known->management, known->management }, { known->logs, known->logs } },
-        .storage_suffix = known->storage_suffix,
-    };
-}
-
 /* A cloud that was registered with: az cloud register */
 static int32_t use_registered(struct memories_call *call, const struct azure_settings *settings, const char *name,
                               const char *source, struct azure_cloud *cloud)
@@ -93,14 +83,19 @@ static int32_t use_registered(struct memories_call *call, const struct azure_set
 
 static int32_t choose(struct memories_call *call, const struct azure_settings *settings, struct azure_cloud *cloud)
 {
-    struct setting name = azure_variable("ENVIRONMENT");
+    struct setting name = AZURE_VARIABLE("ENVIRONMENT");
     if (!name.text)
         name = (struct setting){ azure_option(settings, "cloud", "name"), "az's option cloud.name" };
     const struct known_cloud *known =
         name.text ? find_known(name.text) : find_by_login(text_of_variable("AZURE_AUTHORITY_HOST"));
     if (!known)
         return use_registered(call, settings, name.text, name.source, cloud);
-    use_known(cloud, known);
+    *cloud = (struct azure_cloud){
+        .name = known->names[0],
+        .login = known->login,
+        .services = { { known->management, known->management }, { known->logs, known->logs } },
+        .storage_suffix = known->storage_suffix,
+    };
     return MEMORIES_OK;
 }
 

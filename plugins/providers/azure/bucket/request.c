@@ -156,8 +156,9 @@ static int32_t sign(struct memories_call *call, const struct storage_account *ac
 static int32_t add_token(struct azure *azure, struct memories_call *call, struct bucket_message *message,
                          struct signer *signer)
 {
-    int32_t code =
-        signer->token ? MEMORIES_OK : azure_client_token(&azure->client, call, AZURE_STORAGE, NULL, &signer->token);
+    struct access_token token = { .text = signer->token };
+    int32_t code = token.text ? MEMORIES_OK : azure_client_token(&azure->client, call, AZURE_STORAGE, NULL, &token);
+    signer->token = token.text;
     if (!code)
         bucket_add_header(message, plugin_format(call, "Authorization: Bearer %s", signer->token));
     return code;
@@ -211,9 +212,9 @@ static int32_t correct(struct cloud *cloud, struct memories_call *call, const st
         atomic_store(&azure->storage_clock_offset_ms, offset_ms);
     if (*is_corrected || !signer->token)
         return MEMORIES_OK;
-    const char *token;
+    struct access_token token;
     int32_t code = azure_client_token(&azure->client, call, AZURE_STORAGE, signer->token, &token);
-    *is_corrected = !code && strcmp(token, signer->token);
+    *is_corrected = !code && strcmp(token.text, signer->token);
     return code;
 }
 

@@ -1,4 +1,5 @@
 /* az.c - the token of the account that az itself works with (az login) */
+#include "common/base/child.h"
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/common/cloud/credentials/setting.h"
@@ -33,7 +34,8 @@ int32_t azure_credentials_from_az(const struct azure_search *search, struct acce
 {
     struct memories_call *call = search->call;
     const char *output;
-    if (!azure_settings_login(search->settings, search->cloud->name) || !command_is_installed(call, "az"))
+    if (!azure_settings_login(search->settings, search->cloud->name) || !text_of_variable("PATH") ||
+        !child_is_found("az"))
         return MEMORIES_OK;
     const struct command run = {
         .line = write_line(search), .name = "az account get-access-token", .where = "az", .timeout_ms = TIMEOUT_MS

@@ -59,7 +59,7 @@ static const char *compose(const struct azure_search *search, const char **heade
     struct memories_call *call = search->call;
     const char *endpoint = text_of_variable("IDENTITY_ENDPOINT"), *secret = text_of_variable("IDENTITY_HEADER");
     const char *host = text_of_variable("AZURE_POD_IDENTITY_AUTHORITY_HOST"), *version = "2018-02-01";
-    const char *client = azure_variable("CLIENT_ID").text, *url;
+    const char *client = AZURE_VARIABLE("CLIENT_ID").text, *url;
     if (endpoint && secret) {
         version = "2019-08-01";
         url = endpoint;
@@ -78,12 +78,6 @@ static const char *compose(const struct azure_search *search, const char **heade
     return url && client ? url_query(call, url, "client_id", client, NULL) : url;
 }
 
-/* A number, or the text of one. */
-static int64_t end_of(json_object *document)
-{
-    return json_object_get_int64(json_get(document, "expires_on")) * 1000;
-}
-
 static int32_t refuse(struct memories_call *call, const struct memories_http_response *response, json_object *document)
 {
     const char *text = json_get_string(document, "error_description");
@@ -92,15 +86,6 @@ static int32_t refuse(struct memories_call *call, const struct memories_http_res
                        "managed identity",
                        "give the machine an identity: az vm identity assign; several: choose one by AZURE_CLIENT_ID",
                        "the machine's managed identity gives no access token: %s", text ? text : "no reason is given");
-}
-
-static int32_t ask(struct memories_call *call, const char *url, const char *const *headers,
-                   const struct memories_http_response **response)
-{
-    const struct memories_http_request request = {
-        .timeout_ms = TIMEOUT_MS, .method = "GET", .url = url, .headers = headers
-    };
-    return url_fetch(call, request, response);
 }
 
 /* The file that the agent names in "Basic realm=/var/opt/azcmagent/tokens/NAME.key". NULL: it is not one of the agent's
@@ -129,7 +114,7 @@ static int32_t answer_arc(struct memories_call *call, const char *url, const str
                            problem ? strerror(problem) : "it is too long");
     const char *const headers[] = { "Metadata: true", plugin_format(call, "Authorization: Basic %s", key), NULL };
     explicit_bzero(key, strlen(key));
-    return headers[1] ? ask(call, url, headers, response) : plugin_no_memory(call);
+    return headers[1] ? url_fetch(call, "GET", url, headers, NULL, TIMEOUT_MS, response) : plugin_no_memory(call);
 }
 
 /* Other clouds have metadata services at the same address. Only Azure's answers in this form. */
@@ -137,16 +122,16 @@ int32_t azure_credentials_from_managed_identity(const struct azure_search *searc
 {
     struct memories_call *call = search->call;
     const char *endpoint = text_of_variable("IDENTITY_ENDPOINT");
+    if (is_switched_off())
+        return MEMORIES_OK;
     bool gets_secret = endpoint && (text_of_variable("IDENTITY_HEADER") || is_arc());
-    if (gets_secret && !is_switched_off() && !may_have_secret(endpoint))
+    if (gets_secret && !may_have_secret(endpoint))
         return plugin_fail(call, MEMORIES_DENIED, "IDENTITY_ENDPOINT", "unset it, or correct it",
                            "IDENTITY_ENDPOINT is %s, and no secret is sent there", endpoint);
-    const char *header, *url = is_switched_off() ? NULL : compose(search, &header);
+    const char *header, *url = compose(search, &header);
     const struct memories_http_response *response;
-    if (!url)
-        return is_switched_off() ? MEMORIES_OK : plugin_no_memory(call);
     const char *const headers[] = { header, NULL };
-    int32_t code = ask(call, url, headers, &response);
+    int32_t code = url_fetch(call, "GET", url, headers, NULL, TIMEOUT_MS, &response);
     if (!code && response->status == 401 && is_arc())
         code = answer_arc(call, url, &response);
     if (code || !response->status)
@@ -155,8 +140,9 @@ int32_t azure_credentials_from_managed_identity(const struct azure_search *searc
     const char *token = response->status == 200 ? json_get_string(document, "access_token") : NULL;
     if (!token)
         return json_get_string(document, "error") ? refuse(call, response, document) : MEMORIES_OK;
+    int64_t expires_s = json_object_get_int64(json_get(document, "expires_on")); /* also from a text */
     *found = (struct access_token){ .text = plugin_format(call, "%s", token),
-                                    .expires_ms = end_of(document),
+                                    .expires_ms = expires_s * 1000,
                                     .source = "the machine's managed identity",
                                     .principal = plugin_copy(call, json_get_string(document, "client_id")) };
     return found->text ? MEMORIES_OK : plugin_no_memory(call);

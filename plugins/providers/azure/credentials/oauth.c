@@ -61,17 +61,12 @@ static int32_t refuse(struct memories_call *call, const char *url, const char *w
                       const struct memories_http_response *response, json_object *document)
 {
     const char *name = json_get_string(document, "error"), *text = json_get_string(document, "error_description");
-    struct memories_error_detail error = { .size = sizeof error, .http_status = response->status, .where = where };
-    error.message = plugin_format(call, "%s gave no access token", url);
-    if (!response->status) {
-        error.code = response->error_code;
-        error.cause = response->error;
-    } else if (response->status == 429 || response->status >= 500 || response->status < 300) {
+    struct memories_error_detail error =
+        url_refusal(call, response, where, plugin_format(call, "%s gave no access token", url));
+    if (response->status == 429 || response->status >= 500 || (response->status && response->status < 300)) {
         error.code = response->status == 429 ? MEMORIES_THROTTLED : MEMORIES_TRANSIENT;
         error.retry_after_ms = header_retry_after_ms(response);
-        error.cause = plugin_format(call, "HTTP status %d", response->status);
-    } else {
-        error.code = MEMORIES_DENIED;
+    } else if (response->status) {
         /* Only the first line is used; the others have ids and times. */
         error.cause = text ? plugin_format(call, "%.*s", (int)strcspn(text, "\r\n"), text)
                            : plugin_format(call, "%s, HTTP status %d", name ? name : "no reason", response->status);
@@ -83,13 +78,11 @@ static int32_t refuse(struct memories_call *call, const char *url, const char *w
 /* NULL: no memory. */
 static const char *write_form(const struct azure_search *search, const struct azure_application *application)
 {
-    const char *scope = azure_oauth_scope(search);
-    const char *form = scope ? url_query(search->call, "", "grant_type", "client_credentials", "client_id",
-                                         application->client, "scope", scope, NULL)
-                             : NULL;
-    if (form && application->secret)
+    const char *form = url_query(search->call, "", "grant_type", "client_credentials", "client_id", application->client,
+                                 "scope", azure_oauth_scope(search), NULL);
+    if (application->secret)
         form = url_query(search->call, form, "client_secret", application->secret, NULL);
-    else if (form)
+    else
         form = url_query(search->call, form, "client_assertion_type", ASSERTION_TYPE, "client_assertion",
                          application->assertion, NULL);
     return form ? form + 1 : NULL; /* without the question mark */
@@ -105,10 +98,7 @@ int32_t azure_oauth_exchange(const struct azure_search *search, const struct azu
     const char *form = url ? write_form(search, application) : NULL;
     if (!form)
         return url ? plugin_no_memory(call) : MEMORIES_INVALID; /* the second has been reported */
-    const struct memories_http_request request = {
-        .timeout_ms = TIMEOUT_MS, .method = "POST", .url = url, .headers = headers, .body = form
-    };
-    int32_t code = url_fetch(call, request, &response);
+    int32_t code = url_fetch(call, "POST", url, headers, form, TIMEOUT_MS, &response);
     if (code)
         return code;
     AUTO_JSON json_object *document = response->status ? json_tokener_parse(response->body) : NULL;

@@ -62,21 +62,6 @@ const char *azure_option(const struct azure_settings *settings, const char *sect
     return value && *value ? value : NULL;
 }
 
-struct setting azure_variable(const char *name)
-{
-    /* The whole names, so that messages can point to them. */
-    static const char *const variables[][3] = {
-        { "AZURE_SUBSCRIPTION_ID", "ARM_SUBSCRIPTION_ID", NULL },
-        { "AZURE_ENVIRONMENT", "ARM_ENVIRONMENT", NULL },
-        { "AZURE_TENANT_ID", "ARM_TENANT_ID", NULL },
-        { "AZURE_CLIENT_ID", "ARM_CLIENT_ID", NULL },
-    };
-    for (size_t i = 0; i < ARRAY_COUNT(variables); i++)
-        if (!strcmp(variables[i][0] + strlen("AZURE_"), name))
-            return setting_find(variables[i]);
-    return (struct setting){ 0 };
-}
-
 json_object *azure_settings_login(const struct azure_settings *settings, const char *cloud)
 {
     json_each(json_get_array(settings->logins, "subscriptions"), one) {
@@ -89,7 +74,7 @@ json_object *azure_settings_login(const struct azure_settings *settings, const c
 
 struct setting azure_settings_subscription(const struct azure_settings *settings, const char *cloud)
 {
-    struct setting value = azure_variable("SUBSCRIPTION_ID");
+    struct setting value = AZURE_VARIABLE("SUBSCRIPTION_ID");
     if (!value.text)
         value = (struct setting){ json_get_string(azure_settings_login(settings, cloud), "id"), "az's login" };
     return value;

@@ -26,7 +26,7 @@ void azure_settings_clear(struct azure_settings *settings);
 const char *azure_option(const struct azure_settings *settings, const char *section, const char *name);
 
 /* The variable AZURE_NAME, as Microsoft's libraries have it, else ARM_NAME, as Terraform has it. */
-struct setting azure_variable(const char *name);
+#define AZURE_VARIABLE(name) setting_find((const char *const[]){ "AZURE_" name, "ARM_" name, NULL })
 
 /* The environment's subscription, else the one that az uses in this cloud ("AzureCloud"). */
 struct setting azure_settings_subscription(const struct azure_settings *settings, const char *cloud);

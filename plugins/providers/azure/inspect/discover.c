@@ -44,17 +44,13 @@ static const char *resources_path(struct memories_call *call, const char *scope,
                                   const char *filter)
 {
     const char *path = plugin_format(call, "%s/%s", scope, collection);
-    return !path    ? NULL
-           : filter ? url_query(call, path, "api-version", RESOURCES_VERSION, "$filter", filter, NULL)
-                    : url_query(call, path, "api-version", RESOURCES_VERSION, NULL);
+    return filter ? url_query(call, path, "api-version", RESOURCES_VERSION, "$filter", filter, NULL)
+                  : url_query(call, path, "api-version", RESOURCES_VERSION, NULL);
 }
 
 /* Reads lists, and adds to `found` the objects with tags of the deployment, or of any deployment. */
 static int32_t read_lists(struct discovery *discovery, struct rest_list *lists, size_t count, json_object *found)
 {
-    for (size_t i = 0; i < count; i++)
-        if (!lists[i].request.path)
-            return plugin_no_memory(discovery->call);
     int32_t code = azure_collect(&provider_of(discovery)->client, discovery->call, lists, count);
     for (size_t i = 0; !code && i < count; i++) {
         if (lists[i].error.code && lists[i].reason != REASON_NOT_FOUND)
@@ -201,10 +197,7 @@ static void add_subnets(struct discovery *discovery, const struct view *view)
 /* NULL: the deployment has created no subnet of this name. */
 static const char *subnet_key(const struct discovery *discovery, const char *name)
 {
-    json_each(json_get_array(discovery->choices, "subnets"), subnet)
-        if (is_same_id(json_get_string(subnet, "name"), name))
-            return json_get_string(subnet, "key");
-    return NULL;
+    return json_get_string(id_find(json_get_array(discovery->choices, "subnets"), "name", name), "key");
 }
 
 /* An interface with tags was created before its machine, and has a fixed private address. Any other was created with
@@ -319,8 +312,7 @@ static int32_t find_secrets(struct discovery *discovery, const struct kind *kind
                                           .path = url_query(discovery->call, json_get_string(seen, "id"), "api-version",
                                                             kind->version, "$expand", "userData", NULL) };
     AUTO_REPLY struct rest_reply reply = { 0 };
-    int32_t code = request.path ? azure_send(&provider_of(discovery)->client, discovery->call, &request, 1, &reply)
-                                : plugin_no_memory(discovery->call);
+    int32_t code = azure_send(&provider_of(discovery)->client, discovery->call, &request, 1, &reply);
     const char *data = json_get_string(json_get_object(reply.document, "properties"), "userData");
     if (!code && reply.error.code)
         code = plugin_host->fail(discovery->call, &reply.error);

@@ -43,9 +43,7 @@ static void check_mfa(struct doctor *doctor, const struct azure_cloud *cloud, co
 static int32_t check_identity(struct doctor *doctor, struct azure_client *client, const struct azure_cloud *cloud,
                               struct access_token *identity)
 {
-    const char *token = NULL;
-    int32_t code = FIRST_FAILURE(azure_client_identity(client, doctor->call, identity),
-                                 azure_client_token(client, doctor->call, AZURE_MANAGEMENT, NULL, &token));
+    int32_t code = azure_client_token(client, doctor->call, AZURE_MANAGEMENT, NULL, identity);
     if (code)
         return code;
     const char *who = identity->principal ? identity->principal : "the token does not tell whose it is";
@@ -53,22 +51,17 @@ static int32_t check_identity(struct doctor *doctor, struct azure_client *client
         identity->tenant ? plugin_format(doctor->call, "%s, of the tenant %s", who, identity->tenant) : who;
     doctor_add(doctor, "credentials", "ok", plugin_format(doctor->call, "of %s", identity->source), NULL);
     doctor_add(doctor, "identity", "ok", where, NULL);
-    check_mfa(doctor, cloud, token);
+    check_mfa(doctor, cloud, identity->text);
     return doctor_tell(doctor);
 }
 
 /* ---- The slot ---- */
 
-struct examination {
-    struct azure_client *client;
-    json_object *config;
-};
-
-static int32_t examine(struct doctor *doctor, void *context)
+static int32_t examine(struct doctor *doctor, void *instance)
 {
-    const struct examination *examination = context;
-    struct azure_client *client = examination->client;
-    json_object *config = examination->config;
+    struct azure *azure = instance;
+    struct azure_client *client = &azure->client;
+    json_object *config = azure->cloud.config;
     const struct azure_settings *settings = azure_client_settings(client, doctor->call);
     struct azure_cloud cloud;
     struct access_token identity;
@@ -94,7 +87,7 @@ static int32_t examine(struct doctor *doctor, void *context)
                          region ? quotas_examine(doctor, client, subscription, region) : 0, doctor_tell(doctor));
 }
 
-int32_t azure_doctor(struct azure_client *client, json_object *config, struct memories_call *call, const char *request)
+int32_t azure_doctor(void *instance, struct memories_call *call, const char *request)
 {
-    return doctor_run(call, request, examine, &(struct examination){ client, config });
+    return doctor_run(call, request, examine, instance);
 }

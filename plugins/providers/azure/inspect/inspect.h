@@ -3,14 +3,14 @@
 #define AZURE_INSPECT_H
 
 #include "plugins/common/cloud/inspect/follow.h"
-#include "plugins/providers/azure/api/client.h"
+#include "plugins/providers/azure/azure.h"
 #include "sdk/kit/doctor.h"
 
 /* ---- doctor.c: whether the provider can work from this machine: its identity, and its rights in the
  * subscription ---- */
 
-/* The slot `doctor`. config: that of the deployment, for its region and its resource group; or NULL. */
-int32_t azure_doctor(struct azure_client *client, json_object *config, struct memories_call *call, const char *request);
+/* The slot `doctor`. */
+int32_t azure_doctor(void *instance, struct memories_call *call, const char *request);
 
 /* access.c: the subscription's state, which resource providers are not registered in it, and which actions are missing
  * of those that a role for memories has (docs/providers/azure-role.json). group: the resource group in which they are
@@ -29,12 +29,12 @@ bool azure_permissions_allow(json_object *granted, const char *action);
  * Syslog of the deployment's workspace, with the facility AZURE_LOG_FACILITY and the name of the service. */
 
 /* The slot `metrics`. It uses these outputs of a node: "id", "vm_size", and "subscription" and "region" of "home". */
-int32_t azure_metrics(struct azure_client *client, struct memories_call *call, const char *request);
+int32_t azure_metrics(void *instance, struct memories_call *call, const char *request);
 
 /* The slot `logs`. The workspace is the resource of this type; queries need its output "customer_id". */
 #define AZURE_WORKSPACE "azure.workspace"
 #define AZURE_LOG_FACILITY "local6"
-int32_t azure_logs(struct azure_client *client, struct memories_call *call, const char *request);
+int32_t azure_logs(void *instance, struct memories_call *call, const char *request);
 
 /* The configuration of rsyslog on a node, for /etc/rsyslog.d. With it rsyslog reads the logs of the services
  * ([{"name"}], of the bootstrap) and hands them to the agent, but does not write them to the system's log. NULL: no

@@ -23,9 +23,8 @@ static int32_t read_blob(struct memories_call *call, const char *url, struct con
 {
     if (!url_read(url).is_https && !url_is_loopback(url))
         return plugin_fail(call, MEMORIES_FAILED, NULL, NULL, "Azure's URL of the serial log is not one of HTTPS");
-    const struct memories_http_request request = { .method = "GET", .url = url };
     const struct memories_http_response *response;
-    int32_t code = url_fetch(call, request, &response);
+    int32_t code = url_fetch(call, "GET", url, NULL, NULL, 0, &response);
     if (code || response->status == 404) /* nothing is written yet */
         return code;
     if (response->status == 200)
@@ -167,20 +166,9 @@ static bool read_event(void *context, json_object *event, struct follow_line *li
     return line->node && line->log && line->text;
 }
 
-static void find_places(struct reading *reading, json_object *resources, const char *wanted)
+int32_t azure_logs(void *instance, struct memories_call *call, const char *request)
 {
-    json_each(resources, resource) {
-        json_object *outputs = json_get_object(resource, "outputs");
-        const char *type = json_get_string(resource, "type"), *node = json_get_string(resource, "node");
-        if (type && !strcmp(type, AZURE_WORKSPACE))
-            reading->workspace = json_get_string(outputs, "customer_id");
-        if (wanted && node && !strcmp(wanted, node))
-            reading->machine = json_get_string(outputs, "id");
-    }
-}
-
-int32_t azure_logs(struct azure_client *client, struct memories_call *call, const char *request)
-{
+    struct azure_client *client = &((struct azure *)instance)->client;
     AUTO_JSON json_object *document = plugin_parse(call, request, "request of logs");
     if (!document)
         return MEMORIES_INTERNAL;
@@ -193,7 +181,9 @@ int32_t azure_logs(struct azure_client *client, struct memories_call *call, cons
     const char *node = json_get_string(document, "node");
     if (!nodes)
         return plugin_no_memory(call);
-    find_places(&reading, resources, node);
+    reading.workspace =
+        json_get_string(json_get(json_find(resources, "type", AZURE_WORKSPACE), "outputs"), "customer_id");
+    reading.machine = json_get_string(json_get(json_find(resources, "node", node), "outputs"), "id");
     if (!reading.workspace)
         return follow_refuse_uncollected(call, "log_analytics");
     if (node && !reading.machine)

@@ -239,7 +239,7 @@ static int32_t inquire(struct series *series, json_object *resources, void *clie
     return nodes && sizes ? ask(&inquiry) : plugin_no_memory(series->call);
 }
 
-int32_t azure_metrics(struct azure_client *client, struct memories_call *call, const char *request)
+int32_t azure_metrics(void *instance, struct memories_call *call, const char *request)
 {
-    return series_run(call, request, inquire, client);
+    return series_run(call, request, inquire, &((struct azure *)instance)->client);
 }

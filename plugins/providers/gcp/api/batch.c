@@ -161,22 +161,13 @@ static int32_t exchange(struct memories_call *call, const struct gcp_setting *se
     const char *body = compose_parts(call, requests, count);
     struct rest_message message = { 0 };
     struct memories_http_response *responses = plugin_allocate(call, count * sizeof *responses);
-    const struct memories_http_request *list[] = { &message.http };
     const struct memories_http_response *whole = NULL;
     gcp_api.authorize(&message, call, setting, &requests[0]);
     rest_add_header(&message, "Content-Type: multipart/mixed; boundary=" BOUNDARY);
-    message.http = (struct memories_http_request){
-        .size = sizeof message.http,
-        .timeout_ms = BATCH_TIMEOUT_MS,
-        .method = "POST",
-        .url = api ? plugin_format(call, "%.*s" BATCHES, (int)(api - base), base) : NULL,
-        .headers = message.headers,
-        .body = body,
-        .body_bytes = body ? (uint32_t)strlen(body) : 0,
-    };
-    if (message.failed || !responses || !body || !message.http.url)
+    const char *url = api ? plugin_format(call, "%.*s" BATCHES, (int)(api - base), base) : NULL;
+    if (message.failed || !responses || !body)
         return plugin_no_memory(call);
-    int32_t code = plugin_http(call, list, 1, &whole);
+    int32_t code = url_fetch(call, "POST", url, message.headers, body, BATCH_TIMEOUT_MS, &whole);
     bool is_whole = !code && whole->status >= 200 && whole->status < 300;
     if (is_whole)
         read_parts(call, whole, responses, count);
@@ -185,8 +176,7 @@ static int32_t exchange(struct memories_call *call, const struct gcp_setting *se
     if (!code && (is_whole ? !has_any_answer(responses, count) : whole->status == 400 || whole->status == 404))
         return rest_exchange(call, &gcp_api, setting, requests, count, replies);
     for (size_t i = 0; !code && i < count; i++)
-        rest_read(call, &gcp_api, setting, &requests[i], message.http.url, is_whole ? &responses[i] : whole,
-                  &replies[i]);
+        rest_read(call, &gcp_api, setting, &requests[i], url, is_whole ? &responses[i] : whole, &replies[i]);
     return code;
 }
 

@@ -43,13 +43,6 @@ int32_t gcp_client_token(struct gcp_client *client, struct memories_call *call, 
     return code ? code : token_copy(&client->token, call, identity);
 }
 
-int32_t gcp_client_identity(struct gcp_client *client, struct memories_call *call, struct access_token *identity)
-{
-    int32_t code = gcp_client_token(client, call, NULL, identity);
-    identity->text = NULL;
-    return code;
-}
-
 /* The id of a project whose number alone is known, as with external accounts; NULL: Google does not tell it. */
 static const char *find_project_id(struct gcp_client *client, struct memories_call *call, const char *number)
 {
@@ -80,7 +73,7 @@ const char *gcp_project(struct gcp_client *client, struct memories_call *call, c
     *source = value.source;
     if (value.text)
         return value.text;
-    if (gcp_client_identity(client, call, &identity))
+    if (gcp_client_token(client, call, NULL, &identity))
         return NULL;
     *source = identity.source;
     if (identity.project && !identity.project[strspn(identity.project, "0123456789")])
@@ -168,13 +161,10 @@ static int ask_for_page(struct memories_call *call, const struct rest_list *list
                         struct rest_request *request)
 {
     if (!request->body) {
-        const char *first = first_path(call, list);
-        request->path = first ? url_query(call, first, "pageToken", token, NULL) : NULL;
+        request->path = url_query(call, first_path(call, list), "pageToken", token, NULL);
         return request->path ? 0 : MEMORIES_NO_MEMORY;
     }
-    json_object_put(STEAL(request->body));
-    if (json_object_deep_copy(list->request.body, &request->body, NULL))
-        return MEMORIES_NO_MEMORY;
+    json_replace(&request->body, json_copy(list->request.body));
     return json_set_string(request->body, "pageToken", token);
 }
 

@@ -24,10 +24,8 @@ void gcp_client_clear(struct gcp_client *client);
 /* The settings, read at the first call. NULL: reported. They stay the same for the life of the client. */
 const struct gcp_settings *gcp_client_settings(struct gcp_client *client, struct memories_call *call);
 
-/* Tells whose credentials are used, without the token's `text`. Failures are reported. */
-int32_t gcp_client_identity(struct gcp_client *client, struct memories_call *call, struct access_token *identity);
-/* The same with it. refused: a token that Google has refused, which is replaced unless another thread has done that; or
- * NULL. */
+/* The access token, and whose it is. refused: a token that Google has refused, which is replaced unless another thread
+ * has done that; or NULL. Failures are reported. */
 int32_t gcp_client_token(struct gcp_client *client, struct memories_call *call, const char *refused,
                          struct access_token *identity);
 

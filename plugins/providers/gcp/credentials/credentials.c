@@ -47,44 +47,38 @@ static int32_t from_token_file(const struct credential_search *search, struct ac
 
 /* ---- Files of credentials ---- */
 
-static int32_t read_document(const struct credential_search *search, const char *text, struct access_token *found)
+/* A file that no setting names may be missing. */
+static int32_t from_file(const struct credential_search *search, struct setting path, struct access_token *found)
 {
+    const struct credential_search here = { .call = search->call, .settings = search->settings, .where = path.text };
+    AUTO_FREE char *text = NULL;
+    int number = file_read(path.text, &text);
+    if (!path.source && (number == ENOENT || number == ENOTDIR))
+        return MEMORIES_OK;
+    if (number)
+        return setting_fail_file(search->call, number, "the credentials in", path);
     AUTO_JSON json_object *document = json_tokener_parse(text);
-    return json_object_is_type(document, json_type_object)
-               ? credentials_from_document(search, document, found)
-               : plugin_fail(search->call, MEMORIES_DENIED, search->where, "get the file again from where it came from",
-                             "%s is not a file of Google credentials: it is no JSON object", search->where);
+    if (json_object_is_type(document, json_type_object))
+        return credentials_from_document(&here, document, found);
+    return plugin_fail(search->call, MEMORIES_DENIED, path.text, "get the file again from where it came from",
+                       "%s is not a file of Google credentials: it is no JSON object", path.text);
 }
 
 static int32_t from_named_file(const struct credential_search *search, struct access_token *found)
 {
     const char *path = text_of_variable("GOOGLE_APPLICATION_CREDENTIALS"), *name = "GOOGLE_APPLICATION_CREDENTIALS";
-    struct credential_search here = *search;
-    AUTO_FREE char *text = NULL;
     if (!path) {
         path = gcp_setting(search->settings, "auth", "credential_file_override");
         name = text_of_variable(OVERRIDE) ? OVERRIDE : "gcloud's auth/credential_file_override";
     }
-    if (!path)
-        return MEMORIES_OK;
-    here.where = path;
-    int number = file_read(path, &text);
-    return number ? setting_fail_file(search->call, number, "the credentials in", (struct setting){ path, name })
-                  : read_document(&here, text, found);
+    return path ? from_file(search, (struct setting){ path, name }, found) : MEMORIES_OK;
 }
 
 static int32_t from_default_file(const struct credential_search *search, struct access_token *found)
 {
-    struct credential_search here = *search;
-    here.where = plugin_format(search->call, "%s/application_default_credentials.json", search->settings->directory);
-    AUTO_FREE char *text = NULL;
-    if (!here.where)
-        return plugin_no_memory(search->call);
-    int number = file_read(here.where, &text);
-    if (number == ENOENT || number == ENOTDIR)
-        return MEMORIES_OK;
-    return number ? setting_fail_file(search->call, number, "the credentials in", (struct setting){ here.where, NULL })
-                  : read_document(&here, text, found);
+    const char *path =
+        plugin_format(search->call, "%s/application_default_credentials.json", search->settings->directory);
+    return path ? from_file(search, (struct setting){ path, NULL }, found) : plugin_no_memory(search->call);
 }
 
 /* ---- All of them ---- */

@@ -39,8 +39,7 @@ static int32_t exchange(const struct credential_search *search, json_object *doc
     oauth_form_add(&form, "options", options_of(search, document, &failed));
     const struct oauth_request request = {
         .url = url,
-        .authorization = oauth_basic(search->call, json_get_string(document, "client_id"),
-                                     json_get_string(document, "client_secret"), &failed),
+        .client = document,
         .form = buffer_text(&form),
         .where = search->where,
         .hint = "the identity pool has to accept this token: look at its provider's issuer, audience and condition",

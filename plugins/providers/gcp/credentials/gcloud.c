@@ -1,4 +1,5 @@
 /* gcloud.c - the token of the account that gcloud itself works with (gcloud auth login) */
+#include "common/base/child.h"
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/common/cloud/api/formats.h"
@@ -20,7 +21,7 @@ int32_t credentials_from_gcloud(const struct credential_search *search, struct a
                                  .name = "gcloud config config-helper",
                                  .where = "gcloud",
                                  .timeout_ms = TIMEOUT_MS };
-    if (!account || !command_is_installed(search->call, "gcloud"))
+    if (!account || !text_of_variable("PATH") || !child_is_found("gcloud"))
         return MEMORIES_OK;
     int32_t code = command_run(search->call, &run, &output);
     if (code)

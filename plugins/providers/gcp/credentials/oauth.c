@@ -23,15 +23,13 @@ void oauth_form_add(struct buffer *form, const char *name, const char *value)
     buffer_add_encoded(form, value, strlen(value), "");
 }
 
-const char *oauth_basic(struct memories_call *call, const char *id, const char *secret, bool *failed)
+/* "Basic …"; NULL if the document names no client. */
+static const char *basic_authorization(struct memories_call *call, json_object *client)
 {
-    if (!id)
-        return NULL;
-    const char *pair = plugin_format(call, "%s:%s", id, secret ? secret : "");
+    const char *id = json_get_string(client, "client_id");
+    const char *pair = id ? plugin_format(call, "%s:%s", id, json_get_string_or(client, "client_secret", "")) : NULL;
     const char *encoded = pair ? plugin_base64(call, pair, strlen(pair), 0) : NULL;
-    const char *basic = encoded ? plugin_format(call, "Basic %s", encoded) : NULL;
-    *failed |= !basic;
-    return basic;
+    return encoded ? plugin_format(call, "Basic %s", encoded) : NULL;
 }
 
 static int32_t post(struct memories_call *call, const char *url, const char *type, const char *authorization,
@@ -39,12 +37,7 @@ static int32_t post(struct memories_call *call, const char *url, const char *typ
 {
     const char *header = authorization ? plugin_format(call, "Authorization: %s", authorization) : NULL;
     const char *const headers[] = { type, header, NULL };
-    if (!url || !body || (authorization && !header))
-        return plugin_no_memory(call);
-    const struct memories_http_request request = {
-        .timeout_ms = TIMEOUT_MS, .method = "POST", .url = url, .headers = headers, .body = body
-    };
-    return url_fetch(call, request, response);
+    return !body ? plugin_no_memory(call) : url_fetch(call, "POST", url, headers, body, TIMEOUT_MS, response);
 }
 
 /* Reports why there is no token: what the transport, or the endpoint, said. */
@@ -74,8 +67,8 @@ int32_t oauth_exchange(struct memories_call *call, const struct oauth_request *r
                        struct access_token *found)
 {
     const struct memories_http_response *response;
-    int32_t code = post(call, request->url, "Content-Type: application/x-www-form-urlencoded", request->authorization,
-                        request->form, &response);
+    int32_t code = post(call, request->url, "Content-Type: application/x-www-form-urlencoded",
+                        basic_authorization(call, request->client), request->form, &response);
     if (code)
         return code;
     AUTO_JSON json_object *document = response->status ? json_tokener_parse(response->body) : NULL;
@@ -118,9 +111,8 @@ int32_t oauth_impersonate(struct memories_call *call, const char *url, json_obje
 {
     const struct memories_http_response *response;
     const char *bearer = plugin_format(call, "Bearer %s", found->text);
-    int32_t code = bearer ? post(call, url, "Content-Type: application/json", bearer,
-                                 impersonation_body(call, delegates, lifetime_s), &response)
-                          : plugin_no_memory(call);
+    int32_t code = post(call, url, "Content-Type: application/json", bearer,
+                        impersonation_body(call, delegates, lifetime_s), &response);
     if (code)
         return code;
     AUTO_JSON json_object *document = response->status ? json_tokener_parse(response->body) : NULL;

@@ -45,15 +45,12 @@ static int32_t make_jwt(const struct credential_search *search, json_object *doc
 static int32_t make_assertion(const struct credential_search *search, json_object *document, const char *audience,
                               int64_t clock_offset_ms, const char **jwt)
 {
-    const char *email = credential_member(search, document, "client_email");
+    const char *email = json_get_string(document, "client_email");
     int64_t now_s = (plugin_host->now_ms(search->call) + clock_offset_ms) / 1000;
-    AUTO_JSON json_object *claims = json_object_new_object();
-    if (!email)
-        return MEMORIES_DENIED; /* reported */
-    int failed = json_set_string(claims, "iss", email) | json_set_string(claims, "scope", GCP_SCOPE) |
-                 json_set_int(claims, "iat", now_s) | json_set_int(claims, "exp", now_s + LIFETIME_S) |
-                 json_set_string(claims, audience ? "aud" : "sub", audience ? audience : email);
-    return failed ? plugin_no_memory(search->call) : make_jwt(search, document, claims, jwt);
+    AUTO_JSON json_object *claims = json_build(JSON_TEXT("iss", email), JSON_TEXT("scope", GCP_SCOPE),
+                                               JSON_INT("iat", now_s), JSON_INT("exp", now_s + LIFETIME_S),
+                                               JSON_TEXT(audience ? "aud" : "sub", audience ? audience : email));
+    return !claims ? plugin_no_memory(search->call) : make_jwt(search, document, claims, jwt);
 }
 
 /* ---- Tokens ---- */

@@ -66,11 +66,11 @@ int32_t credential_wrong_url(const struct credential_search *search, const char 
 void oauth_form_add(struct buffer *form, const char *name, const char *value);
 
 struct oauth_request {
-    const char *url;           /* checked by the caller: secrets go there */
-    const char *authorization; /* header's value; NULL: none */
-    const char *form;          /* NULL after a failed allocation, which is reported */
-    const char *where;         /* for messages: the file that has the credentials */
-    const char *hint;          /* what helps when they are refused */
+    const char *url;     /* checked by the caller: secrets go there */
+    json_object *client; /* a document whose client_id and client_secret, if it has them, go into a header; or NULL */
+    const char *form;    /* NULL after a failed allocation, which is reported */
+    const char *where;   /* for messages: the file that has the credentials */
+    const char *hint;    /* what helps when they are refused */
 };
 
 /* Takes {"access_token", "expires_in"} into found->text and expires_ms. Failures are reported. *clock_offset_ms (may be
@@ -83,9 +83,6 @@ int32_t oauth_exchange(struct memories_call *call, const struct oauth_request *r
  * …:generateAccessToken; delegates: [name], or NULL; lifetime_s 0: an hour. */
 int32_t oauth_impersonate(struct memories_call *call, const char *url, json_object *delegates, int64_t lifetime_s,
                           const char *where, struct access_token *found);
-
-/* "Basic …" for the client of an OAuth application; NULL without an id, or without memory (*failed). */
-const char *oauth_basic(struct memories_call *call, const char *id, const char *secret, bool *failed);
 
 /* "https://…/serviceAccounts/a@p.iam.gserviceaccount.com:generateAccessToken" -> "a@p.iam.gserviceaccount.com" */
 const char *oauth_impersonated(struct memories_call *call, const char *url);

@@ -22,14 +22,11 @@ static int32_t ask(const struct credential_search *search, const char *method, c
 {
     const char *const headers[] = { header, NULL };
     const struct memories_http_response *response;
-    const struct memories_http_request request = {
-        .timeout_ms = TIMEOUT_MS, .method = method, .url = url, .headers = headers
-    };
     if (!url)
         return plugin_no_memory(search->call);
     if (!gcp_url_is_metadata(url))
         return credential_wrong_url(search, "credential_source", url, "http://169.254.169.254/…");
-    int32_t code = url_fetch(search->call, request, &response);
+    int32_t code = url_fetch(search->call, method, url, headers, NULL, TIMEOUT_MS, &response);
     if (code)
         return code;
     if (response->status != 200)
@@ -38,7 +35,7 @@ static int32_t ask(const struct credential_search *search, const char *method, c
                            "%s tells nothing about an AWS instance: %s", url,
                            response->status ? plugin_format(search->call, "HTTP status %d", response->status)
                                             : response->error);
-    *text = plugin_format(search->call, "%s", response->body);
+    *text = plugin_copy(search->call, response->body);
     return *text ? MEMORIES_OK : plugin_no_memory(search->call);
 }
 

@@ -67,22 +67,12 @@ static int32_t from_url(const struct credential_search *search, json_object *sou
     if (strncmp(url, "https://", 8) != 0 && !gcp_url_is_metadata(url))
         return credential_wrong_url(search, "credential_source.url", url,
                                     "https://…, or a metadata server of this machine");
-    const struct memories_http_request request = {
-        .timeout_ms = URL_TIMEOUT_MS, .method = "GET", .url = url, .headers = headers
-    };
-    int32_t code = FIRST_FAILURE(headers_of(search, source, headers), url_fetch(search->call, request, &response));
+    int32_t code = FIRST_FAILURE(headers_of(search, source, headers),
+                                 url_fetch(search->call, "GET", url, headers, NULL, URL_TIMEOUT_MS, &response));
     if (code || response->status == 200)
         return code ? code : take(search, source, response->body, url, subject);
-    struct memories_error_detail error = {
-        .size = sizeof error,
-        .code = !response->status         ? response->error_code
-                : response->status >= 500 ? MEMORIES_TRANSIENT
-                                          : MEMORIES_DENIED,
-        .http_status = response->status,
-        .where = search->where,
-        .message = plugin_format(search->call, "%s gave no token", url),
-        .cause = response->status ? plugin_format(search->call, "HTTP status %d", response->status) : response->error,
-    };
+    struct memories_error_detail error =
+        url_refusal(search->call, response, search->where, plugin_format(search->call, "%s gave no token", url));
     return error.message ? plugin_host->fail(search->call, &error) : plugin_no_memory(search->call);
 }
 

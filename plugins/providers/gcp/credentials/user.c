@@ -7,6 +7,14 @@
 
 #define LOGIN_HINT "log in again: gcloud auth application-default login"
 
+static int32_t refresh(const struct credential_search *search, const char *url, json_object *client,
+                       struct buffer *form, struct access_token *found)
+{
+    const struct oauth_request request = { url, client, buffer_text(form), search->where, LOGIN_HINT };
+    found->source = plugin_format(search->call, "the user's login in %s", search->where);
+    return oauth_exchange(search->call, &request, NULL, found);
+}
+
 /* A refresh token is as good as a password: it goes to Google's own endpoint, or where gcloud's configuration says. */
 int32_t credentials_from_user(const struct credential_search *search, json_object *document, struct access_token *found)
 {
@@ -24,12 +32,7 @@ int32_t credentials_from_user(const struct credential_search *search, json_objec
     oauth_form_add(&form, "client_id", id);
     oauth_form_add(&form, "client_secret", secret);
     oauth_form_add(&form, "refresh_token", refresh_token);
-    const struct oauth_request request = {
-        .url = url, .form = buffer_text(&form), .where = search->where, .hint = LOGIN_HINT
-    };
-    int32_t code = oauth_exchange(search->call, &request, NULL, found);
-    found->source = plugin_format(search->call, "the user's login in %s", search->where);
-    return code || found->source ? code : plugin_no_memory(search->call);
+    return refresh(search, url, NULL, &form, found);
 }
 
 /* Somebody of a workforce pool: the account is of another identity provider. */
@@ -38,7 +41,6 @@ int32_t credentials_from_external_user(const struct credential_search *search, j
 {
     const char *url = credential_member(search, document, "token_url");
     const char *refresh_token = url ? credential_member(search, document, "refresh_token") : NULL;
-    bool failed = false;
     struct buffer form = plugin_buffer(search->call);
     if (!refresh_token)
         return MEMORIES_DENIED; /* reported */
@@ -46,15 +48,5 @@ int32_t credentials_from_external_user(const struct credential_search *search, j
         return credential_wrong_url(search, "token_url", url, "https://sts.googleapis.com/v1/oauthtoken");
     oauth_form_add(&form, "grant_type", "refresh_token");
     oauth_form_add(&form, "refresh_token", refresh_token);
-    const struct oauth_request request = {
-        .url = url,
-        .authorization = oauth_basic(search->call, json_get_string(document, "client_id"),
-                                     json_get_string(document, "client_secret"), &failed),
-        .form = buffer_text(&form),
-        .where = search->where,
-        .hint = LOGIN_HINT,
-    };
-    int32_t code = failed ? plugin_no_memory(search->call) : oauth_exchange(search->call, &request, NULL, found);
-    found->source = plugin_format(search->call, "the user's login in %s", search->where);
-    return code || found->source ? code : plugin_no_memory(search->call);
+    return refresh(search, url, document, &form, found);
 }

@@ -80,9 +80,8 @@ static void add_node_choice(struct discovery *discovery, json_object *subnets, j
     json_object *node = json_set_new_object(json_get_object(discovery->choices, "nodes"), key + strlen(NODE_PREFIX));
     json_object *interface = json_at(json_get_array(seen, "networkInterfaces"), 0);
     const char *subnet = link_name(json_get_string(interface, "subnetwork"));
-    for (size_t i = 0; subnet && i < json_count(subnets); i++)
-        if (!strcmp(json_get_string(json_at(subnets, i), "name"), subnet))
-            discovery->failed |= json_set_string(node, "subnet", json_get_string(json_at(subnets, i), "key"));
+    discovery->failed |=
+        json_set_optional_string(node, "subnet", json_get_string(json_find(subnets, "name", subnet), "key"));
     discovery->failed |= json_set_string(node, "present", json_get_string(interface, "networkIP")) |
                          json_set_string(node, "zone", link_name(json_get_string(seen, "zone"))) |
                          json_set_string(node, "machine_type", link_name(json_get_string(seen, "machineType"))) |

@@ -46,14 +46,13 @@ static const char *ask_principal(struct gcp_client *client, struct memories_call
     const struct rest_request request = { .service = GCP_USER, .method = "GET", .path = "userinfo" };
     AUTO_REPLY struct rest_reply reply = { 0 };
     const char *email = gcp_send(client, call, &request, 1, &reply) ? NULL : json_get_string(reply.document, "email");
-    email = plugin_copy(call, email);
-    return email;
+    return plugin_copy(call, email);
 }
 
 static int32_t check_identity(struct doctor *doctor, struct gcp_client *client, const char **principal)
 {
     struct access_token identity;
-    int32_t code = gcp_client_identity(client, doctor->call, &identity);
+    int32_t code = gcp_client_token(client, doctor->call, NULL, &identity);
     if (code)
         return code;
     doctor_add(doctor, "credentials", "ok", plugin_format(doctor->call, "of %s", identity.source), NULL);
@@ -67,16 +66,11 @@ static int32_t check_identity(struct doctor *doctor, struct gcp_client *client, 
 
 /* ---- The slot ---- */
 
-struct examination {
-    struct gcp_client *client;
-    json_object *config;
-};
-
-static int32_t examine(struct doctor *doctor, void *context)
+static int32_t examine(struct doctor *doctor, void *instance)
 {
-    const struct examination *examination = context;
-    struct gcp_client *client = examination->client;
-    json_object *config = examination->config;
+    struct gcp *gcp = instance;
+    struct gcp_client *client = &gcp->client;
+    json_object *config = gcp->cloud.config;
     const struct gcp_settings *settings = gcp_client_settings(client, doctor->call);
     const char *principal = NULL, *source;
     if (!settings)
@@ -96,7 +90,7 @@ static int32_t examine(struct doctor *doctor, void *context)
                          region ? quotas_examine(doctor, client, project, region) : 0, doctor_tell(doctor));
 }
 
-int32_t gcp_doctor(struct gcp_client *client, json_object *config, struct memories_call *call, const char *request)
+int32_t gcp_doctor(void *instance, struct memories_call *call, const char *request)
 {
-    return doctor_run(call, request, examine, &(struct examination){ client, config });
+    return doctor_run(call, request, examine, instance);
 }

@@ -3,14 +3,14 @@
 #define GCP_INSPECT_H
 
 #include "plugins/common/cloud/inspect/follow.h"
-#include "plugins/providers/gcp/api/client.h"
+#include "plugins/providers/gcp/gcp.h"
 #include "sdk/kit/doctor.h"
 
 /* ---- doctor.c: whether the provider can work from here: who is it to Google, and what may it do in the
  * project ---- */
 
-/* The slot `doctor`. config: that of the deployment, for its region; or NULL. */
-int32_t gcp_doctor(struct gcp_client *client, json_object *config, struct memories_call *call, const char *request);
+/* The slot `doctor`. */
+int32_t gcp_doctor(void *instance, struct memories_call *call, const char *request);
 
 /* access.c: which services are off in the project, and which permissions are missing of those that a role for memories
  * has (docs/providers/gcp-role.json). principal: whose they are to be; NULL: not known. */
@@ -22,10 +22,10 @@ int32_t gcp_check_access(struct doctor *doctor, struct gcp_client *client, const
  * the name of its service (projects/PROJECT/logs/SERVICE, or NAME%2FSERVICE), into a log bucket of the deployment. */
 
 /* The slot `metrics`. Of a node's outputs are read: "instance_id", "machine_type", and "project" of "home". */
-int32_t gcp_metrics(struct gcp_client *client, struct memories_call *call, const char *request);
+int32_t gcp_metrics(void *instance, struct memories_call *call, const char *request);
 
 /* The slot `logs`. The bucket is the resource of this type; its output "path" is projects/P/locations/L/buckets/B. */
 #define GCP_LOG_BUCKET "gcp.log_bucket"
-int32_t gcp_logs(struct gcp_client *client, struct memories_call *call, const char *request);
+int32_t gcp_logs(void *instance, struct memories_call *call, const char *request);
 
 #endif

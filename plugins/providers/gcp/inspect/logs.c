@@ -147,8 +147,9 @@ static int find_places(struct reading *reading, json_object *resources, const ch
     return failed;
 }
 
-int32_t gcp_logs(struct gcp_client *client, struct memories_call *call, const char *request)
+int32_t gcp_logs(void *instance, struct memories_call *call, const char *request)
 {
+    struct gcp_client *client = &((struct gcp *)instance)->client;
     AUTO_JSON json_object *document = plugin_parse(call, request, "request of logs");
     if (!document)
         return MEMORIES_INTERNAL;

@@ -73,8 +73,6 @@ static int32_t add_request(struct inquiry *inquiry, const struct part *part, con
     const char *start = rfc3339_format(call, series->start_ms);
     const char *end = rfc3339_format(call, series->start_ms + steps * inquiry->step_s * 1000);
     const char *period = plugin_format(call, "%llds", (long long)inquiry->step_s);
-    if (!filter || !path || !start || !end || !period)
-        return plugin_no_memory(call);
     path = url_query(call, path, "filter", filter, "interval.startTime", start, "interval.endTime", end,
                      "aggregation.alignmentPeriod", period, "aggregation.perSeriesAligner", part->aligner, "view",
                      "FULL", NULL);
@@ -168,7 +166,7 @@ static int32_t inquire(struct series *series, json_object *resources, void *clie
     return code;
 }
 
-int32_t gcp_metrics(struct gcp_client *client, struct memories_call *call, const char *request)
+int32_t gcp_metrics(void *instance, struct memories_call *call, const char *request)
 {
-    return series_run(call, request, inquire, client);
+    return series_run(call, request, inquire, &((struct gcp *)instance)->client);
 }

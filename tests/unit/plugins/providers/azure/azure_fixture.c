@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-struct azure_client client;
+struct azure provider;
 
 void azure_set_up(void)
 {
@@ -17,11 +17,11 @@ void azure_set_up_client(void)
 {
     azure_set_up();
     setenv("AZURE_ACCESS_TOKEN", "secret0", 1);
-    ck_assert_int_eq(azure_client_init(&client, AZURE_S + strlen("/subscriptions/")), 0);
+    ck_assert_int_eq(azure_client_init(&provider.client, AZURE_S + strlen("/subscriptions/")), 0);
 }
 
 void azure_tear_down_client(void)
 {
-    azure_client_clear(&client);
+    azure_client_clear(&provider.client);
     cloud_tear_down();
 }

@@ -2,7 +2,7 @@
 #ifndef TESTS_UNIT_AZURE_FIXTURE_H
 #define TESTS_UNIT_AZURE_FIXTURE_H
 
-#include "plugins/providers/azure/api/client.h"
+#include "plugins/providers/azure/azure.h"
 #include "tests/unit/support/cloud_fixture.h"
 
 /* A subscription, and where Resource Manager is. */
@@ -13,7 +13,7 @@
 void azure_set_up(void);
 
 /* The same with a client, for that subscription and with the access token "secret0". */
-extern struct azure_client client;
+extern struct azure provider;
 void azure_set_up_client(void);
 void azure_tear_down_client(void);
 

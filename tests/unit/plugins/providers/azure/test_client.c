@@ -26,7 +26,7 @@ static const struct rest_request get = { .method = "GET", .path = GROUP };
 static struct rest_reply send_one(const struct rest_request *request)
 {
     struct rest_reply reply;
-    ck_assert_int_eq(azure_send(&client, call, request, 1, &reply), 0);
+    ck_assert_int_eq(azure_send(&provider.client, call, request, 1, &reply), 0);
     cloud_script_done();
     return reply;
 }
@@ -38,19 +38,19 @@ START_TEST(requests_have_token_and_body)
     static const struct cloud_step steps[] = {
         { AZURE_ARM GROUP, "PUT", "If-None-Match", 201, "{\"name\": \"g\"}", { 0 } },
         { AZURE_ARM GROUP, "\nAuthorization: Bearer secret0\n", NULL, 200, "", { 0 } },
-        { AZURE_ARM GROUP, "\nIf-None-Match: *\n\n{\"location\":\"a/b\"}", NULL, 200, "{}", { 0 } },
+        { AZURE_ARM GROUP, "\nIf-Match: e1\n\n{\"location\":\"a/b\"}", NULL, 200, "{}", { 0 } },
         { "https://api.loganalytics.io/v1/x", "GET", "\nContent-Type", 200, "{}", { 0 } },
     };
     AUTO_JSON json_object *body = json_tokener_parse("{\"location\": \"a/b\"}");
     const struct rest_request requests[] = {
         { .method = "PUT", .path = GROUP, .body = body },
         { .method = "DELETE", .path = GROUP },
-        { .method = "PUT", .path = GROUP, .body = body, .create_only = true },
+        { .method = "PUT", .path = GROUP, .body = body, .etag = "e1" },
         { .service = AZURE_LOGS, .method = "GET", .path = "/v1/x" },
     };
     struct rest_reply replies[4];
     cloud_script(steps, ARRAY_COUNT(steps));
-    ck_assert_int_eq(azure_send(&client, call, requests, 4, replies), 0);
+    ck_assert_int_eq(azure_send(&provider.client, call, requests, 4, replies), 0);
     cloud_script_done();
     ck_assert_uint_eq(fake_host_http_batches(), 1);
     ck_assert_str_eq(json_get_string(replies[0].document, "name"), "g");
@@ -204,7 +204,7 @@ START_TEST(no_token_goes_to_another_host)
                                                     { .method = "GET", .path = "/a" } };
     struct rest_reply replies[2];
     cloud_script(&step, 1);
-    ck_assert_int_eq(azure_send(&client, call, requests, 2, replies), 0);
+    ck_assert_int_eq(azure_send(&provider.client, call, requests, 2, replies), 0);
     cloud_script_done();
     ck_assert_int_eq(replies[0].error.code, MEMORIES_DENIED);
     ck_assert_str_eq(replies[0].error.cause, "https://example.org/b is not at https://management.azure.com");
@@ -236,7 +236,7 @@ START_TEST(a_token_is_renewed_before_it_expires)
     cloud_script(steps, ARRAY_COUNT(steps));
     for (int minute = 0; minute <= 56; minute += 28) {
         fake_host_set_now(CLOUD_TEST_NOW_MS + minute * 60000LL);
-        ck_assert_int_eq(azure_send(&client, call, &get, 1, &reply), 0);
+        ck_assert_int_eq(azure_send(&provider.client, call, &get, 1, &reply), 0);
         rest_replies_clear(&reply, 1);
     }
     cloud_script_done();
@@ -256,7 +256,7 @@ START_TEST(each_service_has_a_token_of_its_own)
     struct rest_reply replies[2];
     log_in();
     cloud_script(steps, ARRAY_COUNT(steps));
-    ck_assert_int_eq(azure_send(&client, call, requests, 2, replies), 0);
+    ck_assert_int_eq(azure_send(&provider.client, call, requests, 2, replies), 0);
     cloud_script_done();
     rest_replies_clear(replies, 2);
 }
@@ -276,7 +276,7 @@ START_TEST(what_was_refused_for_its_token_is_sent_again_with_another)
     struct rest_reply replies[2];
     log_in();
     cloud_script(steps, ARRAY_COUNT(steps));
-    ck_assert_int_eq(azure_send(&client, call, requests, 2, replies), 0);
+    ck_assert_int_eq(azure_send(&provider.client, call, requests, 2, replies), 0);
     cloud_script_done();
     ck_assert_int_eq(json_get_int(replies[0].document, "n", 0), 1);
     ck_assert_int_eq(json_get_int(replies[1].document, "n", 0), 2);
@@ -312,7 +312,7 @@ START_TEST(resource_providers_are_registered_when_that_is_wanted)
     };
     cloud_script(steps, 1);
     ck_assert_int_eq(send_one(&get).error.code, MEMORIES_DENIED);
-    client.may_register = true;
+    provider.client.may_register = true;
     cloud_script(steps + 1, 2);
     struct rest_reply reply = send_one(&get);
     ck_assert_int_eq(reply.error.code, MEMORIES_THROTTLED);
@@ -339,12 +339,12 @@ START_TEST(want_of_memory_is_an_error)
     log_in();
     for (size_t nth = 1; failed; nth++) {
         struct rest_list list = { .request = get, .member = "value" };
-        azure_client_clear(&client);
-        ck_assert_int_eq(azure_client_init(&client, "1"), 0);
+        azure_client_clear(&provider.client);
+        ck_assert_int_eq(azure_client_init(&provider.client, "1"), 0);
         cloud_script(steps, ARRAY_COUNT(steps));
         plugin_begin();
         fake_host_fail_allocation(nth);
-        int32_t code = azure_collect(&client, call, &list, 1);
+        int32_t code = azure_collect(&provider.client, call, &list, 1);
         failed = fake_host_fail_allocation(0);
         ck_assert_msg(code || list.error.code, "allocation %zu", nth);
         ck_assert_msg(failed || list.error.code == MEMORIES_DENIED, "%d without a failure", list.error.code);
@@ -374,7 +374,7 @@ START_TEST(lists_are_read_to_their_end_and_side_by_side)
     };
     struct rest_list lists[] = { azure_list_at("/a"), azure_list_at("/b") };
     cloud_script(steps, ARRAY_COUNT(steps));
-    ck_assert_int_eq(azure_collect(&client, call, lists, 2), 0);
+    ck_assert_int_eq(azure_collect(&provider.client, call, lists, 2), 0);
     cloud_script_done();
     ck_assert_uint_eq(fake_host_http_batches(), 2);
     ck_assert_str_eq(json_object_to_json_string_ext(lists[0].items, JSON_C_TO_STRING_PLAIN), "[{\"n\":1},{\"n\":2}]");
@@ -397,7 +397,7 @@ START_TEST(a_list_that_fails_half_way_gives_its_error)
     };
     struct rest_list list = { .request = get, .member = "value" };
     cloud_script(steps, ARRAY_COUNT(steps));
-    ck_assert_int_eq(azure_collect(&client, call, &list, 1), 0);
+    ck_assert_int_eq(azure_collect(&provider.client, call, &list, 1), 0);
     cloud_script_done();
     ck_assert_int_eq(list.error.code, MEMORIES_NOT_FOUND);
     ck_assert_uint_eq(list.reason, REASON_NOT_FOUND);
@@ -414,16 +414,16 @@ END_TEST
 
 static void expect_subscription(const char *id, const char *source)
 {
-    const char *found_source, *found = azure_subscription(&client, call, &found_source);
+    const char *found_source, *found = azure_subscription(&provider.client, call, &found_source);
     ck_assert_str_eq(found, id);
     ck_assert_str_eq(found_source, source);
 }
 
 START_TEST(the_subscription_is_that_of_the_configuration_the_environment_or_az)
 {
-    azure_client_clear(&client);
+    azure_client_clear(&provider.client);
     cloud_write(".azure/azureProfile.json", PROFILE);
-    ck_assert_int_eq(azure_client_init(&client, NULL), 0);
+    ck_assert_int_eq(azure_client_init(&provider.client, NULL), 0);
     expect_subscription("3", "az's login");
     setenv("AZURE_ENVIRONMENT", "china", 1);
     expect_subscription("2", "az's login");
@@ -431,8 +431,8 @@ START_TEST(the_subscription_is_that_of_the_configuration_the_environment_or_az)
     expect_subscription("4", "ARM_SUBSCRIPTION_ID");
     setenv("AZURE_SUBSCRIPTION_ID", "5", 1);
     expect_subscription("5", "AZURE_SUBSCRIPTION_ID");
-    azure_client_clear(&client);
-    ck_assert_int_eq(azure_client_init(&client, "6"), 0);
+    azure_client_clear(&provider.client);
+    ck_assert_int_eq(azure_client_init(&provider.client, "6"), 0);
     expect_subscription("6", "the configuration");
 }
 END_TEST
@@ -445,13 +445,13 @@ START_TEST(the_only_subscription_need_not_be_named)
     static const struct cloud_step two = {
         AZURE_ARM "/subscriptions?", NULL, NULL, 200, "{\"value\": [{\"subscriptionId\": \"7\"}, {}]}", { 0 }
     };
-    azure_client_clear(&client);
-    ck_assert_int_eq(azure_client_init(&client, NULL), 0);
+    azure_client_clear(&provider.client);
+    ck_assert_int_eq(azure_client_init(&provider.client, NULL), 0);
     cloud_script(&two, 1);
-    ck_assert_ptr_null(azure_subscription(&client, call, NULL));
+    ck_assert_ptr_null(azure_subscription(&provider.client, call, NULL));
     ck_assert_str_eq(cloud_error()->message, "no Azure subscription is named, and the credentials can see 2");
     cloud_script(&one, 1);
-    ck_assert_str_eq(azure_subscription(&client, call, NULL), "7");
+    ck_assert_str_eq(azure_subscription(&provider.client, call, NULL), "7");
     expect_subscription("7", "the credentials"); /* without another request */
     cloud_script_done();
 }
@@ -459,9 +459,9 @@ END_TEST
 
 START_TEST(what_is_not_the_id_of_a_subscription_is_refused)
 {
-    azure_client_clear(&client);
-    ck_assert_int_eq(azure_client_init(&client, "a/../b"), 0);
-    ck_assert_ptr_null(azure_subscription(&client, call, NULL));
+    azure_client_clear(&provider.client);
+    ck_assert_int_eq(azure_client_init(&provider.client, "a/../b"), 0);
+    ck_assert_ptr_null(azure_subscription(&provider.client, call, NULL));
     ck_assert_str_eq(cloud_error()->message, "\"a/../b\" is not the id of a subscription");
 }
 END_TEST

@@ -22,7 +22,8 @@ extern const char azure_role[];
 
 static const char *examine(json_object *config, int32_t expected)
 {
-    ck_assert_int_eq(azure_doctor(&client, config, call, "{\"version\": 1}"), expected);
+    provider.cloud.config = config;
+    ck_assert_int_eq(azure_doctor(&provider, call, "{\"version\": 1}"), expected);
     return cloud_checks();
 }
 

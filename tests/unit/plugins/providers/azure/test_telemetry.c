@@ -22,7 +22,7 @@
 /* From 12:30:00.5 on */
 static int32_t measure(const char *metric, int period_s, const char *resources)
 {
-    return azure_metrics(&client, call,
+    return azure_metrics(&provider, call,
                          plugin_format(call,
                                        "{\"metrics\": [\"%s\"], \"start_ms\": 1772022600500, \"end_ms\": %lld, "
                                        "\"period_s\": %d, \"resources\": [%s]}",
@@ -166,7 +166,7 @@ END_TEST
 
 static int32_t read_logs(const char *node, const char *resources)
 {
-    return azure_logs(&client, call,
+    return azure_logs(&provider, call,
                       plugin_format(call, "{\"node\": %s, \"lines\": 4, \"resources\": [%s]}", node, resources));
 }
 

@@ -3,7 +3,7 @@
 
 #include <stdlib.h>
 
-struct gcp_client client;
+struct gcp provider;
 
 void gcp_set_up(void)
 {
@@ -16,11 +16,11 @@ void gcp_set_up_client(void)
 {
     gcp_set_up();
     setenv("GOOGLE_OAUTH_ACCESS_TOKEN", "secret0", 1);
-    ck_assert_int_eq(gcp_client_init(&client, "p1"), 0);
+    ck_assert_int_eq(gcp_client_init(&provider.client, "p1"), 0);
 }
 
 void gcp_tear_down_client(void)
 {
-    gcp_client_clear(&client);
+    gcp_client_clear(&provider.client);
     cloud_tear_down();
 }

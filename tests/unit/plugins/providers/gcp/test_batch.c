@@ -30,7 +30,7 @@ static void ask(const struct cloud_step *steps, size_t step_count, size_t count)
                                    .method = "DELETE",
                                    .path = plugin_format(call, "projects/p1/zones/z/instances/n%zu?requestId=r", i) };
     cloud_script(steps, step_count);
-    ck_assert_int_eq(gcp_send(&client, call, requests, count, replies), 0);
+    ck_assert_int_eq(gcp_send(&provider.client, call, requests, count, replies), 0);
     cloud_script_done();
 }
 

@@ -23,12 +23,12 @@ static void log_in(void)
         "{\"type\": \"authorized_user\", \"client_id\": \"i\", \"client_secret\": \"s\", \"refresh_token\": \"r\"}");
 }
 
-static const struct rest_request get = { GCP_COMPUTE, "GET", "projects/p1/regions/r", NULL, false, NULL, 0 };
+static const struct rest_request get = { GCP_COMPUTE, "GET", "projects/p1/regions/r", NULL, NULL, 0 };
 
 static struct rest_reply send_one(const struct rest_request *request)
 {
     struct rest_reply reply;
-    ck_assert_int_eq(gcp_send(&client, call, request, 1, &reply), 0);
+    ck_assert_int_eq(gcp_send(&provider.client, call, request, 1, &reply), 0);
     cloud_script_done();
     return reply;
 }
@@ -49,16 +49,16 @@ START_TEST(requests_have_token_and_body)
     };
     AUTO_JSON json_object *body = json_tokener_parse("{\"name\": \"a/b\"}");
     const struct rest_request requests[] = {
-        { GCP_COMPUTE, "POST", url_query(call, "projects/p1/global/networks", "requestId", "a b", NULL), body, false,
-          NULL, 0 },
-        { GCP_COMPUTE, "POST", url_query(call, "projects/p1/global/networks", "requestId", "a b", NULL), body, false,
-          NULL, 0 },
-        { GCP_MONITORING, "GET", "projects/p1", NULL, false, NULL, 0 },
+        { GCP_COMPUTE, "POST", url_query(call, "projects/p1/global/networks", "requestId", "a b", NULL), body, NULL,
+          0 },
+        { GCP_COMPUTE, "POST", url_query(call, "projects/p1/global/networks", "requestId", "a b", NULL), body, NULL,
+          0 },
+        { GCP_MONITORING, "GET", "projects/p1", NULL, NULL, 0 },
     };
     struct rest_reply replies[3];
     setenv("GOOGLE_CLOUD_QUOTA_PROJECT", "q1", 1);
     cloud_script(steps, ARRAY_COUNT(steps));
-    ck_assert_int_eq(gcp_send(&client, call, requests, 3, replies), 0);
+    ck_assert_int_eq(gcp_send(&provider.client, call, requests, 3, replies), 0);
     cloud_script_done();
     ck_assert_uint_eq(fake_host_http_batches(), 1);
     ck_assert_str_eq(json_get_string(replies[0].document, "name"), "operation-1");
@@ -105,9 +105,7 @@ static const struct {
 START_TEST(failures_tell_what_may_have_come_of_it)
 {
     const struct cloud_step step = { COMPUTE, NULL, NULL, answers[_i].status, answers[_i].body, { 0 } };
-    const struct rest_request request = {
-        GCP_COMPUTE, answers[_i].method, "projects/p1/a?secret=1", NULL, false, NULL, 0
-    };
+    const struct rest_request request = { GCP_COMPUTE, answers[_i].method, "projects/p1/a?secret=1", NULL, NULL, 0 };
     cloud_script(&step, 1);
     struct rest_reply reply = send_one(&request);
     ck_assert_int_eq(reply.error.code, answers[_i].code);
@@ -143,7 +141,7 @@ START_TEST(a_token_is_renewed_before_it_expires)
     cloud_script(steps, ARRAY_COUNT(steps));
     for (int minute = 0; minute <= 58; minute += 29) {
         fake_host_set_now(CLOUD_TEST_NOW_MS + minute * 60000LL);
-        ck_assert_int_eq(gcp_send(&client, call, &get, 1, &reply), 0);
+        ck_assert_int_eq(gcp_send(&provider.client, call, &get, 1, &reply), 0);
         rest_replies_clear(&reply, 1);
     }
     cloud_script_done();
@@ -159,12 +157,12 @@ START_TEST(what_was_refused_for_its_token_is_sent_again_with_another)
         { TOKENS, NULL, NULL, 200, TOKEN("t2"), { 0 } },
         { COMPUTE "b", "Bearer t2", NULL, 200, "{\"n\": 2}", { 0 } },
     };
-    static const struct rest_request requests[] = { { GCP_COMPUTE, "POST", "projects/p1/a", NULL, false, NULL, 0 },
-                                                    { GCP_COMPUTE, "POST", "projects/p1/b", NULL, false, NULL, 0 } };
+    static const struct rest_request requests[] = { { GCP_COMPUTE, "POST", "projects/p1/a", NULL, NULL, 0 },
+                                                    { GCP_COMPUTE, "POST", "projects/p1/b", NULL, NULL, 0 } };
     struct rest_reply replies[2];
     log_in();
     cloud_script(steps, ARRAY_COUNT(steps));
-    ck_assert_int_eq(gcp_send(&client, call, requests, 2, replies), 0);
+    ck_assert_int_eq(gcp_send(&provider.client, call, requests, 2, replies), 0);
     cloud_script_done();
     ck_assert_int_eq(json_get_int(replies[0].document, "n", 0), 1);
     ck_assert_int_eq(json_get_int(replies[1].document, "n", 0), 2);
@@ -212,15 +210,13 @@ START_TEST(lists_are_read_to_their_end_and_side_by_side)
     };
     AUTO_JSON json_object *body = json_tokener_parse("{\"pageSize\": 2}");
     struct rest_list lists[] = {
-        { .request = { GCP_COMPUTE, "GET", "projects/p1/global/networks?filter=a", NULL, false, NULL, 0 },
-          .member = "items" },
-        { .request = { GCP_COMPUTE, "GET", "projects/p1/aggregated/instances", NULL, false, NULL, 0 },
-          .member = "items" },
+        { .request = { GCP_COMPUTE, "GET", "projects/p1/global/networks?filter=a", NULL, NULL, 0 }, .member = "items" },
+        { .request = { GCP_COMPUTE, "GET", "projects/p1/aggregated/instances", NULL, NULL, 0 }, .member = "items" },
         { .request = { GCP_LOGGING, "POST", "entries:list", body, 0 }, .member = "entries" },
     };
     static const char *const items[] = { "[{\"n\":1},{\"n\":2}]", "[{\"n\":3}]", "[{\"n\":4}]" };
     cloud_script(steps, ARRAY_COUNT(steps));
-    ck_assert_int_eq(gcp_collect(&client, call, lists, 3), 0);
+    ck_assert_int_eq(gcp_collect(&provider.client, call, lists, 3), 0);
     cloud_script_done();
     ck_assert_uint_eq(fake_host_http_batches(), 2);
     for (size_t i = 0; i < 3; i++)
@@ -243,7 +239,7 @@ START_TEST(a_list_that_fails_half_way_gives_its_error)
     };
     struct rest_list list = { .request = get, .member = "items" };
     cloud_script(steps, ARRAY_COUNT(steps));
-    ck_assert_int_eq(gcp_collect(&client, call, &list, 1), 0);
+    ck_assert_int_eq(gcp_collect(&provider.client, call, &list, 1), 0);
     cloud_script_done();
     ck_assert_int_eq(list.error.code, MEMORIES_NOT_FOUND);
     ck_assert_uint_eq(list.reason, REASON_NOT_FOUND);

@@ -17,7 +17,8 @@ extern const char gcp_role[];
 
 static const char *examine(json_object *config, int32_t expected)
 {
-    ck_assert_int_eq(gcp_doctor(&client, config, call, "{\"version\": 1}"), expected);
+    provider.cloud.config = config;
+    ck_assert_int_eq(gcp_doctor(&provider, call, "{\"version\": 1}"), expected);
     return cloud_checks();
 }
 

@@ -113,13 +113,14 @@ static void use(const char *path, json_object *cases)
     json_object *record = json_add_new_object(cases), *sent = json_set_new_array(record, "sent");
     setenv("GOOGLE_APPLICATION_CREDENTIALS", path, 1);
     fake_host_set_http(answer, sent);
-    ck_assert_int_eq(gcp_client_init(&client, NULL), 0);
-    const char *project = gcp_project(&client, call, NULL);
-    ck_assert_msg(client.token.text != NULL, "%s: %s", path, client.token.text ? "" : cloud_error()->message);
+    ck_assert_int_eq(gcp_client_init(&provider.client, NULL), 0);
+    const char *project = gcp_project(&provider.client, call, NULL);
+    ck_assert_msg(provider.client.token.text != NULL, "%s: %s", path,
+                  provider.client.token.text ? "" : cloud_error()->message);
     json_set_string(record, "file", path);
-    json_set_string(record, "token", client.token.text);
+    json_set_string(record, "token", provider.client.token.text);
     json_set_string(record, "project", project);
-    gcp_client_clear(&client);
+    gcp_client_clear(&provider.client);
 }
 
 START_TEST(the_same_is_asked_as_by_google_s_library)

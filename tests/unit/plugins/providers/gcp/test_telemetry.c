@@ -18,7 +18,7 @@
 /* Two minutes from 12:30:00.5 on */
 static int32_t measure(const char *metric, const char *resources)
 {
-    return gcp_metrics(&client, call,
+    return gcp_metrics(&provider, call,
                        plugin_format(call,
                                      "{\"metrics\": [\"%s\"], \"start_ms\": 1772022600500, \"end_ms\": 1772022720500, "
                                      "\"period_s\": 60, \"resources\": [%s]}",
@@ -159,7 +159,7 @@ END_TEST
 
 static int32_t read_logs(const char *node, const char *resources)
 {
-    return gcp_logs(&client, call,
+    return gcp_logs(&provider, call,
                     plugin_format(call, "{\"node\": %s, \"lines\": 2, \"resources\": [%s]}", node, resources));
 }
 
