@@ -42,6 +42,7 @@ struct address_block {
 
 struct chooser {
     struct preparation *preparation;
+    struct problem *problem; /* the preparation's */
     struct block network; /* with namespaces */
     struct address_block *blocks;
     size_t block_count;
@@ -54,9 +55,9 @@ struct chooser {
 
 static int32_t bad_cidr(struct chooser *chooser, const char *what, const char *text)
 {
-    problem_set(&chooser->preparation->problem, MEMORIES_INVALID, "%s: \"%s\" is not an IPv4 CIDR block", what, text);
-    problem_where(&chooser->preparation->problem, "config.network");
-    return problem_hint(&chooser->preparation->problem, "such as 10.0.0.0/16; no bits may be set behind the prefix");
+    problem_set(chooser->problem, MEMORIES_INVALID, "%s: \"%s\" is not an IPv4 CIDR block", what, text);
+    problem_where(chooser->problem, "config.network");
+    return problem_hint(chooser->problem, "such as 10.0.0.0/16; no bits may be set behind the prefix");
 }
 
 static bool overlaps_chosen(json_object *subnets, struct block block)
@@ -95,13 +96,13 @@ static int32_t add_subnet(struct chooser *chooser, json_object *subnets, const c
         block.prefix < chooser->network.prefix) {
         char network[BLOCK_TEXT_BYTES];
         block_format(chooser->network, network);
-        problem_set(&chooser->preparation->problem, MEMORIES_INVALID,
-                    "subnet %s: %s is not within %s, or overlaps another subnet", name, text, network);
-        return problem_where(&chooser->preparation->problem, "config.network");
+        problem_set(chooser->problem, MEMORIES_INVALID, "subnet %s: %s is not within %s, or overlaps another subnet",
+                    name, text, network);
+        return problem_where(chooser->problem, "config.network");
     }
     json_object *subnet = json_add_new_object(subnets);
     return json_set_string(subnet, "name", name) | json_set_string(subnet, "cidr", text)
-               ? problem_no_memory(&chooser->preparation->problem)
+               ? problem_no_memory(chooser->problem)
                : 0;
 }
 
@@ -127,10 +128,10 @@ static int32_t choose_subnets(struct chooser *chooser, json_object *subnets)
             if (cidr && !block_parse(cidr, &block))
                 return bad_cidr(chooser, name, cidr);
             if (!cidr && !carve(chooser, subnets, &block))
-                return problem_set(&chooser->preparation->problem, MEMORIES_INVALID, "the network has no free block for the subnet %s",
-                                   name);
+                return problem_set(chooser->problem, MEMORIES_INVALID,
+                                   "the network has no free block for the subnet %s", name);
             if (add_subnet(chooser, subnets, name, block))
-                return chooser->preparation->problem.code;
+                return chooser->problem->code;
         }
     }
     struct block block;
@@ -166,15 +167,14 @@ static int32_t choose_network(struct chooser *chooser)
     if (!block_parse(cidr, &chooser->network))
         return bad_cidr(chooser, "the network", cidr);
     if (chooser->network.prefix > NETWORK_PREFIX_MAX) {
-        problem_set(&chooser->preparation->problem, MEMORIES_INVALID, "the network %s is too small", cidr);
-        problem_where(&chooser->preparation->problem, "config.network.cidr");
-        return problem_hint(&chooser->preparation->problem, "it needs 16 addresses at least, as /%d has",
-                            NETWORK_PREFIX_MAX);
+        problem_set(chooser->problem, MEMORIES_INVALID, "the network %s is too small", cidr);
+        problem_where(chooser->problem, "config.network.cidr");
+        return problem_hint(chooser->problem, "it needs 16 addresses at least, as /%d has", NETWORK_PREFIX_MAX);
     }
     json_object *network = json_set_new_object(chooser->preparation->choices, "network");
     json_object *subnets = json_set_new_array(network, "subnets");
     if (json_set_string(network, "cidr", cidr) || !subnets)
-        return problem_no_memory(&chooser->preparation->problem);
+        return problem_no_memory(chooser->problem);
     return choose_subnets(chooser, subnets);
 }
 
@@ -206,9 +206,8 @@ static struct subnet_cursor *cursor_of(struct chooser *chooser, struct subnet_cu
     for (size_t i = 0; i < count; i++)
         if (!wanted || !strcmp(cursors[i].name, wanted))
             return &cursors[i];
-    problem_set(&chooser->preparation->problem, MEMORIES_INVALID, "the network has no subnet %s",
-                wanted ? wanted : "at all");
-    problem_where(&chooser->preparation->problem, "node %s", json_get_string(node, "name"));
+    problem_set(chooser->problem, MEMORIES_INVALID, "the network has no subnet %s", wanted ? wanted : "at all");
+    problem_where(chooser->problem, "node %s", json_get_string(node, "name"));
     return NULL;
 }
 
@@ -244,12 +243,12 @@ static int32_t give_private_address(struct chooser *chooser, struct subnet_curso
     for (; cursor->next < block_size(cursor->block) - 1; cursor->next++) {
         block_address_format(cursor->block.address + cursor->next, address);
         if (!json_get(cursor->used, address))
-            return set_private_address(choice, cursor, address) ? problem_no_memory(&chooser->preparation->problem) : 0;
+            return set_private_address(choice, cursor, address) ? problem_no_memory(chooser->problem) : 0;
     }
     block_format(cursor->block, address);
-    problem_set(&chooser->preparation->problem, MEMORIES_INVALID, "the subnet %s (%s) has no free address for another node",
+    problem_set(chooser->problem, MEMORIES_INVALID, "the subnet %s (%s) has no free address for another node",
                 cursor->name, address);
-    return problem_where(&chooser->preparation->problem, "node %s", json_get_string(node, "name"));
+    return problem_where(chooser->problem, "node %s", json_get_string(node, "name"));
 }
 
 static int32_t choose_private_addresses(struct chooser *chooser)
@@ -260,17 +259,17 @@ static int32_t choose_private_addresses(struct chooser *chooser)
     AUTO_JSON json_object *used = json_object_new_object();
     AUTO_FREE struct subnet_cursor *cursors = cursors_new(subnets, used);
     if (!used || !cursors)
-        return problem_no_memory(&chooser->preparation->problem);
+        return problem_no_memory(chooser->problem);
     for (int pass = 0; pass < 2; pass++) {
-        json_each_while(nodes, node, !chooser->preparation->problem.code) {
+        json_each_while(nodes, node, !chooser->problem->code) {
             struct subnet_cursor *cursor = cursor_of(chooser, cursors, count, node);
             if (cursor && pass == 0 && keep_private_address(chooser, cursor, node))
-                problem_no_memory(&chooser->preparation->problem);
+                problem_no_memory(chooser->problem);
             else if (cursor && pass == 1)
                 give_private_address(chooser, cursor, node);
         }
     }
-    return chooser->preparation->problem.code;
+    return chooser->problem->code;
 }
 
 /* ---- blocks of addresses that are this deployment's alone ---- */
@@ -279,22 +278,16 @@ static int32_t choose_private_addresses(struct chooser *chooser)
  * numbers are in network byte order (proc(5)). */
 static int32_t read_routes(struct chooser *chooser)
 {
-    FILE *lines = fopen("/proc/net/route", "re");
+    AUTO_FILE FILE *lines = fopen("/proc/net/route", "re");
     char line[256];
-    size_t capacity = 0;
     while (lines && fgets(line, sizeof line, lines)) {
         unsigned destination, mask;
         if (sscanf(line, "%*s %x %*x %*x %*d %*d %*d %x", &destination, &mask) != 2 || !mask)
             continue;
-        if (!ARRAY_RESERVE(chooser->routes, capacity, chooser->route_count + 1)) {
-            fclose(lines);
-            return problem_no_memory(&chooser->preparation->problem);
-        }
-        chooser->routes[chooser->route_count++] =
-            (struct block){ __builtin_bswap32(destination), (unsigned)__builtin_popcount(mask) };
+        struct block route = { __builtin_bswap32(destination), (unsigned)__builtin_popcount(mask) };
+        if (!ARRAY_APPEND(chooser->routes, chooser->route_count, route))
+            return problem_no_memory(chooser->problem);
     }
-    if (lines)
-        fclose(lines);
     return 0;
 }
 
@@ -318,16 +311,10 @@ static bool is_taken(void *context, struct block block)
     return block_overlaps(chooser->network, block);
 }
 
-static struct address_block *append_block(struct chooser *chooser, struct block block)
+static bool append_block(struct chooser *chooser, struct block block)
 {
-    struct address_block *grown =
-        realloc(chooser->blocks, (chooser->block_count + 1) * sizeof *chooser->blocks);
-    if (!grown)
-        return NULL;
-    chooser->blocks = grown;
-    struct address_block *added = &grown[chooser->block_count++];
-    *added = (struct address_block){ .block = block, .next = LOCAL_FIRST_HOST };
-    return added;
+    return ARRAY_APPEND(chooser->blocks, chooser->block_count,
+                        (struct address_block){ .block = block, .next = LOCAL_FIRST_HOST });
 }
 
 static int32_t new_block(struct chooser *chooser)
@@ -336,8 +323,8 @@ static int32_t new_block(struct chooser *chooser)
     struct block pool = preparation->has_namespaces && !preparation->has_relays ? LOCAL_ACCESS_POOL : loopback_pool;
     struct block block;
     if (!block_pick(pool, LOCAL_BLOCK_PREFIX, is_taken, chooser, &block))
-        return problem_set(&chooser->preparation->problem, MEMORIES_QUOTA, "every block of local addresses is taken");
-    return append_block(chooser, block) ? 0 : problem_no_memory(&chooser->preparation->problem);
+        return problem_set(chooser->problem, MEMORIES_QUOTA, "every block of local addresses is taken");
+    return append_block(chooser, block) ? 0 : problem_no_memory(chooser->problem);
 }
 
 static int32_t read_earlier_blocks(struct chooser *chooser)
@@ -345,7 +332,7 @@ static int32_t read_earlier_blocks(struct chooser *chooser)
     json_each_string(json_get_array(chooser->preparation->earlier, "blocks"), text) {
         struct block block;
         if (block_parse(text, &block) && !append_block(chooser, block))
-            return problem_no_memory(&chooser->preparation->problem);
+            return problem_no_memory(chooser->problem);
     }
     return 0;
 }
@@ -367,8 +354,7 @@ static int32_t keep_address(struct chooser *chooser, const char *node)
             continue;
         chooser->blocks[i].used[parsed & 255] = true;
         json_object *choice = json_get_object(json_get_object(chooser->preparation->choices, "nodes"), node);
-        return json_set_string(choice, member_name(chooser), address) ? problem_no_memory(&chooser->preparation->problem)
-                                                                         : 0;
+        return json_set_string(choice, member_name(chooser), address) ? problem_no_memory(chooser->problem) : 0;
     }
     return 0;
 }
@@ -417,20 +403,20 @@ static int32_t give_address(struct chooser *chooser, json_object *node)
         uint16_t port = 0;
         if (!next_candidate(chooser, &address)) {
             if (new_block(chooser))
-                return chooser->preparation->problem.code;
+                return chooser->problem->code;
             continue;
         }
         enum port_state state = ports_state(chooser, node, address, &port);
         if (state == PORT_TAKEN && ++tries < PORT_TRIES)
             continue;
         if (state != PORT_FREE) {
-            port_problem(&chooser->preparation->problem, state, port);
-            return problem_where(&chooser->preparation->problem, "node %s", name);
+            port_problem(chooser->problem, state, port);
+            return problem_where(chooser->problem, "node %s", name);
         }
         char text[BLOCK_TEXT_BYTES];
         block_address_format(address, text);
         if (json_set_string(choice, member_name(chooser), text))
-            return problem_no_memory(&chooser->preparation->problem);
+            return problem_no_memory(chooser->problem);
     }
     return 0;
 }
@@ -444,16 +430,14 @@ static int32_t record_blocks(struct chooser *chooser)
         block_format(chooser->blocks[i].block, text);
         failed |= json_add_string(blocks, text);
     }
-    return failed || !blocks ? problem_no_memory(&chooser->preparation->problem) : 0;
+    return failed || !blocks ? problem_no_memory(chooser->problem) : 0;
 }
 
 static int32_t read_what_is_taken(struct chooser *chooser)
 {
     AUTO_FREE char *claims = local_claims_directory(chooser->preparation->local);
-    if (!claims)
-        return problem_no_memory(&chooser->preparation->problem);
-    if (local_directory_list(claims, &chooser->claims, &chooser->preparation->problem))
-        return chooser->preparation->problem.code;
+    if (local_directory_list(claims, &chooser->claims, chooser->problem))
+        return chooser->problem->code;
     return chooser->preparation->has_namespaces ? read_routes(chooser) : 0;
 }
 
@@ -461,16 +445,16 @@ static int32_t choose_addresses(struct chooser *chooser)
 {
     json_object *nodes = json_get_array(chooser->preparation->spec, "nodes");
     if (read_what_is_taken(chooser) || read_earlier_blocks(chooser))
-        return chooser->preparation->problem.code;
+        return chooser->problem->code;
     json_each(nodes, node)
         if (keep_address(chooser, json_get_string(node, "name")))
-            return chooser->preparation->problem.code;
+            return chooser->problem->code;
     json_each(nodes, node)
         if (give_address(chooser, node))
-            return chooser->preparation->problem.code;
+            return chooser->problem->code;
     /* A network without nodes needs access addresses too, for its connection with this machine. */
     if (!chooser->block_count && new_block(chooser))
-        return chooser->preparation->problem.code;
+        return chooser->problem->code;
     return record_blocks(chooser);
 }
 
@@ -482,7 +466,7 @@ static int32_t list_addresses(struct chooser *chooser)
         json_object *addresses = json_set_new_array(choice, "addresses");
         if (json_add_string(addresses, json_get_string(choice, "address")) ||
             (access_address && json_add_string(addresses, access_address)))
-            return problem_no_memory(&chooser->preparation->problem);
+            return problem_no_memory(chooser->problem);
     }
     return 0;
 }
@@ -492,15 +476,15 @@ static int32_t choose_all(struct chooser *chooser)
     json_object *chosen = json_set_new_object(chooser->preparation->choices, "nodes");
     json_each(json_get_array(chooser->preparation->spec, "nodes"), node)
         if (!json_set_new_object(chosen, json_get_string(node, "name")))
-            return problem_no_memory(&chooser->preparation->problem);
+            return problem_no_memory(chooser->problem);
     if (chooser->preparation->has_namespaces && (choose_network(chooser) || choose_private_addresses(chooser)))
-        return chooser->preparation->problem.code;
-    return choose_addresses(chooser) ? chooser->preparation->problem.code : list_addresses(chooser);
+        return chooser->problem->code;
+    return choose_addresses(chooser) ? chooser->problem->code : list_addresses(chooser);
 }
 
 int32_t addresses_choose(struct preparation *preparation)
 {
-    struct chooser chooser = { .preparation = preparation };
+    struct chooser chooser = { .preparation = preparation, .problem = &preparation->problem };
     int32_t failed = choose_all(&chooser);
     local_names_clear(&chooser.claims);
     free(chooser.blocks);

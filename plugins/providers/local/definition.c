@@ -38,10 +38,7 @@ static char *file_path(const struct local *local, const char *node, const char *
 static json_object *read_file(const struct local *local, const char *node, const char *file, struct problem *problem)
 {
     AUTO_FREE char *path = file_path(local, node, file);
-    if (path)
-        return local_json_read(path, problem);
-    problem_no_memory(problem);
-    return NULL;
+    return local_json_read(path, problem);
 }
 
 json_object *definition_read(const struct local *local, const char *node, struct problem *problem)
@@ -259,11 +256,10 @@ int32_t definition_set_hosts(const struct local *local, json_object *definition,
 
 /* The file is changed in place, because it is mounted in the node. It is made shorter at the end, so that no name is
  * missing in between. */
-static int32_t renew_file(const struct local *local, const char *node, const struct host_name *hosts, size_t count,
-                          struct problem *problem)
+static int32_t renew_file(const struct local *local, const char *node, json_object *hosts, struct problem *problem)
 {
     AUTO_FREE char *path = file_path(local, node, NODE_HOSTS_FILE);
-    AUTO_FREE char *text = hosts_text(hosts, count, node, NULL);
+    AUTO_FREE char *text = hosts_text(hosts, node, NULL);
     if (!path || !text)
         return problem_no_memory(problem);
     AUTO_FD int file = open(path, O_WRONLY | O_CLOEXEC | O_NOFOLLOW);
@@ -277,20 +273,12 @@ static int32_t renew_file(const struct local *local, const char *node, const str
 
 int32_t definition_renew_hosts(const struct local *local, struct problem *problem)
 {
-    AUTO_JSON json_object *known = read_hosts(local, problem);
+    AUTO_JSON json_object *hosts = read_hosts(local, problem);
     AUTO_LOCAL_NAMES struct local_names nodes = { 0 };
-    if (!known)
+    if (!hosts || local_nodes_list(local, &nodes, problem))
         return problem->code;
-    AUTO_FREE struct host_name *hosts = calloc((size_t)json_object_object_length(known) + 1, sizeof *hosts);
-    if (!hosts)
-        return problem_no_memory(problem);
-    if (local_nodes_list(local, &nodes, problem))
-        return problem->code;
-    size_t count = 0;
-    json_each_member(known, name, address)
-        hosts[count++] = (struct host_name){ name, json_object_get_string(address) };
     for (size_t i = 0; !problem->code && i < nodes.count; i++)
-        renew_file(local, nodes.names[i], hosts, count, problem);
+        renew_file(local, nodes.names[i], hosts, problem);
     return problem->code;
 }
 
@@ -311,7 +299,7 @@ static int32_t make_directories(const char *node_directory, struct problem *prob
     static const char *const names[] = { "config", "data", "log", "run" };
     for (size_t i = 0; i < ARRAY_COUNT(names); i++) {
         AUTO_FREE char *path = text_format("%s/%s", node_directory, names[i]);
-        if (path ? local_directory_make(path, problem) : problem_no_memory(problem))
+        if (local_directory_make(path, problem))
             return problem->code;
     }
     return 0;

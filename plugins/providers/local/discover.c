@@ -37,20 +37,6 @@ static int add_node(json_object *resources, const struct local *local, const cha
                : MEMORIES_NO_MEMORY;
 }
 
-static int add_members(json_object *resources, const struct local *local, json_object *record)
-{
-    bool is_late;
-    AUTO_JSON json_object *seen = balancer_see(local, &is_late);
-    int failed = 0;
-    json_each_member(json_get(record, "members"), node, address) {
-        AUTO_FREE char *key = text_format(LOCAL_MEMBER_PREFIX "%s", node);
-        failed |= key ? add_resource(resources, local, key, LOCAL_MEMBER_TYPE, MEMORIES_STATE_READY,
-                                     member_outputs(record, seen, is_late, node))
-                      : MEMORIES_NO_MEMORY;
-    }
-    return failed;
-}
-
 static int add_balancer(json_object *resources, const struct local *local)
 {
     AUTO_JSON json_object *record = NULL;
@@ -59,7 +45,14 @@ static int add_balancer(json_object *resources, const struct local *local)
         return 0;
     int failed =
         add_resource(resources, local, LOCAL_BALANCER_KEY, LOCAL_BALANCER_TYPE, state, balancer_outputs(record));
-    return failed | (record ? add_members(resources, local, record) : 0);
+    bool is_late = false;
+    AUTO_JSON json_object *seen = record ? balancer_see(local, &is_late) : NULL;
+    json_each_member(json_get(record, "members"), node, address) {
+        AUTO_FREE char *key = text_format(LOCAL_MEMBER_PREFIX "%s", node);
+        failed |= !key || add_resource(resources, local, key, LOCAL_MEMBER_TYPE, MEMORIES_STATE_READY,
+                                       member_outputs(record, seen, is_late, node));
+    }
+    return failed;
 }
 
 static int32_t add_deployment(json_object *resources, const struct local *local, struct problem *problem)

@@ -41,7 +41,7 @@ int32_t local_enter(void *instance, struct memories_call *call, const char *requ
     if (!document)
         return MEMORIES_INTERNAL;
     json_object *resource = json_get_object(document, "resource"), *command = json_get_array(document, "command");
-    const char *key = json_get_string(resource, "key"), *node = key ? local_node_of_key(key) : NULL;
+    const char *key = json_get_string(resource, "key"), *node = local_node_of_key(key);
     const char *restarted = json_get_string(document, "restart");
     if (!node || (!restarted && !json_count(command)))
         return plugin_fail(call, MEMORIES_INVALID, key, NULL, "the request of enter has no node, or no command");

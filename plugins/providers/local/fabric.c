@@ -285,8 +285,6 @@ static int32_t start_routing(const struct fabric *fabric, struct problem *proble
 static int32_t write_firewall(const struct local *local, json_object *network, struct problem *problem)
 {
     AUTO_FREE char *path = text_format("%s/%s/firewall.nft", local->state, local->deployment);
-    if (!path)
-        return problem_no_memory(problem);
     AUTO_FREE char *rules =
         firewall_ruleset(json_get_object(network, "firewall"), json_get_string(network, "cidr"), problem);
     return rules ? local_file_write(path, rules, strlen(rules), 0600, true, problem) : problem->code;

@@ -27,6 +27,10 @@ bool local_exists(const char *path)
 
 char *local_file_read(const char *path, size_t *bytes, struct problem *problem)
 {
+    if (!path) {
+        problem_no_memory(problem);
+        return NULL;
+    }
     AUTO_FD int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOCTTY);
     if (fd < 0) {
         problem_set_errno(problem, errno, "can't open %s", path);
@@ -89,7 +93,7 @@ int32_t local_file_write(const char *path, const char *content, size_t bytes, mo
                          struct problem *problem)
 {
     struct fs_fault fault;
-    int number = fs_replace(path, content, bytes, mode, durable ? FS_SYNC_CONTENT : 0, &fault);
+    int number = !path ? ENOMEM : fs_replace(path, content, bytes, mode, durable ? FS_SYNC_CONTENT : 0, &fault);
     if (!number || number == ENOMEM)
         return number ? problem_no_memory(problem) : MEMORIES_OK;
     return problem_set_errno(problem, number, "can't %s %s", fault.step == FS_CREATING ? "make a file beside" : "write",
@@ -120,7 +124,7 @@ int32_t local_json_write(const char *path, json_object *json, struct problem *pr
 int32_t local_directory_make(const char *path, struct problem *problem)
 {
     /* A parent may disappear in between, because the last deployment removes empty directories when it is deleted. */
-    int number = ENOENT;
+    int number = path ? ENOENT : ENOMEM;
     for (int tries = 0; number == ENOENT && tries < 10; tries++)
         number = fs_make_directory(path, 0700, 0, NULL);
     if (number == ENOMEM)
@@ -144,6 +148,8 @@ int32_t local_directory_remove(const char *path, struct problem *problem)
 int32_t local_directory_list(const char *path, struct local_names *names, struct problem *problem)
 {
     *names = (struct local_names){ 0 };
+    if (!path)
+        return problem_no_memory(problem);
     AUTO_DIR DIR *entries = opendir(path);
     if (!entries)
         return errno == ENOENT ? 0 : problem_set_errno(problem, errno, "can't list %s", path);

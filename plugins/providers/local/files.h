@@ -11,6 +11,8 @@
 
 #include "plugins/providers/local/problem.h"
 
+/* The functions that read, write, make or list take a path that is NULL as a failed allocation. */
+
 bool local_exists(const char *path);
 
 /* The content of a file, NUL-terminated, the caller's (free). MEMORIES_NOT_FOUND when there is no file. */

@@ -34,10 +34,7 @@ static int32_t source_match(const char *range, const char *network_cidr, char ma
     char *end = NULL;
     unsigned long prefix = range[length] ? strtoul(range + length + 1, &end, 10) : 32;
     bool good = length < sizeof address && (!end || (*end == '\0' && end > range + length + 1));
-    if (good) {
-        memcpy(address, range, length);
-        address[length] = '\0';
-    }
+    snprintf(address, sizeof address, "%.*s", (int)length, range);
     bool is_v4 = good && prefix <= 32 && inet_pton(AF_INET, address, parsed) == 1;
     bool is_v6 = good && prefix <= 128 && inet_pton(AF_INET6, address, parsed) == 1;
     if (!is_v4 && !is_v6)
@@ -96,21 +93,20 @@ static void write_one(FILE *out, const char *source, const char *what, const cha
 static int32_t write_source(FILE *out, json_object *rule, const char *source, struct problem *problem)
 {
     const char *name = json_get_string(rule, "name");
-    const char *protocol = json_get_string(rule, "protocol");
+    const char *protocol = json_get_string_or(rule, "protocol", "all");
     char any_port[40];
-    if (!protocol_match(protocol ? protocol : "all", any_port))
+    if (!protocol_match(protocol, any_port))
         return problem_set(problem, MEMORIES_INVALID, "\"%s\" is not a protocol: tcp, udp, icmp, all and numbers are",
                            protocol);
     json_object *ports = json_get_array(rule, "ports");
-    if (!json_count(ports) || !strcmp(protocol ? protocol : "all", "icmp")) {
+    if (!json_count(ports) || !strcmp(protocol, "icmp")) {
         write_one(out, source, any_port, name);
         return 0;
     }
     json_each_string(ports, port) {
         char match[80];
-        int32_t failed = port_match(protocol ? protocol : "all", port, match, problem);
-        if (failed)
-            return failed;
+        if (port_match(protocol, port, match, problem))
+            return problem->code;
         write_one(out, source, match, name);
     }
     return 0;
@@ -123,11 +119,8 @@ static int32_t write_rule(FILE *out, json_object *rule, const char *network_cidr
         return write_source(out, rule, "", problem);
     json_each_string(sources, source) {
         char match[80];
-        int32_t failed = source_match(source, network_cidr, match, problem);
-        if (!failed)
-            failed = write_source(out, rule, match, problem);
-        if (failed)
-            return failed;
+        if (source_match(source, network_cidr, match, problem) || write_source(out, rule, match, problem))
+            return problem->code;
     }
     return 0;
 }
@@ -138,13 +131,9 @@ static int32_t write_ruleset(FILE *out, json_object *firewall, const char *netwo
     if (!firewall)
         return 0;
     fputs(head, out);
-    json_each(json_get_array(firewall, "rules"), rule) {
-        int32_t failed = write_rule(out, rule, network_cidr, problem);
-        if (failed) {
-            problem_where(problem, "firewall rule %s", json_get_string_or(rule, "name", "without a name"));
-            return failed;
-        }
-    }
+    json_each(json_get_array(firewall, "rules"), rule)
+        if (write_rule(out, rule, network_cidr, problem))
+            return problem_where(problem, "firewall rule %s", json_get_string_or(rule, "name", "without a name"));
     fputs(tail, out);
     return 0;
 }

@@ -57,9 +57,7 @@ static int32_t networks_read(const struct local *local, struct networks *network
             continue;
         struct joined_network *one = &networks->items[networks->count++];
         one->record = record;
-        one->local = (struct local){ .state = local->state, .deployment = strdup(names.names[i]) };
-        if (!one->local.deployment)
-            problem_no_memory(problem);
+        one->local = (struct local){ .state = local->state, .deployment = STEAL(names.names[i]) };
     }
     return problem->code;
 }
@@ -277,16 +275,12 @@ static int32_t write_names(const struct joined_network *caller, const struct net
  * before. */
 static int lock_joins(const struct local *local, struct problem *problem)
 {
-    int fd = open(local->state, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    while (fd >= 0 && flock(fd, LOCK_EX))
-        if (errno != EINTR) {
-            problem_set_errno(problem, errno, "can't lock %s", local->state);
-            close(fd);
-            return -1;
-        }
-    if (fd < 0 && errno != ENOENT)
-        problem_set_errno(problem, errno, "can't open %s", local->state);
-    return fd;
+    AUTO_FD int fd = open(local->state, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    if (fd >= 0 && !TEMP_FAILURE_RETRY(flock(fd, LOCK_EX)))
+        return steal_fd(&fd);
+    if (errno != ENOENT)
+        problem_set_errno(problem, errno, "can't %s %s", fd < 0 ? "open" : "lock", local->state);
+    return -1;
 }
 
 static int32_t link_to_named(const struct joined_network *caller, const struct networks *networks, int lock,
@@ -350,22 +344,17 @@ static bool may_name(const struct joined_network *caller, const struct local *ca
     return false;
 }
 
-static void warn(const struct batch *batch, const struct problem *problem)
-{
-    problem_log(batch->call, MEMORIES_LOG_WARNING, NULL, problem);
-}
-
 void joins_tell(const struct batch *batch)
 {
     struct problem problem = { 0 };
     AUTO_FD int lock = lock_joins(batch->local, &problem);
     AUTO_NETWORKS struct networks networks = { 0 };
     if (problem.code || (lock >= 0 && networks_read(batch->local, &networks, &problem)))
-        warn(batch, &problem);
+        problem_log(batch->call, MEMORIES_LOG_WARNING, NULL, &problem);
     for (size_t i = 0; !problem.code && i < networks.count; i++) {
         struct problem one = { 0 };
         if (may_name(&networks.items[i], batch->local) && write_names(&networks.items[i], &networks, &one))
-            warn(batch, &one);
+            problem_log(batch->call, MEMORIES_LOG_WARNING, NULL, &one);
     }
 }
 

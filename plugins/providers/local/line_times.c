@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "common/base/cleanup.h"
+#include "common/base/clock.h"
 #include "common/base/digits.h"
 #include "common/base/text.h"
 #include "plugins/providers/local/node/log_file.h"
@@ -37,16 +38,6 @@ void line_times_close(struct line_times *times)
 
 /* ---- Times within lines ---- */
 
-static int64_t read_fraction_ms(const char **at)
-{
-    int64_t ms = 0, unit = 100;
-    if (**at != '.' && **at != ',')
-        return 0;
-    for (++*at; **at >= '0' && **at <= '9'; ++*at, unit /= 10)
-        ms += (**at - '0') * unit;
-    return ms;
-}
-
 /* Reads a time such as "2026-02-25T12:34:56.789+01:00" at the beginning of the text; 0: there is none, or it has no
  * time zone. */
 static int64_t read_time(const char *at)
@@ -60,7 +51,7 @@ static int64_t read_time(const char *at)
     if (!digits_read(&at, 2, &parts.tm_hour) || *at++ != ':' || !digits_read(&at, 2, &parts.tm_min) || *at++ != ':' ||
         !digits_read(&at, 2, &parts.tm_sec))
         return 0;
-    int64_t ms = read_fraction_ms(&at);
+    int64_t ms = *at == '.' || *at == ',' ? clock_read_fraction_us(&at) / 1000 : 0;
     char zone = *at++;
     if (zone != 'Z' && zone != '+' && zone != '-')
         return 0;

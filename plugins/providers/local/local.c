@@ -39,7 +39,7 @@ char *local_node_directory(const struct local *local, const char *node)
 int32_t local_nodes_list(const struct local *local, struct local_names *nodes, struct problem *problem)
 {
     AUTO_FREE char *directory = local_nodes_directory(local);
-    return directory ? local_directory_list(directory, nodes, problem) : problem_no_memory(problem);
+    return local_directory_list(directory, nodes, problem);
 }
 
 /* The name becomes part of paths, of a namespace's name and of scripts. */
@@ -66,8 +66,8 @@ bool local_can_use_accounts(void)
 
 const char *local_node_of_key(const char *key)
 {
-    size_t length = strlen(LOCAL_NODE_PREFIX);
-    return strncmp(key, LOCAL_NODE_PREFIX, length) || !local_node_name_allowed(key + length) ? NULL : key + length;
+    const char *name = text_after(key, LOCAL_NODE_PREFIX);
+    return name && local_node_name_allowed(name) ? name : NULL;
 }
 
 static struct memories_error_detail detail_of(const struct problem *problem)
@@ -185,36 +185,23 @@ static int32_t open_instance(struct memories_call *call, const char *request, vo
     return MEMORIES_OK;
 }
 
-enum verb { VERB_CREATE, VERB_READ, VERB_UPDATE, VERB_DESTROY, VERB_POWER, VERB_COUNT };
-
-static int32_t network_has_no_power(const struct batch *batch)
-{
-    return plugin_fail(batch->call, MEMORIES_UNSUPPORTED, batch->operations[0]->key, NULL,
-                       "a network can't be switched on or off");
-}
-
-static const struct {
-    const char *type;
-    int32_t (*functions[VERB_COUNT])(const struct batch *batch);
-} kinds[] = {
-    { LOCAL_NETWORK_TYPE, { network_create, network_read, network_update, network_destroy, network_has_no_power } },
-    { LOCAL_NODE_TYPE, { nodes_create, nodes_read, nodes_update, nodes_destroy, nodes_power } },
-    { LOCAL_BALANCER_TYPE, { balancers_create, balancers_read, balancers_update, balancers_destroy, balancers_power } },
-    { LOCAL_MEMBER_TYPE, { members_put, members_read, members_put, members_destroy, NULL } },
-};
-
 static int32_t run_batch(void *instance, struct memories_call *call, const struct memories_operation *const *operations,
                          size_t count, enum verb verb)
 {
-    struct batch batch = { .local = instance, .call = call, .operations = operations, .count = count };
+    struct batch batch = { .local = instance, .call = call, .verb = verb, .operations = operations, .count = count };
     if (!count)
         return MEMORIES_OK;
     if (!batch.local->deployment)
         return plugin_fail(call, MEMORIES_INTERNAL, NULL, NULL, "the provider was opened without a deployment");
     const char *type = operations[0]->type;
-    for (size_t i = 0; i < ARRAY_COUNT(kinds); i++)
-        if (!strcmp(type, kinds[i].type) && kinds[i].functions[verb])
-            return kinds[i].functions[verb](&batch);
+    if (!strcmp(type, LOCAL_NETWORK_TYPE))
+        return network_batch(&batch);
+    if (!strcmp(type, LOCAL_NODE_TYPE))
+        return nodes_batch(&batch);
+    if (!strcmp(type, LOCAL_BALANCER_TYPE))
+        return balancer_batch(&batch);
+    if (!strcmp(type, LOCAL_MEMBER_TYPE) && verb != VERB_POWER)
+        return members_batch(&batch);
     return plugin_fail(call, MEMORIES_UNSUPPORTED, operations[0]->key, NULL, "the local provider can't do this to a %s",
                        type);
 }

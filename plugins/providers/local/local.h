@@ -68,21 +68,16 @@ bool local_can_use_accounts(void);
 bool local_is_machine(const char *isolation);
 
 /* Batches of one type. */
+enum verb { VERB_CREATE, VERB_READ, VERB_UPDATE, VERB_DESTROY, VERB_POWER };
 struct batch {
     struct local *local;
     struct memories_call *call;
+    enum verb verb;
     const struct memories_operation *const *operations;
     size_t count;
 };
-int32_t network_create(const struct batch *batch);
-int32_t network_read(const struct batch *batch);
-int32_t network_update(const struct batch *batch);
-int32_t network_destroy(const struct batch *batch);
-int32_t nodes_create(const struct batch *batch);
-int32_t nodes_read(const struct batch *batch);
-int32_t nodes_update(const struct batch *batch);
-int32_t nodes_destroy(const struct batch *batch);
-int32_t nodes_power(const struct batch *batch);
+int32_t network_batch(const struct batch *batch);
+int32_t nodes_batch(const struct batch *batch);
 
 /* Paths; the caller's (free), NULL: no memory. */
 char *local_claims_directory(const struct local *local);

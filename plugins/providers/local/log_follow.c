@@ -53,11 +53,6 @@ static struct watched *find_watched(const struct watching *watching, int watch)
     return NULL;
 }
 
-static struct watched *find_node(const struct watching *watching, const char *node)
-{
-    return ARRAY_FIND(watching->items, watching->count, node, node);
-}
-
 static struct watched *add_node(struct watching *watching, const char *node)
 {
     if (!ARRAY_RESERVE(watching->items, watching->capacity, watching->count + 1))
@@ -77,7 +72,7 @@ static struct watched *add_node(struct watching *watching, const char *node)
  * file keeps the directory. Text that was written before the watch is read after it has begun. */
 static int32_t watch_node(struct watching *watching, const char *node, struct problem *problem)
 {
-    struct watched *watched = find_node(watching, node);
+    struct watched *watched = ARRAY_FIND(watching->items, watching->count, node, node);
     if (!watched)
         watched = add_node(watching, node);
     if (!watched)
@@ -122,7 +117,7 @@ static int32_t look_for_nodes(struct watching *watching, struct problem *problem
 /* No watch tells when the balancer is created. */
 static bool has_new_balancer(const struct watching *watching)
 {
-    const struct watched *watched = find_node(watching, LOG_BALANCER_NAME);
+    const struct watched *watched = ARRAY_FIND(watching->items, watching->count, node, LOG_BALANCER_NAME);
     return !watching->wanted && (!watched || watched->watch < 0) && balancer_exists(watching->reader->local);
 }
 

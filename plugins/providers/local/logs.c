@@ -15,8 +15,7 @@ static int32_t read_logs(struct log_reader *reader, json_object *document, struc
     int64_t lines = json_get_int(document, "lines", LINES_DEFAULT);
     size_t count = 0;
     json_each_while(json_get_array(document, "resources"), resource, !problem->code && !reader->stopped) {
-        const char *key = json_get_string(resource, "key");
-        const char *node = key ? local_node_of_key(key) : NULL;
+        const char *node = local_node_of_key(json_get_string(resource, "key"));
         if (!node || (wanted && strcmp(node, wanted) != 0))
             continue;
         count++;

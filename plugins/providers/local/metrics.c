@@ -183,8 +183,7 @@ int32_t local_metrics(void *instance, struct memories_call *call, const char *re
     int32_t failed = read_request(call, document, &request);
     struct problem problem = { 0 };
     json_each_while(json_get_array(document, "resources"), resource, !failed) {
-        const char *key = json_get_string(resource, "key");
-        const char *node = key ? local_node_of_key(key) : NULL;
+        const char *node = local_node_of_key(json_get_string(resource, "key"));
         if (node && read_node(instance, &request, node, &problem))
             failed = problem_fail(call, &problem);
         if (plugin_host->cancelled(call))

@@ -24,9 +24,7 @@ static char *record_path(const struct local *local, const char *deployment)
 json_object *network_record(const struct local *local, const char *deployment, struct problem *problem)
 {
     AUTO_FREE char *path = record_path(local, deployment);
-    if (!path)
-        problem_no_memory(problem);
-    return path ? local_json_read(path, problem) : NULL;
+    return local_json_read(path, problem);
 }
 
 static bool has_namespaces(json_object *network)
@@ -76,8 +74,6 @@ json_object *network_outputs(json_object *network)
 static int32_t release_other_claims(const struct local *local, json_object *blocks, struct problem *problem)
 {
     AUTO_FREE char *claims = local_claims_directory(local);
-    if (!claims)
-        return problem_no_memory(problem);
     int32_t failed = 0;
     AUTO_LOCAL_NAMES struct local_names names = { 0 };
     if (local_directory_list(claims, &names, problem))
@@ -182,8 +178,6 @@ static int32_t make(const struct local *local, json_object *record, bool whole, 
 {
     AUTO_FREE char *directory = local_deployment_directory(local);
     AUTO_FREE char *path = record_path(local, local->deployment);
-    if (!directory || !path)
-        return problem_no_memory(problem);
     /* The directory is created before the claims, because a claim is free when its holder has no directory. */
     if (local_directory_make(directory, problem) || take_claims(local, record, problem) ||
         local_json_write(path, record, problem) || build(local, record, whole, problem) ||
@@ -223,58 +217,40 @@ static int32_t update_one(const struct local *local, const struct memories_opera
     return *record ? make(local, *record, whole, problem) : problem->code;
 }
 
-static void answer(const struct batch *batch, size_t index, uint32_t state, json_object *network)
+/* *record: the caller's, or NULL. *state is left as it is if the network is ready afterwards. */
+static int32_t operate(const struct batch *batch, size_t index, uint32_t *state, json_object **record,
+                       struct problem *problem)
 {
-    plugin_operation_result(batch->call, index, state, network ? network_outputs(network) : NULL, 0);
+    switch (batch->verb) {
+    case VERB_CREATE:
+        plugin_host->progress(batch->call, index, "creates the network");
+        return create_one(batch, batch->operations[index], record, problem);
+    case VERB_UPDATE:
+        return update_one(batch->local, batch->operations[index], record, problem);
+    case VERB_DESTROY:
+        plugin_host->progress(batch->call, index, "deletes the network");
+        *state = MEMORIES_STATE_ABSENT;
+        return remove_all(batch, problem);
+    default:
+        *state = network_state(batch->local, record);
+        return 0;
+    }
 }
 
 /* A deployment has one network, but each operation of a batch gets its answer. */
-int32_t network_create(const struct batch *batch)
+int32_t network_batch(const struct batch *batch)
 {
+    if (batch->verb == VERB_POWER)
+        return plugin_fail(batch->call, MEMORIES_UNSUPPORTED, batch->operations[0]->key, NULL,
+                           "a network can't be switched on or off");
     for (size_t i = 0; i < batch->count; i++) {
         AUTO_JSON json_object *record = NULL;
         struct problem problem = { 0 };
-        plugin_host->progress(batch->call, i, "creates the network");
-        if (create_one(batch, batch->operations[i], &record, &problem))
+        uint32_t state = MEMORIES_STATE_READY;
+        if (operate(batch, i, &state, &record, &problem))
             problem_fail_operation(batch->call, i, &problem);
         else
-            answer(batch, i, MEMORIES_STATE_READY, record);
-    }
-    return MEMORIES_OK;
-}
-
-int32_t network_read(const struct batch *batch)
-{
-    for (size_t i = 0; i < batch->count; i++) {
-        AUTO_JSON json_object *record = NULL;
-        uint32_t state = network_state(batch->local, &record);
-        answer(batch, i, state, record);
-    }
-    return MEMORIES_OK;
-}
-
-int32_t network_update(const struct batch *batch)
-{
-    for (size_t i = 0; i < batch->count; i++) {
-        AUTO_JSON json_object *record = NULL;
-        struct problem problem = { 0 };
-        if (update_one(batch->local, batch->operations[i], &record, &problem))
-            problem_fail_operation(batch->call, i, &problem);
-        else
-            answer(batch, i, MEMORIES_STATE_READY, record);
-    }
-    return MEMORIES_OK;
-}
-
-int32_t network_destroy(const struct batch *batch)
-{
-    for (size_t i = 0; i < batch->count; i++) {
-        struct problem problem = { 0 };
-        plugin_host->progress(batch->call, i, "deletes the network");
-        if (remove_all(batch, &problem))
-            problem_fail_operation(batch->call, i, &problem);
-        else
-            answer(batch, i, MEMORIES_STATE_ABSENT, NULL);
+            plugin_operation_result(batch->call, i, state, record ? network_outputs(record) : NULL, 0);
     }
     return MEMORIES_OK;
 }

@@ -219,15 +219,6 @@ static struct work *works_new(const struct batch *batch)
     return works;
 }
 
-static void works_free(struct work *works, size_t count)
-{
-    for (size_t i = 0; i < count; i++) {
-        free(works[i].directory);
-        json_object_put(works[i].definition);
-    }
-    free(works);
-}
-
 /* Connects all nodes of the batch that have to run and have a namespace. This is one step, so they fail together. */
 static void plug_works(const struct batch *batch, struct work *works)
 {
@@ -303,10 +294,12 @@ static void answer(const struct batch *batch, struct work *works)
         AUTO_JSON json_object *found = NULL;
         struct problem *problem = &works[i].problem;
         uint32_t state = MEMORIES_STATE_BROKEN;
-        if (!problem->code)
+        if (!problem->code && batch->verb != VERB_DESTROY)
             state = find_state(batch->local, works[i].node, &found, problem);
         if (problem->code)
             problem_fail_operation(batch->call, i, problem);
+        else if (batch->verb == VERB_DESTROY)
+            plugin_operation_result(batch->call, i, MEMORIES_STATE_ABSENT, NULL, 0);
         else
             plugin_operation_result(batch->call, i, state, node_outputs(batch->local, works[i].definition),
                                     COMMANDS_POLL_MS);
@@ -352,11 +345,8 @@ static bool is_earlier_node(const struct batch *batch, size_t index, const struc
     return !json_says(existing, "token", batch->operations[index]->token);
 }
 
-int32_t nodes_create(const struct batch *batch)
+static void nodes_create(const struct batch *batch, struct work *works)
 {
-    struct work *works = works_new(batch);
-    if (!works)
-        return plugin_no_memory(batch->call);
     remove_all(batch, works, is_earlier_node);
     for (size_t i = 0; i < batch->count; i++) {
         struct work *work = &works[i];
@@ -370,9 +360,6 @@ int32_t nodes_create(const struct batch *batch)
     }
     start_works(batch, works);
     tell_names(batch);
-    answer(batch, works);
-    works_free(works, batch->count);
-    return MEMORIES_OK;
 }
 
 /* The state of a node without node.json. If its data exist, nodes_power writes the definition again. */
@@ -382,7 +369,7 @@ static uint32_t state_without_definition(const struct local *local, const char *
     return directory && node_is_running(directory) ? MEMORIES_STATE_READY : MEMORIES_STATE_STOPPED;
 }
 
-int32_t nodes_read(const struct batch *batch)
+static int32_t nodes_read(const struct batch *batch)
 {
     for (size_t i = 0; i < batch->count; i++) {
         const char *node = local_node_of_key(batch->operations[i]->key);
@@ -418,11 +405,8 @@ static void redefine(const struct batch *batch, size_t index, struct work *work)
     work->stops = work->starts = runs && (changed || is_outdated);
 }
 
-int32_t nodes_update(const struct batch *batch)
+static void nodes_update(const struct batch *batch, struct work *works)
 {
-    struct work *works = works_new(batch);
-    if (!works)
-        return plugin_no_memory(batch->call);
     for (size_t i = 0; i < batch->count; i++)
         if (!works[i].problem.code)
             redefine(batch, i, &works[i]);
@@ -431,28 +415,14 @@ int32_t nodes_update(const struct batch *batch)
         if (works[i].stops && !works[i].problem.code)
             definition_write(batch->local, batch->call, works[i].definition, &(bool){ false }, &works[i].problem);
     start_works(batch, works);
-    answer(batch, works);
-    works_free(works, batch->count);
-    return MEMORIES_OK;
 }
 
-int32_t nodes_destroy(const struct batch *batch)
+static void nodes_destroy(const struct batch *batch, struct work *works)
 {
-    struct work *works = works_new(batch);
-    if (!works)
-        return plugin_no_memory(batch->call);
     for (size_t i = 0; i < batch->count; i++)
         plugin_host->progress(batch->call, i, "deletes the node");
     remove_all(batch, works, NULL);
     tell_names(batch);
-    for (size_t i = 0; i < batch->count; i++) {
-        if (works[i].problem.code)
-            problem_fail_operation(batch->call, i, &works[i].problem);
-        else
-            plugin_operation_result(batch->call, i, MEMORIES_STATE_ABSENT, NULL, 0);
-    }
-    works_free(works, batch->count);
-    return MEMORIES_OK;
 }
 
 /* Writes the node's files again before a start, because names of nodes or secrets may have changed. */
@@ -479,11 +449,8 @@ static void read_or_restore(const struct batch *batch, size_t index, struct work
         definition_write(batch->local, batch->call, work->definition, &changed, &work->problem);
 }
 
-int32_t nodes_power(const struct batch *batch)
+static void nodes_power(const struct batch *batch, struct work *works)
 {
-    struct work *works = works_new(batch);
-    if (!works)
-        return plugin_no_memory(batch->call);
     for (size_t i = 0; i < batch->count; i++) {
         struct work *work = &works[i];
         if (work->problem.code)
@@ -499,7 +466,26 @@ int32_t nodes_power(const struct batch *batch)
     }
     stop_all(batch, works);
     start_works(batch, works);
+}
+
+int32_t nodes_batch(const struct batch *batch)
+{
+    static void (*const changes[])(const struct batch *batch, struct work *works) = {
+        [VERB_CREATE] = nodes_create,
+        [VERB_UPDATE] = nodes_update,
+        [VERB_DESTROY] = nodes_destroy,
+        [VERB_POWER] = nodes_power,
+    };
+    if (batch->verb == VERB_READ)
+        return nodes_read(batch);
+    AUTO_FREE struct work *works = works_new(batch);
+    if (!works)
+        return plugin_no_memory(batch->call);
+    changes[batch->verb](batch, works);
     answer(batch, works);
-    works_free(works, batch->count);
+    for (size_t i = 0; i < batch->count; i++) {
+        free(works[i].directory);
+        json_object_put(works[i].definition);
+    }
     return MEMORIES_OK;
 }

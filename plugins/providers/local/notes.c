@@ -217,14 +217,11 @@ static note_fn *find_rule(const char *parent, const char *key)
     return NULL;
 }
 
-struct walk {
-    json_object *notes;
-    const struct machine *machine;
-};
+static int walk(json_object *notes, const struct machine *machine, json_object *value, const char *key,
+                const char *where);
 
-static int walk(const struct walk *walk, json_object *value, const char *key, const char *where);
-
-static int walk_members(const struct walk *all, json_object *object, const char *parent, const char *where)
+static int walk_members(json_object *notes, const struct machine *machine, json_object *object, const char *parent,
+                        const char *where)
 {
     int failed = 0;
     json_each_member(object, key, value) {
@@ -232,19 +229,20 @@ static int walk_members(const struct walk *all, json_object *object, const char 
         note_fn *note = value ? find_rule(parent, key) : NULL;
         if (!path)
             return MEMORIES_NO_MEMORY;
-        failed |= note ? note(all->notes, path, value, all->machine) : walk(all, value, key, path);
+        failed |= note ? note(notes, path, value, machine) : walk(notes, machine, value, key, path);
     }
     return failed;
 }
 
-static int walk(const struct walk *all, json_object *value, const char *key, const char *where)
+static int walk(json_object *notes, const struct machine *machine, json_object *value, const char *key,
+                const char *where)
 {
     if (json_object_is_type(value, json_type_object))
-        return walk_members(all, value, key, where);
+        return walk_members(notes, machine, value, key, where);
     int failed = 0;
     for (size_t i = 0; i < json_count(value); i++) {
         AUTO_FREE char *path = text_format("%s[%zu]", where, i);
-        failed |= path ? walk(all, json_at(value, i), key, path) : MEMORIES_NO_MEMORY;
+        failed |= path ? walk(notes, machine, json_at(value, i), key, path) : MEMORIES_NO_MEMORY;
     }
     return failed;
 }
@@ -287,6 +285,5 @@ static int add_distinct(json_object *notes, json_object *found)
 int notes_of_config(json_object *notes, json_object *config, const struct machine *machine)
 {
     AUTO_JSON json_object *found = json_object_new_array();
-    struct walk all = { .notes = found, .machine = machine };
-    return walk(&all, config, "config", "config") | add_distinct(notes, found);
+    return walk(found, machine, config, "config", "config") | add_distinct(notes, found);
 }

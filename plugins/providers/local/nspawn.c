@@ -50,7 +50,7 @@ char *nspawn_root(struct problem *problem)
     AUTO_FREE char *root = realpath(directory, NULL);
     AUTO_FREE char *path = root ? text_format("%s/" ROOT_VERSION_FILE, root) : NULL;
     struct problem ignored = { 0 };
-    AUTO_FREE char *version = path ? local_file_read(path, NULL, &ignored) : NULL;
+    AUTO_FREE char *version = local_file_read(path, NULL, &ignored);
     int number = version ? atoi(version) : 0;
     if (number == ROOT_VERSION)
         return STEAL(root);
@@ -87,7 +87,7 @@ static bool lists_package(const char *root, const char *list, const char *packag
     struct problem ignored = { 0 };
     AUTO_FREE char *path = text_format("%s/%s", root, list);
     AUTO_FREE char *line = text_format("\nPackage: %s\n", package);
-    AUTO_FREE char *text = path ? local_file_read(path, NULL, &ignored) : NULL;
+    AUTO_FREE char *text = local_file_read(path, NULL, &ignored);
     return text && line && (strstr(text, line) || !strncmp(text, line + 1, strlen(line) - 1));
 }
 
@@ -192,9 +192,7 @@ int32_t nspawn_write_seed(struct memories_call *call, json_object *definition, c
         return problem_set(problem, MEMORIES_FAILED, "can't put together what %s is told at its boot", name);
     struct problem ignored = { 0 };
     AUTO_FREE char *path = text_format("%s/config/user-data", node_directory);
-    AUTO_FREE char *present = path ? local_file_read(path, NULL, &ignored) : NULL;
-    if (!path)
-        return problem_no_memory(problem);
+    AUTO_FREE char *present = local_file_read(path, NULL, &ignored);
     *changed |= !present || strcmp(present, text) != 0;
     if (local_file_write(path, text, strlen(text), 0600, false, problem))
         return problem->code;

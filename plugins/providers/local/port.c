@@ -36,18 +36,15 @@ int port_bind(int fd, uint32_t address, uint16_t port)
 /* The socket that listens on `port` of every address, if there is one. */
 static bool find_listener_everywhere(const char *table, uint16_t port, struct listener *listener)
 {
-    FILE *lines = fopen(table, "re");
-    if (!lines)
-        return false;
+    AUTO_FILE FILE *lines = fopen(table, "re");
     char line[512], address[40];
     bool found = false;
-    while (!found && fgets(line, sizeof line, lines)) {
+    while (lines && !found && fgets(line, sizeof line, lines)) {
         unsigned line_port, state;
         if (sscanf(line, " %*d: %39[0-9A-F]:%x %*s %x %*s %*s %*s %u %*d %lu", address, &line_port, &state,
                    &listener->uid, &listener->inode) == 5)
             found = state == LISTENING && line_port == port && !address[strspn(address, "0")];
     }
-    fclose(lines);
     return found;
 }
 

@@ -8,13 +8,6 @@
 
 #include "common/base/variadic.h"
 
-__attribute__((format(printf, 2, 0))) static void format_text(char text[PROBLEM_TEXT_BYTES], const char *format,
-                                                              va_list arguments)
-{
-    if (vsnprintf(text, PROBLEM_TEXT_BYTES, format, arguments) < 0)
-        text[0] = '\0';
-}
-
 /* Text of other programs may end in line breaks, which no message should have. */
 static void trim(char text[PROBLEM_TEXT_BYTES])
 {
@@ -28,7 +21,7 @@ int32_t problem_set(struct problem *problem, int32_t code, const char *format, .
     if (!problem)
         return code;
     *problem = (struct problem){ .code = code };
-    VARIADIC_CALL(format, format_text, problem->message);
+    VARIADIC_WRITE(problem->message, PROBLEM_TEXT_BYTES, format);
     return code;
 }
 
@@ -55,7 +48,7 @@ int32_t problem_set_errno(struct problem *problem, int number, const char *forma
     if (!problem)
         return code_of_errno(number);
     *problem = (struct problem){ .code = code_of_errno(number) };
-    VARIADIC_CALL(format, format_text, problem->message);
+    VARIADIC_WRITE(problem->message, PROBLEM_TEXT_BYTES, format);
     return problem_cause(problem, "%s", strerrordesc_np(number) ? strerrordesc_np(number) : "unknown error");
 }
 
@@ -69,7 +62,7 @@ int32_t problem_no_memory(struct problem *problem)
     {                                                                        \
         if (!problem)                                                        \
             return MEMORIES_FAILED;                                          \
-        VARIADIC_CALL(format, format_text, problem->part);                   \
+        VARIADIC_WRITE(problem->part, PROBLEM_TEXT_BYTES, format);           \
         trim(problem->part);                                                 \
         return problem->code;                                                \
     }

@@ -46,9 +46,9 @@ static int add_failed_commands(json_object *programs, const char *node, const ch
     const char *failure = json_get_string(status, "commands_error");
     if (!failure)
         return 0;
-    AUTO_JSON json_object *commands = json_object_new_object();
-    return json_set_string(commands, "name", "commands") | json_set_string(commands, "state", "failed") |
-           json_set_string(commands, "exit", failure) | add_program(programs, node, directory, commands, lines);
+    AUTO_JSON json_object *commands =
+        json_build(JSON_TEXT("name", "commands"), JSON_TEXT("state", "failed"), JSON_TEXT("exit", failure));
+    return add_program(programs, node, directory, commands, lines);
 }
 
 static int add_alerts(json_object *alerts, const char *node, json_object *raised)
@@ -70,8 +70,7 @@ static int add_node(const struct local *local, const char *node, size_t lines, j
     bool runs = node_is_running(directory);
     /* The time is spent for one halted supervisor only. */
     bool is_asked = runs && !(json_get(result, "silent") && node_is_halted(directory));
-    AUTO_FREE char *text = is_asked ? node_status(directory, STATUS_TIMEOUT_MS, &ignored) : NULL;
-    AUTO_JSON json_object *status = text ? json_tokener_parse(text) : NULL;
+    AUTO_JSON json_object *status = is_asked ? node_status(directory, STATUS_TIMEOUT_MS, &ignored) : NULL;
     if (runs && !status)
         return json_add_string(json_ensure_array(result, "silent"), node);
     int failed = add_alerts(alerts, node, json_get_array(status, "alerts"));
@@ -95,8 +94,7 @@ int32_t local_programs(void *instance, struct memories_call *call, const char *r
     int failed =
         json_set_new_array(result, "programs") && json_set_new_array(result, "alerts") ? 0 : MEMORIES_NO_MEMORY;
     for (size_t i = 0; i < json_count(resources) && !plugin_host->cancelled(call); i++) {
-        const char *key = json_get_string(json_at(resources, i), "key");
-        const char *node = key ? local_node_of_key(key) : NULL;
+        const char *node = local_node_of_key(json_get_string(json_at(resources, i), "key"));
         if (node)
             failed |= add_node(instance, node, wanted, result);
     }

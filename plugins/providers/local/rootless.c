@@ -36,7 +36,7 @@ static int64_t read_number(const char *root, const char *path, int64_t otherwise
 {
     struct problem ignored;
     AUTO_FREE char *whole = text_format("%s%s", root, path);
-    AUTO_FREE char *text = whole ? local_file_read(whole, NULL, &ignored) : NULL;
+    AUTO_FREE char *text = local_file_read(whole, NULL, &ignored);
     return text ? strtoll(text, NULL, 10) : otherwise;
 }
 

@@ -22,8 +22,7 @@ static json_object *commands_of(json_object *definition)
 static uint32_t state_of_commands(const char *directory, struct problem *problem)
 {
     struct problem error;
-    AUTO_FREE char *text = node_status(directory, STATUS_TIMEOUT_MS, &error);
-    AUTO_JSON json_object *status = text ? json_tokener_parse(text) : NULL;
+    AUTO_JSON json_object *status = node_status(directory, STATUS_TIMEOUT_MS, &error);
     const char *commands = json_get_string(status, "commands");
     if (!commands || !strcmp(commands, "running"))
         return MEMORIES_STATE_PENDING;

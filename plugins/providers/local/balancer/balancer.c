@@ -45,10 +45,6 @@ static bool is_changing(const struct local *local)
 static json_object *read_record(const char *directory, struct problem *problem)
 {
     AUTO_FREE char *path = text_format("%s/" RECORD_FILE, directory);
-    if (!path) {
-        problem_no_memory(problem);
-        return NULL;
-    }
     AUTO_JSON json_object *record = local_json_read(path, problem);
     if (!record || (json_get_object(record, "inputs") && json_get_object(record, "members")))
         return STEAL(record);
@@ -182,14 +178,14 @@ static int32_t balancer_open(const struct local *local, struct balancer *balance
 static int32_t write_json(const char *directory, const char *name, json_object *json, struct problem *problem)
 {
     AUTO_FREE char *path = json ? text_format("%s/%s", directory, name) : NULL;
-    return path ? local_json_write(path, json, problem) : problem_no_memory(problem);
+    return local_json_write(path, json, problem);
 }
 
 /* It need not be durable, because it is written again before each start. */
 static int32_t write_text(const char *directory, const char *name, const char *text, struct problem *problem)
 {
     AUTO_FREE char *path = text_format("%s/%s", directory, name);
-    return path ? local_file_write(path, text, strlen(text), 0600, false, problem) : problem_no_memory(problem);
+    return local_file_write(path, text, strlen(text), 0600, false, problem);
 }
 
 static int32_t write_configuration(const char *directory, json_object *record, struct problem *problem)
@@ -230,8 +226,7 @@ static json_object *define(const struct balancer *balancer)
         JSON_TEXT("network_namespace", is_in_fabric ? names.space : NULL),
         JSON_TEXT("holder", is_in_fabric && rootless() ? holder : NULL),
         JSON_TEXT("cgroup", rootless() ? NULL : cgroup), JSON_INT("metrics_interval_ms", 0));
-    int failed = !definition;
-    failed |= add_service(json_set_new_array(json_set_new_object(definition, "bootstrap"), "services"));
+    int failed = add_service(json_set_new_array(json_set_new_object(definition, "bootstrap"), "services"));
     return failed || !cgroup || !holder ? NULL : STEAL(definition);
 }
 
@@ -240,7 +235,7 @@ static int32_t write_definition(const struct balancer *balancer, struct problem 
     static const char *const names[] = { "data", "log", "run" };
     for (size_t i = 0; i < ARRAY_COUNT(names); i++) {
         AUTO_FREE char *path = text_format("%s/%s", balancer->directory, names[i]);
-        if (path ? local_directory_make(path, problem) : problem_no_memory(problem))
+        if (local_directory_make(path, problem))
             return problem->code;
     }
     AUTO_JSON json_object *definition = define(balancer);
@@ -329,14 +324,9 @@ int32_t balancer_remove(const struct local *local, struct problem *problem)
 /* The members are copied. NULL: no memory. */
 static json_object *make_record(const char *token, json_object *inputs, json_object *members)
 {
-    json_object *copy = NULL;
-    AUTO_JSON json_object *record = json_build(JSON_INT("version", DOCUMENT_VERSION), JSON_TEXT("token", token),
-                                               JSON_NEW("inputs", json_ref(inputs)));
-    int failed = !record;
-    if (members && json_object_deep_copy(members, &copy, NULL))
-        return NULL;
-    failed |= json_set_new(record, "members", members ? copy : json_object_new_object());
-    return failed ? NULL : STEAL(record);
+    return json_build(JSON_INT("version", DOCUMENT_VERSION), JSON_TEXT("token", token),
+                      JSON_NEW("inputs", json_ref(inputs)),
+                      JSON_NEW("members", members ? json_copy(members) : json_object_new_object()));
 }
 
 int32_t balancer_create(const struct local *local, const char *token, json_object *inputs, struct problem *problem)

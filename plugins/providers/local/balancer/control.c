@@ -55,8 +55,7 @@ static int32_t fail_with_log(const char *directory, int32_t code, const char *me
 /* How often the supervisor has started HAProxy again; -1: it does not say. */
 static int64_t count_restarts(const char *directory)
 {
-    AUTO_FREE char *text = node_status(directory, ANSWER_TIMEOUT_S * 1000, NULL);
-    AUTO_JSON json_object *status = text ? json_tokener_parse(text) : NULL;
+    AUTO_JSON json_object *status = node_status(directory, ANSWER_TIMEOUT_S * 1000, NULL);
     return json_get_int(json_at(json_get_array(status, "services"), 0), "restarts", -1);
 }
 
@@ -169,9 +168,8 @@ json_object *balancer_see_members(const char *directory, bool *is_late)
 const char *balancer_find_hang(const char *directory)
 {
     struct problem error;
-    AUTO_FREE char *text = node_status(directory, LOOK_TIMEOUT_S * 1000, &error);
-    AUTO_JSON json_object *status = text ? json_tokener_parse(text) : NULL;
-    if (!text && error.code == MEMORIES_TIMEOUT)
+    AUTO_JSON json_object *status = node_status(directory, LOOK_TIMEOUT_S * 1000, &error);
+    if (!status && error.code == MEMORIES_TIMEOUT)
         return "its supervisor does not answer";
     if (json_says(json_at(json_get_array(status, "services"), 0), "state", "halted"))
         return "a signal has halted its HAProxy";

@@ -38,28 +38,6 @@ json_object *balancer_outputs(json_object *record)
                       JSON_TEXT("private_address", json_get_string(inputs, "private_address")));
 }
 
-typedef int32_t step_function(const struct batch *batch, const struct memories_operation *operation,
-                              struct problem *problem);
-
-/* A deployment has one balancer, but each operation of a batch gets its answer. step: NULL for a read. */
-static int32_t answer_each(const struct batch *batch, step_function *step)
-{
-    for (size_t i = 0; i < batch->count; i++) {
-        struct problem problem = { 0 };
-        if (step && step(batch, batch->operations[i], &problem)) {
-            problem_fail_operation(batch->call, i, &problem);
-            continue;
-        }
-        AUTO_JSON json_object *record = NULL;
-        uint32_t state = balancer_state(batch->local, &record);
-        json_object *outputs = record ? balancer_outputs(record) : NULL;
-        const char *hang = !step && state == MEMORIES_STATE_READY ? balancer_hang(batch->local) : NULL;
-        json_set_optional_string(outputs, "hangs", hang);
-        plugin_operation_result(batch->call, i, state, outputs, STOPPING_POLL_MS);
-    }
-    return MEMORIES_OK;
-}
-
 static int32_t create(const struct batch *batch, const struct memories_operation *operation, struct problem *problem)
 {
     AUTO_JSON json_object *inputs = inputs_of(operation, problem);
@@ -79,42 +57,43 @@ static int32_t update(const struct batch *batch, const struct memories_operation
     return inputs ? balancer_change(batch->local, inputs, NULL, problem) : problem->code;
 }
 
-static int32_t destroy(const struct batch *batch, const struct memories_operation *operation, struct problem *problem)
+static int32_t operate(const struct batch *batch, const struct memories_operation *operation, struct problem *problem)
 {
-    balancer_remove(batch->local, problem);
-    joins_tell(batch);
-    return problem->code;
+    switch (batch->verb) {
+    case VERB_CREATE:
+        return create(batch, operation, problem);
+    case VERB_UPDATE:
+        return update(batch, operation, problem);
+    case VERB_DESTROY:
+        balancer_remove(batch->local, problem);
+        joins_tell(batch);
+        return problem->code;
+    case VERB_POWER:
+        return operation->power_on ? balancer_start(batch->local, problem) : balancer_stop(batch->local, problem);
+    default:
+        settle(batch);
+        return 0;
+    }
 }
 
-static int32_t power(const struct batch *batch, const struct memories_operation *operation, struct problem *problem)
+/* A deployment has one balancer, but each operation of a batch gets its answer. */
+int32_t balancer_batch(const struct batch *batch)
 {
-    return operation->power_on ? balancer_start(batch->local, problem) : balancer_stop(batch->local, problem);
-}
-
-int32_t balancers_create(const struct batch *batch)
-{
-    return answer_each(batch, create);
-}
-
-int32_t balancers_read(const struct batch *batch)
-{
-    settle(batch);
-    return answer_each(batch, NULL);
-}
-
-int32_t balancers_update(const struct batch *batch)
-{
-    return answer_each(batch, update);
-}
-
-int32_t balancers_destroy(const struct batch *batch)
-{
-    return answer_each(batch, destroy);
-}
-
-int32_t balancers_power(const struct batch *batch)
-{
-    return answer_each(batch, power);
+    for (size_t i = 0; i < batch->count; i++) {
+        struct problem problem = { 0 };
+        if (operate(batch, batch->operations[i], &problem)) {
+            problem_fail_operation(batch->call, i, &problem);
+            continue;
+        }
+        AUTO_JSON json_object *record = NULL;
+        uint32_t state = balancer_state(batch->local, &record);
+        json_object *outputs = record ? balancer_outputs(record) : NULL;
+        const char *hang =
+            batch->verb == VERB_READ && state == MEMORIES_STATE_READY ? balancer_hang(batch->local) : NULL;
+        json_set_optional_string(outputs, "hangs", hang);
+        plugin_operation_result(batch->call, i, state, outputs, STOPPING_POLL_MS);
+    }
+    return MEMORIES_OK;
 }
 
 /* ---- Its members ---- */
@@ -139,7 +118,7 @@ json_object *member_outputs(json_object *record, json_object *seen, bool is_late
                       JSON_TEXT("health", health), JSON_TEXT("reason", reason));
 }
 
-int32_t members_read(const struct batch *batch)
+static int32_t members_read(const struct batch *batch)
 {
     settle(batch);
     AUTO_JSON json_object *record = NULL;
@@ -182,14 +161,11 @@ static int32_t change_members(const struct batch *batch, bool stay)
     return MEMORIES_OK;
 }
 
-int32_t members_put(const struct batch *batch)
+/* A balancer without a record has no members to delete. */
+int32_t members_batch(const struct batch *batch)
 {
-    return change_members(batch, true);
-}
-
-/* A balancer without a record has no members. */
-int32_t members_destroy(const struct batch *batch)
-{
+    if (batch->verb != VERB_DESTROY)
+        return batch->verb == VERB_READ ? members_read(batch) : change_members(batch, true);
     AUTO_JSON json_object *record = NULL;
     balancer_state(batch->local, &record);
     return record ? change_members(batch, false) : members_read(batch);

@@ -5,16 +5,9 @@
 #include "plugins/providers/local/local.h"
 #include "plugins/providers/local/prepare.h"
 
-int32_t balancers_create(const struct batch *batch);
-int32_t balancers_read(const struct batch *batch);
-int32_t balancers_update(const struct batch *batch);
-int32_t balancers_destroy(const struct batch *batch);
-int32_t balancers_power(const struct batch *batch);
-
-/* Each is one change of the balancer, for any number of members. members_put creates and updates. */
-int32_t members_put(const struct batch *batch);
-int32_t members_read(const struct batch *batch);
-int32_t members_destroy(const struct batch *batch);
+int32_t balancer_batch(const struct batch *batch);
+/* It is one change of the balancer, for any number of members. */
+int32_t members_batch(const struct batch *batch);
 
 /* "member/node1" -> "node1"; NULL for anything else. */
 const char *member_of_key(const char *key);

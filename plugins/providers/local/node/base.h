@@ -39,6 +39,11 @@ struct sockaddr_un node_socket_address(int directory, const char *name);
  * unmounted. */
 void node_detach(void);
 
+/* How a process has ended, by its status from wait(2): "exit 1", "signal 9". It lasts as SHORT_TEXT does. */
+#define STATUS_TEXT(status)                                              \
+    (WIFSIGNALED(status) ? SHORT_TEXT(32, "signal %d", WTERMSIG(status)) \
+                         : SHORT_TEXT(32, "exit %d", WEXITSTATUS(status)))
+
 /* Writes to a file in place, for /proc and cgroups. */
 int node_write_file(int directory, const char *path, const char *content);
 

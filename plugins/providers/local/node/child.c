@@ -110,11 +110,7 @@ static bool defines(char *const *environment, const char *name)
 
 static bool add_variable(char **environment, size_t *count, const char *name, const char *value)
 {
-    environment[*count] = text_format("%s=%s", name, value);
-    if (!environment[*count])
-        return false;
-    ++*count;
-    return true;
+    return (environment[(*count)++] = text_format("%s=%s", name, value)) != NULL;
 }
 
 char **child_environment(const struct child_setup *setup, const char *search_path, const char *user, char *const *own)

@@ -24,7 +24,7 @@ enum { STATE_ESTABLISHED = 1, STATE_TIME_WAIT = 6, STATE_CLOSE = 7, STATE_LISTEN
     (((1u << (STATE_CLOSING + 1)) - 2) & ~((1u << STATE_TIME_WAIT) | (1u << STATE_CLOSE) | (1u << STATE_LISTEN)))
 
 struct connection {
-    uint64_t cookie; /* the kernel's name for the socket, never used twice */
+    uint64_t cookie; /* the kernel's name for the socket, never used twice; first, for compare_uint64 */
     uint64_t received;
     uint64_t sent;
 };
@@ -97,10 +97,9 @@ struct connections *connections_open(const char *address)
         return NULL;
     if (address && inet_pton(AF_INET, address, &connections->address) != 1)
         connections->address = 0;
-    connections->announcements = -1;
     connections->requests = open_netlink();
     if (connections->requests < 0) {
-        connections_free(connections);
+        free(connections);
         return NULL;
     }
     connections->announcements = open_announcements(connections->address);
@@ -122,12 +121,6 @@ void connections_free(struct connections *connections)
 int connections_descriptor(const struct connections *connections)
 {
     return connections ? connections->announcements : -1;
-}
-
-static int compare_cookies(const void *left, const void *right)
-{
-    uint64_t a = ((const struct connection *)left)->cookie, b = ((const struct connection *)right)->cookie;
-    return (a > b) - (a < b);
 }
 
 /* The counters in an answer; false when it has none. */
@@ -154,7 +147,7 @@ static bool read_counters(const struct nlmsghdr *header, const struct inet_diag_
 static struct connection *find(const struct connection_list *list, uint64_t cookie)
 {
     struct connection key = { .cookie = cookie };
-    return list->count ? bsearch(&key, list->items, list->count, sizeof *list->items, compare_cookies) : NULL;
+    return list->count ? bsearch(&key, list->items, list->count, sizeof *list->items, compare_uint64) : NULL;
 }
 
 static bool at_address(const struct connections *connections, const struct inet_diag_msg *message)
@@ -292,8 +285,7 @@ void connections_sample(struct connections *connections, const struct process_li
     connections->former.count = 0;
     dump(connections, AF_INET);
     dump(connections, AF_INET6);
-    array_sort(connections->former.items, connections->former.count, sizeof *connections->former.items,
-               compare_cookies);
+    array_sort(connections->former.items, connections->former.count, sizeof *connections->former.items, compare_uint64);
     struct connection_list present = connections->former;
     connections->former = connections->known;
     connections->known = present;

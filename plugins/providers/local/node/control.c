@@ -29,8 +29,7 @@ int32_t control_open(struct control *control, int directory, const char *path, s
 static void drop(struct control_client *client)
 {
     cleanup_fd(&client->fd);
-    free(client->answer);
-    client->answer = NULL;
+    buffer_clear(&client->answer);
 }
 
 void control_close(struct control *control, int directory)
@@ -48,7 +47,7 @@ size_t control_poll(const struct control *control, struct pollfd *polled)
     for (size_t i = 0; i < CONTROL_CLIENTS_MAX; i++)
         if (control->clients[i].fd >= 0)
             polled[count++] = (struct pollfd){ .fd = control->clients[i].fd,
-                                               .events = control->clients[i].answer ? POLLOUT : POLLIN };
+                                               .events = control->clients[i].answer.length ? POLLOUT : POLLIN };
     return count;
 }
 
@@ -87,25 +86,15 @@ static void accept_clients(struct control *control)
 
 static void send_answer(struct control_client *client)
 {
-    while (client->answer_sent < client->answer_length) {
-        ssize_t sent = send(client->fd, client->answer + client->answer_sent,
-                            client->answer_length - client->answer_sent, MSG_NOSIGNAL);
-        if (sent < 0 && errno == EAGAIN)
+    while (client->answer.length) {
+        ssize_t sent = send(client->fd, client->answer.data, client->answer.length, MSG_NOSIGNAL);
+        if (sent >= 0)
+            buffer_drop(&client->answer, (size_t)sent);
+        else if (errno == EAGAIN)
             return;
-        if (sent < 0) {
+        else
             drop(client);
-            return;
-        }
-        client->answer_sent += (size_t)sent;
     }
-    free(STEAL(client->answer));
-}
-
-static char *answer_line(const char *line, control_fn *answer, void *context)
-{
-    AUTO_JSON json_object *request = json_tokener_parse(line);
-    AUTO_FREE char *text = answer(context, request);
-    return text ? text_format("%s\n", text) : NULL;
 }
 
 /* True when more of a line has arrived. */
@@ -126,12 +115,13 @@ static bool receive(struct control_client *client)
 static void answer_first_line(struct control_client *client, char *end, control_fn *answer, void *context)
 {
     *end = '\0';
-    client->answer = answer_line(client->line, answer, context);
-    client->answer_length = client->answer ? strlen(client->answer) : 0;
-    client->answer_sent = 0;
+    AUTO_JSON json_object *request = json_tokener_parse(client->line);
+    AUTO_FREE char *text = answer(context, request);
+    if (text)
+        buffer_printf(&client->answer, "%s\n", text);
     client->length -= (size_t)(end + 1 - client->line);
     memmove(client->line, end + 1, client->length);
-    if (!client->answer)
+    if (!text || client->answer.failed)
         drop(client);
 }
 
@@ -139,9 +129,8 @@ static void answer_first_line(struct control_client *client, char *end, control_
 static void serve(struct control_client *client, control_fn *answer, void *context)
 {
     for (;;) {
-        if (client->answer)
-            send_answer(client);
-        if (client->fd < 0 || client->answer)
+        send_answer(client);
+        if (client->fd < 0 || client->answer.length)
             return;
         char *end = memchr(client->line, '\n', client->length);
         if (end)

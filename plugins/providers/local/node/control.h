@@ -13,6 +13,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "common/base/buffer.h"
 #include "plugins/providers/local/node/node_client.h"
 
 #define CONTROL_CLIENTS_MAX 16
@@ -23,9 +24,7 @@ struct control_client {
     int64_t since_ms;
     char line[CONTROL_LINE_MAX];
     size_t length;
-    char *answer; /* the part that is not sent yet */
-    size_t answer_length;
-    size_t answer_sent;
+    struct buffer answer; /* the part that is not sent yet */
 };
 
 struct control {

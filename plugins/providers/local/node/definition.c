@@ -10,6 +10,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "common/base/array.h"
 #include "common/base/fs.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
@@ -175,9 +176,7 @@ static void read_stop_order(struct reader *reader, json_object *from, size_t ind
 {
     struct service_definition *service = &definition->services[index];
     const char *name = json_object_get_string(json_object_object_get(from, "stops_before"));
-    for (size_t i = 0; name && i < definition->service_count; i++)
-        if (!strcmp(definition->services[i].name, name))
-            service->stops_before = &definition->services[i];
+    service->stops_before = ARRAY_FIND(definition->services, definition->service_count, name, name);
     const struct service_definition *later = service->stops_before;
     while (later && later != service)
         later = later->stops_before;
@@ -239,16 +238,10 @@ static void read_commands(struct reader *reader, json_object *bootstrap, struct 
 
 static void read_hosts(struct reader *reader, json_object *from, struct node_definition *definition)
 {
-    json_object *hosts = read_optional(reader, from, "", "hosts", json_type_object);
-    if (hosts)
-        definition->hosts =
-            keep(reader, calloc((size_t)json_object_object_length(hosts) + 1, sizeof *definition->hosts));
-    json_each_member(hosts, name, address) {
+    definition->hosts = read_optional(reader, from, "", "hosts", json_type_object);
+    json_each_member(definition->hosts, name, address)
         if (!json_object_is_type(address, json_type_string))
             wrong(reader, "hosts", name, "an address");
-        if (!reader->failed)
-            definition->hosts[definition->host_count++] = (struct host_name){ name, json_object_get_string(address) };
-    }
 }
 
 static void read_machine(struct reader *reader, json_object *from, struct node_definition *definition)
@@ -356,7 +349,6 @@ int32_t definition_read(int directory, const char *path, struct node_definition 
 
 void definition_free(struct node_definition *definition)
 {
-    free(definition->hosts);
     for (size_t i = 0; i < definition->command_count; i++)
         text_free_list(definition->commands[i]);
     free(definition->commands);

@@ -7,7 +7,6 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "plugins/providers/local/node/hosts.h"
 #include "plugins/providers/local/node/node_client.h"
 
 enum restart_policy {
@@ -46,8 +45,7 @@ struct node_definition {
     const char *holder;
     const char *network_namespace;
     const char *hostname;
-    struct host_name *hosts;
-    size_t host_count;
+    json_object *hosts; /* {name: address}; or NULL */
     const char *address;
     const char *interface;
     uint32_t vcpus;

@@ -37,10 +37,9 @@ static void forward(int number)
 /* The supervisor's process id; 0 with an error. */
 static pid_t ask_supervisor(const char *path, struct problem *error)
 {
-    AUTO_FREE char *text = node_status(path, STATUS_TIMEOUT_MS, error);
-    AUTO_JSON json_object *status = text ? json_tokener_parse(text) : NULL;
+    AUTO_JSON json_object *status = node_status(path, STATUS_TIMEOUT_MS, error);
     pid_t pid = (pid_t)json_get_int(status, "pid", 0);
-    if (text && pid <= 0)
+    if (status && pid <= 0)
         problem_set(error, MEMORIES_INTERNAL, "the supervisor of %s does not tell its process id", path);
     return pid > 0 ? pid : 0;
 }

@@ -8,6 +8,7 @@
 
 #include "common/base/clock.h"
 #include "common/base/io.h"
+#include "common/base/text.h"
 #include "common/base/variadic.h"
 #include "plugins/providers/local/node/base.h"
 
@@ -27,18 +28,14 @@ static void append(struct log_file *log, const char *bytes, size_t count)
 
 /* ---- Times ---- */
 
-static int64_t whole_times(int64_t bytes)
-{
-    return bytes - bytes % (int64_t)sizeof(struct log_time);
-}
-
 static void open_times(struct log_file *log)
 {
     char name[sizeof log->name + sizeof LOG_TIMES_SUFFIX];
     snprintf(name, sizeof name, "%s" LOG_TIMES_SUFFIX, log->name);
     log->times_fd = openat(log->directory, name, O_WRONLY | O_CREAT | O_CLOEXEC | SAFELY, 0600);
     struct stat info;
-    log->times_size = log->times_fd >= 0 && !fstat(log->times_fd, &info) ? whole_times(info.st_size) : 0;
+    off_t size = log->times_fd >= 0 && !fstat(log->times_fd, &info) ? info.st_size : 0;
+    log->times_size = size - size % (off_t)sizeof(struct log_time);
     log->last = (struct log_time){ 0 };
     /* A new log needs new notes of times, so old ones are deleted. */
     if (log->times_fd >= 0 && !log->size && log->times_size && !ftruncate(log->times_fd, 0))
@@ -91,20 +88,11 @@ void log_file_keep_times(struct log_file *log)
 }
 
 /* suffix: "" or that of the times. */
-static void piece_name(const struct log_file *log, uint32_t number, const char *suffix, char *name, size_t size)
-{
-    if (number)
-        snprintf(name, size, "%s.%u%s", log->name, number, suffix);
-    else
-        snprintf(name, size, "%s%s", log->name, suffix);
-}
-
 static void rename_piece(const struct log_file *log, uint32_t number, const char *suffix)
 {
-    char from[sizeof log->name + 24], to[sizeof log->name + 24];
-    piece_name(log, number - 1, suffix, from, sizeof from);
-    piece_name(log, number, suffix, to, sizeof to);
-    renameat(log->directory, from, log->directory, to);
+    const char *former = number > 1 ? SHORT_TEXT(16, ".%u", number - 1) : "";
+    renameat(log->directory, SHORT_TEXT(sizeof log->name + 24, "%s%s%s", log->name, former, suffix), log->directory,
+             SHORT_TEXT(sizeof log->name + 24, "%s.%u%s", log->name, number, suffix));
 }
 
 static void rotate(struct log_file *log)

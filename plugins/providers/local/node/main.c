@@ -18,6 +18,7 @@
 #include "common/base/clock.h"
 #include "common/base/io.h"
 #include "common/base/json.h"
+#include "common/base/text.h"
 #include "plugins/providers/local/node/base.h"
 #include "plugins/providers/local/node/cgroup.h"
 #include "plugins/providers/local/node/definition.h"
@@ -151,8 +152,7 @@ static int32_t await_supervisor(pid_t pid, int answer, struct problem *error)
     int status = 0;
     waitpid(pid, &status, 0);
     problem_set(error, MEMORIES_FAILED, "the node's supervisor ended before it was up");
-    return problem_cause(error, WIFSIGNALED(status) ? "signal %d" : "exit %d",
-                         WIFSIGNALED(status) ? WTERMSIG(status) : WEXITSTATUS(status));
+    return problem_cause(error, "%s", STATUS_TEXT(status));
 }
 
 /* Returns 0 when the node is up, 1 when the supervisor has reported why not, else a code with the reason in `error`. In
@@ -186,12 +186,11 @@ static int32_t fork_supervisor(struct launch *launch, struct problem *error)
  * waits for its end. */
 static int32_t ask_holder(const struct launch *launch, bool *running, struct problem *error)
 {
-    AUTO_FREE char *text = node_status(launch->path, ANSWER_MS, error);
-    AUTO_JSON json_object *status = text ? json_tokener_parse(text) : NULL;
+    AUTO_JSON json_object *status = node_status(launch->path, ANSWER_MS, error);
     *running = status && !json_get_bool(status, "stopping", false);
-    if (*running || (!text && error->code == MEMORIES_NOT_FOUND))
+    if (*running || (!status && error->code == MEMORIES_NOT_FOUND))
         return MEMORIES_OK;
-    if (!text && error->code == MEMORIES_TIMEOUT) {
+    if (!status && error->code == MEMORIES_TIMEOUT) {
         return problem_hint(error, "stop the node first, which ends a supervisor that hangs");
     }
     struct node_record record;
@@ -263,11 +262,8 @@ static int32_t enter_cgroup(struct launch *launch, struct problem *error)
     struct problem note;
     struct cgroup_share share = { .vcpus = definition->vcpus, .programs = count_programs(definition) };
     cgroups_join(&launch->groups, definition->cgroup, share, &note);
-    if (!note.code)
-        return MEMORIES_OK;
-    char text[sizeof note.message + sizeof note.cause + 8];
-    snprintf(text, sizeof text, "%s: %s", note.message, note.cause);
-    json_add_string(launch->notes, text);
+    if (note.code)
+        json_add_format(launch->notes, "%s: %s", note.message, note.cause);
     return MEMORIES_OK;
 }
 

@@ -13,6 +13,7 @@
 #include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "common/base/entries.h"
+#include "common/base/fs.h"
 #include "common/base/io.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
@@ -47,14 +48,8 @@ int32_t namespaces_enter(const struct node_definition *definition, struct proble
 
 int namespace_make_directories(const char *path)
 {
-    char *partial = SHORT_TEXT(PATH_MAX, "%s", path);
-    for (char *slash = partial; (slash = strchr(slash + 1, '/'));) {
-        *slash = '\0';
-        if (mkdir(partial, 0755) && errno != EEXIST)
-            return -1;
-        *slash = '/';
-    }
-    return mkdir(partial, 0755) && errno != EEXIST ? -1 : 0;
+    errno = fs_make_directory(path, 0755, 0, NULL);
+    return errno ? -1 : 0;
 }
 
 int32_t namespace_mount_run(int directory, const char *path, struct problem *error)
@@ -184,8 +179,7 @@ static int32_t replace_files(const struct node_definition *definition, int direc
                              struct problem *error)
 {
     const char *hostname = SHORT_TEXT(80, "%s\n", definition->hostname);
-    AUTO_FREE char *hosts =
-        hosts_text(definition->hosts, definition->host_count, definition->hostname, definition->address);
+    AUTO_FREE char *hosts = hosts_text(definition->hosts, definition->hostname, definition->address);
     if (!hosts)
         return problem_no_memory(error);
     return FIRST_FAILURE(replace_file(directory, "hostname", "/etc/hostname", hostname, notes, error),

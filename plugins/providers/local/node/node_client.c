@@ -72,35 +72,23 @@ static int compare_sweeping(const void *left, const void *right)
     return strcmp(((const struct sweeping *)left)->path, ((const struct sweeping *)right)->path);
 }
 
-static void give_up(struct sweeping *sweeping, int32_t code)
-{
-    sweeping->job->result = code;
-    cleanup_fd(&sweeping->lock);
-}
-
-static void lock_for_sweep(struct sweeping *sweeping)
+static int32_t lock_for_sweep(struct sweeping *sweeping)
 {
     struct problem *error = &sweeping->job->error;
     sweeping->directory = open_directory(sweeping->path);
-    sweeping->lock = openat(sweeping->directory, NODE_LOCK_FILE, O_RDWR | O_CLOEXEC | O_NOFOLLOW);
-    if (sweeping->lock < 0) {
-        if (errno != ENOENT)
-            give_up(sweeping, problem_set_errno(error, errno, "can't open %s/" NODE_LOCK_FILE, sweeping->path));
-        return;
-    }
-    if (node_lock_take(sweeping->lock, NODE_LOCK_CHANGE, true)) {
-        give_up(sweeping, problem_set_errno(error, errno, "can't lock %s/" NODE_LOCK_FILE, sweeping->path));
-        return;
-    }
-    if (node_lock_held(sweeping->lock, NODE_LOCK_ALIVE)) {
-        give_up(sweeping, problem_set(error, MEMORIES_BUSY, "the node in %s is running", sweeping->path));
-        return;
-    }
+    AUTO_FD int lock = openat(sweeping->directory, NODE_LOCK_FILE, O_RDWR | O_CLOEXEC | O_NOFOLLOW);
+    if (lock < 0)
+        return errno == ENOENT ? 0 : problem_set_errno(error, errno, "can't open %s/" NODE_LOCK_FILE, sweeping->path);
+    if (node_lock_take(lock, NODE_LOCK_CHANGE, true))
+        return problem_set_errno(error, errno, "can't lock %s/" NODE_LOCK_FILE, sweeping->path);
+    if (node_lock_held(lock, NODE_LOCK_ALIVE))
+        return problem_set(error, MEMORIES_BUSY, "the node in %s is running", sweeping->path);
     struct node_record record;
-    sweeping->processes = node_record_read(sweeping->lock, &record) && record.pid;
-    int32_t failed = sweep_supervisor(sweeping->lock, sweeping->path, clock_monotonic_ms() + SWEEP_TIMEOUT_MS, error);
-    if (failed)
-        give_up(sweeping, failed);
+    sweeping->processes = node_record_read(lock, &record) && record.pid;
+    int32_t failed = sweep_supervisor(lock, sweeping->path, clock_monotonic_ms() + SWEEP_TIMEOUT_MS, error);
+    if (!failed)
+        sweeping->lock = steal_fd(&lock);
+    return failed;
 }
 
 static void sweep_all_processes(struct sweeping *all, size_t count)
@@ -115,27 +103,29 @@ static void sweep_all_processes(struct sweeping *all, size_t count)
     for (size_t i = 0; failed && i < count; i++)
         if (all[i].lock >= 0 && all[i].processes) {
             all[i].job->error = error;
-            give_up(&all[i], failed);
+            all[i].job->result = failed;
+            cleanup_fd(&all[i].lock);
         }
 }
 
-/* At most NODES_AT_ONCE nodes. Locks are taken in the order of the paths, so that two sweeps never wait for each other.
- */
-static void sweep_some(struct node_job *const *nodes, size_t count)
+/* At most NODES_AT_ONCE nodes, without those that have failed. Locks are taken in the order of the paths, so that two
+ * sweeps never wait for each other. */
+static void sweep_some(struct node_job *nodes, size_t count)
 {
     struct sweeping all[NODES_AT_ONCE];
     size_t used = 0;
     for (size_t i = 0; i < count; i++) {
-        nodes[i]->result = MEMORIES_OK;
-        char *path = realpath(nodes[i]->directory, NULL);
+        if (nodes[i].result)
+            continue;
+        char *path = realpath(nodes[i].directory, NULL);
         if (path)
-            all[used++] = (struct sweeping){ .job = nodes[i], .path = path, .directory = -1, .lock = -1 };
+            all[used++] = (struct sweeping){ .job = &nodes[i], .path = path, .directory = -1, .lock = -1 };
         else if (errno != ENOENT)
-            nodes[i]->result = problem_set_errno(&nodes[i]->error, errno, "can't use %s", nodes[i]->directory);
+            nodes[i].result = problem_set_errno(&nodes[i].error, errno, "can't use %s", nodes[i].directory);
     }
     qsort(all, used, sizeof *all, compare_sweeping);
     for (size_t i = 0; i < used; i++)
-        lock_for_sweep(&all[i]);
+        all[i].job->result = lock_for_sweep(&all[i]);
     sweep_all_processes(all, used);
     for (size_t i = 0; i < used; i++) {
         if (all[i].lock >= 0)
@@ -150,15 +140,10 @@ static void sweep_some(struct node_job *const *nodes, size_t count)
 
 size_t node_sweep_all(struct node_job *nodes, size_t count)
 {
-    struct node_job *some[NODES_AT_ONCE];
-    size_t used = 0;
-    for (size_t i = 0; i < count; i++) {
-        some[used++] = &nodes[i];
-        if (used < NODES_AT_ONCE && i + 1 < count)
-            continue;
-        sweep_some(some, used);
-        used = 0;
-    }
+    for (size_t i = 0; i < count; i++)
+        nodes[i].result = MEMORIES_OK;
+    for (size_t first = 0; first < count; first += NODES_AT_ONCE)
+        sweep_some(nodes + first, count - first < NODES_AT_ONCE ? count - first : NODES_AT_ONCE);
     return node_jobs_failed(nodes, count);
 }
 
@@ -215,8 +200,8 @@ static char *receive_line(int fd, int64_t deadline_ms)
     return NULL;
 }
 
-static char *ask(const char *directory, const char *command, const char *service, uint32_t timeout_ms,
-                 struct problem *error)
+static json_object *ask(const char *directory, const char *command, const char *service, uint32_t timeout_ms,
+                        struct problem *error)
 {
     AUTO_FD int opened = open_directory(directory);
     if (opened < 0 || !is_locked_in(opened, NODE_LOCK_ALIVE)) {
@@ -225,10 +210,11 @@ static char *ask(const char *directory, const char *command, const char *service
     }
     int64_t deadline_ms = clock_monotonic_ms() + timeout_ms;
     AUTO_FD int fd = connect_in(opened, timeout_ms);
-    char *line = fd < 0 || send_command(fd, command, service) ? NULL : receive_line(fd, deadline_ms);
-    if (line)
-        return line;
-    if (errno == EAGAIN)
+    AUTO_FREE char *line = fd < 0 || send_command(fd, command, service) ? NULL : receive_line(fd, deadline_ms);
+    json_object *answer = line ? json_tokener_parse(line) : NULL;
+    if (answer)
+        return answer;
+    if (!line && errno == EAGAIN)
         problem_set(error, MEMORIES_TIMEOUT, "the supervisor of %s has not answered within %u ms", directory,
                     timeout_ms);
     else
@@ -236,7 +222,7 @@ static char *ask(const char *directory, const char *command, const char *service
     return NULL;
 }
 
-char *node_status(const char *directory, uint32_t timeout_ms, struct problem *error)
+json_object *node_status(const char *directory, uint32_t timeout_ms, struct problem *error)
 {
     return ask(directory, "status", NULL, timeout_ms, error);
 }
@@ -246,18 +232,16 @@ char *node_status(const char *directory, uint32_t timeout_ms, struct problem *er
 /* How often the service was restarted; -1: the supervisor does not answer now. */
 static int64_t count_restarts(const char *directory, const char *service)
 {
-    AUTO_FREE char *text = node_status(directory, ANSWER_TIMEOUT_MS, NULL);
-    AUTO_JSON json_object *status = text ? json_tokener_parse(text) : NULL;
+    AUTO_JSON json_object *status = node_status(directory, ANSWER_TIMEOUT_MS, NULL);
     return json_get_int(json_find(json_get(status, "services"), "name", service), "restarts", -1);
 }
 
 int32_t node_restart_service(const char *directory, const char *service, struct problem *error)
 {
-    AUTO_FREE char *text = ask(directory, "restart", service, ANSWER_TIMEOUT_MS, error);
-    AUTO_JSON json_object *answer = text ? json_tokener_parse(text) : NULL;
+    AUTO_JSON json_object *answer = ask(directory, "restart", service, ANSWER_TIMEOUT_MS, error);
     const char *refusal = json_get_string(answer, "error");
     int64_t before = json_get_int(answer, "restarts", -1);
-    if (!text)
+    if (!answer)
         return error->code;
     if (refusal) {
         problem_set(error, MEMORIES_CONFLICT, "the supervisor of %s can't restart the service %s", directory, service);
@@ -363,8 +347,6 @@ static void finish_stop(struct node_job *job, const struct process *supervisor, 
 static void stop_some(struct node_job *nodes, size_t count, uint32_t timeout_ms)
 {
     struct process supervisors[NODES_AT_ONCE];
-    struct node_job *stopped[NODES_AT_ONCE];
-    size_t stopped_count = 0;
     int64_t deadline_ms = clock_monotonic_ms() + timeout_ms;
     for (size_t i = 0; i < count; i++)
         begin_stop(&nodes[i], &supervisors[i]);
@@ -372,11 +354,9 @@ static void stop_some(struct node_job *nodes, size_t count, uint32_t timeout_ms)
         if (supervisors[i].pid)
             finish_stop(&nodes[i], &supervisors[i], deadline_ms);
         process_release(&supervisors[i]);
-        if (nodes[i].result == MEMORIES_OK)
-            stopped[stopped_count++] = &nodes[i];
     }
     /* All nodes are swept together, because one search finds the remaining processes of all. */
-    sweep_some(stopped, stopped_count);
+    sweep_some(nodes, count);
 }
 
 size_t node_stop_all(struct node_job *nodes, size_t count, uint32_t timeout_ms)

@@ -25,6 +25,7 @@
 #ifndef LOCAL_NODE_CLIENT_H
 #define LOCAL_NODE_CLIENT_H
 
+#include <json-c/json.h>
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -90,7 +91,7 @@ bool node_is_halted(const char *directory);
 
 /*
  * What the supervisor says about itself, or NULL with the reason in `error`: MEMORIES_NOT_FOUND when the node does not
- * run, MEMORIES_TRANSIENT while it is just starting or stopping, MEMORIES_TIMEOUT. The text is the caller's (free):
+ * run, MEMORIES_TRANSIENT while it is just starting or stopping, MEMORIES_TIMEOUT. The document is the caller's:
  *
  *     {"version": 1, "deployment": "…", "key": "node/node1", "name": "node1", "token": "…", "generation": 1,
  *      "isolation": "process", "pid": 1234, "started_at_ms": 1767225600000, "stopping": false,
@@ -112,7 +113,7 @@ bool node_is_halted(const char *directory);
  * short_runs: how many times in a row it has ended within ten seconds of its start; 0 once it runs for longer. up_ms:
  * since when it runs; null when it does not. notes: what was asked for and isn't possible here.
  */
-char *node_status(const char *directory, uint32_t timeout_ms, struct problem *error);
+json_object *node_status(const char *directory, uint32_t timeout_ms, struct problem *error);
 
 /*
  * Ends one service and starts it again, and returns when that is done: SIGTERM, then SIGKILL after its stop_timeout_ms.

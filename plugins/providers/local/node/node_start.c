@@ -37,17 +37,12 @@ static int spawn_launcher(const char *program, const char *directory, int output
 {
     AUTO_FREE char *path = environment_of("PATH");
     AUTO_FREE char *libexec = environment_of("MEMORIES_LIBEXEC_DIR");
-    char *environment[3] = { NULL };
-    size_t count = 0;
-    if (path)
-        environment[count++] = path;
-    if (libexec)
-        environment[count++] = libexec;
+    char *environment[] = { path, libexec, NULL };
     const char *const arguments[] = { "memories-node", directory, NULL };
     const struct spawn spawn = {
         .program = program,
         .arguments = arguments,
-        .environment = environment,
+        .environment = path ? environment : environment + 1,
         .output = output,
         .errors = output,
         .apart = POSIX_SPAWN_SETSID,
@@ -86,12 +81,7 @@ static void read_report(struct starting *starting, int status)
     AUTO_JSON json_object *report = json_tokener_parse(line);
     if (!json_object_is_type(report, json_type_object)) {
         problem_set(error, MEMORIES_FAILED, "the supervisor of %s could not be started", starting->job->directory);
-        if (starting->length)
-            problem_cause(error, "%s", line);
-        else
-            problem_cause(error, WIFSIGNALED(status) ? "signal %d" : "exit %d",
-                          WIFSIGNALED(status) ? WTERMSIG(status) : WEXITSTATUS(status));
-        starting->job->result = error->code;
+        starting->job->result = problem_cause(error, "%s", starting->length ? line : STATUS_TEXT(status));
         return;
     }
     starting->job->result = MEMORIES_OK;
@@ -155,11 +145,8 @@ static size_t wait_for_starts(struct starting *all, size_t count)
             read_output(&all[i]);
         else if (all[i].deadline_ms <= clock_monotonic_ms())
             abandon_start(&all[i]);
-        if (all[i].output < 0)
-            continue;
-        if (kept != i)
-            all[kept] = all[i];
-        kept++;
+        if (all[i].output >= 0)
+            all[kept++] = all[i];
     }
     return kept;
 }

@@ -17,9 +17,7 @@ int node_lock_open(int directory)
 int node_lock_take(int fd, enum node_lock_byte byte, bool wait)
 {
     struct flock lock = { .l_type = F_WRLCK, .l_whence = SEEK_SET, .l_start = (off_t)byte, .l_len = 1 };
-    int result;
-    result = TEMP_FAILURE_RETRY(fcntl(fd, wait ? F_OFD_SETLKW : F_OFD_SETLK, &lock));
-    return result;
+    return TEMP_FAILURE_RETRY(fcntl(fd, wait ? F_OFD_SETLKW : F_OFD_SETLK, &lock));
 }
 
 bool node_lock_held(int fd, enum node_lock_byte byte)
@@ -50,11 +48,6 @@ int node_record_write(int fd, const struct node_record *record)
         return -1;
     }
     return ftruncate(fd, length);
-}
-
-int node_record_clear(int fd)
-{
-    return ftruncate(fd, 0);
 }
 
 bool node_record_hold(const struct node_record *record, struct process *process)

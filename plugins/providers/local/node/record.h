@@ -38,7 +38,6 @@ bool node_lock_held(int fd, enum node_lock_byte byte);
 /* True when there is a record. */
 bool node_record_read(int fd, struct node_record *record);
 int node_record_write(int fd, const struct node_record *record);
-int node_record_clear(int fd);
 
 /* Holds the record's process; false when it has ended. */
 bool node_record_hold(const struct node_record *record, struct process *process);

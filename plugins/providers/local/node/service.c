@@ -64,11 +64,6 @@ int32_t service_init(struct service *service, const struct service_definition *d
     return output_open(&service->output, log_directory, definition->name, node, error);
 }
 
-void service_clear(struct service *service)
-{
-    output_close(&service->output);
-}
-
 static bool restarts(const struct service *service, bool ended_well)
 {
     enum restart_policy policy = service->definition->restart;
@@ -154,7 +149,7 @@ void service_ended(struct service *service, bool stopping)
 {
     int status = service->wait_status;
     bool ended_well = WIFEXITED(status) && !WEXITSTATUS(status);
-    describe_status(status, service->exit, sizeof service->exit);
+    snprintf(service->exit, sizeof service->exit, "%s", STATUS_TEXT(status));
     service->pid = 0;
     service->is_reaped = false;
     service->kill_at_ms = INT64_MAX;
@@ -242,12 +237,4 @@ int64_t service_up_ms(const struct service *service)
 uint32_t service_short_runs(const struct service *service)
 {
     return service_up_ms(service) >= UPTIME_GOOD_MS ? 0 : service->short_runs;
-}
-
-void describe_status(int status, char *text, size_t size)
-{
-    if (WIFSIGNALED(status))
-        snprintf(text, size, "signal %d", WTERMSIG(status));
-    else
-        snprintf(text, size, "exit %d", WEXITSTATUS(status));
 }

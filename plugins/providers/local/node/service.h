@@ -95,7 +95,6 @@ struct service {
 
 int32_t service_init(struct service *service, const struct service_definition *definition, int log_directory,
                      const struct node_definition *node, struct problem *error);
-void service_clear(struct service *service);
 
 /* Starts it. When that fails, the service waits for its next try or has failed, as its policy says. */
 int32_t service_start(struct service *service, const struct child_setup *setup, struct problem *error);
@@ -120,8 +119,5 @@ const char *service_shown_state(const struct service *service);
 int64_t service_up_ms(const struct service *service);
 /* How many runs in a row, with the present one, were too short to count as successful. */
 uint32_t service_short_runs(const struct service *service);
-
-/* Describes how a process has ended: "exit 1", "signal 9". */
-void describe_status(int status, char *text, size_t size);
 
 #endif

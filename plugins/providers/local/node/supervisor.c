@@ -8,6 +8,7 @@
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/signalfd.h>
 #include <sys/wait.h>
 
@@ -118,9 +119,7 @@ static void command_ended(struct supervisor *supervisor, int status)
     commands->kill_at_ms = INT64_MAX;
     output_drain(&commands->output, true); /* so that its last words are in the log when its end is known */
     if (!WIFEXITED(status) || WEXITSTATUS(status)) {
-        char why[64];
-        describe_status(status, why, sizeof why);
-        fail_commands(supervisor, why);
+        fail_commands(supervisor, STATUS_TEXT(status));
         return;
     }
     if (commands_note_done(supervisor->setup.directory, supervisor->definition->command_list, ++commands->next))
@@ -202,9 +201,7 @@ static void reap(struct supervisor *supervisor)
 static void kill_the_rest(void)
 {
     struct process_list list = { NULL, 0, 0 };
-    for (;;) {
-        if (processes_list_children(&list) || !list.count)
-            break;
+    while (!processes_list_children(&list) && list.count) {
         for (size_t i = 0; i < list.count; i++)
             kill(list.pids[i], SIGKILL);
         waitpid(-1, NULL, 0);
@@ -290,12 +287,9 @@ static void run_timers(struct supervisor *supervisor)
 /* The time until the next action, for poll. */
 static int time_left(const struct supervisor *supervisor)
 {
-    int64_t next = supervisor->metrics.next_ms;
-    if (supervisor->commands.kill_at_ms < next)
-        next = supervisor->commands.kill_at_ms;
+    int64_t next = MIN(supervisor->metrics.next_ms, supervisor->commands.kill_at_ms);
     array_each(supervisor->services, supervisor->service_count, service) {
-        if (service->kill_at_ms < next)
-            next = service->kill_at_ms;
+        next = MIN(next, service->kill_at_ms);
         if (!supervisor->stopping && service->state == SERVICE_WAITING && service->start_at_ms < next)
             next = service->start_at_ms;
     }
@@ -352,8 +346,7 @@ static char *status_text(const struct supervisor *supervisor)
                                                         : "process"),
         JSON_INT("pid", supervisor->setup.host_pid), JSON_INT("started_at_ms", supervisor->setup.run_ms),
         JSON_BOOL("stopping", supervisor->stopping), JSON_TEXT("commands", commands_names[supervisor->commands.state]));
-    int failed = !status;
-    failed |= json_set_string(status, "commands_error", text_or_null(supervisor->commands.error));
+    int failed = json_set_string(status, "commands_error", text_or_null(supervisor->commands.error));
     json_object *services = json_set_new_array(status, "services");
     for (size_t i = 0; i < supervisor->service_count; i++)
         failed |= add_service_status(services, &supervisor->services[i]);
@@ -461,7 +454,7 @@ static void release(struct supervisor *supervisor)
     metrics_close(&supervisor->metrics);
     monitoring_close(&supervisor->monitoring);
     for (size_t i = 0; i < supervisor->service_count; i++)
-        service_clear(&supervisor->services[i]);
+        output_close(&supervisor->services[i].output);
     free(supervisor->services);
     output_close(&supervisor->commands.output);
     child_setup_clear(&supervisor->children);

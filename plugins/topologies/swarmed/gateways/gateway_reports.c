@@ -71,10 +71,8 @@ int32_t gateway_reports_read(struct swarm *swarm)
 
 int64_t gateway_report_working(const struct gateway_report *report, const char *route)
 {
-    for (size_t i = 0; i < report->route_count; i++)
-        if (!strcmp(report->routes[i].name, route))
-            return report->routes[i].working;
-    return -1;
+    const struct gateway_route *found = ARRAY_FIND(report->routes, report->route_count, name, route);
+    return found ? found->working : -1;
 }
 
 /* A gateway that has just started has not checked all tasks yet. */

@@ -18,6 +18,7 @@
 #include <unistd.h>
 
 #include "common/base/cleanup.h"
+#include "common/base/io.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
 #include "common/product/names.h"
@@ -195,13 +196,10 @@ static int32_t read_archive(struct swarm *swarm, json_object *service, const cha
     *bytes = malloc((size_t)info.st_size + 1);
     if (!*bytes)
         return plugin_no_memory(swarm->call);
-    for (*count = 0; *count < (size_t)info.st_size;) {
-        ssize_t got = TEMP_FAILURE_RETRY(read(file, *bytes + *count, (size_t)info.st_size - *count));
-        if (got <= 0)
-            return fail_on_archive(swarm, service, path, got ? strerror(errno) : "it became shorter while being read");
-        *count += (size_t)got;
-    }
-    return MEMORIES_OK;
+    *count = (size_t)info.st_size;
+    ssize_t got = read_all_at(file, *bytes, *count, 0);
+    const char *why = got < 0 ? strerror(errno) : "it became shorter while being read";
+    return got == info.st_size ? MEMORIES_OK : fail_on_archive(swarm, service, path, why);
 }
 
 /* ---- engines ---- */

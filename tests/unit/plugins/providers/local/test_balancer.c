@@ -315,8 +315,7 @@ END_TEST
 
 static pid_t supervisor_pid(void)
 {
-    AUTO_FREE char *text = node_status(balancer_path(""), ANSWER_TIMEOUT_S * 1000, NULL);
-    AUTO_JSON json_object *status = json_tokener_parse(text ? text : "");
+    AUTO_JSON json_object *status = node_status(balancer_path(""), ANSWER_TIMEOUT_S * 1000, NULL);
     ck_assert_int_gt(json_get_int(status, "pid", 0), 1);
     return (pid_t)json_get_int(status, "pid", 0);
 }

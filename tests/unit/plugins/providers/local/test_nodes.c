@@ -30,9 +30,8 @@ static void open_planned(struct deployed *deployed, const char *id, size_t nodes
 static int64_t service_pid(const struct deployed *deployed, const char *node)
 {
     struct problem error;
-    AUTO_FREE char *text = node_status(deployed_path(deployed, node, NULL), 5000, &error);
-    ck_assert_msg(text, "%s", error.message);
-    AUTO_JSON json_object *status = json_tokener_parse(text);
+    AUTO_JSON json_object *status = node_status(deployed_path(deployed, node, NULL), 5000, &error);
+    ck_assert_msg(status, "%s", error.message);
     json_object *service = json_object_array_get_idx(json_get_array(status, "services"), 0);
     return json_get_int(service, "pid", 0);
 }
@@ -40,9 +39,8 @@ static int64_t service_pid(const struct deployed *deployed, const char *node)
 static int64_t supervisor_pid(const struct deployed *deployed, const char *node)
 {
     struct problem error;
-    AUTO_FREE char *text = node_status(deployed_path(deployed, node, NULL), 5000, &error);
-    ck_assert_msg(text, "%s", error.message);
-    AUTO_JSON json_object *status = json_tokener_parse(text);
+    AUTO_JSON json_object *status = node_status(deployed_path(deployed, node, NULL), 5000, &error);
+    ck_assert_msg(status, "%s", error.message);
     return json_get_int(status, "pid", 0);
 }
 

@@ -156,11 +156,8 @@ struct problem node_must_not_start(const char *node)
 json_object *status_of(const char *node)
 {
     struct problem error;
-    char *text = node_status(node, 5000, &error);
-    ck_assert_msg(text != NULL, "%s: %s", error.message, error.cause);
-    json_object *status = json_tokener_parse(text);
-    ck_assert_msg(status != NULL, "no JSON: %s", text);
-    free(text);
+    json_object *status = node_status(node, 5000, &error);
+    ck_assert_msg(status != NULL, "%s: %s", error.message, error.cause);
     return status;
 }
 
