@@ -41,19 +41,9 @@ static int32_t no_answer(struct memories_call *call, const char *who, const char
 /* Plain HTTP is allowed only to local addresses, which no other machine can pose as. */
 static bool is_trusted(const char *url)
 {
-    static const char *const hosts[] = { "localhost", "169.254.170.2", "169.254.170.23", "[fd00:ec2::23]", "[::1]" };
-    if (!strncmp(url, "https://", 8))
-        return true;
-    if (strncmp(url, "http://", 7))
-        return false;
-    const char *host = url + 7;
-    size_t length = *host == '[' ? strcspn(host, "]") + 1 : strcspn(host, ":/?#@");
-    if (host[length] == '@')
-        return false;
-    for (size_t i = 0; i < ARRAY_COUNT(hosts); i++)
-        if (length == strlen(hosts[i]) && !strncmp(host, hosts[i], length))
-            return true;
-    return !strncmp(host, "127.", 4) && strspn(host, "0123456789.") == length;
+    struct url_place place = url_read(url);
+    return !strncmp(url, "https://", 8) || url_is_loopback(url) || url_host_is(&place, "169.254.170.2") ||
+           url_host_is(&place, "169.254.170.23") || url_host_is(&place, "[fd00:ec2::23]");
 }
 
 /* "Authorization: …" or NULL in *header. */

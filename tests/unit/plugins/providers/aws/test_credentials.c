@@ -554,11 +554,8 @@ START_TEST(a_container_s_token_file_comes_before_the_token)
 END_TEST
 
 static const char *const untrusted[] = {
-    "http://example.com/credentials",
-    "http://127.0.0.1.example.com/",
-    "http://localhost@example.com/",
-    "http://169.254.170.2x/",
-    "ftp://localhost/",
+    "http://example.com/credentials",   "http://127.0.0.1.example.com/", "http://localhost@example.com/",
+    "http://localhost:80@example.com/", "http://169.254.170.2x/",        "ftp://localhost/",
     "http://[fd00:ec2::254]/",
 };
 
