@@ -107,6 +107,7 @@ static int start(struct run *run)
         .input = child->given ? given : child->input,
         .output = is_read ? output : run->file,
         .errors = is_read ? (child->joins_errors ? output : messages) : run->file,
+        .held = child->held,
         .apart = child->is_unattended ? POSIX_SPAWN_SETSID : POSIX_SPAWN_SETPGROUP,
     };
     return spawn_start(&spawn, &run->pid);

@@ -19,6 +19,7 @@ struct child {
     int input;                    /* an open file that becomes its standard input; 0: it has nothing to read */
     const char *given;            /* instead of `input`: the bytes that it reads; or NULL */
     size_t given_bytes;
+    int held; /* another file, which it gets as descriptor 3; 0: none */
     /* Gets what the program writes to standard output, as it comes. If it returns non-zero, the program is ended. NULL:
      * the output is added to `words`. */
     int (*on_output)(const char *bytes, size_t count, void *user_data);

@@ -3,8 +3,6 @@ noinst_LTLIBRARIES += plugins/common/libcommon.la
 plugins_common_libcommon_la_SOURCES = \
 	plugins/common/openings.c \
 	plugins/common/openings.h \
-	plugins/common/program.c \
-	plugins/common/program.h \
 	plugins/common/server.h \
 	plugins/common/server_plan.c \
 	plugins/common/server_status.c \

@@ -9,13 +9,14 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
+#include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include "common/base/array.h"
+#include "common/base/child.h"
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "plugins/common/program.h"
 #include "plugins/topologies/consensus/consensus.h"
 #include "sdk/kit/plugin.h"
 
@@ -40,12 +41,32 @@ static bool lacks_digest(const char *file)
     return !stat(file, &info) && info.st_size > 0 && info.st_size % 4096 == 0;
 }
 
+struct watch {
+    struct memories_call *call;
+    atomic_int is_cancelled;
+};
+
+static void look_at_call(void *user_data)
+{
+    struct watch *watch = user_data;
+    watch->is_cancelled = plugin_host->cancelled(watch->call);
+}
+
+static const char *last_line(char *text)
+{
+    for (size_t length = strlen(text); length && strchr("\r\n ", text[length - 1]);)
+        text[--length] = '\0';
+    const char *newline = strrchr(text, '\n');
+    return newline ? newline + 1 : text;
+}
+
 /* etcd 3.6 has the command in etcdutl only, 3.4 in etcdctl only. */
 static int32_t unpack_snapshot(struct cluster *cluster, const struct member *member, const char *file,
                                const char *token, const char *members, int target)
 {
     struct memories_call *call = cluster->call;
-    struct program program;
+    struct watch watch = { .call = call };
+    struct child_result result;
     const char *inner = "/proc/self/fd/3/" INNER;
     const char *arguments[] = { "etcdutl",
                                 "snapshot",
@@ -63,23 +84,29 @@ static int32_t unpack_snapshot(struct cluster *cluster, const struct member *mem
                                 inner,
                                 lacks_digest(file) ? "--skip-hash-check" : NULL,
                                 NULL };
-    int result = program_run(&program, call, arguments, target);
-    if (result == ENOENT) {
+    const struct child child = { .arguments = arguments,
+                                 .held = target,
+                                 .on_look = look_at_call,
+                                 .user_data = &watch,
+                                 .cancel = &watch.is_cancelled,
+                                 .has_own_environment = true,
+                                 .is_unattended = true };
+    if (child_run(&child, &result) == ENOENT) {
         arguments[0] = "etcdctl";
-        result = program_run(&program, call, arguments, target);
+        child_run(&child, &result);
     }
-    if (!result)
+    if (result.end == CHILD_WELL)
         return MEMORIES_OK;
     if (plugin_host->cancelled(call))
         return MEMORIES_CANCELLED;
-    if (result == ENOENT)
+    if (result.start_error == ENOENT)
         return plugin_fail(call, MEMORIES_UNSUPPORTED, NULL,
                            "install etcd's client on this machine: apt-get install etcd-client",
                            "a snapshot is restored by etcdutl or etcdctl, and neither is installed");
-    if (result > 0)
-        return plugin_fail_errno(call, result, NULL, NULL, "can't run %s", arguments[0]);
+    if (result.start_error)
+        return plugin_fail_errno(call, result.start_error, NULL, NULL, "can't run %s", arguments[0]);
     return plugin_fail(call, MEMORIES_INVALID, member->name, "use a complete backup", "%s refuses the snapshot: %s",
-                       arguments[0], program_last_line(&program));
+                       arguments[0], last_line(result.words));
 }
 
 static int32_t raise_revision(struct cluster *cluster, const struct member *member, int target, int64_t now_ms)
