@@ -7,7 +7,6 @@ plugins_providers_aws_libaws_la_SOURCES = \
 	plugins/providers/aws/api/client.c \
 	plugins/providers/aws/api/client.h \
 	plugins/providers/aws/api/denial.c \
-	plugins/providers/aws/api/denial.h \
 	plugins/providers/aws/api/failure.c \
 	plugins/providers/aws/api/failure.h \
 	plugins/providers/aws/api/query.c \

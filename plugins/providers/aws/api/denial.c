@@ -1,5 +1,5 @@
-/* denial.c - tells a missing permission from an object that is not there, see denial.h */
-#include "plugins/providers/aws/api/denial.h"
+/* denial.c - tells a missing permission from an object that is not there, see objects/objects.h */
+#include "plugins/providers/aws/objects/objects.h"
 
 #include <string.h>
 

@@ -195,8 +195,8 @@ static int32_t compare_objects(struct discovery *discovery, struct objects *obje
         AUTO_JSON json_object *names = json_object_new_array();
         if (error->code)
             code = plugin_host->fail(objects->call, error);
-        else if (object->inputs && object->kind->compare)
-            discovery->failed |= object->kind->compare(&snapshot, object, names);
+        else if (object->inputs)
+            discovery->failed |= kind_compare(&snapshot, object, names);
         discovery_note_changed(discovery, object->operation->key, names);
     }
     return code;

@@ -6,7 +6,6 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/common/cloud/inspect/calls.h"
-#include "plugins/providers/aws/api/denial.h"
 #include "plugins/providers/aws/api/failure.h"
 #include "plugins/providers/aws/kinds/kinds.h"
 #include "plugins/providers/aws/lower/firewall.h"
@@ -239,11 +238,6 @@ const struct kind kind_role = {
     .find = kind_find_only,
 };
 
-static json_object *policy_find(const struct snapshot *snapshot, const struct object *object)
-{
-    return snapshot_find(snapshot, LIST_ROLE_POLICIES, "PolicyArn", object_text(object, "policy"));
-}
-
 const struct kind kind_role_policy = {
     .type = "aws.iam_role_policy",
     .list = LIST_ROLE_POLICIES,
@@ -254,7 +248,7 @@ const struct kind kind_role_policy = {
     .created_with = { { "RoleName", "role" }, { "PolicyArn", "policy" } },
     .deleted_by = { { "RoleName", "role" }, { "PolicyArn", "policy" } },
     .kept = { "role", "policy" },
-    .find = policy_find,
+    .found_by = { "PolicyArn", "policy" },
 };
 
 /* ---- Instance profile, by which a role gets onto an instance ---- */

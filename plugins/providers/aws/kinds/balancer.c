@@ -59,11 +59,6 @@ static int balancer_fill(const struct objects *objects, const struct object *obj
            kind_copy(parameters, "Subnets", object, "subnets");
 }
 
-static int balancer_tell(json_object *seen, json_object *outputs)
-{
-    return json_set_string(outputs, "address", json_get_string(seen, "DNSName"));
-}
-
 static void balancer_look(const struct snapshot *snapshot, const struct object *object, struct observed *observed)
 {
     json_object *balancer = find_by(snapshot, object, "LoadBalancerName");
@@ -126,7 +121,7 @@ const struct kind kind_load_balancer = {
     .fill_update = subnets_fill,
     .deleted_by = { { "LoadBalancerArn", "id" } },
     .id_member = "LoadBalancerArn",
-    .tell = balancer_tell,
+    .told = { "DNSName", "address" },
     .reply_member = "LoadBalancers",
     .look = balancer_look,
     .compare = balancer_compare,
@@ -154,11 +149,6 @@ static json_object *group_find(const struct snapshot *snapshot, const struct obj
     return find_by(snapshot, object, "TargetGroupName");
 }
 
-static int group_compare(const struct snapshot *snapshot, const struct object *object, json_object *names)
-{
-    return kind_compare_number(object, "port", json_get(group_find(snapshot, object), "Port"), names);
-}
-
 const struct kind kind_target_group = {
     .type = "aws.target_group",
     .is_sole = true,
@@ -172,7 +162,7 @@ const struct kind kind_target_group = {
     .id_member = "TargetGroupArn",
     .reply_member = "TargetGroups",
     .find = group_find,
-    .compare = group_compare,
+    .compared = { { "Port", "port" } },
 };
 
 /* ---- Their attributes, which the creating request does not take ---- */
@@ -226,11 +216,6 @@ static int listener_fill(const struct objects *objects, const struct object *obj
            json_set_string(parameters, "Protocol", "TCP") | kind_copy(parameters, "Port", object, "port");
 }
 
-static int listener_tell(json_object *seen, json_object *outputs)
-{
-    return json_set_string(outputs, "balancer", json_get_string(seen, "LoadBalancerArn"));
-}
-
 static json_object *listener_find(const struct snapshot *snapshot, const struct object *object)
 {
     const char *arn = json_get_string(object->outputs, "id");
@@ -251,7 +236,7 @@ const struct kind kind_listener = {
     .fill = listener_fill,
     .deleted_by = { { "ListenerArn", "id" } },
     .id_member = "ListenerArn",
-    .tell = listener_tell,
+    .told = { "LoadBalancerArn", "balancer" },
     .reply_member = "Listeners",
     .find = listener_find,
 };

@@ -14,11 +14,25 @@ int kind_compare_text(const struct object *object, const char *input, const char
     return wanted && present && strcmp(wanted, present) != 0 ? json_add_string(names, input) : 0;
 }
 
-int kind_compare_number(const struct object *object, const char *input, json_object *present, json_object *names)
+int kind_compare(const struct snapshot *snapshot, const struct object *object, json_object *names)
 {
-    json_object *wanted = json_get(object->inputs, input);
-    bool differs = wanted && present && json_object_get_double(wanted) != json_object_get_double(present);
-    return differs ? json_add_string(names, input) : 0;
+    const struct kind *kind = object->kind;
+    int failed = 0;
+    for (size_t i = 0; i < ARRAY_COUNT(kind->compared) && kind->compared[i].name; i++) {
+        const char *input = kind->compared[i].member;
+        json_object *wanted = json_get(object->inputs, input);
+        json_object *present = json_get(kind_find(snapshot, object), kind->compared[i].name);
+        if (json_object_is_type(wanted, json_type_string))
+            failed |= kind_compare_text(object, input, json_object_get_string(present), names);
+        else if (wanted && present && json_object_get_double(wanted) != json_object_get_double(present))
+            failed |= json_add_string(names, input);
+    }
+    return failed | (kind->compare ? kind->compare(snapshot, object, names) : 0);
+}
+
+static json_object *find_fitting(json_object *items, struct parameter by, const struct object *object)
+{
+    return json_find(items, by.name, object_text(object, by.member));
 }
 
 json_object *kind_find(const struct snapshot *snapshot, const struct object *object)
@@ -28,6 +42,10 @@ json_object *kind_find(const struct snapshot *snapshot, const struct object *obj
     json_object *items = snapshot->lists[kind->list].items;
     if (kind->find)
         return kind->find(snapshot, object);
+    if (kind->found_by.name) {
+        json_object *whole = find_fitting(items, kind->found_by, object);
+        return kind->part_in ? find_fitting(json_get(whole, kind->part_in), kind->part_by, object) : whole;
+    }
     if (id)
         return json_find(items, kind->id_member, id);
     json_each(items, item)
@@ -52,6 +70,8 @@ json_object *kind_outputs(const struct object *object, json_object *seen)
         const char *id = json_get_string(seen, kind->id_member);
         failed |= !id || json_set_string(outputs, "id", id);
     }
+    if (kind->told.name)
+        failed |= json_set_string(outputs, kind->told.member, json_get_string(seen, kind->told.name));
     return failed || (kind->tell && kind->tell(seen, outputs)) ? NULL : STEAL(outputs);
 }
 

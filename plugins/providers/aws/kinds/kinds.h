@@ -66,7 +66,8 @@ void kind_look(const struct snapshot *snapshot, const struct object *object, str
 void kind_observe(const struct object *object, json_object *seen, struct observed *observed);
 /* Adds the input's name when its value is known, and is not the one that is there. */
 int kind_compare_text(const struct object *object, const char *input, const char *present, json_object *names);
-int kind_compare_number(const struct object *object, const char *input, json_object *present, json_object *names);
+/* The same for all inputs that its kind compares. */
+int kind_compare(const struct snapshot *snapshot, const struct object *object, json_object *names);
 /* inspect/estimate.c: adds the calls that one planned operation takes, where the kind has no count_calls. */
 int kind_count_calls(const struct kind *kind, json_object *operation, json_object *calls);
 

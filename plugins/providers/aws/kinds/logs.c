@@ -199,7 +199,7 @@ static void log_group_look(const struct snapshot *snapshot, const struct object 
 {
     json_object *tags = json_get_object(json_at(snapshot->lists[LIST_LOG_TAGS].items, 0), "tags");
     const char *user = object->outputs ? NULL : user_tag(snapshot->call, snapshot->deployment);
-    json_object *group = snapshot_find(snapshot, LIST_LOG_GROUPS, "logGroupName", object_text(object, "log_group"));
+    json_object *group = kind_find(snapshot, object);
     if (!group || (!object->outputs && (!user || !json_get(tags, user))))
         return;
     observed->state = MEMORIES_STATE_READY;
@@ -207,12 +207,6 @@ static void log_group_look(const struct snapshot *snapshot, const struct object 
     /* Another time than the wanted one is a change that update makes; none is what a creation leaves that was cut off. */
     observed->unfinished = json_says(tags, TAG_DEPLOYMENT, snapshot->deployment) &&
                            json_get(object->inputs, "retention_days") && !json_get(group, "retentionInDays");
-}
-
-static int log_group_compare(const struct snapshot *snapshot, const struct object *object, json_object *names)
-{
-    json_object *group = snapshot_find(snapshot, LIST_LOG_GROUPS, "logGroupName", object_text(object, "log_group"));
-    return kind_compare_number(object, "retention_days", json_get(group, "retentionInDays"), names);
 }
 
 static int log_group_count_calls(struct memories_call *call, json_object *operations, json_object *calls)
@@ -239,8 +233,9 @@ const struct kind kind_log_group = {
     .owner_listed_by = log_group_arn,
     .create = "CreateLogGroup", /* as it is counted beforehand */
     .destroy = "DeleteLogGroup",
+    .found_by = { "logGroupName", "log_group" },
     .look = log_group_look,
-    .compare = log_group_compare,
+    .compared = { { "retentionInDays", "retention_days" } },
     .count_calls = log_group_count_calls,
     .create_all = log_group_create,
     .update_all = log_group_update,

@@ -15,12 +15,6 @@ bool public_access_is_blocked(json_object *network)
     return mode && strcmp(mode, "off") != 0;
 }
 
-static int vpc_compare(const struct snapshot *snapshot, const struct object *object, json_object *names)
-{
-    json_object *vpc = snapshot_find(snapshot, LIST_VPCS, "vpcId", json_get_string(object->outputs, "id"));
-    return kind_compare_text(object, "cidr", json_get_string(vpc, "cidrBlock"), names);
-}
-
 static const struct holder vpc_holders[] = {
     { "id", "vpc-id", HOLDERS_INTERFACES },
     { "id", "vpc-id", "DescribeSubnets", "subnetSet", "subnetId", "subnet" },
@@ -43,7 +37,7 @@ const struct kind kind_vpc = {
     .id_member = "vpcId",
     .reply_member = "vpc",
     .holders = vpc_holders,
-    .compare = vpc_compare,
+    .compared = { { "cidrBlock", "cidr" } },
 };
 
 /* ---- Internet gateway ---- */
@@ -62,12 +56,6 @@ const struct kind kind_internet_gateway = {
 
 /* ---- Its attachment ---- */
 
-static json_object *attachment_find(const struct snapshot *snapshot, const struct object *object)
-{
-    json_object *gateway = snapshot_find(snapshot, LIST_GATEWAYS, "internetGatewayId", object_text(object, "gateway"));
-    return json_find(json_get(gateway, "attachmentSet"), "vpcId", object_text(object, "vpc"));
-}
-
 static const struct holder attachment_holders[] = { { "vpc", "vpc-id", HOLDERS_INTERFACES }, { 0 } };
 
 const struct kind kind_internet_gateway_attachment = {
@@ -79,18 +67,13 @@ const struct kind kind_internet_gateway_attachment = {
     .created_with = { { "InternetGatewayId", "gateway" }, { "VpcId", "vpc" } },
     .deleted_by = { { "InternetGatewayId", "gateway" }, { "VpcId", "vpc" } },
     .kept = { "gateway", "vpc" },
-    .find = attachment_find,
+    .found_by = { "internetGatewayId", "gateway" },
+    .part_in = "attachmentSet",
+    .part_by = { "vpcId", "vpc" },
     .holders = attachment_holders,
 };
 
 /* ---- Subnet ---- */
-
-static int subnet_compare(const struct snapshot *snapshot, const struct object *object, json_object *names)
-{
-    json_object *subnet = snapshot_find(snapshot, LIST_SUBNETS, "subnetId", json_get_string(object->outputs, "id"));
-    return kind_compare_text(object, "cidr", json_get_string(subnet, "cidrBlock"), names) |
-           kind_compare_text(object, "zone", json_get_string(subnet, "availabilityZone"), names);
-}
 
 static const struct holder subnet_holders[] = { { "id", "subnet-id", HOLDERS_INTERFACES }, { 0 } };
 
@@ -107,15 +90,10 @@ const struct kind kind_subnet = {
     .id_member = "subnetId",
     .reply_member = "subnet",
     .holders = subnet_holders,
-    .compare = subnet_compare,
+    .compared = { { "cidrBlock", "cidr" }, { "availabilityZone", "zone" } },
 };
 
 /* ---- Route tables ---- */
-
-static int table_tell(json_object *seen, json_object *outputs)
-{
-    return json_set_string(outputs, "vpc", json_get_string(seen, "vpcId"));
-}
 
 const struct kind kind_route_table = {
     .type = "aws.route_table",
@@ -129,7 +107,7 @@ const struct kind kind_route_table = {
     .created_with = { { "VpcId", "vpc" } },
     .deleted_by = { { "RouteTableId", "id" } },
     .id_member = "routeTableId",
-    .tell = table_tell,
+    .told = { "vpcId", "vpc" },
     .reply_member = "routeTable",
 };
 
@@ -176,18 +154,12 @@ const struct kind kind_main_route_table = {
     .listed_by = "vpc",
     .create = "DescribeRouteTables", /* as it is counted beforehand */
     .id_member = "routeTableId",
-    .tell = table_tell,
+    .told = { "vpcId", "vpc" },
     .find = main_table_find,
     .create_all = main_table_create,
 };
 
 /* ---- Routes ---- */
-
-static json_object *route_find(const struct snapshot *snapshot, const struct object *object)
-{
-    json_object *table = snapshot_find(snapshot, LIST_TABLES, "routeTableId", object_text(object, "table"));
-    return json_find(json_get(table, "routeSet"), "destinationCidrBlock", object_text(object, "destination"));
-}
 
 const struct kind kind_route = {
     .type = "aws.route",
@@ -202,7 +174,9 @@ const struct kind kind_route = {
                       { "NatGatewayId", "nat" } },
     .deleted_by = { { "RouteTableId", "table" }, { "DestinationCidrBlock", "destination" } },
     .kept = { "vpc", "table", "destination" },
-    .find = route_find,
+    .found_by = { "routeTableId", "table" },
+    .part_in = "routeSet",
+    .part_by = { "destinationCidrBlock", "destination" },
 };
 
 /* ---- Subnets' ties to route tables ---- */
@@ -212,12 +186,6 @@ static int association_tell(json_object *seen, json_object *outputs)
 {
     const char *id = json_get_string(seen, "routeTableAssociationId");
     return json_set_string(outputs, "id", id ? id : json_get_string(seen, "associationId"));
-}
-
-static json_object *association_find(const struct snapshot *snapshot, const struct object *object)
-{
-    json_object *table = snapshot_find(snapshot, LIST_TABLES, "routeTableId", object_text(object, "table"));
-    return json_find(json_get(table, "associationSet"), "subnetId", object_text(object, "subnet"));
 }
 
 const struct kind kind_route_table_association = {
@@ -231,7 +199,9 @@ const struct kind kind_route_table_association = {
     .deleted_by = { { "AssociationId", "id" } },
     .kept = { "vpc", "table", "subnet" },
     .tell = association_tell,
-    .find = association_find,
+    .found_by = { "routeTableId", "table" },
+    .part_in = "associationSet",
+    .part_by = { "subnetId", "subnet" },
 };
 
 /* ---- Elastic IP addresses: of the NAT gateway, and the static addresses of nodes ---- */
@@ -239,11 +209,6 @@ const struct kind kind_route_table_association = {
 static int address_fill(const struct objects *objects, const struct object *object, json_object *parameters)
 {
     return json_set_string(parameters, "Domain", "vpc");
-}
-
-static int address_tell(json_object *seen, json_object *outputs)
-{
-    return json_set_string(outputs, "public_ip", json_get_string(seen, "publicIp"));
 }
 
 const struct kind kind_elastic_ip = {
@@ -257,7 +222,7 @@ const struct kind kind_elastic_ip = {
     .fill = address_fill,
     .deleted_by = { { "AllocationId", "id" } },
     .id_member = "allocationId",
-    .tell = address_tell,
+    .told = { "publicIp", "public_ip" },
 };
 
 /* ---- The way out of private subnets ---- */

@@ -122,11 +122,6 @@ static int volume_fill(const struct objects *objects, const struct object *objec
            kind_copy(parameters, "Throughput", object, "throughput");
 }
 
-static int volume_tell(json_object *seen, json_object *outputs)
-{
-    return json_set_string(outputs, "zone", json_get_string(seen, "availabilityZone"));
-}
-
 /* A volume may be "deleting" for minutes, and is no longer billed then. */
 bool volume_is_gone(json_object *volume)
 {
@@ -188,7 +183,7 @@ const struct kind kind_volume = {
     .fill = volume_fill,
     .deleted_by = { { "VolumeId", "id" } },
     .id_member = "volumeId",
-    .tell = volume_tell,
+    .told = { "availabilityZone", "zone" },
     .look = volume_look,
     .compare = volume_compare,
     .count_calls = volume_count_calls,

@@ -1,5 +1,6 @@
 /* watch.c - watching the nodes: alarms, and who is told */
 #include <string.h>
+#include <sys/param.h>
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
@@ -105,11 +106,6 @@ static int alarm_fill(const struct objects *objects, const struct object *object
                        instance);
 }
 
-static json_object *alarm_find(const struct snapshot *snapshot, const struct object *object)
-{
-    return snapshot_find(snapshot, LIST_ALARMS, "AlarmName", object_text(object, "name"));
-}
-
 /* All in one request, a hundred at a time; those that are gone already are no matter. */
 #define ALARMS_DELETED_AT_ONCE 100
 
@@ -137,18 +133,9 @@ static int32_t delete_alarms(struct objects *objects, size_t first, size_t count
 static int32_t alarm_destroy(struct objects *objects)
 {
     int32_t code = MEMORIES_OK;
-    for (size_t first = 0; !code && first < objects->count; first += ALARMS_DELETED_AT_ONCE) {
-        size_t left = objects->count - first;
-        code = delete_alarms(objects, first, left < ALARMS_DELETED_AT_ONCE ? left : ALARMS_DELETED_AT_ONCE);
-    }
+    for (size_t first = 0; !code && first < objects->count; first += ALARMS_DELETED_AT_ONCE)
+        code = delete_alarms(objects, first, MIN(objects->count - first, ALARMS_DELETED_AT_ONCE));
     return code;
-}
-
-static int alarm_compare(const struct snapshot *snapshot, const struct object *object, json_object *names)
-{
-    json_object *alarm = alarm_find(snapshot, object);
-    return kind_compare_number(object, "threshold", json_get(alarm, "Threshold"), names) |
-           kind_compare_number(object, "periods", json_get(alarm, "EvaluationPeriods"), names);
 }
 
 static int alarm_count_calls(struct memories_call *call, json_object *operations, json_object *calls)
@@ -169,8 +156,8 @@ const struct kind kind_alarm = {
     .fill = alarm_fill,
     .fill_update = alarm_fill,
     .kept = { "name" },
-    .find = alarm_find,
-    .compare = alarm_compare,
+    .found_by = { "AlarmName", "name" },
+    .compared = { { "Threshold", "threshold" }, { "EvaluationPeriods", "periods" } },
     .count_calls = alarm_count_calls,
     .destroy_all = alarm_destroy,
 };

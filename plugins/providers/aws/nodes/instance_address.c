@@ -7,7 +7,6 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
-#include "plugins/providers/aws/api/denial.h"
 #include "plugins/providers/aws/api/failure.h"
 #include "plugins/providers/aws/nodes/instance.h"
 #include "sdk/kit/plugin.h"

@@ -53,7 +53,7 @@ struct identity {
     const char *node; /* its name; NULL: it is not a node */
 };
 
-/* A parameter of a request, and the input or output that has its value. */
+/* A parameter of a request or a member of a reply, and the input or output that has its value. */
 struct parameter {
     const char *name, *member;
 };
@@ -90,19 +90,25 @@ struct kind {
     struct parameter deleted_by[2];
     int (*fill_destroy)(const struct object *object, json_object *parameters);
     const struct holder *holders; /* what may still use it when AWS refuses to delete it; NULL: it is not asked */
-    /* Its outputs are the inputs in `kept`, then "id", which AWS calls `id_member`, then what `tell` adds. */
+    /* Its outputs are the inputs in `kept`, then "id", which AWS calls `id_member`, `told`, and what `tell` adds. */
     const char *kept[3];
     const char *id_member;
+    struct parameter told;
     int (*tell)(json_object *seen, json_object *outputs);
     const char *reply_member; /* of the reply to its creation, that has it or an array of it; NULL: the reply is it */
-    /* Finds it in the snapshot. NULL: by its id, or without one by its marks. */
+    /* It is the item of its list that fits `found_by`, or that element of this item's array `part_in` that fits
+     * `part_by`. */
+    struct parameter found_by, part_by;
+    const char *part_in;
+    /* Finds it in another way. Without either, it is found by its id, or without one by its marks. */
     json_object *(*find)(const struct snapshot *snapshot, const struct object *object);
     /* Its observed state; NULL: it is ready when it is found. */
     void (*look)(const struct snapshot *snapshot, const struct object *object, struct observed *observed);
     /* Reads whose a listed object is that has other tags than the common ones. False: it is gone. NULL: it has the
      * common ones. */
     bool (*identify)(struct memories_call *call, json_object *seen, struct identity *identity);
-    /* Adds the names of inputs that differ from the object in the snapshot. NULL: there is nothing to compare. */
+    /* The inputs that are compared with the object in the snapshot. `compare` adds the names of others that differ. */
+    struct parameter compared[2];
     int (*compare)(const struct snapshot *snapshot, const struct object *object, json_object *names);
     /* Adds the calls that planned operations take, all of this kind; NULL: the common way. */
     int (*count_calls)(struct memories_call *call, json_object *operations, json_object *calls);
@@ -185,5 +191,15 @@ struct holder {
 
 /* Asks AWS. "" when nothing is found or it can't be asked; NULL: no memory. */
 const char *object_holders(struct objects *objects, const struct object *object);
+
+/* ---- api/denial.c: tells a missing permission from an object that is not there ----
+ *
+ * The published policy allows changes only to objects with a deployment's tag. An object that is deleted, or not
+ * visible yet, has no tags, so EC2 may answer "not authorized" where it would otherwise answer "not found". */
+
+/* If `reply` is such a denial, asks for the objects that `request` names. If one of them is not listed, the reply gets
+ * a code of the kind FAILURE_NOT_FOUND. Otherwise the request is sent once more, and *reply is the new reply:
+ * the object may have become visible in the meantime. Returns a code only if nothing could be sent. */
+int32_t denial_examine(struct objects *objects, const struct aws_request *request, struct aws_reply *reply);
 
 #endif

@@ -1,7 +1,6 @@
 /* steps.c - changes that take several requests, see objects.h */
 #include "plugins/providers/aws/objects/objects.h"
 
-#include "plugins/providers/aws/api/denial.h"
 #include "plugins/providers/aws/api/failure.h"
 #include "sdk/kit/plugin.h"
 
