@@ -2,8 +2,8 @@
 #ifndef PLUGINS_COMMON_CLOUD_SLOTS_H
 #define PLUGINS_COMMON_CLOUD_SLOTS_H
 
+#include "plugins/common/cloud/lower/lowering.h"
 #include "plugins/common/cloud/names.h"
-#include "plugins/common/cloud/objects/objects.h"
 #include "sdk/kit/plugin.h"
 
 /* What these slots need to know of a provider. Its instance is a struct that begins with struct cloud. */
@@ -16,6 +16,8 @@ struct cloud_ops {
      * shown without credentials. `clear` follows also after a failure. 0, or MEMORIES_NO_MEMORY. */
     int (*init)(struct cloud *cloud, json_object *request);
     void (*clear)(struct cloud *cloud);
+    lowering_step *const *lowering_steps; /* the last one is NULL */
+    user_data_check_fn *check_user_data;
     const struct kind *(*kind_of)(const char *type); /* NULL for a type that it does not have */
     const struct machine_lookup *machines;           /* objects/successors.h; NULL: requests address them by id */
     /* What it does with a batch. `open` comes before each of the others, and finds a home where none is told. */
@@ -42,7 +44,7 @@ cloud_batch_slot batch_create, batch_read, batch_update, batch_destroy, batch_po
 #define CLOUD_SLOTS                                                                                      \
     .size = sizeof(struct memories_provider_ops), .close = cloud_instance_close, .create = batch_create, \
     .read = batch_read, .update = batch_update, .destroy = batch_destroy, .power = batch_power,          \
-    .forget_secrets = batch_forget, .objects = bucket_slot
+    .forget_secrets = batch_forget, .objects = bucket_slot, .lower = lowering_run
 
 /* ---- The slot `enter` of clouds: programs are run on a node by the system's ssh ---- */
 

@@ -12,7 +12,9 @@
 #include "plugins/common/cloud/slots.h"
 #include "plugins/providers/aws/api/request.h"
 #include "plugins/providers/aws/kinds/kinds.h"
+#include "plugins/providers/aws/lower/lower.h"
 #include "plugins/providers/aws/nodes/instance.h"
+#include "plugins/providers/aws/nodes/user_data.h"
 #include "sdk/kit/plugin.h"
 
 /* For how long AWS may hide what it has made, when the core does not say: "up to a few minutes" (Eventual consistency,
@@ -80,6 +82,10 @@ static const struct spelling spellings[] = {
     { NULL, NULL },
 };
 
+static lowering_step *const lowering_steps[] = {
+    lower_network, lower_firewall, lower_role, lower_logs, lower_nodes, lower_balancer, lower_alarms, NULL,
+};
+
 static const struct cloud_ops cloud_ops = {
     .name = "AWS",
     .consistent_after_s = CONSISTENT_AFTER_S,
@@ -87,6 +93,8 @@ static const struct cloud_ops cloud_ops = {
     .instance_bytes = sizeof(struct aws),
     .init = init_instance,
     .clear = clear_instance,
+    .lowering_steps = lowering_steps,
+    .check_user_data = user_data_check,
     .kind_of = kind_of,
     .open = objects_open,
     .create = objects_create,
@@ -156,7 +164,6 @@ static const struct memories_provider_ops aws_ops = {
     .describe = describe,
     .open = open_instance,
     .prepare = aws_prepare,
-    .lower = aws_lower,
     .discover = aws_discover,
     .metrics = aws_metrics_slot,
     .logs = aws_logs_slot,

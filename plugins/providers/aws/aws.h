@@ -53,7 +53,6 @@ struct aws {
 
 /* Slots, each in the file of its name. */
 int32_t aws_prepare(void *instance, struct memories_call *call, const char *request);
-int32_t aws_lower(void *instance, struct memories_call *call, const char *request);
 int32_t aws_discover(void *instance, struct memories_call *call, const char *request);
 int32_t aws_metrics_slot(void *instance, struct memories_call *call, const char *request);
 int32_t aws_logs_slot(void *instance, struct memories_call *call, const char *request);

@@ -45,7 +45,6 @@ plugins_providers_aws_libaws_la_SOURCES = \
 	plugins/providers/aws/lower/balancer.c \
 	plugins/providers/aws/lower/firewall.c \
 	plugins/providers/aws/lower/firewall.h \
-	plugins/providers/aws/lower/lower.c \
 	plugins/providers/aws/lower/lower.h \
 	plugins/providers/aws/lower/network.c \
 	plugins/providers/aws/lower/nodes.c \

@@ -8,6 +8,8 @@
 #include "plugins/providers/azure/bucket/blob.h"
 #include "plugins/providers/azure/inspect/inspect.h"
 #include "plugins/providers/azure/kinds/kinds.h"
+#include "plugins/providers/azure/lower/lower.h"
+#include "plugins/providers/azure/nodes/user_data.h"
 #include "sdk/kit/plugin.h"
 
 /* For how long Azure may hide a new object, when the core does not say. Azure's copies of its records agree within
@@ -42,6 +44,10 @@ static void clear_instance(struct cloud *cloud)
 /* The portal shows a region as "West Europe". Sizes are looked up in any case of letters. */
 static const struct spelling spellings[] = { { "region", name_without_spaces }, { NULL, NULL } };
 
+static lowering_step *const lowering_steps[] = {
+    lower_group, lower_firewall, lower_network, lower_nodes, lower_balancer, lower_alerts, lower_logs, NULL,
+};
+
 static const struct cloud_ops cloud_ops = {
     .name = "Azure",
     .consistent_after_s = CONSISTENT_AFTER_S,
@@ -49,6 +55,8 @@ static const struct cloud_ops cloud_ops = {
     .instance_bytes = sizeof(struct azure),
     .init = init_instance,
     .clear = clear_instance,
+    .lowering_steps = lowering_steps,
+    .check_user_data = user_data_check,
     .kind_of = kind_of,
     .machines = &machine_lookup,
     .open = objects_open,
@@ -77,7 +85,6 @@ static const struct memories_provider_ops azure_ops = {
     .describe = describe,
     .open = open_instance,
     .prepare = azure_prepare,
-    .lower = azure_lower,
     .metrics = azure_metrics,
     .logs = azure_logs,
     .discover = azure_discover,

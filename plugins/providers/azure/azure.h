@@ -72,7 +72,6 @@ static inline const char *azure_balancer_name(struct memories_call *call, const 
 
 /* Slots, each in the file of its name. */
 int32_t azure_prepare(void *instance, struct memories_call *call, const char *request);
-int32_t azure_lower(void *instance, struct memories_call *call, const char *request);
 int32_t azure_discover(void *instance, struct memories_call *call, const char *request);
 int32_t azure_estimate(void *instance, struct memories_call *call, const char *request);
 

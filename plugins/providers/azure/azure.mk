@@ -44,7 +44,6 @@ plugins_providers_azure_libazure_la_SOURCES = \
 	plugins/providers/azure/kinds/network.c \
 	plugins/providers/azure/kinds/watch.c \
 	plugins/providers/azure/lower/balancer.c \
-	plugins/providers/azure/lower/lower.c \
 	plugins/providers/azure/lower/lower.h \
 	plugins/providers/azure/lower/network.c \
 	plugins/providers/azure/lower/nodes.c \

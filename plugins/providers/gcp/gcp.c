@@ -11,6 +11,8 @@
 #include "plugins/common/cloud/slots.h"
 #include "plugins/providers/gcp/inspect/inspect.h"
 #include "plugins/providers/gcp/kinds/kinds.h"
+#include "plugins/providers/gcp/lower/lower.h"
+#include "plugins/providers/gcp/nodes/user_data.h"
 #include "sdk/kit/plugin.h"
 
 /* For how long Google may hide what it has made, when the core does not say. An object is shown as soon as its
@@ -53,6 +55,10 @@ static const struct spelling spellings[] = {
     { NULL, NULL },
 };
 
+static lowering_step *const lowering_steps[] = {
+    lower_network, lower_firewall, lower_watching, lower_nodes, lower_balancer, NULL,
+};
+
 static const struct cloud_ops cloud_ops = {
     .name = "Google Cloud",
     .consistent_after_s = CONSISTENT_AFTER_S,
@@ -60,6 +66,8 @@ static const struct cloud_ops cloud_ops = {
     .instance_bytes = sizeof(struct gcp),
     .init = init_instance,
     .clear = clear_instance,
+    .lowering_steps = lowering_steps,
+    .check_user_data = user_data_check,
     .kind_of = kind_of,
     .machines = &machine_lookup,
     .open = objects_open,
@@ -94,7 +102,6 @@ static const struct memories_provider_ops gcp_ops = {
     .describe = describe,
     .open = open_instance,
     .prepare = gcp_prepare,
-    .lower = gcp_lower,
     .metrics = gcp_metrics,
     .logs = gcp_logs,
     .discover = gcp_discover,

@@ -47,7 +47,6 @@ const char *gcp_network_name(struct memories_call *call, json_object *spec, cons
 
 /* Slots, each in the file of its name. */
 int32_t gcp_prepare(void *instance, struct memories_call *call, const char *request);
-int32_t gcp_lower(void *instance, struct memories_call *call, const char *request);
 int32_t gcp_discover(void *instance, struct memories_call *call, const char *request);
 int32_t gcp_estimate(void *instance, struct memories_call *call, const char *request);
 

@@ -45,7 +45,6 @@ plugins_providers_gcp_libgcp_la_SOURCES = \
 	plugins/providers/gcp/kinds/network.c \
 	plugins/providers/gcp/kinds/watch.c \
 	plugins/providers/gcp/lower/balancer.c \
-	plugins/providers/gcp/lower/lower.c \
 	plugins/providers/gcp/lower/lower.h \
 	plugins/providers/gcp/lower/network.c \
 	plugins/providers/gcp/lower/nodes.c \

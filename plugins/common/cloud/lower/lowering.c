@@ -6,6 +6,7 @@
 #include "common/base/json.h"
 #include "plugins/common/cloud/prepare/disks.h"
 #include "plugins/common/cloud/prepare/preparation.h"
+#include "plugins/common/cloud/slots.h"
 
 /* From here on the firewall's rules in the spec let in those who were chosen for them (prepare/operators.c). */
 static struct lowering begin(struct memories_call *call, const char *deployment, json_object *spec,
@@ -52,16 +53,16 @@ static int32_t place_nodes(struct lowering *lowering)
 }
 
 /* 0, or MEMORIES_NO_MEMORY. */
-static int take_steps(struct lowering *lowering, lowering_step *const *steps, size_t count)
+static int take_steps(struct lowering *lowering, lowering_step *const *steps)
 {
-    for (size_t i = 0; !lowering->resources.failed && i < count; i++)
-        steps[i](lowering);
+    for (; !lowering->resources.failed && *steps; steps++)
+        (*steps)(lowering);
     return lowering->resources.failed ? MEMORIES_NO_MEMORY : 0;
 }
 
-int32_t lowering_run(struct cloud *cloud, struct memories_call *call, const char *request, lowering_step *const *steps,
-                     size_t count, user_data_check_fn *check)
+int32_t lowering_run(void *instance, struct memories_call *call, const char *request)
 {
+    const struct cloud *cloud = instance;
     AUTO_JSON json_object *document = plugin_parse(call, request, "request of lower");
     if (!document)
         return MEMORIES_INTERNAL;
@@ -74,19 +75,19 @@ int32_t lowering_run(struct cloud *cloud, struct memories_call *call, const char
     int32_t code = place_nodes(&lowering);
     if (code)
         return code;
-    if (json_set_int(result, "version", DOCUMENT_VERSION) || take_steps(&lowering, steps, count))
+    if (json_set_int(result, "version", DOCUMENT_VERSION) || take_steps(&lowering, cloud->ops->lowering_steps))
         return plugin_no_memory(call);
     code = user_data_check_longest(&lowering.resources, json_get_array(lowering.spec, "nodes"),
-                                   json_get_bool(document, "is_first", false), check);
+                                   json_get_bool(document, "is_first", false), cloud->ops->check_user_data);
     return code ? code : plugin_result(call, STEAL(result));
 }
 
 json_object *lowering_preview(struct memories_call *call, json_object *spec, json_object *choices,
-                              lowering_step *const *steps, size_t count)
+                              lowering_step *const *steps)
 {
     AUTO_JSON json_object *list = json_object_new_array();
     struct lowering lowering = begin(call, "any", spec, choices, list);
-    return take_steps(&lowering, steps, count) ? NULL : STEAL(list);
+    return take_steps(&lowering, steps) ? NULL : STEAL(list);
 }
 
 /* ---- For the steps ---- */

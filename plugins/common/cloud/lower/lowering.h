@@ -36,13 +36,12 @@ struct lowering {
 
 /* The slot. It takes the steps one after the other, and then checks that the cloud takes the nodes' user data. */
 typedef void lowering_step(struct lowering *lowering);
-int32_t lowering_run(struct cloud *cloud, struct memories_call *call, const char *request, lowering_step *const *steps,
-                     size_t count, user_data_check_fn *check);
+int32_t lowering_run(void *instance, struct memories_call *call, const char *request);
 
 /* For a preflight that counts resources: what steps give that need neither nodes nor the configuration. A new array;
  * NULL: no memory. */
 json_object *lowering_preview(struct memories_call *call, json_object *spec, json_object *choices,
-                              lowering_step *const *steps, size_t count);
+                              lowering_step *const *steps);
 
 /* Whether the nodes are put into a network that the deployment has not created. */
 bool lowering_has_existing_network(const struct lowering *lowering);

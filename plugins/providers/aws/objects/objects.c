@@ -50,11 +50,9 @@ int object_add_tags(const struct objects *objects, const struct object *object, 
                   { TAG_KEY, object->operation->key },
                   { TAG_TOKEN, object->operation->token } };
     int failed = 0;
-    for (size_t i = 0; i < ARRAY_COUNT(marks); i++) {
-        if (!marks[i].value)
-            continue;
-        failed |= json_add_object(tags, JSON_TEXT("Key", marks[i].key), JSON_TEXT("Value", marks[i].value));
-    }
+    for (size_t i = 0; i < ARRAY_COUNT(marks); i++)
+        if (marks[i].value)
+            failed |= json_add_object(tags, JSON_TEXT("Key", marks[i].key), JSON_TEXT("Value", marks[i].value));
     return failed;
 }
 

@@ -28,10 +28,7 @@ static json_object *storage_of(json_object *machine)
 
 static json_object *find_data_link(json_object *links)
 {
-    json_each(links, link)
-        if (json_get_int(link, "lun", -1) == DATA_DISK_LUN)
-            return link;
-    return NULL;
+    return json_find_int(links, "lun", DATA_DISK_LUN);
 }
 
 static struct disk find_disk(const struct object *object, const struct view *view, json_object *machine, bool is_root)

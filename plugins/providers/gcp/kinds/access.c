@@ -160,12 +160,9 @@ static bool has_roles(json_object *policy, json_object *roles, const char *membe
 
 static void answer_roles(const struct objects *objects, struct object *object)
 {
-    AUTO_JSON json_object *outputs = json_object_new_object();
-    const char *email = object_text(object, "email");
-    if (json_set_string(outputs, "email", email) | json_set(outputs, "roles", json_ref(roles_of(object))))
-        object_fail_for_memory(objects, object);
-    else
-        object_answer(objects, object, MEMORIES_STATE_READY, STEAL(outputs), 0);
+    json_object *outputs =
+        json_build(JSON_TEXT("email", object_text(object, "email")), JSON_REF("roles", roles_of(object)));
+    object_answer_new(objects, object, MEMORIES_STATE_READY, outputs, 0);
 }
 
 /* A new account is not known everywhere at once, and somebody else may have changed the policy: both pass. */

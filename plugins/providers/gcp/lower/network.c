@@ -190,6 +190,6 @@ void lower_firewall(struct lowering *lowering)
 
 json_object *gcp_network_resources(struct memories_call *call, json_object *spec, json_object *choices)
 {
-    static lowering_step *const steps[] = { lower_network, lower_firewall };
-    return lowering_preview(call, spec, choices, steps, ARRAY_COUNT(steps));
+    static lowering_step *const steps[] = { lower_network, lower_firewall, NULL };
+    return lowering_preview(call, spec, choices, steps);
 }

@@ -94,8 +94,7 @@ static void lower_policy(struct resources *resources, json_object *alert, size_t
                          json_set_int(policy, "duration_s", minutes * MINUTE_S);
     json_each_string(people, person) {
         const char *channel = channel_key(resources, person);
-        json_object *pair = json_set_new_array(json_add_new_object(channels), "$output");
-        resources->failed |= !channel || json_add_string(pair, channel) | json_add_string(pair, "path");
+        resources->failed |= !channel || json_add(channels, resource_reference(channel, "path"));
     }
 }
 

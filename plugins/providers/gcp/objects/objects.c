@@ -189,12 +189,9 @@ static void take_question(struct objects *objects, struct object *object, const 
     if (reply->error.code) {
         object_fail_unsettled(objects, object, &reply->error);
     } else if (marks_fit(reply->document, object, json_get_string(object->inputs, "name"))) {
-        AUTO_JSON json_object *outputs = json_object_new_object();
         object_note_seen(objects, object);
-        if (json_set_string(outputs, "path", seen_path(reply->document)))
-            object_fail_for_memory(objects, object);
-        else
-            object_answer(objects, object, MEMORIES_STATE_PENDING, STEAL(outputs), DOUBTS_LOOK_MS);
+        object_answer_new(objects, object, MEMORIES_STATE_PENDING,
+                          json_build(JSON_TEXT("path", seen_path(reply->document))), DOUBTS_LOOK_MS);
     } else if (text_equals(deployment, objects->cloud->deployment)) {
         object_fail_with(objects, object, MEMORIES_TRANSIENT, NULL, "an earlier one of the name %s is still there",
                          name);
