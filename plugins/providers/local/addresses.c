@@ -90,14 +90,11 @@ static bool carve(struct chooser *chooser, json_object *subnets, struct block *b
 
 static int32_t add_subnet(struct chooser *chooser, json_object *subnets, const char *name, struct block block)
 {
-    char text[BLOCK_TEXT_BYTES];
-    block_format(block, text);
+    const char *text = BLOCK_TEXT(block);
     if (overlaps_chosen(subnets, block) || !block_contains(chooser->network, block.address) ||
         block.prefix < chooser->network.prefix) {
-        char network[BLOCK_TEXT_BYTES];
-        block_format(chooser->network, network);
         problem_set(chooser->problem, MEMORIES_INVALID, "subnet %s: %s is not within %s, or overlaps another subnet",
-                    name, text, network);
+                    name, text, BLOCK_TEXT(chooser->network));
         return problem_where(chooser->problem, "config.network");
     }
     json_object *subnet = json_add_new_object(subnets);
@@ -413,9 +410,7 @@ static int32_t give_address(struct chooser *chooser, json_object *node)
             port_problem(chooser->problem, state, port);
             return problem_where(chooser->problem, "node %s", name);
         }
-        char text[BLOCK_TEXT_BYTES];
-        block_address_format(address, text);
-        if (json_set_string(choice, member_name(chooser), text))
+        if (json_set_string(choice, member_name(chooser), ADDRESS_TEXT(address)))
             return problem_no_memory(chooser->problem);
     }
     return 0;
@@ -425,11 +420,8 @@ static int32_t record_blocks(struct chooser *chooser)
 {
     json_object *blocks = json_set_new_array(chooser->preparation->choices, "blocks");
     int failed = 0;
-    for (size_t i = 0; i < chooser->block_count; i++) {
-        char text[BLOCK_TEXT_BYTES];
-        block_format(chooser->blocks[i].block, text);
-        failed |= json_add_string(blocks, text);
-    }
+    for (size_t i = 0; i < chooser->block_count; i++)
+        failed |= json_add_string(blocks, BLOCK_TEXT(chooser->blocks[i].block));
     return failed || !blocks ? problem_no_memory(chooser->problem) : 0;
 }
 

@@ -68,9 +68,7 @@ int32_t block_claim(const char *claims, struct block block, const char *deployme
         return problem_set_errno(problem, errno, "can't claim addresses with %s", path);
     if (held_by(path, deployment))
         return 0;
-    char text[BLOCK_TEXT_BYTES];
-    block_format(block, text);
-    problem_set(problem, MEMORIES_CONFLICT, "another deployment holds the addresses %s", text);
+    problem_set(problem, MEMORIES_CONFLICT, "another deployment holds the addresses %s", BLOCK_TEXT(block));
     return problem_hint(problem, "deploy again: other addresses are chosen then");
 }
 

@@ -370,10 +370,9 @@ static int32_t set_guest(const struct fabric *fabric, const struct fabric_guest 
 {
     AUTO_BUFFER struct buffer script = { 0 };
     AUTO_JSON json_object *ports = stays ? json_ref(guest->ports) : json_object_new_array();
-    char address[BLOCK_TEXT_BYTES];
     if (!ports)
         return problem_no_memory(problem);
-    block_address_format(guest->address, address);
+    const char *address = ADDRESS_TEXT(guest->address);
     if (guest->address)
         buffer_printf(&script, "addr replace %s/32 dev lo\n", address);
     if (guest->address && !stays)

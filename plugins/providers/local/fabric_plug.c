@@ -39,8 +39,8 @@ static bool is_connected(const struct fabric *fabric, const struct fabric_plug *
 /* Creates a node's namespace, also when a crash has left parts of it. */
 static void write_node_side(struct buffer *out, const struct fabric *fabric, const struct fabric_plug *plug)
 {
-    char address[BLOCK_TEXT_BYTES], port[BLOCK_TEXT_BYTES];
-    block_address_format(plug->address, address);
+    char port[BLOCK_TEXT_BYTES];
+    const char *address = ADDRESS_TEXT(plug->address);
     port_name(plug->port, port);
     if (fabric_space_exists(fabric, plug->space)) {
         buffer_printf(out, "netns exec %s sh -c 'ip link del eth0 2>/dev/null || true'\n", plug->space);
@@ -79,9 +79,8 @@ static void write_port(struct buffer *out, const struct fabric_plug *plug)
  * So elements are added before they are deleted. */
 static void write_translation(struct buffer *out, const struct fabric_plug *plug, const char *const *verbs)
 {
-    char address[BLOCK_TEXT_BYTES], access_address[BLOCK_TEXT_BYTES];
-    block_address_format(plug->address, address);
-    block_address_format(plug->access, access_address);
+    const char *address = ADDRESS_TEXT(plug->address);
+    const char *access_address = ADDRESS_TEXT(plug->access);
     for (; *verbs; verbs++) {
         buffer_printf(out, "%s element ip memories inside { %s : %s }\n", *verbs, access_address, address);
         buffer_printf(out, "%s element ip memories outside { %s : %s }\n", *verbs, address, access_address);

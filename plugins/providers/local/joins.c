@@ -215,8 +215,7 @@ static int32_t add_names(json_object *names, const char *name, const struct loca
         return problem->code;
     int failed = add_balancer_name(names, name, called);
     for (size_t i = 0; i < nodes.count; i++) {
-        char address[BLOCK_TEXT_BYTES];
-        block_address_format(nodes.plugs[i].access, address);
+        const char *address = ADDRESS_TEXT(nodes.plugs[i].access);
         AUTO_FREE char *whole = text_format("%s.%s", nodes.plugs[i].node, name);
         failed |= i ? 0 : json_set_string(names, name, address);
         failed |= whole ? json_set_string(names, whole, address) : MEMORIES_NO_MEMORY;

@@ -83,7 +83,7 @@ static void write_end(struct buffer *out, const char *space, const char *link, j
                       int metric)
 {
     json_object *blocks = json_get_array(other, "blocks");
-    char address[BLOCK_TEXT_BYTES], gateway[BLOCK_TEXT_BYTES], text[BLOCK_TEXT_BYTES];
+    char address[BLOCK_TEXT_BYTES], gateway[BLOCK_TEXT_BYTES];
     fabric_address(own, address);
     fabric_address(other, gateway);
     buffer_printf(out,
@@ -96,9 +96,8 @@ static void write_end(struct buffer *out, const char *space, const char *link, j
         struct block block;
         if (!block_parse(json_string_at(blocks, i), &block))
             continue;
-        block_format(block, text);
-        buffer_printf(out, "ip -n %s route replace %s via %s dev %s onlink metric %d\n", space, text, gateway, link,
-                      metric);
+        buffer_printf(out, "ip -n %s route replace %s via %s dev %s onlink metric %d\n", space, BLOCK_TEXT(block),
+                      gateway, link, metric);
     }
 }
 

@@ -27,11 +27,10 @@ static json_object *choice_of(const struct lowering *lowering, const char *node)
 static json_object *subnet_input(json_object *subnet)
 {
     struct block block = { 0 };
-    char gateway[BLOCK_TEXT_BYTES];
     if (!block_parse(json_get_string(subnet, "cidr"), &block))
         return NULL;
-    block_address_format(block.address + 1, gateway);
-    return json_build(JSON_TEXT("cidr", json_get_string(subnet, "cidr")), JSON_TEXT("gateway", gateway));
+    return json_build(JSON_TEXT("cidr", json_get_string(subnet, "cidr")),
+                      JSON_TEXT("gateway", ADDRESS_TEXT(block.address + 1)));
 }
 
 static json_object *hosts_input(const struct lowering *lowering)

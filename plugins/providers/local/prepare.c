@@ -48,12 +48,12 @@ static int note_unreachable_authority(const struct preparation *preparation)
 {
     json_object *network = json_get(preparation->local->config, "network");
     const char *resolver = json_get_string(json_get(network, "acme"), "resolver");
-    char here[BLOCK_TEXT_BYTES], advice[256] = "give each site a `certificate`";
+    char advice[256] = "give each site a `certificate`";
     struct block block;
     if (!preparation->has_namespaces || !orders_outside(network))
         return 0;
     if (!preparation->has_relays && block_parse(json_string_at(json_get(preparation->choices, "blocks"), 0), &block)) {
-        block_address_format(block.address + 1, here);
+        const char *here = ADDRESS_TEXT(block.address + 1);
         const char *port = resolver ? text_after(resolver, here) : NULL;
         if (port && *port == ':')
             return 0;

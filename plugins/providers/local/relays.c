@@ -101,10 +101,9 @@ static int send_request(int holder, const char *text, const int *fds, size_t cou
 /* Sends one message. The answer has the ports that are not relayed yet. NULL with errno. */
 static json_object *ask(int holder, const struct relayed_node *node, json_object *ports, const int *fds, size_t count)
 {
-    char address[BLOCK_TEXT_BYTES], answer[RELAY_MESSAGE_BYTES];
-    block_address_format(node->address, address);
-    AUTO_JSON json_object *request =
-        json_build(JSON_TEXT("node", node->name), JSON_TEXT("address", address), JSON_REF("ports", ports));
+    char answer[RELAY_MESSAGE_BYTES];
+    AUTO_JSON json_object *request = json_build(
+        JSON_TEXT("node", node->name), JSON_TEXT("address", ADDRESS_TEXT(node->address)), JSON_REF("ports", ports));
     const char *text = request ? json_object_to_json_string_ext(request, JSON_C_TO_STRING_PLAIN) : NULL;
     if (!text || strlen(text) >= RELAY_MESSAGE_BYTES) {
         errno = ENOMEM;
@@ -139,11 +138,10 @@ static int listen_on(uint32_t address, uint16_t port)
 
 static int32_t cannot_listen(const struct relayed_node *node, uint16_t port, int number, struct problem *problem)
 {
-    char address[BLOCK_TEXT_BYTES];
-    block_address_format(node->access, address);
     if (number == EACCES)
         return port_problem(problem, PORT_DENIED, port);
-    problem_set_errno(problem, number, "can't listen on %s:%u, by which %s is reached", address, port, node->name);
+    problem_set_errno(problem, number, "can't listen on %s:%u, by which %s is reached", ADDRESS_TEXT(node->access),
+                      port, node->name);
     return problem_hint(problem, "stop the program that listens there, and try again");
 }
 

@@ -56,7 +56,6 @@ static int32_t choose_block(struct preparation *preparation, struct block *block
     json_object *network = json_get_object(preparation->spec, "network");
     const char *asked = json_get_string(network, "cidr"), *where = "config.network.cidr";
     const char *earlier = json_get_string(json_get_object(preparation->earlier, "network"), "cidr");
-    char text[BLOCK_TEXT_BYTES];
     if (!asked && earlier)
         asked = earlier;
     if (asked && !block_parse(asked, block))
@@ -71,8 +70,8 @@ static int32_t choose_block(struct preparation *preparation, struct block *block
             plugin_format(preparation->call, "choose one between /%u and /%u", terms->block_bits_least,
                           terms->block_bits_most),
             plugin_format(preparation->call, "%s makes no network of /%u", preparation->cloud->name, block->prefix));
-    block_format(*block, text);
-    preparation->failed |= json_set_string(json_set_new_object(preparation->choices, "network"), "cidr", text);
+    preparation->failed |=
+        json_set_string(json_set_new_object(preparation->choices, "network"), "cidr", BLOCK_TEXT(*block));
     return MEMORIES_OK;
 }
 
@@ -164,9 +163,8 @@ const char *address_take_free(struct preparation *preparation, const char *cidr,
         return NULL;
     uint32_t size = block_size(block), kept = terms->hosts_kept_first + terms->hosts_kept_last;
     for (uint32_t i = 0; i + kept < size; i++) {
-        char text[BLOCK_TEXT_BYTES];
         uint32_t place = from_end ? size - 1 - terms->hosts_kept_last - i : terms->hosts_kept_first + i;
-        block_address_format(block.address + place, text);
+        const char *text = ADDRESS_TEXT(block.address + place);
         if (json_get(taken, text))
             continue;
         preparation->failed |= json_set_bool(taken, text, true);

@@ -70,7 +70,6 @@ static int32_t add_subnet(struct preparation *preparation, const struct ranges *
 {
     const char *key = subnet_key(preparation, range->name, pool), *name = range->name;
     size_t nodes = count_nodes(preparation, range, pool);
-    char text[BLOCK_TEXT_BYTES];
     struct block block;
     if (json_find(chosen_subnets(preparation), "key", key))
         return MEMORIES_OK;
@@ -83,11 +82,10 @@ static int32_t add_subnet(struct preparation *preparation, const struct ranges *
                            "the block of the subnet %s has too few addresses for %zu nodes", range->name, nodes);
     if (json_find(chosen_subnets(preparation), "name", name))
         name = plugin_format(preparation->call, "%.55s-%s", range->name, pool ? "pool" : "fixed");
-    block_format(block, text);
     json_object *subnet = json_add_new_object(chosen_subnets(preparation));
-    preparation->failed |= key && name ? json_set_string(subnet, "key", key) | json_set_string(subnet, "name", name) |
-                                             json_set_string(subnet, "cidr", text)
-                                       : MEMORIES_NO_MEMORY;
+    preparation->failed |=
+        !key || !name ||
+        json_fill(subnet, JSON_TEXT("key", key), JSON_TEXT("name", name), JSON_TEXT("cidr", BLOCK_TEXT(block)));
     return MEMORIES_OK;
 }
 

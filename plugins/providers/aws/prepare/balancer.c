@@ -36,15 +36,14 @@ static bool find_block(json_object *subnets, struct block network, struct block 
  * nodes' kind, and so needs no route table. */
 static void add_own(struct preparation *preparation, json_object *chosen, const char *zone, struct block block)
 {
-    char text[BLOCK_TEXT_BYTES];
     const char *key = plugin_format(preparation->call, BALANCER_SUBNET_PREFIX "%s", zone);
     bool is_public = !balancers_is_internal(preparation) || preparation_has_public_nodes(preparation);
     json_object *subnet = json_add_new_object(chosen);
-    block_format(block, text);
-    preparation->failed |= !key || json_set_string(subnet, "key", key) ||
-                           json_set_string(subnet, "name", SUBNET_NAME) || json_set_string(subnet, "zone", zone) ||
-                           json_set_string(subnet, "cidr", text) || json_set_bool(subnet, "public", is_public) ||
-                           json_add(json_get_array(preparation->choices, "subnets"), json_ref(subnet));
+    preparation->failed |=
+        !key ||
+        json_fill(subnet, JSON_TEXT("key", key), JSON_TEXT("name", SUBNET_NAME), JSON_TEXT("zone", zone),
+                  JSON_TEXT("cidr", BLOCK_TEXT(block)), JSON_BOOL("public", is_public)) ||
+        json_add(json_get_array(preparation->choices, "subnets"), json_ref(subnet));
 }
 
 static int32_t choose_own(struct preparation *preparation, json_object *chosen)

@@ -242,7 +242,6 @@ static int32_t add_subnet(struct preparation *preparation, const struct ranges *
                           const char *zone, bool pool)
 {
     const char *key = free_key(preparation, range->name, zone, pool);
-    char text[BLOCK_TEXT_BYTES];
     struct block block;
     if (find_subnet(chosen_subnets(preparation), range->name, zone, pool))
         return MEMORIES_OK;
@@ -252,10 +251,9 @@ static int32_t add_subnet(struct preparation *preparation, const struct ranges *
                            "give it a larger block, or name fewer zones",
                            "the block of the %s has too few addresses for the nodes of %s in one more zone (%s)",
                            range->is_fixed ? "subnet" : "network", range->name, zone);
-    block_format(block, text);
-    preparation->failed |=
-        json_add_object(chosen_subnets(preparation), JSON_TEXT("key", key), JSON_TEXT("name", range->name),
-                        JSON_TEXT("zone", zone), JSON_TEXT("cidr", text), JSON_BOOL("public", range->is_public));
+    preparation->failed |= json_add_object(chosen_subnets(preparation), JSON_TEXT("key", key),
+                                           JSON_TEXT("name", range->name), JSON_TEXT("zone", zone),
+                                           JSON_TEXT("cidr", BLOCK_TEXT(block)), JSON_BOOL("public", range->is_public));
     return MEMORIES_OK;
 }
 
@@ -379,13 +377,10 @@ static void take_interface(struct preparation *preparation, json_object *taken, 
         take_address(preparation, taken, json_get_string(address, "privateIpAddress"));
     json_each(prefixes, prefix) {
         struct block block;
-        char text[BLOCK_TEXT_BYTES];
         if (!block_parse(json_get_string(prefix, "ipv4Prefix"), &block) || block.prefix < AWS_BLOCK_BITS_LEAST)
             continue;
-        for (uint32_t k = 0; k < block_size(block); k++) {
-            block_address_format(block.address + k, text);
-            take_address(preparation, taken, text);
-        }
+        for (uint32_t k = 0; k < block_size(block); k++)
+            take_address(preparation, taken, ADDRESS_TEXT(block.address + k));
     }
 }
 

@@ -188,15 +188,13 @@ static void ask_for_free_block(struct preparation *preparation)
     json_object *network = json_get_object(preparation->spec, "network");
     bool asked = preparation->earlier || json_get_string(network, "cidr");
     struct block whole, block;
-    char text[BLOCK_TEXT_BYTES];
     json_each(json_get_array(network, "subnets"), subnet)
         asked |= json_get_string(subnet, "cidr") != NULL;
     block_parse("10.0.0.0/9", &whole);
     for (uint32_t i = 0; !asked && block_part(whole, 16, i, &block); i++) {
         if (find_taker(preparation, block))
             continue;
-        block_format(block, text);
-        preparation->failed |= json_set_string(network, "cidr", text);
+        preparation->failed |= json_set_string(network, "cidr", BLOCK_TEXT(block));
         return;
     }
 }

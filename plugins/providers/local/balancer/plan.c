@@ -80,8 +80,7 @@ int32_t balancer_choose(struct preparation *preparation)
         return 0;
     if (!block_parse(json_string_at(json_get_array(preparation->choices, "blocks"), 0), &block))
         return problem_set(problem, MEMORIES_INTERNAL, "the network has no block of addresses");
-    char address[BLOCK_TEXT_BYTES];
-    block_address_format(block.address + LOCAL_BALANCER_HOST, address);
+    const char *address = ADDRESS_TEXT(block.address + LOCAL_BALANCER_HOST);
     if (balancer_check_program(problem) ||
         (is_on_loopback(preparation) &&
          balancer_check_ports(preparation->local, address, json_get(wanted, "ports"), problem))) {
