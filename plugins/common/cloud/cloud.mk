@@ -59,7 +59,6 @@ plugins_common_cloud_libcloud_la_SOURCES = \
 	plugins/common/cloud/objects/places.c \
 	plugins/common/cloud/objects/places.h \
 	plugins/common/cloud/objects/successors.c \
-	plugins/common/cloud/objects/successors.h \
 	plugins/common/cloud/prepare/balancers.c \
 	plugins/common/cloud/prepare/disks.c \
 	plugins/common/cloud/prepare/disks.h \

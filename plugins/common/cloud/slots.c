@@ -8,7 +8,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/common/cloud/bucket/bucket.h"
-#include "plugins/common/cloud/objects/successors.h"
+#include "plugins/common/cloud/objects/errand.h"
 
 int32_t cloud_instance_open(const struct cloud_ops *ops, struct memories_call *call, const char *request,
                             void **instance)

@@ -19,7 +19,7 @@ struct cloud_ops {
     lowering_step *const *lowering_steps; /* the last one is NULL */
     user_data_check_fn *check_user_data;
     const struct kind *(*kind_of)(const char *type); /* NULL for a type that it does not have */
-    const struct machine_lookup *machines;           /* objects/successors.h; NULL: requests address them by id */
+    const struct machine_lookup *machines;           /* objects/errand.h; NULL: requests address them by id */
     /* What it does with a batch. `open` comes before each of the others, and finds a home where none is told. */
     int32_t (*open)(struct objects *objects);
     int32_t (*create)(struct objects *objects);

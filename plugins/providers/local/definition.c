@@ -14,7 +14,6 @@
 #include "common/base/json_walk.h"
 #include "plugins/providers/local/files.h"
 #include "plugins/providers/local/joins.h"
-#include "plugins/providers/local/node/hosts.h"
 #include "plugins/providers/local/node/node_client.h"
 #include "plugins/providers/local/nspawn.h"
 #include "plugins/providers/local/rootless.h"

@@ -10,7 +10,6 @@
 #include <stdbool.h>
 
 #include "common/service/support/problem.h"
-#include "server/worker/gdal/allowance.h"
 #include "server/worker/gdal/remote_file.h"
 
 /* After fetch_set_up, before there are threads; and after they have ended. */

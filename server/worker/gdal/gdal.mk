@@ -1,2 +1,2 @@
-worker_gdal_sources += %D%/allowance.h %D%/confine.c %D%/dataset.c %D%/dataset.h %D%/geotiff.c \
+worker_gdal_sources += %D%/confine.c %D%/dataset.c %D%/dataset.h %D%/geotiff.c \
 	%D%/remote_file.c %D%/remote_file.h %D%/remote_vsi.c

@@ -77,4 +77,8 @@ struct source_kind {
     int (*find_place)(void *source, struct request *request, const char *id, const char **place);
 };
 
+/* A worker with GDAL has these. */
+extern const struct source_kind vector_kind; /* the features of a GeoPackage, GeoJSON or FlatGeobuf file */
+extern const struct source_kind stac_kind;   /* satellite scenes that a STAC API finds, with pixels in GeoTIFFs */
+
 #endif

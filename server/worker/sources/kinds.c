@@ -6,8 +6,6 @@
 #ifdef HAVE_GDAL
 
 #include "server/worker/gdal/dataset.h"
-#include "server/worker/stac/stac.h"
-#include "server/worker/vector/vector.h"
 
 static const struct source_kind *const kinds[] = {
     &vector_kind,

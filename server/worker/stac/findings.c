@@ -14,7 +14,7 @@
 
 #include "common/base/array.h"
 #include "common/base/clock.h"
-#include "server/worker/gdal/allowance.h"
+#include "server/worker/gdal/remote_file.h"
 #include "server/worker/stac/assets.h"
 #include "server/worker/stac/item.h"
 

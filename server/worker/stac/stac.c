@@ -1,6 +1,4 @@
-/* stac.c - opens and describes a source of the kind stac, and keeps track of whether it is well, see stac.h */
-#include "server/worker/stac/stac.h"
-
+/* stac.c - opens and describes a source of the kind stac, and keeps track of whether it is well */
 #include <stdlib.h>
 
 #include "common/base/cleanup.h"

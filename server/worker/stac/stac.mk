@@ -23,5 +23,4 @@ worker_gdal_sources += %D%/source.h
 worker_gdal_sources += %D%/spans.c
 worker_gdal_sources += %D%/spans.h
 worker_gdal_sources += %D%/stac.c
-worker_gdal_sources += %D%/stac.h
 worker_gdal_sources += %D%/value.c

@@ -1,6 +1,4 @@
-/* vector.c - sources of the kind "vector": their settings, and where their map comes from, see vector.h */
-#include "server/worker/vector/vector.h"
-
+/* vector.c - sources of the kind "vector": their settings, and where their map comes from */
 #include <inttypes.h>
 
 #include "common/base/cleanup.h"

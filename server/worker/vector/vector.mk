@@ -12,6 +12,5 @@ worker_gdal_sources += %D%/map.h
 worker_gdal_sources += %D%/projection.c
 worker_gdal_sources += %D%/shape.c
 worker_gdal_sources += %D%/vector.c
-worker_gdal_sources += %D%/vector.h
 worker_gdal_sources += %D%/walk.c
 worker_gdal_sources += %D%/walk.h

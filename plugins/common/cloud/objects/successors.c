@@ -1,5 +1,5 @@
-/* successors.c - keeps a change from a machine's successor, see successors.h */
-#include "plugins/common/cloud/objects/successors.h"
+/* successors.c - keeps a change from a machine's successor, see errand.h */
+#include "plugins/common/cloud/objects/errand.h"
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"

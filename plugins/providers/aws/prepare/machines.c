@@ -66,11 +66,9 @@ static int ask_candidates(struct preparation *preparation, bool from_one)
         any |= wanted;
         failed |= wanted ? json_add_string(values, plugin_format(preparation->call, "%lld", (long long)sizes[s])) : 0;
     }
-    json_object *current = json_object_new_array(), *metal = json_object_new_array();
-    failed |= json_add_string(current, "true") | json_add_string(metal, "false");
     failed |= questions_filter(parameters, "vcpu-info.default-vcpus", values);
-    failed |= questions_filter(parameters, "current-generation", current);
-    failed |= questions_filter(parameters, "bare-metal", metal);
+    failed |= aws_add_filter(parameters, "current-generation", "true");
+    failed |= aws_add_filter(parameters, "bare-metal", "false");
     failed |= json_set_int(parameters, "MaxResults", 100);
     if (any)
         return failed | questions_add(questions_of(preparation), ASK_CANDIDATES, parameters);

@@ -68,22 +68,12 @@ static const struct preparation_terms terms = {
 
 /* ---- Questions of the first round ---- */
 
-static json_object *one_value(const char *value)
-{
-    json_object *values = json_object_new_array();
-    if (!values || json_add_string(values, value)) {
-        json_object_put(values);
-        return NULL;
-    }
-    return values;
-}
-
 /* An id that somebody else uses at this moment, from another machine: it shows by its marks. */
 static int ask_marks(struct preparation *preparation)
 {
     json_object *parameters = json_object_new_object();
-    return questions_filter(parameters, "key", one_value(TAG_DEPLOYMENT)) |
-           questions_filter(parameters, "value", one_value(preparation->cloud->deployment)) |
+    return aws_add_filter(parameters, "key", TAG_DEPLOYMENT) |
+           aws_add_filter(parameters, "value", preparation->cloud->deployment) |
            questions_add(questions_of(preparation), ASK_MARKS, parameters);
 }
 
@@ -113,8 +103,8 @@ static int ask_zones(struct preparation *preparation)
     if (json_get_array(preparation->cloud->config, "subnet_ids") || preparation_zones_in_use(preparation, in_use))
         return 0;
     json_object *parameters = json_object_new_object();
-    return questions_filter(parameters, "zone-type", one_value("availability-zone")) |
-           questions_filter(parameters, "state", one_value("available")) |
+    return aws_add_filter(parameters, "zone-type", "availability-zone") |
+           aws_add_filter(parameters, "state", "available") |
            questions_add(questions_of(preparation), ASK_ZONES, parameters);
 }
 
@@ -126,19 +116,9 @@ static int ask_place(struct preparation *preparation)
 
 /* ---- Judging them ---- */
 
-static int32_t question_failed(struct preparation *preparation, enum aws_question question, const char *where)
-{
-    const struct aws_list *list = questions_error(questions_of(preparation), question);
-    if (!list)
-        return MEMORIES_OK;
-    struct memories_error_detail error = list->error;
-    error.where = where;
-    return plugin_host->fail(preparation->call, &error);
-}
-
 static int32_t judge_caller(struct preparation *preparation)
 {
-    int32_t code = question_failed(preparation, ASK_CALLER, "AWS credentials");
+    int32_t code = machines_fail_question(preparation, ASK_CALLER, "AWS credentials");
     if (code)
         return code;
     json_object *caller = json_at(questions_items(questions_of(preparation), ASK_CALLER), 0);
@@ -159,7 +139,7 @@ static int32_t judge_caller(struct preparation *preparation)
 
 static int32_t judge_marks(struct preparation *preparation)
 {
-    int32_t code = question_failed(preparation, ASK_MARKS, NULL);
+    int32_t code = machines_fail_question(preparation, ASK_MARKS, NULL);
     json_object *marked = json_at(questions_items(questions_of(preparation), ASK_MARKS), 0);
     if (code || !marked)
         return code;

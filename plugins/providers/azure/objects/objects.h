@@ -11,7 +11,7 @@
 #ifndef AZURE_OBJECTS_H
 #define AZURE_OBJECTS_H
 
-#include "plugins/common/cloud/objects/successors.h"
+#include "plugins/common/cloud/objects/errand.h"
 #include "plugins/providers/azure/api/service.h"
 #include "plugins/providers/azure/azure.h"
 

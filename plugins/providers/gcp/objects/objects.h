@@ -11,7 +11,7 @@
 #ifndef GCP_OBJECTS_H
 #define GCP_OBJECTS_H
 
-#include "plugins/common/cloud/objects/successors.h"
+#include "plugins/common/cloud/objects/errand.h"
 #include "plugins/providers/gcp/gcp.h"
 
 /* The provider that a batch is of. */

@@ -1,5 +1,5 @@
-/* hosts.c - the content of a node's /etc/hosts, see hosts.h */
-#include "plugins/providers/local/node/hosts.h"
+/* hosts.c - the content of a node's /etc/hosts, see node_client.h */
+#include "plugins/providers/local/node/node_client.h"
 
 #include "common/base/buffer.h"
 #include "common/base/json.h"

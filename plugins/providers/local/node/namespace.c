@@ -17,7 +17,6 @@
 #include "common/base/io.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
-#include "plugins/providers/local/node/hosts.h"
 #include "plugins/providers/local/rootless/holder.h"
 
 #define PLAIN_MOUNT (MS_NOSUID | MS_NODEV | MS_NOEXEC)

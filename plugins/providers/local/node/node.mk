@@ -7,7 +7,6 @@ local_node_client_sources = \
 	plugins/providers/local/node/commands.c \
 	plugins/providers/local/node/commands.h \
 	plugins/providers/local/node/hosts.c \
-	plugins/providers/local/node/hosts.h \
 	plugins/providers/local/node/log_expiry.c \
 	plugins/providers/local/node/node_client.c \
 	plugins/providers/local/node/node_client.h \

@@ -146,4 +146,13 @@ typedef int node_sample_fn(void *context, const struct node_sample *sample);
 int32_t node_metrics_read(const char *directory, int64_t start_ms, int64_t end_ms, node_sample_fn *each, void *context,
                           struct problem *error);
 
+/* ---- hosts.c: the content of a node's /etc/hosts: the supervisor writes it, the provider adds names ---- */
+
+/* The file, in the node's directory; it is mounted on the node's /etc/hosts. */
+#define NODE_HOSTS_FILE "run/hosts"
+
+/* hosts: {name: address}, or NULL. Ends with the node's own name, if it is not among the others; address: its own, or
+ * NULL. The caller's (free). */
+char *hosts_text(json_object *hosts, const char *hostname, const char *address);
+
 #endif
