@@ -7,7 +7,6 @@
 #include "common/base/cleanup.h"
 #include "common/base/entries.h"
 #include "common/base/fs.h"
-#include "node/acme/diagnosis.h"
 
 #define SUFFIX ".json"
 #define ATTEMPTS_COUNT_FOR_S (7 * 24 * 3600)

@@ -11,7 +11,6 @@
 #include "common/base/entries.h"
 #include "common/base/fs.h"
 #include "common/service/program/daemon.h"
-#include "node/acme/record.h"
 
 #define OUTPUT_BYTES_MAX (1 << 20)
 #define QUESTION_TIMEOUT_MS 30000

@@ -6,7 +6,6 @@
 #include <sys/param.h>
 
 #include "common/base/array.h"
-#include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "node/acme/lookup.h"
 #include "node/acme/parallel_get.h"

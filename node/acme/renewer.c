@@ -9,7 +9,6 @@
 #include "common/base/condition.h"
 #include "common/base/fnv.h"
 #include "common/product/gateway.h"
-#include "node/acme/diagnosis.h"
 #include "node/acme/peers.h"
 
 #define FIRST_QUERY_MS 2000 /* a new container's network may need a moment */

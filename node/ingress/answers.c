@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "common/base/cleanup.h"
-#include "common/service/gateway/haproxy.h"
 
 #define RETRY_LATER "Retry-After: 60\r\n"
 

@@ -14,11 +14,9 @@
 #include <sys/socket.h>
 
 #include "common/product/gateway.h"
-#include "common/service/gateway/haproxy.h"
 #include "node/ingress/generation.h"
 #include "node/ingress/pairs.h"
 #include "node/ingress/site_rules.h"
-#include "node/ingress/stats.h"
 
 #define PORT_CLIENTS_MAX 8192ul
 #define CONNECTIONS_MAX 32768ul

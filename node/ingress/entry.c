@@ -2,11 +2,8 @@
 #include "node/ingress/configuration.h"
 
 #include "common/base/array.h"
-#include "common/base/cleanup.h"
 #include "common/base/fnv.h"
-#include "common/service/gateway/haproxy.h"
 #include "node/ingress/site_rules.h"
-#include "node/ingress/stats.h"
 
 #define COUNT_VARIABLE "proc.kept_%u" /* of the servers in ENTRY_SERVERS_FILE */
 #define TURN_VARIABLE "proc.turn_%u"

@@ -9,10 +9,8 @@
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/service/support/problem.h"
-#include "node/ingress/configuration.h"
 #include "node/ingress/proxy.h"
 #include "node/ingress/site_rules.h"
-#include "node/ingress/stats.h"
 
 /* An HAProxy that has sent no statistics for so long hangs. */
 #define SILENCE_MS 15000

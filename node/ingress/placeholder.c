@@ -12,7 +12,6 @@
 #include "common/base/clock.h"
 #include "common/service/support/endpoint.h"
 #include "common/service/support/problem.h"
-#include "node/ingress/stats.h"
 
 #define SERVER_SOCKET "placeholder.sock"
 #define STARTING_SOCKET "starting.sock"

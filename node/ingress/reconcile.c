@@ -1,13 +1,10 @@
 /* reconcile.c - takes servers in and out by HAProxy's commands, see generation.h */
 #include "node/ingress/generation.h"
 
-#include <stdio.h>
 #include <string.h>
 
 #include "common/base/array.h"
 #include "common/base/cleanup.h"
-#include "node/ingress/configuration.h"
-#include "node/ingress/stats.h"
 
 struct reconciliation {
     const char *directory;

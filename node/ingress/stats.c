@@ -6,7 +6,6 @@
 
 #include "common/base/cleanup.h"
 #include "common/product/haproxy_cli.h"
-#include "common/service/support/problem.h"
 
 static unsigned number_in(const char *cell)
 {

@@ -5,7 +5,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "node/ingress/generation.h"
 #include "node/ingress/log.h"
 
 static unsigned count_working(const struct backend *backend)

@@ -13,8 +13,6 @@
 #include "common/service/http/tokens.h"
 #include "common/service/program/daemon.h"
 #include "common/service/program/text_file.h"
-#include "server/api/api.h"
-#include "server/main/directories.h"
 
 #define TUNNEL_PATH_BYTES (SCRATCH_PATH_BYTES + 32)
 #define REPLICA_TEND_PAUSE_MS 1000

@@ -9,7 +9,6 @@
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/service/http/relayed.h"
-#include "common/service/support/problem.h"
 
 #define PAUSE_MS 1000
 #define PATIENCE_MS 3000

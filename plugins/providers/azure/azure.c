@@ -3,7 +3,6 @@
 
 #include <memories/version.h>
 
-#include "common/base/json.h"
 #include "plugins/common/cloud/slots.h"
 #include "plugins/providers/azure/bucket/blob.h"
 #include "plugins/providers/azure/inspect/inspect.h"

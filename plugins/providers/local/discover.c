@@ -7,7 +7,6 @@
 #include "plugins/providers/local/balancer/balancer.h"
 #include "plugins/providers/local/balancer/resources.h"
 #include "plugins/providers/local/definition.h"
-#include "plugins/providers/local/files.h"
 #include "plugins/providers/local/local.h"
 #include "sdk/kit/plugin.h"
 

@@ -13,7 +13,6 @@
 #include "plugins/providers/local/balancer/balancer.h"
 #include "plugins/providers/local/definition.h"
 #include "plugins/providers/local/files.h"
-#include "plugins/providers/local/prepare.h"
 #include "plugins/providers/local/rootless.h"
 #include "sdk/kit/plugin.h"
 

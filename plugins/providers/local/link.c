@@ -8,7 +8,6 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
-#include "plugins/providers/local/fabric.h"
 #include "plugins/providers/local/program.h"
 
 /* Room for "t" or "f" and the digits of a network's name. */

@@ -13,7 +13,6 @@
 #include "common/base/json.h"
 #include "common/base/text.h"
 #include "plugins/providers/local/balancer/resources.h"
-#include "plugins/providers/local/files.h"
 #include "sdk/kit/plugin.h"
 
 char *local_claims_directory(const struct local *local)

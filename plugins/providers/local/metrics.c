@@ -11,7 +11,6 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/providers/local/definition.h"
-#include "plugins/providers/local/files.h"
 #include "plugins/providers/local/local.h"
 #include "plugins/providers/local/node/node_client.h"
 #include "sdk/kit/plugin.h"

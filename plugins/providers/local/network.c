@@ -11,7 +11,6 @@
 #include "common/base/json.h"
 #include "plugins/providers/local/balancer/balancer.h"
 #include "plugins/providers/local/fabric.h"
-#include "plugins/providers/local/files.h"
 #include "plugins/providers/local/joins.h"
 #include "plugins/providers/local/local.h"
 #include "sdk/kit/plugin.h"

@@ -8,7 +8,6 @@
 #include "common/base/json.h"
 #include "plugins/providers/local/definition.h"
 #include "plugins/providers/local/files.h"
-#include "plugins/providers/local/local.h"
 #include "plugins/providers/local/node/node_client.h"
 #include "plugins/providers/local/program.h"
 #include "plugins/providers/local/rootless.h"

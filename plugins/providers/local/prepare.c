@@ -18,7 +18,6 @@
 #include "plugins/providers/local/fabric.h"
 #include "plugins/providers/local/files.h"
 #include "plugins/providers/local/joins.h"
-#include "plugins/providers/local/local.h"
 #include "plugins/providers/local/node/base.h"
 #include "plugins/providers/local/nspawn.h"
 #include "plugins/providers/local/prepare.h"

@@ -4,7 +4,6 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/product/gateway.h"
-#include "plugins/providers/local/files.h"
 #include "plugins/providers/local/local.h"
 #include "plugins/providers/local/node/node_client.h"
 #include "sdk/kit/plugin.h"

@@ -7,7 +7,6 @@
 #include "common/base/cleanup.h"
 #include "common/base/fnv.h"
 #include "common/base/json.h"
-#include "sdk/kit/balancer.h"
 
 #define WEB_PORT 8080
 /* Below the ports of gateways, and those that the kernel hands out. */

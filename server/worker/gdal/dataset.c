@@ -7,7 +7,6 @@
 #include <sys/stat.h>
 
 #include "common/base/cleanup.h"
-#include "server/worker/gdal/remote_file.h"
 
 #define BLOCK_CACHE_BYTES ((int64_t)32 << 20)
 

@@ -9,7 +9,6 @@
 #include "common/base/arena.h"
 #include "common/base/clock.h"
 #include "server/worker/fetch/reach.h"
-#include "server/worker/gdal/remote_file.h"
 
 #define BLOCK_MIB_MAX 32     /* of a tile or strip, unpacked */
 #define UNPACKED_MIB_MAX 512 /* of all blocks of one call */

@@ -7,7 +7,6 @@
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/service/http/relayed.h"
-#include "common/service/http/request.h"
 #include "server/worker/fetch/fetch.h"
 
 /* A large model on a processor is silent for long. The limits can be wide, since a call ends when its client leaves. */

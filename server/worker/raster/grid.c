@@ -7,7 +7,6 @@
  */
 #include "server/worker/raster/grid.h"
 
-#include <math.h>
 #include <sys/param.h>
 
 #include "common/base/cleanup.h"

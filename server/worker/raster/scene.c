@@ -1,8 +1,6 @@
 /* scene.c - reads mask and bands at the pixels of a cut, see scene.h */
 #include "server/worker/raster/scene.h"
 
-#include <math.h>
-
 #include "common/base/cleanup.h"
 #include "server/worker/fetch/reach.h"
 #include "server/worker/gdal/dataset.h"

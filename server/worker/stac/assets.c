@@ -14,7 +14,6 @@
 #include <strings.h>
 
 #include "common/base/cleanup.h"
-#include "server/worker/stac/item.h"
 
 #define ASSETS_MAX 500 /* that are looked at in one item */
 #define ALTERNATES_MAX 8

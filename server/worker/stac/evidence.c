@@ -6,8 +6,6 @@
 #include <string.h>
 
 #include "common/service/http/request.h"
-#include "server/worker/stac/findings.h"
-#include "server/worker/stac/item.h"
 #include "server/worker/stac/spans.h"
 
 #define NEGATIVE_PERCENT_MAX 10 /* dark water has a few */

@@ -16,7 +16,6 @@
 #include "common/base/clock.h"
 #include "server/worker/gdal/remote_file.h"
 #include "server/worker/stac/assets.h"
-#include "server/worker/stac/item.h"
 
 #define PAGE_ITEMS_MIN 20
 #define PAGE_ITEMS_MAX 100

@@ -5,7 +5,6 @@
 
 #include "common/base/cleanup.h"
 #include "server/worker/stac/item.h"
-#include "server/worker/stac/spans.h"
 
 #define SECOND_US 1000000
 #define MARGIN_DEGREES 1e-6

@@ -5,8 +5,6 @@
 #include <string.h>
 
 #include "common/base/clock.h"
-#include "server/notes/filter.h"
-#include "server/worker/stac/item.h"
 
 static int read_box(const char *text, struct box *box, struct problem *problem)
 {

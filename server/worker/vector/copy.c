@@ -11,7 +11,6 @@
 #include "common/base/cleanup.h"
 #include "common/base/io.h"
 #include "common/service/support/problem.h"
-#include "server/worker/vector/layer.h"
 
 #define COPY_GIB_MAX 2
 #define COPY_FEATURES_MAX 4000000

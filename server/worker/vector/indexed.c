@@ -9,8 +9,6 @@
 #include "common/base/clock.h"
 #include "common/base/condition.h"
 #include "common/service/support/problem.h"
-#include "server/worker/vector/layer.h"
-#include "server/worker/vector/walk.h"
 
 /* All are opened at once, since another file may have the path later. */
 #define READER_COUNT 4

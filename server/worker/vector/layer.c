@@ -4,9 +4,7 @@
 #include <cpl_conv.h>
 #include <string.h>
 
-#include "common/base/buffer.h"
 #include "common/base/cleanup.h"
-#include "common/service/support/problem.h"
 
 /* Other layers are tables, such as the one in which QGIS keeps its styles. */
 static bool has_shapes(OGRLayerH features)

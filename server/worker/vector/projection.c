@@ -4,8 +4,6 @@
 #include <math.h>
 #include <stdio.h>
 
-#include "server/notes/place.h"
-
 #define GRID_CELLS 16 /* along a side */
 #define GRID_POINTS ((GRID_CELLS + 1) * (GRID_CELLS + 1))
 #define POINTS_PER_SIDE 64

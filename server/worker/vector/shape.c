@@ -3,7 +3,6 @@
 
 #include <math.h>
 
-#include "server/notes/place.h"
 #include "server/worker/vector/fields.h"
 
 #define PIECES_PER_EDGE_MAX 64

@@ -2,7 +2,6 @@
 #include "plugins/common/cloud/credentials/setting.h"
 
 #include <ctype.h>
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 

@@ -6,8 +6,6 @@
 #include <string.h>
 
 #include "common/base/cleanup.h"
-#include "common/base/json.h"
-#include "sdk/kit/plugin.h"
 
 static const char *encode_json(struct memories_call *call, json_object *document)
 {

@@ -2,7 +2,6 @@
 #include "plugins/common/cloud/inspect/follow.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <time.h>
 

@@ -2,7 +2,6 @@
 #include "plugins/common/cloud/prepare/ranges.h"
 
 #include "common/base/json.h"
-#include "sdk/kit/block.h"
 
 json_object *balancers_asked(const struct preparation *preparation)
 {

@@ -3,7 +3,6 @@
 
 #include <string.h>
 
-#include "common/base/array.h"
 #include "common/base/json.h"
 #include "plugins/common/cloud/api/client.h"
 #include "plugins/common/cloud/inspect/calls.h"

@@ -1,5 +1,4 @@
 /* metadata.c - credentials of the container or of the instance that this runs in */
-#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 #include <time.h>

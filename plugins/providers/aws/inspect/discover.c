@@ -11,7 +11,6 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "plugins/common/cloud/inspect/discovery.h"
 #include "plugins/providers/aws/api/failure.h"
 #include "plugins/providers/aws/kinds/kinds.h"
 #include "plugins/providers/aws/nodes/instance.h"

@@ -9,7 +9,6 @@
 #include "common/base/base64.h"
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "plugins/common/cloud/inspect/follow.h"
 #include "plugins/providers/aws/aws.h"
 #include "sdk/kit/plugin.h"
 

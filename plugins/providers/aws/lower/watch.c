@@ -4,7 +4,6 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/common/cloud/api/formats.h"
-#include "plugins/common/cloud/lower/lowering.h"
 #include "plugins/providers/aws/lower/lower.h"
 
 #define AGENT_POLICY "CloudWatchAgentServerPolicy"

@@ -1,11 +1,9 @@
 /* instance_look.c - what an instance tells of itself, see instance.h */
 #include <stdlib.h>
-#include <string.h>
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
-#include "plugins/common/cloud/api/formats.h"
 #include "plugins/providers/aws/nodes/instance.h"
 #include "plugins/providers/aws/nodes/user_data.h"
 #include "sdk/kit/plugin.h"

@@ -1,5 +1,4 @@
 /* launch_request.c - the parameters of a launch, see instance.h */
-#include <string.h>
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"

@@ -1,7 +1,6 @@
 /* launches.c - how nodes are launched, several by one request, see instance.h */
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"

@@ -3,7 +3,6 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "plugins/providers/aws/objects/snapshot.h"
 #include "sdk/kit/plugin.h"
 
 /* How many of a list are named. */

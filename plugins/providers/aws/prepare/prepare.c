@@ -7,7 +7,6 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/common/cloud/inspect/calls.h"
-#include "plugins/common/cloud/prepare/preparation.h"
 #include "plugins/providers/aws/lower/firewall.h"
 #include "sdk/kit/plugin.h"
 

@@ -5,7 +5,6 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "plugins/providers/azure/api/failure.h"
 #include "sdk/kit/http.h"
 #include "sdk/kit/plugin.h"
 

@@ -6,7 +6,6 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "plugins/common/cloud/credentials/token.h"
 #include "plugins/providers/azure/credentials/sources.h"
 #include "sdk/kit/plugin.h"
 

@@ -5,7 +5,6 @@
 #include "common/base/json.h"
 #include "plugins/common/cloud/api/formats.h"
 #include "plugins/common/cloud/api/url.h"
-#include "plugins/common/cloud/inspect/follow.h"
 #include "plugins/providers/azure/inspect/inspect.h"
 #include "plugins/providers/azure/nodes/machines.h"
 

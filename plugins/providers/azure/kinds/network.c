@@ -1,5 +1,4 @@
 /* network.c - the resource group and its network: firewall, subnets, NAT gateway, interfaces of nodes */
-#include <string.h>
 
 #include "common/base/json.h"
 #include "plugins/common/cloud/inspect/calls.h"

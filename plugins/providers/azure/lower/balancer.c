@@ -2,7 +2,6 @@
 #include <string.h>
 
 #include "common/base/json.h"
-#include "plugins/common/cloud/prepare/ranges.h"
 #include "plugins/providers/azure/lower/lower.h"
 
 #define BALANCER_KEY "balancer"

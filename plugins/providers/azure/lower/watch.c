@@ -3,7 +3,6 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "plugins/common/cloud/lower/lowering.h"
 #include "plugins/providers/azure/inspect/inspect.h"
 #include "plugins/providers/azure/lower/lower.h"
 

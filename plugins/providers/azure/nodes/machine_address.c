@@ -7,7 +7,6 @@
 #include "common/base/json.h"
 #include "common/base/text.h"
 #include "plugins/providers/azure/api/failure.h"
-#include "plugins/providers/azure/objects/looks.h"
 
 /* The key in the tags of a machine's own address while it is not attached. */
 #define LOOSE_PREFIX "former-address/"

@@ -12,7 +12,6 @@
 #include "plugins/providers/azure/kinds/kinds.h"
 #include "plugins/providers/azure/nodes/machines.h"
 #include "plugins/providers/azure/nodes/user_data.h"
-#include "plugins/providers/azure/objects/objects.h"
 #include "plugins/providers/azure/prepare/prepare.h"
 #include "sdk/kit/plugin.h"
 

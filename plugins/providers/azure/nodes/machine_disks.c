@@ -5,7 +5,6 @@
 #include "common/base/json.h"
 #include "plugins/providers/azure/api/failure.h"
 #include "plugins/providers/azure/nodes/user_data.h"
-#include "plugins/providers/azure/objects/looks.h"
 #include "plugins/providers/azure/prepare/prepare.h"
 
 /* One disk of a machine. All is borrowed. */

@@ -7,7 +7,6 @@
 #include "plugins/providers/azure/kinds/kinds.h"
 #include "plugins/providers/azure/nodes/machines.h"
 #include "plugins/providers/azure/nodes/user_data.h"
-#include "plugins/providers/azure/objects/looks.h"
 #include "sdk/kit/plugin.h"
 
 #define POLL_MS 4000

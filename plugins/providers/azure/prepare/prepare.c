@@ -7,7 +7,6 @@
 #include "common/base/json.h"
 #include "common/base/text.h"
 #include "plugins/common/cloud/inspect/calls.h"
-#include "plugins/common/cloud/prepare/preparation.h"
 #include "plugins/providers/azure/objects/objects.h"
 #include "sdk/kit/plugin.h"
 

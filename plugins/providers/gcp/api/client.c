@@ -6,7 +6,6 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
-#include "plugins/providers/gcp/api/request.h"
 #include "sdk/kit/plugin.h"
 
 /* Before its end by this much a token is renewed. The metadata server gives the same one again until five minutes

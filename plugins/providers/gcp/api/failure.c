@@ -7,8 +7,6 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
-#include "plugins/common/cloud/api/rest.h"
-#include "plugins/providers/gcp/api/service.h"
 #include "sdk/kit/plugin.h"
 
 #define MINUTE_MS 60000

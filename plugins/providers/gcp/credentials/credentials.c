@@ -5,7 +5,6 @@
 #include <string.h>
 
 #include "common/base/cleanup.h"
-#include "plugins/common/cloud/credentials/setting.h"
 #include "plugins/providers/gcp/credentials/sources.h"
 #include "sdk/kit/plugin.h"
 

@@ -5,7 +5,6 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/providers/gcp/credentials/sources.h"
-#include "sdk/kit/plugin.h"
 
 const char *credential_member(const struct credential_search *search, json_object *document, const char *name)
 {

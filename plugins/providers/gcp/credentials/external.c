@@ -3,7 +3,6 @@
 
 #include "common/base/json.h"
 #include "plugins/providers/gcp/credentials/sources.h"
-#include "sdk/kit/plugin.h"
 
 #define AWS_TOKEN "urn:ietf:params:aws:token-type:aws4_request"
 

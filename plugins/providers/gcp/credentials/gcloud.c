@@ -5,7 +5,6 @@
 #include "plugins/common/cloud/api/formats.h"
 #include "plugins/common/cloud/credentials/setting.h"
 #include "plugins/providers/gcp/credentials/sources.h"
-#include "sdk/kit/plugin.h"
 
 /* gcloud starts slowly, and asks Google for a new token. */
 #define TIMEOUT_MS 60000

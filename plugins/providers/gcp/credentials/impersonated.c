@@ -5,7 +5,6 @@
 #include "common/base/json.h"
 #include "plugins/providers/gcp/api/service.h"
 #include "plugins/providers/gcp/credentials/sources.h"
-#include "sdk/kit/plugin.h"
 
 /* Google's own libraries take none within another. */
 #define DEPTH_MAX 4

@@ -7,7 +7,6 @@
 #include "common/base/json.h"
 #include "plugins/providers/gcp/credentials/sources.h"
 #include "sdk/kit/http.h"
-#include "sdk/kit/plugin.h"
 
 #define FLAVOR "Metadata-Flavor: Google"
 /* Elsewhere nobody has that name, or nobody answers, and the user waits for this. */

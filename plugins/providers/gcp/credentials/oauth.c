@@ -7,10 +7,8 @@
 #include "common/base/json.h"
 #include "plugins/common/cloud/api/formats.h"
 #include "plugins/common/cloud/api/reason.h"
-#include "plugins/common/cloud/api/url.h"
 #include "plugins/providers/gcp/api/request.h"
 #include "sdk/kit/http.h"
-#include "sdk/kit/plugin.h"
 
 #define TIMEOUT_MS 30000
 #define LIFETIME_S 3600

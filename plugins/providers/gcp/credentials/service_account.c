@@ -7,7 +7,6 @@
 #include "common/base/json.h"
 #include "plugins/common/cloud/credentials/token.h"
 #include "plugins/providers/gcp/credentials/sources.h"
-#include "sdk/kit/plugin.h"
 
 #define TOKEN_URL "https://oauth2.googleapis.com/token"
 #define LIFETIME_S 3600

@@ -3,10 +3,8 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "plugins/common/cloud/api/url.h"
 #include "plugins/common/cloud/credentials/aws_sign.h"
 #include "plugins/providers/gcp/credentials/sources.h"
-#include "sdk/kit/plugin.h"
 
 #define TIMEOUT_MS 3000
 

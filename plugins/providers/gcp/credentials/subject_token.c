@@ -3,10 +3,8 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "plugins/common/cloud/api/url.h"
 #include "plugins/common/cloud/credentials/setting.h"
 #include "plugins/providers/gcp/credentials/sources.h"
-#include "sdk/kit/plugin.h"
 #include "sdk/kit/quote.h"
 
 #define HEADERS_MAX 16

@@ -1,9 +1,7 @@
 /* user.c - tokens of people who have logged in: gcloud auth application-default login */
 #include <string.h>
 
-#include "common/base/json.h"
 #include "plugins/providers/gcp/credentials/sources.h"
-#include "sdk/kit/plugin.h"
 
 #define LOGIN_HINT "log in again: gcloud auth application-default login"
 

@@ -4,7 +4,6 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/common/cloud/api/formats.h"
-#include "plugins/common/cloud/inspect/follow.h"
 #include "plugins/providers/gcp/inspect/inspect.h"
 #include "plugins/providers/gcp/nodes/user_data.h"
 

@@ -2,7 +2,6 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "plugins/common/cloud/lower/lowering.h"
 #include "plugins/providers/gcp/inspect/inspect.h"
 #include "plugins/providers/gcp/lower/lower.h"
 #include "plugins/providers/gcp/objects/marks.h"

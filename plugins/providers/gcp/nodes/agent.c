@@ -5,7 +5,6 @@
 #include "common/base/json.h"
 #include "common/base/text.h"
 #include "plugins/providers/gcp/objects/marks.h"
-#include "sdk/kit/machine/cloud_config.h"
 
 /* The agent's package brings a configuration, so ours is copied after the installation. */
 const char agent_installation[] =

@@ -1,7 +1,6 @@
 /* instance_disks.c - the disks that an instance has, and changes of those that came with it; see instance.h */
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "plugins/providers/gcp/kinds/kinds.h"
 #include "plugins/providers/gcp/nodes/instance.h"
 #include "plugins/providers/gcp/nodes/user_data.h"
 

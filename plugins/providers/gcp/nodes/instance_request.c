@@ -4,7 +4,6 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/common/cloud/objects/places.h"
-#include "plugins/providers/gcp/kinds/kinds.h"
 #include "plugins/providers/gcp/nodes/instance.h"
 #include "plugins/providers/gcp/nodes/user_data.h"
 

@@ -2,7 +2,6 @@
 #include <string.h>
 
 #include "common/base/json.h"
-#include "plugins/common/cloud/prepare/ranges.h"
 #include "plugins/providers/gcp/prepare/prepare.h"
 
 /* Two failed checks take up to 13 s (kinds/balancer.c). The rest is for the news to reach all of Google's routers. */

@@ -5,7 +5,6 @@
 #include "common/base/json.h"
 #include "common/base/text.h"
 #include "plugins/common/cloud/objects/places.h"
-#include "plugins/common/cloud/prepare/ranges.h"
 #include "plugins/providers/gcp/objects/objects.h"
 #include "plugins/providers/gcp/prepare/prepare.h"
 #include "sdk/kit/block.h"

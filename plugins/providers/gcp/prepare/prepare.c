@@ -8,10 +8,8 @@
 #include "common/base/text.h"
 #include "plugins/common/cloud/inspect/calls.h"
 #include "plugins/common/cloud/prepare/logins.h"
-#include "plugins/common/cloud/prepare/preparation.h"
 #include "plugins/providers/gcp/lower/lower.h"
 #include "plugins/providers/gcp/objects/marks.h"
-#include "plugins/providers/gcp/objects/objects.h"
 #include "sdk/kit/plugin.h"
 
 /* ---- Where ---- */

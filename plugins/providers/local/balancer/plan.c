@@ -12,7 +12,6 @@
 #include "plugins/providers/local/balancer/balancer.h"
 #include "plugins/providers/local/balancer/configuration.h"
 #include "plugins/providers/local/port.h"
-#include "plugins/providers/local/prepare.h"
 #include "plugins/providers/local/rootless/holder.h"
 
 #define WHERE "config.network.load_balancer"

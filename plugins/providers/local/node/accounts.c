@@ -21,7 +21,6 @@
 #include "common/base/fs.h"
 #include "common/base/io.h"
 #include "common/base/json.h"
-#include "plugins/providers/local/node/base.h"
 
 #define GROUP "memories"
 /* Ids that neither adduser nor systemd gives out (https://systemd.io/UIDS-GIDS/), and that a container has. */

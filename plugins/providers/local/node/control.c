@@ -2,7 +2,6 @@
 #include "plugins/providers/local/node/control.h"
 
 #include <errno.h>
-#include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <sys/stat.h>

@@ -18,7 +18,6 @@
 #include "common/base/json.h"
 #include "common/base/text.h"
 #include "plugins/providers/local/node/base.h"
-#include "plugins/providers/local/node/definition.h"
 #include "plugins/providers/local/node/process.h"
 
 #define NOT_RUN 127

@@ -13,7 +13,6 @@
 #include "common/base/array.h"
 #include "common/base/fnv.h"
 #include "common/base/io.h"
-#include "plugins/providers/local/line_times.h"
 #include "plugins/providers/local/node/base.h"
 
 /* A service may have laid a link or a FIFO where a log is to be. */

@@ -18,7 +18,6 @@
 #include "common/base/clock.h"
 #include "common/base/io.h"
 #include "common/base/json.h"
-#include "common/base/text.h"
 #include "plugins/providers/local/node/base.h"
 #include "plugins/providers/local/node/cgroup.h"
 #include "plugins/providers/local/node/definition.h"

@@ -5,7 +5,6 @@
  */
 #include "plugins/providers/local/node/base.h"
 
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 

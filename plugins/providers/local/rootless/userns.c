@@ -14,11 +14,8 @@
 #include <pwd.h>
 #include <sched.h>
 #include <spawn.h>
-#include <stdio.h>
 #include <sys/wait.h>
 #include <unistd.h>
-
-#include "plugins/providers/local/node/base.h"
 
 extern char **environ;
 

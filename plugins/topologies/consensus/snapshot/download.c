@@ -8,7 +8,6 @@
 #include "plugins/topologies/consensus/snapshot/download.h"
 
 #include <errno.h>
-#include <openssl/evp.h>
 #include <stdlib.h>
 #include <string.h>
 

@@ -12,7 +12,6 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/hex.h"
-#include "sdk/kit/plugin.h"
 
 #define READ_BYTES (64u << 10)
 #define EXTENDED_KIND 'x'

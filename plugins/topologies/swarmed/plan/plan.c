@@ -1,5 +1,4 @@
 /* plan.c - a swarmed configuration to its spec: the checks that no schema can say, and the engines' bootstrap */
-#include <stdlib.h>
 #include <string.h>
 
 #include "common/base/cleanup.h"

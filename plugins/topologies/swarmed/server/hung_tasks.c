@@ -12,7 +12,6 @@
 #include "common/base/text.h"
 #include "plugins/topologies/swarmed/gateways/gateways.h"
 #include "plugins/topologies/swarmed/server/server.h"
-#include "plugins/topologies/swarmed/services/services.h"
 
 #define PROBE_TIMEOUT_MS 10000
 /* Of a service with more tasks, a status asks the rest only if memories-api complains. */

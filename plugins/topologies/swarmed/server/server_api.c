@@ -10,7 +10,6 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/topologies/swarmed/server/server.h"
-#include "plugins/topologies/swarmed/services/services.h"
 #include "sdk/kit/http.h"
 
 #define PORT_TIMEOUT_MS 1000

@@ -5,7 +5,6 @@
 #include <stdlib.h>
 
 #include "plugins/topologies/swarmed/server/server.h"
-#include "plugins/topologies/swarmed/services/services.h"
 #include "plugins/topologies/swarmed/volumes/volumes.h"
 
 #define COUNT_TIMEOUT_MS 10000

@@ -10,7 +10,6 @@
 #include <string.h>
 #include <time.h>
 
-#include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/topologies/swarmed/swarmed.h"
