@@ -32,7 +32,7 @@ int32_t instances_ask(struct objects *objects, const char *action, struct object
 
 /* ---- Instances that AWS does not know ---- */
 
-/* An unknown instance has no tags, so that a policy which asks for them denies the request (api/denial.h). */
+/* An unknown instance has no tags, so that a policy which asks for them denies the request (api/denial.c). */
 static bool may_name_unknown(const struct aws_reply *reply)
 {
     return failure_is(reply->code, FAILURE_NOT_FOUND) || text_equals(reply->code, "UnauthorizedOperation");
