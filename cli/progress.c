@@ -14,10 +14,11 @@
 #include "common/base/clock.h"
 #include "common/base/condition.h"
 #include "common/base/fnv.h"
+#include "common/base/json.h"
 #include "common/base/utf8.h"
 #include "common/product/wrap.h"
 
-enum { FRAME_MS = 100, LINE_MS = 1000, INDENT = 2 };
+enum { FRAME_MS = 100, LINE_MS = 1000, INDENT = 2, ELAPSED_BYTES = 32 };
 
 /* Copies a text that may be too long, without cutting a character. */
 static void copy_text(char *to, const char *from)
@@ -30,15 +31,15 @@ static void copy_text(char *to, const char *from)
     to[count] = '\0';
 }
 
-static void print_elapsed(FILE *stream, int64_t ms)
+static const char *elapsed_text(char text[ELAPSED_BYTES], int64_t ms)
 {
     if (ms < 100)
-        fprintf(stream, "%d ms", (int)ms);
-    else if (ms < 60000)
-        fprintf(stream, "%.1f s", (double)ms / 1000.0);
-    else
-        fprintf(stream, "%d min %02d s", (int)(ms / 60000), (int)(ms / 1000 % 60));
+        return text_write(text, ELAPSED_BYTES, "%d ms", (int)ms);
+    if (ms < 60000)
+        return text_write(text, ELAPSED_BYTES, "%.1f s", (double)ms / 1000.0);
+    return text_write(text, ELAPSED_BYTES, "%d min %02d s", (int)(ms / 60000), (int)(ms / 1000 % 60));
 }
+#define ELAPSED(ms) elapsed_text((char[ELAPSED_BYTES]){ 0 }, ms)
 
 /* ---- The region ---- */
 
@@ -82,18 +83,9 @@ static unsigned draw_head(struct progress *progress, FILE *stream, unsigned colu
 {
     static const char *const braille[] = { "⠋", "⠙", "⠹", "⠸", "⠼", "⠴", "⠦", "⠧", "⠇", "⠏" };
     static const char *const ascii[] = { "|", "/", "-", "\\" };
-    AUTO_FREE char *tail = NULL;
-    size_t tail_bytes;
-    FILE *tail_stream = open_memstream(&tail, &tail_bytes);
-    if (!tail_stream)
-        return 0;
-    if (progress->done < progress->total && !progress->bytes_total)
-        fprintf(tail_stream, "  %u of %u", progress->done, progress->total);
-    fputs("  ", tail_stream);
-    print_elapsed(tail_stream, clock_monotonic_ms() - progress->began_ms);
-    fclose(tail_stream);
-    if (!tail)
-        return 0;
+    bool has_count = progress->done < progress->total && !progress->bytes_total;
+    const char *count = has_count ? SHORT_TEXT(32, "  %u of %u", progress->done, progress->total) : "";
+    const char *tail = SHORT_TEXT(80, "%s  %s", count, ELAPSED(clock_monotonic_ms() - progress->began_ms));
 
     unsigned bar = !(progress->total || progress->bytes_total || progress->is_building) || columns < 50 ? 0
                    : columns < 70                                                                       ? 10
@@ -246,12 +238,9 @@ static void *thread_main(void *user_data)
 
 static bool keep_failure(struct progress *progress, const char *line, const char *text)
 {
-    struct progress_failure failure = { strdup(line), strdup(text) };
-    if (failure.line && failure.text && ARRAY_APPEND(progress->failures, progress->failure_count, failure))
-        return true;
-    free(failure.line);
-    free(failure.text);
-    return false;
+    if (!progress->failures)
+        progress->failures = json_object_new_array();
+    return !json_add(progress->failures, json_build(JSON_TEXT("line", line), JSON_TEXT("text", text)));
 }
 
 static bool has_reason(const memories_error *error, const char *text)
@@ -266,14 +255,10 @@ static bool has_reason(const memories_error *error, const char *text)
 
 static void print_failures(struct progress *progress, const memories_error *error)
 {
-    for (size_t i = 0; i < progress->failure_count; i++) {
-        if (!has_reason(error, progress->failures[i].text))
-            wrap_printf(stderr, "%s\n", progress->failures[i].line);
-        free(progress->failures[i].line);
-        free(progress->failures[i].text);
-    }
-    free(STEAL(progress->failures));
-    progress->failure_count = 0;
+    json_each(progress->failures, failure)
+        if (failure && !has_reason(error, json_get_string(failure, "text")))
+            wrap_printf(stderr, "%s\n", json_get_string(failure, "line"));
+    json_replace(&progress->failures, NULL);
 }
 
 /* ---- Beginning and end ---- */
@@ -347,45 +332,34 @@ void progress_end(struct progress *progress, bool success, const memories_error 
     print_failures(progress, error);
     if (!success || !progress->total || progress->json || (!progress->live && !progress->plain))
         return;
-    fprintf(stderr, "%u operation%s in ", progress->done, progress->done == 1 ? "" : "s");
-    print_elapsed(stderr, clock_monotonic_ms() - progress->began_ms);
-    fputc('\n', stderr);
+    fprintf(stderr, "%u operation%s in %s\n", progress->done, progress->done == 1 ? "" : "s",
+            ELAPSED(clock_monotonic_ms() - progress->began_ms));
 }
 
 /* ---- Events ---- */
 
+/* The slot of this operation, or else a free one, or NULL. */
 static struct progress_slot *slot_of(struct progress *progress, const char *key)
 {
-    for (size_t i = 0; i < PROGRESS_SLOTS; i++)
-        if (progress->slots[i].used && strncmp(progress->slots[i].key, key, PROGRESS_TEXT_MAX - 1) == 0)
-            return &progress->slots[i];
-    return NULL;
-}
-
-static struct progress_slot *slot_free(struct progress *progress)
-{
-    for (size_t i = 0; i < PROGRESS_SLOTS; i++)
-        if (!progress->slots[i].used)
-            return &progress->slots[i];
-    return NULL;
+    struct progress_slot *unused = NULL;
+    array_each(progress->slots, PROGRESS_SLOTS, slot) {
+        if (slot->used && strncmp(slot->key, key, PROGRESS_TEXT_MAX - 1) == 0)
+            return slot;
+        if (!slot->used && !unused)
+            unused = slot;
+    }
+    return unused;
 }
 
 /* Shows this operation if there is a free slot. The others only appear in the count. */
 static void follow(struct progress *progress, const struct memories_event *event)
 {
-    bool over = event->kind == MEMORIES_EVENT_DONE || event->kind == MEMORIES_EVENT_FAILED;
     struct progress_slot *slot = slot_of(progress, event->key);
-    if (over) {
-        if (slot)
-            slot->used = false;
+    if (!slot)
         return;
-    }
-    if (!slot && (slot = slot_free(progress))) {
-        slot->used = true;
-        copy_text(slot->key, event->key);
-    }
-    if (slot)
-        copy_text(slot->text, event->text);
+    slot->used = event->kind != MEMORIES_EVENT_DONE && event->kind != MEMORIES_EVENT_FAILED;
+    copy_text(slot->key, event->key);
+    copy_text(slot->text, event->text);
 }
 
 /* Whether the event says what an update is going to change. Such lines stay on the screen. */
@@ -489,11 +463,9 @@ static char *line_of(const struct progress *progress, const struct memories_even
         fputs(": ", stream);
     }
     text_put(stream, event->text ? event->text : "");
-    if (event->total && event->kind != MEMORIES_EVENT_WARNING && event->kind != MEMORIES_EVENT_LOG) {
-        fprintf(stream, " (%u of %u, ", event->done, event->total);
-        print_elapsed(stream, progress->running ? now - progress->began_ms : 0);
-        fputc(')', stream);
-    }
+    if (event->total && event->kind != MEMORIES_EVENT_WARNING && event->kind != MEMORIES_EVENT_LOG)
+        fprintf(stream, " (%u of %u, %s)", event->done, event->total,
+                ELAPSED(progress->running ? now - progress->began_ms : 0));
     fclose(stream);
     return line;
 }

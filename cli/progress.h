@@ -27,12 +27,6 @@ struct progress_slot {
     char text[PROGRESS_TEXT_MAX];
 };
 
-/* The line with the reason of a failed operation, kept until the work ends. */
-struct progress_failure {
-    char *line;
-    char *text; /* the event's own, without colours and counts */
-};
-
 struct progress {
     bool live, plain, quiet, verbose, json, json_events;
     bool running; /* true between progress_begin and progress_end */
@@ -51,8 +45,8 @@ struct progress {
     char *held; /* a line that has to wait, because the last one was printed a moment ago; owned */
     uint64_t held_gist, told[PROGRESS_TOLD_MAX]; /* hashes: of that line, and of the last ones that were printed */
     size_t told_count;
-    struct progress_failure *failures; /* owned, with their strings */
-    size_t failure_count;
+    /* Reasons of failed operations, kept until the work ends: [{"line", "text": without colours and counts}] */
+    struct json_object *failures;
 
     /* The thread that draws, or prints the lines that had to wait. While it runs, `lock` protects everything above. */
     pthread_mutex_t lock;

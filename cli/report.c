@@ -254,9 +254,9 @@ void table_add_members(struct table *table, json_object *object, const char *con
         table_add(table, json_get_string(object, *keys));
 }
 
-int print_table(const struct program *program, struct table *table, int status)
+int print_table(const struct program *program, struct table *table)
 {
-    return table_print(table, status) ? report_no_memory(program) : EXIT_OK;
+    return table_print(table) ? report_no_memory(program) : EXIT_OK;
 }
 
 void print_other_fields(json_object *json, const char *const *known)

@@ -45,7 +45,7 @@ void table_add_members(struct table *table, json_object *object, const char *con
 #define TABLE_ADD_MEMBERS(table, object, ...) \
     table_add_members(table, object, (const char *const[]){ __VA_ARGS__, NULL })
 /* table_print, which returns the exit code here. */
-int print_table(const struct program *program, struct table *table, int status);
+int print_table(const struct program *program, struct table *table);
 /* Prints a line such as "Primary Node: primary" for each member that is not in `known` (names, with NULL at the end).
  * These are fields of a plugin that this program does not know. */
 void print_other_fields(json_object *json, const char *const *known);

@@ -125,17 +125,18 @@ static json_object *find_columns(json_object *rows)
 
 static int print_rows(const struct program *program, json_object *rows, json_object *columns)
 {
-    const char *headings[TABLE_COLUMNS_MAX + 1] = { NULL }, **next = headings;
+    struct table_layout layout = { 0 };
+    const char **next = layout.headings;
     json_each_member(columns, column, heading) {
         *next++ = json_object_get_string(heading);
     }
-    struct table *table = table_new(headings);
+    struct table *table = table_new(layout);
     json_each_while(rows, row, table) {
         json_each_member(columns, key, title) {
             table_add(table, json_object_get_string(json_get(row, key)));
         }
     }
-    return print_table(program, table, -1);
+    return print_table(program, table);
 }
 
 /* A line for each member. If only one is a list of objects, it is a table below the others. */

@@ -7,38 +7,28 @@
 #include "cli/command.h"
 #include "cli/passphrase.h"
 #include "cli/report.h"
+#include "common/base/array.h"
+#include "common/base/child.h"
 #include "common/base/cleanup.h"
+#include "common/base/json.h"
 #include "common/product/installation.h"
 
 /* What the agent calls itself in messages about its options, and what ps shows. */
 #define AGENT_NAME "memories agent"
 
-/* The agent's argv, with each option written in full. NULL: no memory. */
-static char **arguments_new(const struct settings *settings)
-{
-    char **arguments = calloc(settings->sequence_count + 2, sizeof *arguments);
-    bool is_whole = arguments && (arguments[0] = strdup(AGENT_NAME));
-    for (size_t i = 0; is_whole && i < settings->sequence_count; i++) {
-        const char *name = option_descriptions[settings->sequence[i].id].name, *value = settings->sequence[i].value;
-        arguments[i + 1] = text_format("--%s%s%s", name, value ? "=" : "", value ? value : "");
-        is_whole = arguments[i + 1];
-    }
-    if (is_whole)
-        return arguments;
-    text_free_list(arguments);
-    return NULL;
-}
-
 int run_agent(struct program *program)
 {
     AUTO_FREE char *path = text_format("%s/memories-agent", installed_helpers().path);
     AUTO_FREE char **environment = passphrase_environment();
-    char **arguments = path && environment ? arguments_new(&program->settings) : NULL;
+    AUTO_JSON json_object *words = json_object_new_array(); /* with each option written in full */
+    int failed = !path || !environment || json_add_string(words, AGENT_NAME);
+    array_each_while(program->settings.sequence, program->settings.sequence_count, option, !failed)
+        failed = json_add_format(words, "--%s%s%s", option_descriptions[option->id].name, option->value ? "=" : "",
+                                 option->value ? option->value : "");
+    AUTO_FREE const char **arguments = failed ? NULL : child_arguments(words);
     if (!arguments)
         return report_no_memory(program);
-    execve(path, arguments, environment);
-    int reason = errno;
-    text_free_list(arguments);
+    execve(path, (char **)arguments, environment);
     return report_problem(program, EXIT_FAILED, MISSING_HELPER_HINT("memories"), "%s: can't run the agent: %s", path,
-                          strerror(reason));
+                          strerror(errno));
 }

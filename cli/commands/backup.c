@@ -101,8 +101,7 @@ static int print_entries(const struct program *program, json_object *entries, co
 {
     if (!json_count(entries))
         return EXIT_OK;
-    const char *const headings[] = { "TIME", "SIZE", "MARK", "RESTORE TEST PASSED", heading, NULL };
-    struct table *table = table_new(headings);
+    struct table *table = TABLE_NEW({ "TIME", "SIZE", "MARK", "RESTORE TEST PASSED", heading }, .may_fold = true);
     json_each(entries, entry) {
         const char *tested = json_get_string(entry, "tested_at");
         table_add(table, moment_local(json_get_string(entry, "at")).text);
@@ -113,9 +112,8 @@ static int print_entries(const struct program *program, json_object *entries, co
         table_add(table, tested ? moment_local(tested).text : NULL);
         table_add(table, json_object_get_string(json_get(entry, key)));
     }
-    table_may_fold(table);
     putchar('\n');
-    return print_table(program, table, -1);
+    return print_table(program, table);
 }
 
 static int print_archive(const struct program *program, json_object *archive)

@@ -16,13 +16,13 @@ static int print_result(struct program *program, json_object *result)
 {
     print_field("Deployment ID", json_get_string(result, "deployment_id"));
     print_other_fields(result, (const char *const[]){ "deployment_id", "members", NULL });
-    struct table *table = table_new((const char *const[]){ "NODE", "BEFORE", "AFTER", NULL });
+    struct table *table = TABLE_NEW({ "NODE", "BEFORE", "AFTER" });
     json_each(json_get_array(result, "members"), member) {
         table_add(table, json_get_string(member, "name"));
         add_size(table, member, "before_bytes");
         add_size(table, member, "after_bytes");
     }
-    return print_table(program, table, -1);
+    return print_table(program, table);
 }
 
 int run_defragment(struct program *program)

@@ -38,8 +38,6 @@ static void add_activity(struct table *table, json_object *holder)
 
 static int print_list(const struct program *program, json_object *all)
 {
-    static const char *const headings[] = { "ID", "NAME", "TYPE", "PROVIDER", "STATUS", "CREATED", "ACTIVITY", NULL };
-    static const int droppable[] = { 5, 3, 2, 1, -1 }; /* on a narrow terminal; id and status always stay */
     AUTO_JSON json_object *listed = json_object_new_array();
     json_each(all, one)
         if (is_listed(program, one))
@@ -51,14 +49,14 @@ static int print_list(const struct program *program, json_object *all)
                                                : "There are no deployments; \"memories deploy FILE\" makes one.");
         return EXIT_OK;
     }
-    struct table *table = table_new(headings);
+    struct table *table =
+        TABLE_NEW({ "ID", "NAME", "TYPE", "PROVIDER", "STATUS", "CREATED", "ACTIVITY" }, .status = "STATUS",
+                  .may_fold = true, .droppable = { "CREATED", "PROVIDER", "TYPE", "NAME" });
     json_each(listed, one) {
         TABLE_ADD_MEMBERS(table, one, "id", "name", "type", "provider", "status", "created_at");
         add_activity(table, json_get(one, "holder"));
     }
-    table_may_fold(table);
-    table_may_drop(table, droppable);
-    return print_table(program, table, 4);
+    return print_table(program, table);
 }
 
 int run_list(struct program *program)
@@ -76,16 +74,14 @@ int run_list(struct program *program)
 
 static int print_audit(const struct program *program, json_object *audit)
 {
-    static const char *const headings[] = { "AT", "EVENT", "ACTOR", "DETAIL", NULL };
-    struct table *table = table_new(headings);
+    struct table *table = TABLE_NEW({ "AT", "EVENT", "ACTOR", "DETAIL" }, .may_fold = true);
     json_each(audit, entry) {
         json_object *detail = json_get(entry, "detail");
         TABLE_ADD_MEMBERS(table, entry, "at", "event", "actor");
         table_add(table, detail ? json_object_to_json_string_ext(detail, JSON_C_TO_STRING_NOSLASHESCAPE) : NULL);
     }
     printf("\nAudit trail:\n");
-    table_may_fold(table);
-    return print_table(program, table, -1);
+    return print_table(program, table);
 }
 
 static void print_interrupted(const char *id)
@@ -114,8 +110,6 @@ static void print_holder(json_object *json)
 
 static int print_details(const struct program *program, const memories_deployment *deployment)
 {
-    static const char *const headings[] = { "RESOURCE", "TYPE", "STATE", "ADDRESS", NULL };
-    static const int droppable[] = { 1, -1 };
     size_t count = memories_deployment_resource_count(deployment);
     printf("Deployment Details for %s:\n", memories_deployment_id(deployment));
     print_field("Name", memories_deployment_name(deployment));
@@ -137,14 +131,14 @@ static int print_details(const struct program *program, const memories_deploymen
     printf("Resources: %zu resource%s\n", count, count == 1 ? "" : "s");
     if (!count)
         return EXIT_OK;
-    struct table *table = table_new(headings);
+    struct table *table =
+        TABLE_NEW({ "RESOURCE", "TYPE", "STATE", "ADDRESS" }, .status = "STATE", .droppable = { "TYPE" });
     json_each(json_get_array(json, "resources"), resource) {
         TABLE_ADD_MEMBERS(table, resource, "key", "type", "state");
         table_add(table, json_get_string(json_get(resource, "outputs"), "address"));
     }
-    table_may_drop(table, droppable);
     putchar('\n');
-    return print_table(program, table, 2);
+    return print_table(program, table);
 }
 
 /* The deployment and its audit trail, or only the audit trail if the deployment was deleted. */
@@ -223,19 +217,16 @@ int run_show(struct program *program)
 
 static int print_members(const struct program *program, json_object *members)
 {
-    static const char *const headings[] = { "MEMBER", "ROLE", "HEALTHY", "ADDRESS", "MESSAGE", NULL };
-    static const int droppable[] = { 3, -1 };
-    struct table *table = table_new(headings);
+    struct table *table = TABLE_NEW({ "MEMBER", "ROLE", "HEALTHY", "ADDRESS", "MESSAGE" }, .status = "HEALTHY",
+                                    .may_fold = true, .droppable = { "ADDRESS" });
     json_each(members, member) {
         json_object *healthy = json_get(member, "healthy");
         TABLE_ADD_MEMBERS(table, member, "name", "role");
         table_add(table, !healthy ? NULL : json_object_get_boolean(healthy) ? "yes" : "no");
         TABLE_ADD_MEMBERS(table, member, "address", "message");
     }
-    table_may_fold(table);
-    table_may_drop(table, droppable);
     putchar('\n');
-    return print_table(program, table, 2);
+    return print_table(program, table);
 }
 
 static void print_balancer(json_object *balancer)
@@ -248,39 +239,39 @@ static void print_balancer(json_object *balancer)
 
 static int print_gateways(const struct program *program, json_object *members)
 {
-    static const char *const headings[] = { "BALANCED NODE", "HEALTH", "GATEWAY", "MESSAGE", NULL };
-    struct table *table = table_new(headings);
+    struct table *table =
+        TABLE_NEW({ "BALANCED NODE", "HEALTH", "GATEWAY", "MESSAGE" }, .status = "HEALTH", .may_fold = true);
     json_each(members, member) {
         const char *message = json_get_string(member, "message");
         TABLE_ADD_MEMBERS(table, member, "node", "health", "gateway");
         table_add(table, message ? message : json_get_string(member, "reason"));
     }
-    table_may_fold(table);
     putchar('\n');
-    return print_table(program, table, 1);
+    return print_table(program, table);
 }
 
-/* For these two, what is wrong stands among the warnings. The headings, and then the keys of the columns. */
-static const char *const site_columns[2][5] = { { "SITE", "CERTIFICATE", "VALID UNTIL", "NEXT TRY" },
-                                                { "name", "status", "valid_until", "next_try" } };
-static const char *const space_columns[2][5] = { { "NODE", "DISK SPACE" }, { "node", "message" } };
-
-static int print_rows(const struct program *program, json_object *rows, const char *const columns[2][5])
+/* Takes the table over. keys: the member of a row for each column, and NULL. */
+static int print_rows(const struct program *program, struct table *table, json_object *rows, const char *const *keys)
 {
-    const int droppable[] = { columns[0][3] ? 3 : -1, -1 };
-    struct table *table = table_new(columns[0]);
     json_each(rows, row)
-        table_add_members(table, row, columns[1]);
-    table_may_drop(table, droppable);
+        table_add_members(table, row, keys);
     putchar('\n');
-    return print_table(program, table, 1);
+    return print_table(program, table);
+}
+
+/* What is wrong with a site stands among the warnings. */
+static int print_sites(const struct program *program, json_object *sites)
+{
+    struct table *table = TABLE_NEW({ "SITE", "CERTIFICATE", "VALID UNTIL", "NEXT TRY" }, .status = "CERTIFICATE",
+                                    .droppable = { "NEXT TRY" });
+    return print_rows(program, table, sites,
+                      (const char *const[]){ "name", "status", "valid_until", "next_try", NULL });
 }
 
 static int print_jobs(const struct program *program, json_object *jobs)
 {
-    static const char *const headings[] = { "JOB", "STATE", "LAST RESULT", "LAST START", "NEXT START", NULL };
-    static const int droppable[] = { 3, -1 };
-    struct table *table = table_new(headings);
+    struct table *table = TABLE_NEW({ "JOB", "STATE", "LAST RESULT", "LAST START", "NEXT START" },
+                                    .status = "LAST RESULT", .droppable = { "LAST START" });
     json_each(jobs, job) {
         json_object *last = json_get(job, "last");
         const char *since = json_get_string(job, "running_since");
@@ -289,9 +280,8 @@ static int print_jobs(const struct program *program, json_object *jobs)
         table_add(table, since ? since : json_get_string(last, "started"));
         table_add(table, json_get_string(job, "next"));
     }
-    table_may_drop(table, droppable);
     putchar('\n');
-    return print_table(program, table, 2);
+    return print_table(program, table);
 }
 
 /* Prints the warnings, and that the certificates end soon. If they have ended, the status message says so. */
@@ -430,14 +420,15 @@ static int print_status(struct program *program, json_object *json)
     json_object *members = json_get_array(json, "members"), *services = json_get_array(json, "services");
     int code = members && json_object_array_length(members) ? print_members(program, members) : EXIT_OK;
     if (code == EXIT_OK && json_get_array(json, "space"))
-        code = print_rows(program, json_get_array(json, "space"), space_columns);
+        code = print_rows(program, TABLE_NEW({ "NODE", "DISK SPACE" }), json_get_array(json, "space"),
+                          (const char *const[]){ "node", "message", NULL });
     if (code == EXIT_OK && json_get_array(balancer, "members"))
         code = print_gateways(program, json_get_array(balancer, "members"));
     AUTO_JSON json_object *names = json_object_new_array();
     for (size_t i = 0; i < json_count(json_get_array(json, "sites")); i++)
         json_add_all(names, json_get_array(json_at(json_get(json, "sites"), i), "by_name"));
     if (code == EXIT_OK && json_count(names))
-        code = print_rows(program, names, site_columns);
+        code = print_sites(program, names);
     if (code == EXIT_OK && json_get_array(json, "jobs"))
         code = print_jobs(program, json_get_array(json, "jobs"));
     if (code == EXIT_OK && services && json_object_array_length(services)) {

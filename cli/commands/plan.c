@@ -254,20 +254,19 @@ static int print_part(struct program *program, json_object *plan, const char *pa
 
 static int print_calls(struct program *program, json_object *plan)
 {
-    static const char *const headings[] = { "STEP", "ACTION", "CALLS", NULL };
     json_object *estimate = json_get(plan, "calls"), *calls = json_get_array(estimate, "calls"), *total;
     if (!calls || !json_object_object_get_ex(estimate, "total", &total))
         return report_problem(program, EXIT_FAILED, NULL, "the provider %s can't tell how many calls a plan takes",
                               json_get_string(plan, "provider"));
     if (program_has(program, OPTION_JSON))
         return print_json_object(program, estimate);
-    struct table *table = table_new(headings);
+    struct table *table = TABLE_NEW({ "STEP", "ACTION", "CALLS" });
     json_each(calls, call) {
         const char *count = json_object_get_string(json_get(call, "count"));
         TABLE_ADD_MEMBERS(table, call, "step", "action");
         table_add(table, count ? count : "-");
     }
-    if (table_print(table, -1))
+    if (table_print(table))
         return report_no_memory(program);
     const char *more = json_get_string(estimate, "more");
     wrap_printf(stdout, "\nCalls: %lld%s%s\n", (long long)json_object_get_int64(total), more ? ", and " : "",

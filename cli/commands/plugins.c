@@ -28,16 +28,15 @@ static void print_refusals(json_object *plugins)
 
 static int print_plugins(struct program *program, json_object *plugins)
 {
-    static const char *const headings[] = { "KIND", "NAME", "VERSION", "ABI", "STATUS", "PATH", NULL };
     if (!json_count(plugins)) {
         report_advice(program, "No plugins are found; see --plugin-path in memories(1).");
         return EXIT_OK;
     }
-    struct table *table = table_new(headings);
+    struct table *table =
+        TABLE_NEW({ "KIND", "NAME", "VERSION", "ABI", "STATUS", "PATH" }, .status = "STATUS", .may_fold = true);
     json_each(plugins, plugin)
         TABLE_ADD_MEMBERS(table, plugin, "kind", "name", "version", "abi", "status", "path");
-    table_may_fold(table);
-    int code = print_table(program, table, 4);
+    int code = print_table(program, table);
     print_refusals(plugins);
     return code;
 }

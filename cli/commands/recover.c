@@ -27,14 +27,13 @@ static char *nodes_text(json_object *resources)
 
 static int print_found(struct program *program, json_object *list)
 {
-    static const char *const headings[] = { "DEPLOYMENT", "TYPE", "RESOURCES", "ON RECORD", "NODES", NULL };
     size_t count = json_object_array_length(list), unknown = 0;
     if (!count) {
         const char *region = program_value(program, OPTION_REGION);
         printf("No deployments were found%s%s.\n", region ? " in " : "", region ? region : "");
         return EXIT_OK;
     }
-    struct table *table = table_new(headings);
+    struct table *table = TABLE_NEW({ "DEPLOYMENT", "TYPE", "RESOURCES", "ON RECORD", "NODES" }, .may_fold = true);
     json_each(list, entry) {
         json_object *resources = json_get_array(entry, "resources");
         bool is_recorded = json_get_bool(entry, "recorded", false);
@@ -45,8 +44,7 @@ static int print_found(struct program *program, json_object *list)
         table_add(table, is_recorded ? "yes" : "no");
         table_add(table, nodes);
     }
-    table_may_fold(table);
-    if (table_print(table, -1))
+    if (table_print(table))
         return report_no_memory(program);
     if (unknown)
         report_advice(program, "put one on record with: memories recover DEPLOYMENT FILE");

@@ -46,17 +46,15 @@ static void add_row(struct table *table, json_object *release, const char *label
 
 static int print_releases(struct program *program, json_object *answer)
 {
-    static const char *const headings[] = { "RELEASE", "AT", "ACTOR", "WHAT", NULL };
     json_object *releases = json_get_array(answer, "releases"), *untried = json_object_object_get(answer, "untried");
-    struct table *table = table_new(headings);
+    struct table *table = TABLE_NEW({ "RELEASE", "AT", "ACTOR", "WHAT" }, .may_fold = true);
     json_each(releases, release)
         add_row(table, release,
                 SHORT_TEXT(40, "%lld%s", (long long)json_get_int(release, "number", 0),
                            json_object_object_get(release, "current") ? " (current)" : ""));
     if (untried)
         add_row(table, untried, "(has not worked yet)");
-    table_may_fold(table);
-    return print_table(program, table, -1);
+    return print_table(program, table);
 }
 
 int run_releases(struct program *program)

@@ -23,9 +23,10 @@ static void add_some(struct table *table, json_object *strings, size_t shown)
 
 static struct table *tabulate(json_object *services, size_t addresses_shown, size_t nodes_shown)
 {
-    static const char *const headings[] = { "NAME",      "REPLICAS", "RUNNING", "STATUS",
-                                            "ADDRESSES", "NODES",    "MESSAGE", NULL };
-    struct table *table = table_new(headings);
+    /* A degraded service has its replicas in its status too. */
+    struct table *table =
+        TABLE_NEW({ "NAME", "REPLICAS", "RUNNING", "STATUS", "ADDRESSES", "NODES", "MESSAGE" }, .status = "STATUS",
+                  .may_fold = true, .droppable = { "REPLICAS", "NODES", "ADDRESSES" });
     json_each(services, service) {
         AUTO_JSON json_object *busy = json_name_set(json_get_array(service, "tasks"), "node");
         AUTO_JSON json_object *nodes = json_keys(busy);
@@ -56,11 +57,8 @@ static struct table *tabulate_to_fit(json_object *services)
 
 int services_print(const struct program *program, json_object *services)
 {
-    static const int droppable[] = { 1, 5, 4, -1 }; /* a degraded service has its replicas in its status too */
     struct table *table = print_is_for_person() ? tabulate_to_fit(services) : tabulate(services, 1, 0);
-    table_may_fold(table);
-    table_may_drop(table, droppable);
-    return print_table(program, table, 3);
+    return print_table(program, table);
 }
 
 static int print_services(struct program *program, json_object *services)

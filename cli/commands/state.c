@@ -48,12 +48,12 @@ static int print_state(struct program *program, json_object *state)
     json_object *deployments = json_get_array(state, "deployments");
     if (!json_count(deployments))
         return EXIT_OK;
-    struct table *table = table_new((const char *const[]){ "ID", "NAME", "STATE", NULL });
+    struct table *table = TABLE_NEW({ "ID", "NAME", "STATE" });
     json_each_while(deployments, deployment, table) {
         TABLE_ADD_MEMBERS(table, deployment, "id", "name");
         table_add(table, json_get_bool(deployment, "shared", false) ? "shared" : "this machine");
     }
-    return print_table(program, table, -1);
+    return print_table(program, table);
 }
 
 static int show(struct program *program)

@@ -88,18 +88,14 @@ static void offer_plugins(memories_context *context, const char *prefix, const c
             offer(prefix, typed, json_get_string(element, "name"), kind);
 }
 
-static void offer_nodes(memories_context *context, const char *id, const char *prefix, const char *typed)
+/* Offers the elements of a document's array, or their member `key` with the member `about`. Takes the document over. */
+static void offer_elements(const char *prefix, const char *typed, json_object *document, const char *array,
+                           const char *key, const char *about)
 {
-    AUTO_JSON json_object *deployment = document_of_deployment(context, id);
-    json_each(json_get_array(deployment, "resources"), resource)
-        offer(prefix, typed, json_get_string(resource, "node"), json_get_string(resource, "state"));
-}
-
-static void offer_services(memories_context *context, const char *id, const char *prefix, const char *typed)
-{
-    AUTO_JSON json_object *deployment = document_of_deployment(context, id);
-    json_each_string(json_get_array(deployment, "service_names"), name)
-        offer(prefix, typed, name, NULL);
+    json_each(json_get(document, array), element)
+        offer(prefix, typed, json_object_get_string(key ? json_get(element, key) : element),
+              about ? json_get_string(element, about) : NULL);
+    json_object_put(document);
 }
 
 static void offer_jobs(memories_context *context, const char *id, const char *prefix, const char *typed)
@@ -108,14 +104,6 @@ static void offer_jobs(memories_context *context, const char *id, const char *pr
     json_each_member(json_get(json_get(json_get(document, "config"), "workload"), "jobs"), name, job) {
         offer(prefix, typed, name, json_get_string(job, "at"));
     }
-}
-
-static void offer_releases(memories_context *context, const char *id, const char *prefix, const char *typed)
-{
-    AUTO_JSON json_object *answer = document_take(memories_releases(context, id, NULL));
-    json_each(json_get_array(answer, "releases"), release)
-        offer(prefix, typed, json_object_get_string(json_object_object_get(release, "number")),
-              json_get_string(release, "at"));
 }
 
 static void offer_environments(memories_context *context, const char *file, const char *prefix, const char *typed)
@@ -139,20 +127,23 @@ static void offer_assignments(struct program *program, const char *prefix, const
 static void offer_from_library(struct program *program, enum words kind, const char *prefix, const char *typed)
 {
     memories_context *context = quiet_context(program);
+    const char *id = program->settings.argument_count ? program->settings.arguments[0] : NULL;
     if (!context)
         return;
     if (kind == WORDS_DEPLOYMENT || kind == WORDS_NAME)
         offer_deployments(context, prefix, typed, kind == WORDS_DEPLOYMENT);
     else if (kind == WORDS_TOPOLOGY || kind == WORDS_PROVIDER)
         offer_plugins(context, prefix, typed, kind == WORDS_TOPOLOGY ? "topology" : "provider");
-    else if (program->settings.argument_count && kind == WORDS_ENVIRONMENT)
+    else if (id && kind == WORDS_ENVIRONMENT)
         offer_environments(context, program->settings.arguments[program->settings.argument_count - 1], prefix, typed);
-    else if (program->settings.argument_count && kind == WORDS_RELEASE)
-        offer_releases(context, program->settings.arguments[0], prefix, typed);
-    else if (program->settings.argument_count && kind == WORDS_JOB)
-        offer_jobs(context, program->settings.arguments[0], prefix, typed);
-    else if (program->settings.argument_count)
-        (kind == WORDS_NODE ? offer_nodes : offer_services)(context, program->settings.arguments[0], prefix, typed);
+    else if (id && kind == WORDS_RELEASE)
+        offer_elements(prefix, typed, document_take(memories_releases(context, id, NULL)), "releases", "number", "at");
+    else if (id && kind == WORDS_JOB)
+        offer_jobs(context, id, prefix, typed);
+    else if (id && kind == WORDS_NODE)
+        offer_elements(prefix, typed, document_of_deployment(context, id), "resources", "node", "state");
+    else if (id)
+        offer_elements(prefix, typed, document_of_deployment(context, id), "service_names", NULL, NULL);
 }
 
 static void offer_action(struct program *program, const struct action_word *word)

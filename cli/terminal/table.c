@@ -8,13 +8,12 @@
 
 #include "cli/terminal/screen.h"
 #include "common/base/array.h"
+#include "common/base/text.h"
 
 struct table {
-    const char *headings[TABLE_COLUMNS_MAX];
+    struct table_layout layout;
     unsigned widths[TABLE_COLUMNS_MAX];
     bool used[TABLE_COLUMNS_MAX];
-    const int *droppable; /* ends with -1; or NULL */
-    bool may_fold;
     bool is_folded; /* the cells of the last column stand below their rows */
     size_t columns;
     char **cells; /* NULL for an empty cell */
@@ -22,13 +21,14 @@ struct table {
     bool failed;
 };
 
-struct table *table_new(const char *const *headings)
+struct table *table_new(struct table_layout layout)
 {
     struct table *table = calloc(1, sizeof *table);
-    for (; table && headings[table->columns] && table->columns < TABLE_COLUMNS_MAX; table->columns++) {
-        table->headings[table->columns] = headings[table->columns];
-        table->widths[table->columns] = text_columns(headings[table->columns]);
-    }
+    if (!table)
+        return NULL;
+    table->layout = layout;
+    for (; table->columns < TABLE_COLUMNS_MAX && layout.headings[table->columns]; table->columns++)
+        table->widths[table->columns] = text_columns(layout.headings[table->columns]);
     return table;
 }
 
@@ -50,18 +50,6 @@ void table_add(struct table *table, const char *text)
     table->cells[table->count++] = copy;
 }
 
-void table_may_drop(struct table *table, const int *columns)
-{
-    if (table)
-        table->droppable = columns;
-}
-
-void table_may_fold(struct table *table)
-{
-    if (table)
-        table->may_fold = true;
-}
-
 static unsigned width_of(const struct table *table)
 {
     unsigned width = 0;
@@ -78,21 +66,23 @@ bool table_fits(const struct table *table)
 static void fit(struct table *table)
 {
     unsigned columns = isatty(STDOUT_FILENO) ? screen_columns(stdout) : 0;
-    table->is_folded = columns && table->may_fold && width_of(table) > columns;
+    table->is_folded = columns && table->layout.may_fold && width_of(table) > columns;
     if (table->is_folded)
         table->used[table->columns - 1] = false;
-    for (const int *next = table->droppable; columns && next && *next >= 0 && width_of(table) > columns; next++)
-        table->used[*next] = false;
+    for (const char *const *next = table->layout.droppable; columns && *next && width_of(table) > columns; next++)
+        for (size_t i = 0; i < table->columns; i++)
+            table->used[i] &= !text_equals(table->layout.headings[i], *next);
 }
 
-static void print_row(const struct table *table, const char *const *cells, int status, bool heading)
+static void print_row(const struct table *table, const char *const *cells, bool heading)
 {
     unsigned owed = 0; /* spaces are printed before the next cell, so that there are none after the last one */
     for (size_t i = 0; i < table->columns; i++) {
         if (!table->used[i])
             continue;
         const char *text = cells[i] ? cells[i] : "-";
-        enum colour colour = heading ? COLOUR_BOLD : (int)i == status ? screen_status_colour(text) : COLOUR_NONE;
+        bool is_status = text_equals(table->layout.headings[i], table->layout.status);
+        enum colour colour = heading ? COLOUR_BOLD : is_status ? screen_status_colour(text) : COLOUR_NONE;
         text_pad(stdout, owed);
         if (colour != COLOUR_NONE)
             fputs(screen_colour(stdout, colour), stdout);
@@ -104,11 +94,11 @@ static void print_row(const struct table *table, const char *const *cells, int s
     putchar('\n');
 }
 
-static void print_rows(const struct table *table, int status)
+static void print_rows(const struct table *table)
 {
-    print_row(table, table->headings, status, true);
+    print_row(table, table->layout.headings, true);
     for (size_t i = 0; i + table->columns <= table->count; i += table->columns) {
-        print_row(table, (const char *const *)table->cells + i, status, false);
+        print_row(table, (const char *const *)table->cells + i, false);
         if (table->is_folded) {
             const char *text = table->cells[i + table->columns - 1];
             if (text && *text)
@@ -117,14 +107,14 @@ static void print_rows(const struct table *table, int status)
     }
 }
 
-int table_print(struct table *table, int status)
+int table_print(struct table *table)
 {
     if (!table)
         return -1;
     int result = table->failed ? -1 : 0;
     if (result == 0) {
         fit(table);
-        print_rows(table, status);
+        print_rows(table);
     }
     table_free(table);
     return result;

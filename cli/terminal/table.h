@@ -9,20 +9,25 @@ enum { TABLE_COLUMNS_MAX = 8 };
 
 struct table;
 
-/* headings: ends with NULL. Returns NULL without memory. */
-struct table *table_new(const char *const *headings);
+/* Columns are named by their headings. */
+struct table_layout {
+    const char *headings[TABLE_COLUMNS_MAX];
+    const char *status; /* the column whose words get a colour, or NULL */
+    /* If the terminal is too narrow, each text of the last column goes to a line of its own below its row, */
+    bool may_fold;
+    const char *droppable[TABLE_COLUMNS_MAX]; /* and then these columns are left out, beginning with the first */
+};
+
+/* Returns NULL without memory. */
+struct table *table_new(struct table_layout layout);
+#define TABLE_NEW(...) table_new((struct table_layout){ .headings = __VA_ARGS__ })
 /* Adds a cell to the last row, or to a new row if that one is full. Copies the text; NULL is shown as "-". */
 void table_add(struct table *table, const char *text);
-/* Columns that may be left out if the terminal is too narrow, beginning with the first one. The list ends with -1. */
-void table_may_drop(struct table *table, const int *columns);
-/* The last column has long texts. If the terminal is too narrow, each goes to a line of its own below its row, before
- * any column is left out. */
-void table_may_fold(struct table *table);
 /* Whether all columns have room side by side. In a file or a pipe they always have. */
 bool table_fits(const struct table *table);
-/* Prints the table without columns that are empty in every row, and frees it. status: the column whose words get a
- * colour, or -1. Returns 0, or -1 without memory; then nothing was printed. */
-int table_print(struct table *table, int status);
+/* Prints the table without columns that are empty in every row, and frees it. Returns 0, or -1 without memory; then
+ * nothing was printed. */
+int table_print(struct table *table);
 void table_free(struct table *table);
 
 #endif

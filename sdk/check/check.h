@@ -236,9 +236,9 @@ struct check_options {
 /* Runs the suite. Returns the document that --json prints: {"file", "plugin", "slots", "cases": [{"name", "title",
  * "rule", "outcome", "reason", "findings": [{"severity", "rule", "slot", "other_slots", "message", "hint"}]}],
  * "passed", "failed", "skipped", "inapplicable"}. NULL after an error or an interrupt. */
-typedef void check_progress_fn(const char *case_name, void *user_data);
+typedef void check_progress_fn(const char *case_name);
 json_object *check_run(const char *file, const struct check_options *options, check_progress_fn *on_case,
-                       void *user_data, memories_error **error);
+                       memories_error **error);
 
 /* slots.c: [{"name", "need": "required" | "recommended" | "optional", "present", "without": what is lost}]. */
 json_object *check_slots(const struct plugin *plugin);

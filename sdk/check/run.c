@@ -5,7 +5,6 @@
 #include <string.h>
 
 #include "common/base/array.h"
-#include "common/base/text.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
@@ -95,10 +94,10 @@ static int check_options(const char *path, const struct check_options *options, 
     return 0;
 }
 
-static int run_cases(struct run *run, check_progress_fn *on_case, void *user_data)
+static int run_cases(struct run *run, check_progress_fn *on_case)
 {
     static const struct check_case loading = { .name = "load", .rule = RULE_LOADING, .title = "it loads" };
-    on_case("load", user_data);
+    on_case("load");
     int failed = run_child(run, &loading, case_process_load, &run->subject);
     json_object *plugin = run->outcomes[0].plugin;
     if (failed || !plugin)
@@ -112,7 +111,7 @@ static int run_cases(struct run *run, check_progress_fn *on_case, void *user_dat
         struct case_work work = { &run->subject, check_case, check_case->live ? run->live_end : NULL };
         if ((check_case->kind && check_case->kind != kind) || !is_wanted(run->options, check_case))
             continue;
-        on_case(check_case->name, user_data);
+        on_case(check_case->name);
         failed = run_child(run, check_case, case_process_run, &work);
     }
     return failed;
@@ -174,7 +173,7 @@ static char *locate(const char *file)
 }
 
 json_object *check_run(const char *file, const struct check_options *options, check_progress_fn *on_case,
-                       void *user_data, memories_error **error)
+                       memories_error **error)
 {
     AUTO_FREE char *absolute = locate(file);
     struct run run = { .subject = { .file = absolute ? absolute : file, .options = options },
@@ -191,7 +190,7 @@ json_object *check_run(const char *file, const struct check_options *options, ch
     }
     if (!failed)
         failed = FIRST_FAILURE(subject_read(&run.subject, options, error), make_directory(&run), begin_document(&run),
-                               run_cases(&run, on_case, user_data), end_document(&run));
+                               run_cases(&run, on_case), end_document(&run));
     for (size_t i = 0; i < run.count; i++)
         outcome_clear(&run.outcomes[i]);
     free(run.outcomes);

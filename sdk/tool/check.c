@@ -32,12 +32,7 @@ static void print_heading(json_object *document)
 
 static int print_slots(json_object *slots)
 {
-    static const char *const headings[] = { "SLOT", "NEED", "THERE", "WITHOUT IT", NULL };
-    struct table *table = table_new(headings);
-    if (!json_count(slots)) {
-        table_print(table, -1);
-        return 0;
-    }
+    struct table *table = TABLE_NEW({ "SLOT", "NEED", "THERE", "WITHOUT IT" }, .status = "THERE", .may_fold = true);
     json_each(slots, slot) {
         bool present = json_get_bool(slot, "present", false);
         table_add(table, json_get_string(slot, "name"));
@@ -45,24 +40,22 @@ static int print_slots(json_object *slots)
         table_add(table, present ? "yes" : "no");
         table_add(table, present ? NULL : json_get_string(slot, "without"));
     }
-    table_may_fold(table);
-    int failed = table_print(table, 2);
-    putchar('\n');
+    int failed = table_print(table);
+    if (json_count(slots))
+        putchar('\n');
     return failed;
 }
 
 static int print_cases(json_object *cases)
 {
-    static const char *const headings[] = { "CASE", "OUTCOME", "WHAT IT MUST DO", NULL };
-    struct table *table = table_new(headings);
+    struct table *table = TABLE_NEW({ "CASE", "OUTCOME", "WHAT IT MUST DO" }, .status = "OUTCOME", .may_fold = true);
     json_each(cases, one) {
         const char *outcome = json_get_string(one, "outcome");
         table_add(table, json_get_string(one, "name"));
         table_add(table, !strcmp(outcome, "passed") ? "ok" : !strcmp(outcome, "inapplicable") ? "n/a" : outcome);
         table_add(table, json_get_string(one, "title"));
     }
-    table_may_fold(table);
-    return table_print(table, 1);
+    return table_print(table);
 }
 
 static void print_finding(const char *case_name, json_object *finding)
@@ -162,7 +155,7 @@ static void print_tap(json_object *document)
 /* ---- The command ------------------------------------------------------------------------------------------------- */
 
 /* Shows the present case on a terminal. The next one replaces it. */
-static void on_case(const char *case_name, void *user_data)
+static void on_case(const char *case_name)
 {
     if (screen_is_terminal(stderr))
         fprintf(stderr, "\r\033[K%s", case_name ? case_name : "");
@@ -219,8 +212,8 @@ int tool_check(const struct tool_request *request)
         return code;
     memories_error *error = NULL;
     child_catch_signals();
-    AUTO_JSON json_object *document = check_run(request->arguments[0], &options, on_case, NULL, &error);
-    on_case(NULL, NULL);
+    AUTO_JSON json_object *document = check_run(request->arguments[0], &options, on_case, &error);
+    on_case(NULL);
     if (document)
         return tell(request, document);
     code = memories_error_code(error) == MEMORIES_INVALID ? TOOL_USAGE : TOOL_PROBLEM;
