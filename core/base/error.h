@@ -4,6 +4,8 @@
  * Every function that can fail takes `memories_error **error` as its last argument (NULL: the caller does not need it)
  * and returns 0 or a negative code, or NULL. The function that fails sets the error once. Its callers add where and
  * hint if these are still missing.
+ *
+ * With this header come cleanup.h and text.h of common/base, which nearly every such function needs.
  */
 #ifndef CORE_BASE_ERROR_H
 #define CORE_BASE_ERROR_H

@@ -16,7 +16,9 @@
 
 #define ACTOR_BYTES_MAX 100
 
-static char *user_field(uid_t id, char *(*field)(const struct passwd *))
+enum field { NAME, HOME };
+
+static char *user_field(uid_t id, enum field field)
 {
     int failed = ERANGE;
     char *copy = NULL;
@@ -24,30 +26,20 @@ static char *user_field(uid_t id, char *(*field)(const struct passwd *))
         AUTO_FREE char *text = malloc(bytes);
         struct passwd user, *found = NULL;
         failed = text ? getpwuid_r(id, &user, text, bytes, &found) : ENOMEM;
-        if (!failed && found && field(found))
-            copy = strdup(field(found));
+        if (!failed && found)
+            text_keep(&copy, field == NAME ? found->pw_name : found->pw_dir);
     }
     return copy;
 }
 
-static char *name_of(const struct passwd *user)
-{
-    return user->pw_name;
-}
-
-static char *home_of(const struct passwd *user)
-{
-    return user->pw_dir;
-}
-
 char *user_name(uid_t id)
 {
-    return user_field(id, name_of);
+    return user_field(id, NAME);
 }
 
 char *user_home(uid_t id)
 {
-    return user_field(id, home_of);
+    return user_field(id, HOME);
 }
 
 static bool is_actor(const char *text)

@@ -8,7 +8,6 @@
 #include "common/base/array.h"
 #include "common/base/clock.h"
 #include "common/base/hex.h"
-#include "common/base/text.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/engine/executor.h"

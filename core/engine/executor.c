@@ -15,7 +15,6 @@
 #include "common/base/array.h"
 #include "common/base/clock.h"
 #include "common/base/condition.h"
-#include "common/base/text.h"
 #include "core/base/backoff.h"
 #include "core/base/error.h"
 #include "core/base/json.h"

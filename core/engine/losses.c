@@ -4,7 +4,6 @@
 #include <pthread.h>
 #include <stdlib.h>
 
-#include "common/base/cleanup.h"
 #include "core/base/error.h"
 
 struct losses {

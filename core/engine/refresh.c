@@ -3,7 +3,6 @@
 #include <string.h>
 
 #include "common/base/clock.h"
-#include "common/base/text.h"
 #include "common/base/variadic.h"
 #include "common/product/state.h"
 #include "core/base/error.h"

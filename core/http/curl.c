@@ -5,7 +5,6 @@
 #include <pthread.h>
 #include <stdbool.h>
 
-#include "common/base/cleanup.h"
 #include "core/base/error.h"
 
 /* This name has been the same since 2006: https://curl.se/libcurl/abi.html */

@@ -20,7 +20,6 @@
 #include "common/base/condition.h"
 #include "common/base/http_date.h"
 #include "common/base/json.h"
-#include "common/base/text.h"
 #include "core/base/error.h"
 #include "core/http/transfer.h"
 

@@ -7,7 +7,6 @@
 #include <string.h>
 #include <strings.h>
 
-#include "common/base/text.h"
 #include "core/base/error.h"
 
 #define CONNECT_TIMEOUT_MS 10000

@@ -7,7 +7,6 @@
 
 #include "common/base/clock.h"
 #include "common/base/json_strict.h"
-#include "common/base/text.h"
 #include "common/base/variadic.h"
 #include "core/base/backoff.h"
 #include "core/base/error.h"

@@ -9,7 +9,6 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "common/base/text.h"
 #include "core/base/error.h"
 #include "core/loader/call_object.h"
 #include "core/loader/decorator.h"

@@ -12,7 +12,6 @@
 #include <unistd.h>
 
 #include "common/base/clock.h"
-#include "common/base/text.h"
 #include "common/product/installation.h"
 #include "core/base/error.h"
 

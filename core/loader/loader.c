@@ -16,7 +16,6 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "common/base/text.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/loader/decorator.h"

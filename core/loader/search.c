@@ -10,7 +10,6 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "common/base/text.h"
 #include "common/product/installation.h"
 #include "core/base/error.h"
 #include "core/base/file.h"

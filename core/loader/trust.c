@@ -17,7 +17,6 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "common/base/text.h"
 #include "core/base/error.h"
 #include "core/loader/loader.h"
 

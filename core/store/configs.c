@@ -1,5 +1,4 @@
 /* configs.c - all configurations that a deployment has or can go back to */
-#include "common/base/text.h"
 #include "core/base/error.h"
 #include "core/store/database.h"
 

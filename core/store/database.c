@@ -14,7 +14,6 @@
 #include <unistd.h>
 
 #include "common/base/clock.h"
-#include "common/base/text.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/base/user.h"

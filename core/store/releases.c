@@ -5,7 +5,6 @@
  * of the store's format stays the same. They keep one such configuration in the table "working": it counts as the
  * latest release, and is moved here when the next one is kept. The rows are deleted together with the deployment.
  */
-#include "common/base/text.h"
 #include "core/base/error.h"
 #include "core/store/database.h"
 

@@ -11,7 +11,6 @@
 #include <unistd.h>
 
 #include "common/base/hex.h"
-#include "common/base/text.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/gcm.h"

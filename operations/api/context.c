@@ -7,7 +7,6 @@
 #include <unistd.h>
 
 #include "common/base/path.h"
-#include "common/base/text.h"
 #include "core/base/argument.h"
 #include "core/base/error.h"
 #include "core/base/user.h"

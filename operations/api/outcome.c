@@ -2,7 +2,6 @@
 #include "operations/api/outcome.h"
 
 #include "common/base/clock.h"
-#include "common/base/text.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/record/names.h"

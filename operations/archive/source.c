@@ -12,7 +12,6 @@
 
 #include "common/base/entries.h"
 #include "common/base/io.h"
-#include "common/base/text.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"

@@ -12,7 +12,6 @@
 #include <unistd.h>
 
 #include "common/base/path.h"
-#include "common/base/text.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "operations/archive/format.h"

@@ -49,7 +49,7 @@ int backup_lineage_find(struct backup_lineage *lineage, struct session *session,
         return 0;
     AUTO_JSON json_object *resources = session_refresh(session, error);
     AUTO_JSON json_object *status =
-        resources ? inspect_status_with(session, resources, INSPECT_VERIFY | INSPECT_FOR_BACKUP, error) : NULL;
+        resources ? inspect_status(session, resources, INSPECT_VERIFY | INSPECT_FOR_BACKUP, error) : NULL;
     if (!status)
         return MEMORIES_FAILED;
     lineage->data = json_object_new_object();

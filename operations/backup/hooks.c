@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "common/base/child.h"
-#include "common/base/text.h"
 #include "core/base/error.h"
 #include "operations/node/enter.h"
 

@@ -9,7 +9,6 @@
 #include "common/base/child.h"
 #include "common/base/clock.h"
 #include "common/base/io.h"
-#include "common/base/text.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"

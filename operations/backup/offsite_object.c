@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "common/base/path.h"
-#include "common/base/text.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "operations/archive/source.h"

@@ -5,7 +5,6 @@
 #include <string.h>
 
 #include "common/base/base64.h"
-#include "common/base/text.h"
 #include "core/base/error.h"
 #include "operations/archive/source.h"
 #include "operations/backup/backup_secrets.h"

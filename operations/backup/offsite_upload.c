@@ -6,7 +6,6 @@
 #include <memories/backups.h>
 
 #include "common/base/path.h"
-#include "common/base/text.h"
 #include "common/product/own_files.h"
 #include "core/base/error.h"
 #include "core/base/file.h"

@@ -16,7 +16,6 @@
 #include <fcntl.h>
 
 #include "common/base/io.h"
-#include "common/base/text.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "operations/archive/backup_file.h"

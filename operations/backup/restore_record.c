@@ -10,7 +10,6 @@
 
 #include "common/base/hex.h"
 #include "common/base/path.h"
-#include "common/base/text.h"
 #include "common/base/utf8.h"
 #include "core/base/error.h"
 #include "core/base/file.h"

@@ -3,7 +3,6 @@
 
 #include "common/base/clock.h"
 #include "common/base/json_walk.h"
-#include "common/base/text.h"
 #include "common/product/architecture.h"
 #include "common/product/sites.h"
 #include "common/product/specifiers.h"

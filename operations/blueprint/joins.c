@@ -1,7 +1,6 @@
 /* joins.c - the deployments that a configuration names in network.join, see joins.h */
 #include "operations/blueprint/joins.h"
 
-#include "common/base/text.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/blueprint/used.h"

@@ -6,7 +6,6 @@
 #include <string.h>
 #include <sys/utsname.h>
 
-#include "common/base/text.h"
 #include "common/product/architecture.h"
 #include "common/product/gateway.h"
 #include "common/product/installation.h"

@@ -3,7 +3,6 @@
 
 #include <string.h>
 
-#include "common/base/text.h"
 #include "common/product/packages.h"
 #include "common/product/specifiers.h"
 #include "core/base/error.h"

@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "common/base/encoding.h"
-#include "common/base/text.h"
 #include "common/base/utf8.h"
 #include "core/base/error.h"
 

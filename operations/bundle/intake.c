@@ -10,7 +10,6 @@
 
 #include "common/base/array.h"
 #include "common/base/io.h"
-#include "common/base/text.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 

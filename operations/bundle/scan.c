@@ -7,7 +7,6 @@
 #include <string.h>
 
 #include "common/base/path.h"
-#include "common/base/text.h"
 #include "common/base/utf8.h"
 #include "common/product/own_files.h"
 #include "core/base/error.h"

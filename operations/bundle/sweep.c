@@ -6,7 +6,6 @@
 #include <fcntl.h>
 #include <sys/file.h>
 
-#include "common/base/text.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"

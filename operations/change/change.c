@@ -1,7 +1,6 @@
 /* change.c - changes a deployment to another configuration, see change.h */
 #include "operations/change/change.h"
 
-#include "common/base/text.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/change/redesign.h"

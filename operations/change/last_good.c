@@ -1,7 +1,6 @@
 /* last_good.c - the last configuration that worked, see last_good.h */
 #include "operations/change/last_good.h"
 
-#include "common/base/text.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/change/releases.h"

@@ -4,7 +4,6 @@
 #include <netdb.h>
 
 #include "common/base/array.h"
-#include "common/base/text.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/engine/graph.h"

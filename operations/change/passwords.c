@@ -1,7 +1,6 @@
 /* passwords.c - rotates the passwords of a deployment that others use, see passwords.h */
 #include "operations/change/passwords.h"
 
-#include "common/base/text.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/blueprint/certificates.h"

@@ -31,7 +31,7 @@ static int add_ailing(struct session *session, json_object *recorded, json_objec
         if (!node || !json_get(kept, node) || !session_type_is(session, machine, "is_node") ||
             !json_says(machine, "state", "ready"))
             continue;
-        if (!status && !(status = inspect_status_with(session, recorded, INSPECT_UNITS, error)))
+        if (!status && !(status = inspect_status(session, recorded, INSPECT_UNITS, error)))
             return MEMORIES_FAILED;
         json_object *member = json_find(json_get_array(status, "members"), "name", node);
         if (!json_get_bool(member, "healthy", false) && json_add_string(ailing, node))

@@ -3,7 +3,6 @@
 
 #include <inttypes.h>
 
-#include "common/base/text.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/base/secret.h"

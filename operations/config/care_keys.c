@@ -6,7 +6,6 @@
 #include <string.h>
 
 #include "common/base/path.h"
-#include "common/base/text.h"
 #include "common/product/names.h"
 #include "core/base/error.h"
 #include "core/base/json.h"

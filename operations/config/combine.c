@@ -1,5 +1,4 @@
 /* combine.c - combines three JSON Schemas: the core's keys, the topology's and the provider's */
-#include "common/base/text.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/loader/schemas.h"
@@ -8,30 +7,6 @@
 #include "operations/config/config.h"
 
 extern const char schema_config[];
-extern const char schema_provider_description[];
-extern const char schema_topology_description[];
-
-struct contributor {
-    const char *who; /* "the topology" */
-    const char *description_schema;
-    json_object *description;
-};
-
-/* Checks a plugin's description against the schema for descriptions before it is used. */
-static int check_description(const struct contributor *from, memories_error **error)
-{
-    AUTO_ERROR memories_error *problem = NULL;
-    AUTO_JSON json_object *document = json_parse(from->description_schema, "the schema of descriptions", &problem);
-    AUTO_SCHEMA struct schema *schema =
-        document ? schema_compile(document, "the schema of descriptions", &problem) : NULL;
-    int failed = schema ? schema_require(schema, from->description, "description", &problem) : MEMORIES_INTERNAL;
-    if (failed != MEMORIES_INVALID)
-        return failed ? error_move(error, STEAL(problem)) : 0;
-    error_set(error, MEMORIES_INTERNAL, "%s describes itself wrongly: %s", from->who, memories_error_message(problem));
-    error_where(error, "%s", memories_error_where(problem));
-    error_hint(error, "this is a defect of the plugin; docs/documents.md says what describe gives");
-    return MEMORIES_INTERNAL;
-}
 
 /* Combines two schemas for one key. A value has to satisfy both, so a plugin can allow less for a key of the core, but
  * not more. */
@@ -52,14 +27,12 @@ static int add_properties(json_object *into, json_object *from)
     return 0;
 }
 
-static int add_definitions(const struct contributor *contributor, json_object *into, json_object *from,
-                           memories_error **error)
+static int add_definitions(const char *who, json_object *into, json_object *from, memories_error **error)
 {
     json_each_member(from, key, schema) {
         json_object *known = json_get(into, key);
         if (known && !json_equal(known, schema))
-            return error_set(error, MEMORIES_INTERNAL, "%s defines #/$defs/%s, which is defined already",
-                             contributor->who, key);
+            return error_set(error, MEMORIES_INTERNAL, "%s defines #/$defs/%s, which is defined already", who, key);
         if (!known && json_set(into, key, json_ref(schema)))
             return error_no_memory(error);
     }
@@ -81,10 +54,9 @@ static json_object *remaining_keywords(json_object *schema)
     return STEAL(rest);
 }
 
-static int add_schema(const struct contributor *contributor, json_object *combined, json_object *schema,
-                      memories_error **error)
+static int add_schema(const char *who, json_object *combined, json_object *schema, memories_error **error)
 {
-    int failed = add_definitions(contributor, json_get(combined, "$defs"), json_get(schema, "$defs"), error);
+    int failed = add_definitions(who, json_get(combined, "$defs"), json_get(schema, "$defs"), error);
     if (failed)
         return failed;
     if (add_properties(json_get(combined, "properties"), json_get(schema, "properties")) ||
@@ -101,24 +73,15 @@ static int add_schema(const struct contributor *contributor, json_object *combin
 json_object *config_schema_combine(json_object *topology_description, json_object *provider_description,
                                    memories_error **error)
 {
-    const struct contributor contributors[] = {
-        { "the topology", schema_topology_description, topology_description },
-        { "the provider", schema_provider_description, provider_description },
-    };
     AUTO_JSON json_object *combined = json_parse(schema_config, "the schema of configurations", error);
     if (!combined)
         return NULL;
     if (json_set_new(combined, "required", json_object_new_array()))
         return error_null(error);
     care_keys_give_way(json_get(combined, "properties"), topology_description, provider_description);
-    for (size_t i = 0; i < ARRAY_COUNT(contributors); i++) {
-        if (!contributors[i].description)
-            continue;
-        json_object *schema = json_get_object(contributors[i].description, "schema");
-        if (check_description(&contributors[i], error) ||
-            (schema && add_schema(&contributors[i], combined, schema, error)))
-            return NULL;
-    }
+    if (add_schema("the topology", combined, json_get(topology_description, "schema"), error) ||
+        add_schema("the provider", combined, json_get(provider_description, "schema"), error))
+        return NULL;
     return STEAL(combined);
 }
 

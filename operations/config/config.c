@@ -16,7 +16,6 @@
 #include "common/base/buffer.h"
 #include "common/base/encoding.h"
 #include "common/base/suggest.h"
-#include "common/base/text.h"
 #include "core/base/argument.h"
 #include "core/base/error.h"
 #include "core/base/file.h"

@@ -10,7 +10,6 @@
 
 #include "common/base/array.h"
 #include "common/base/encoding.h"
-#include "common/base/text.h"
 #include "common/base/variadic.h"
 #include "core/base/error.h"
 #include "core/base/json.h"

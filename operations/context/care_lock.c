@@ -6,7 +6,6 @@
 #include <stdatomic.h>
 #include <string.h>
 
-#include "common/base/text.h"
 #include "core/base/error.h"
 
 /* How many contexts of this process have the lock of a state directory. */

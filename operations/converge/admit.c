@@ -8,7 +8,6 @@
  */
 #include "operations/converge/admit.h"
 
-#include "common/base/text.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/blueprint/used.h"

@@ -21,7 +21,7 @@ static json_object *look(struct session *session, unsigned flags, memories_error
 {
     AUTO_JSON json_object *resources =
         session->lease ? session_recorded(session, error) : session_refresh(session, error);
-    return resources ? inspect_status_with(session, resources, flags, error) : NULL;
+    return resources ? inspect_status(session, resources, flags, error) : NULL;
 }
 
 /* Asks only the topology. NULL: it has failed. */

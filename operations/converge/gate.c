@@ -2,7 +2,6 @@
 #include "operations/converge/gate.h"
 
 #include "common/base/clock.h"
-#include "common/base/text.h"
 #include "common/product/majority.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
@@ -195,7 +194,7 @@ static int look(json_object **answer, void *user_data, memories_error **error)
     /* Only a login tells a member that is slow to start from one that never will. */
     unsigned depth = clock_monotonic_ms() - passage->began_ms >= RETURN_MS ? STATUS_MAY_LOG_IN : 0;
     AUTO_JSON json_object *status =
-        programs ? session_topology_verify(session, resources, programs, depth, error) : NULL;
+        programs ? session_topology_ask(session, resources, programs, depth, NULL, error) : NULL;
     if (!status)
         return resources && !programs ? error_no_memory(error) : MEMORIES_FAILED;
     json_object *members = json_get_array(status, "members");

@@ -5,7 +5,6 @@
 
 #include "common/base/array.h"
 #include "common/base/buffer.h"
-#include "common/base/text.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/data/data_disks.h"

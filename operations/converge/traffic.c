@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "common/base/clock.h"
-#include "common/base/text.h"
 #include "common/product/gateway.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
@@ -166,7 +165,7 @@ static int await_member(json_object **answer, void *user_data, memories_error **
     struct wait *wait = user_data;
     struct session *session = wait->session;
     bool is_provided = balancer_is_provided(session); /* or else the provider has nothing to tell */
-    AUTO_JSON json_object *resources = is_provided ? session_observe(session, error) : json_ref(wait->recorded);
+    AUTO_JSON json_object *resources = is_provided ? session_probe(session, NULL, error) : json_ref(wait->recorded);
     AUTO_JSON json_object *entries = resources ? gateways_ask(session, wait->names, resources, error) : NULL;
     int64_t patience_ms = START_MS + 2 * drain_ms(session);
     int failed = entries ? end_drains(session, entries, error) : MEMORIES_FAILED;

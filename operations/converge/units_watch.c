@@ -2,7 +2,6 @@
 #include "operations/converge/watch.h"
 
 #include "common/base/clock.h"
-#include "common/base/text.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/node/enter.h"

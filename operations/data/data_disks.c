@@ -2,7 +2,6 @@
 #include "operations/data/data_disks.h"
 
 #include "common/base/array.h"
-#include "common/base/text.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/engine/effect.h"

@@ -8,7 +8,6 @@
 #include <string.h>
 
 #include "common/base/array.h"
-#include "common/base/cleanup.h"
 #include "common/base/hex.h"
 #include "common/base/json.h"
 #include "core/base/error.h"

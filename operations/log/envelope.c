@@ -10,7 +10,6 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "common/base/cleanup.h"
 #include "common/base/hex.h"
 #include "common/base/io.h"
 #include "core/base/error.h"

@@ -4,7 +4,6 @@
  * Their writer may only be slow. So a new epoch begins first, after which it can't enter its log any more.
  */
 #include "common/base/array.h"
-#include "common/base/cleanup.h"
 #include "core/base/error.h"
 #include "operations/log/objects.h"
 #include "operations/log/team_private.h"

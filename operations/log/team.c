@@ -6,7 +6,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "common/base/cleanup.h"
 #include "common/base/hex.h"
 #include "common/base/json.h"
 #include "core/base/error.h"

@@ -5,7 +5,6 @@
 
 #include "common/base/buffer.h"
 #include "common/base/clock.h"
-#include "common/base/text.h"
 #include "common/product/log_header.h"
 #include "core/base/error.h"
 #include "operations/logs/provider_logs.h"

@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "common/base/buffer.h"
-#include "common/base/text.h"
 #include "common/product/gateway.h"
 #include "common/product/log_header.h"
 #include "core/base/error.h"

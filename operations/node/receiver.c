@@ -9,7 +9,6 @@
 #include <unistd.h>
 
 #include "common/base/clock.h"
-#include "common/base/text.h"
 #include "common/base/utf8.h"
 #include "core/base/error.h"
 #include "core/base/json.h"

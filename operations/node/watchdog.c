@@ -4,7 +4,6 @@
 #include <inttypes.h>
 #include <unistd.h>
 
-#include "common/base/text.h"
 #include "common/product/installation.h"
 #include "core/base/error.h"
 

@@ -9,7 +9,6 @@
 #include <unistd.h>
 
 #include "common/base/child.h"
-#include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/condition.h"
 #include "core/base/error.h"

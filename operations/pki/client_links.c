@@ -7,7 +7,6 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "common/base/text.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"

@@ -9,7 +9,6 @@
 
 #include "common/base/base64.h"
 #include "common/base/hex.h"
-#include "common/base/text.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"

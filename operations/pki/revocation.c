@@ -11,7 +11,6 @@
 #include <openssl/x509v3.h>
 #include <unistd.h>
 
-#include "common/base/text.h"
 #include "core/base/error.h"
 #include "core/base/true_clock.h"
 #include "operations/pki/secrets.h"

@@ -13,7 +13,6 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "common/base/text.h"
 #include "common/product/sites.h"
 #include "core/base/error.h"
 #include "core/base/file.h"

@@ -6,7 +6,6 @@
 
 #include "common/base/buffer.h"
 #include "common/base/clock.h"
-#include "common/base/text.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/base/secret.h"

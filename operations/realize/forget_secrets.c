@@ -3,7 +3,6 @@
 
 #include <string.h>
 
-#include "common/base/text.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/session/topology_request.h"

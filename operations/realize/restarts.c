@@ -1,7 +1,6 @@
 /* restarts.c - the restart that is on record, and the turns that the nodes take for it, see restarts.h */
 #include "operations/realize/restarts.h"
 
-#include "common/base/text.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/converge/traffic.h"

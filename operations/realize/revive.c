@@ -45,7 +45,7 @@ static json_object *find_silent(struct session *session, json_object *silent, me
 {
     AUTO_JSON json_object *resources = session_refresh(session, error);
     AUTO_JSON json_object *status =
-        resources ? inspect_status_with(session, resources, silent ? 0 : INSPECT_CAUSES, error) : NULL;
+        resources ? inspect_status(session, resources, silent ? 0 : INSPECT_CAUSES, error) : NULL;
     AUTO_JSON json_object *left = json_object_new_object();
     if (!status)
         return NULL;

@@ -3,7 +3,6 @@
 
 #include "common/base/array.h"
 #include "common/base/clock.h"
-#include "common/base/text.h"
 #include "common/product/sites.h"
 #include "core/base/error.h"
 #include "core/base/json.h"

@@ -1,7 +1,6 @@
 /* pending.c - the work that a deployment's record has pending, see pending.h */
 #include "operations/record/pending.h"
 
-#include "common/base/text.h"
 #include "core/base/error.h"
 #include "operations/record/record.h"
 

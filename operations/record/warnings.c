@@ -4,7 +4,6 @@
 #include <errno.h>
 #include <string.h>
 
-#include "common/base/text.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"

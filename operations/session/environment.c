@@ -5,7 +5,6 @@
 #include <string.h>
 
 #include "common/base/buffer.h"
-#include "common/base/text.h"
 #include "common/product/specifiers.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
@@ -252,7 +251,7 @@ static int add_common(struct environment *environment, json_object *answer)
 json_object *environment_describe(struct session *session, const struct environment_user *user, memories_error **error)
 {
     AUTO_JSON json_object *resources = session_refresh(session, error);
-    AUTO_JSON json_object *answer = session_topology_status_for(session, resources, user ? user->told : NULL, error);
+    AUTO_JSON json_object *answer = session_topology_ask(session, resources, NULL, 0, user ? user->told : NULL, error);
     AUTO_JSON json_object *choices =
         answer ? static_ips_choices(session, record_choices(session->record), error) : NULL;
     if (!choices)

@@ -1,7 +1,6 @@
 /* kept_advice.c - says which DNS records have to move where, see report.h */
 #include "operations/session/addresses.h"
 
-#include "common/base/text.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/blueprint/kept.h"

@@ -522,11 +522,6 @@ bool session_is_cut_off_from_all(const struct session *session, json_object *res
     return running && running == cut;
 }
 
-json_object *session_observe(struct session *session, memories_error **error)
-{
-    return session_probe(session, NULL, error);
-}
-
 json_object *session_probe(struct session *session, const char *probe, memories_error **error)
 {
     struct engine reader = engine_of(session);

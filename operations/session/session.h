@@ -7,7 +7,6 @@
 #ifndef OPERATIONS_SESSION_SESSION_H
 #define OPERATIONS_SESSION_SESSION_H
 
-#include "common/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/engine/engine.h"
 #include "core/loader/admission.h"
@@ -177,9 +176,8 @@ json_object *session_recorded(struct session *session, memories_error **error);
 json_object *session_refresh(struct session *session, memories_error **error);
 /* {node: true} of the nodes that are lost or broken. New reference. */
 json_object *session_find_lost(struct session *session, memories_error **error);
-/* The same, but it always asks and never writes, so that it may be called while the engine runs. */
-json_object *session_observe(struct session *session, memories_error **error);
-/* The same with `probe` of struct engine. */
+/* As session_refresh, but it always asks and never writes, so that it may be called while the engine runs. probe: as in
+ * struct engine, or NULL. */
 json_object *session_probe(struct session *session, const char *probe, memories_error **error);
 /* Whether the resource is a running node, and this machine's requests to it fail for want of a login. */
 bool session_is_cut_off(const struct session *session, json_object *resource);

@@ -109,8 +109,8 @@ static int add_uptimes(json_object *programs, json_object *request)
     return 0;
 }
 
-static json_object *ask_status(struct session *session, json_object *resources, json_object *programs, unsigned depth,
-                               json_object *user, memories_error **error)
+json_object *session_topology_ask(struct session *session, json_object *resources, json_object *programs,
+                                  unsigned depth, json_object *user, memories_error **error)
 {
     AUTO_JSON json_object *request = resources ? session_topology_request(session, "status", resources, error) : NULL;
     AUTO_JSON json_object *answer = NULL;
@@ -143,19 +143,7 @@ static json_object *ask_status(struct session *session, json_object *resources, 
 json_object *session_topology_status(struct session *session, json_object *resources, json_object *programs,
                                      memories_error **error)
 {
-    return ask_status(session, resources, programs, 0, NULL, error);
-}
-
-json_object *session_topology_status_for(struct session *session, json_object *resources, json_object *user,
-                                         memories_error **error)
-{
-    return ask_status(session, resources, NULL, 0, user, error);
-}
-
-json_object *session_topology_verify(struct session *session, json_object *resources, json_object *programs,
-                                     unsigned depth, memories_error **error)
-{
-    return ask_status(session, resources, programs, depth, NULL, error);
+    return session_topology_ask(session, resources, programs, 0, NULL, error);
 }
 
 json_object *session_topology_glance(struct session *session, json_object *resources)

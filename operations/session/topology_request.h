@@ -24,14 +24,11 @@ json_object *session_topology_request_of(struct session *session, json_object *r
  * caller does not judge its health. New reference. */
 json_object *session_topology_status(struct session *session, json_object *resources, json_object *programs,
                                      memories_error **error);
-/* The same for the variables of a deployment that uses this one; user: may be NULL. */
-json_object *session_topology_status_for(struct session *session, json_object *resources, json_object *user,
-                                         memories_error **error);
 /* How far a status goes; the request has them as "may_log_in", "verify" and "thorough" (docs/documents.md). */
 enum status_depth { STATUS_MAY_LOG_IN = 1 << 0, STATUS_VERIFY = 1 << 1, STATUS_THOROUGH = 1 << 2 };
-/* The same, with some of these. */
-json_object *session_topology_verify(struct session *session, json_object *resources, json_object *programs,
-                                     unsigned depth, memories_error **error);
+/* The same, with some of these. user: the deployment that asks for its variables, or NULL. */
+json_object *session_topology_ask(struct session *session, json_object *resources, json_object *programs,
+                                  unsigned depth, json_object *user, memories_error **error);
 /* The same within the few seconds that requests get after a time limit. NULL: it has failed. */
 json_object *session_topology_glance(struct session *session, json_object *resources);
 

@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "common/base/arena.h"
-#include "common/base/text.h"
 #include "common/product/gateway.h"
 #include "core/base/error.h"
 #include "core/base/json.h"

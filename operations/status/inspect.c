@@ -12,11 +12,6 @@
 #include "operations/status/programs.h"
 #include "operations/status/report.h"
 
-json_object *inspect_status(struct session *session, json_object *resources, memories_error **error)
-{
-    return inspect_status_with(session, resources, 0, error);
-}
-
 static unsigned data_check_flags_of(unsigned flags)
 {
     return (flags & INSPECT_FOR_BACKUP ? DATA_CHECK_LOG_IN : 0) |
@@ -43,12 +38,11 @@ static int doubt_cut_off(const struct session *session, json_object *resources)
     return failed;
 }
 
-json_object *inspect_status_with(struct session *session, json_object *resources, unsigned flags,
-                                 memories_error **error)
+json_object *inspect_status(struct session *session, json_object *resources, unsigned flags, memories_error **error)
 {
     AUTO_JSON json_object *report = NULL;
     AUTO_JSON json_object *programs = programs_ask(session, resources, 0, &report);
-    AUTO_JSON json_object *answer = session_topology_verify(session, resources, programs, depth_of(flags), error);
+    AUTO_JSON json_object *answer = session_topology_ask(session, resources, programs, depth_of(flags), NULL, error);
     AUTO_JSON json_object *status = answer ? json_object_new_object() : NULL;
     if (!answer)
         return NULL;

@@ -4,9 +4,6 @@
 
 #include "operations/session/session.h"
 
-/* The same document as of memories_status, without the certificates. New reference. */
-json_object *inspect_status(struct session *session, json_object *resources, memories_error **error);
-
 enum inspect_flags {
     INSPECT_UNITS = 1 << 0,      /* the nodes' own systemd is asked too, by a login */
     INSPECT_VERIFY = 1 << 1,     /* the copies of the data are compared */
@@ -14,7 +11,7 @@ enum inspect_flags {
     INSPECT_AFTER_WORK = 1 << 3, /* the session has just brought the deployment to work */
     INSPECT_CAUSES = 1 << 4,     /* the topology may log in, as it may for a person with INSPECT_UNITS */
 };
-json_object *inspect_status_with(struct session *session, json_object *resources, unsigned flags,
-                                 memories_error **error);
+/* The same document as of memories_status, without the certificates. New reference. */
+json_object *inspect_status(struct session *session, json_object *resources, unsigned flags, memories_error **error);
 
 #endif

@@ -4,7 +4,6 @@
 #include <sys/utsname.h>
 
 #include "common/base/fnv.h"
-#include "common/base/text.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "operations/shared/shared.h"

@@ -1,5 +1,4 @@
 /* accounts.c - the users of a deployment as its topology knows them, see uses.h */
-#include "common/base/text.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/converge/repeat.h"

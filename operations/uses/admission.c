@@ -1,5 +1,4 @@
 /* admission.c - lets a deployment in to those that it uses, by their firewalls and accounts, see uses.h */
-#include "common/base/text.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/converge/admit.h"

@@ -2,7 +2,6 @@
 #include <ctype.h>
 #include <string.h>
 
-#include "common/base/text.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/pki/tokens.h"

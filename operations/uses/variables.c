@@ -1,5 +1,4 @@
 /* variables.c - reads what programs get of the deployments in config.uses, see uses.h */
-#include "common/base/text.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/bootstrap/notes.h"

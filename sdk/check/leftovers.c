@@ -3,7 +3,6 @@
 
 #include <string.h>
 
-#include "common/base/text.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 
@@ -52,20 +51,9 @@ static int remove_left(int report, void *data)
         }
         check_close(&check, instance);
         if (!left)
-            check_report(report, "{\"removed\":\"%s\"}", deployment);
+            check_report(report, "%s", deployment);
     }
     return 0;
-}
-
-/* Removes the deleted deployments from `left`. */
-static void strike_removed(json_object *left, char *report)
-{
-    for (char *line = report, *end; (end = strchr(line, '\n')); line = end + 1) {
-        *end = '\0';
-        AUTO_JSON json_object *json = json_parse(line, "a report", NULL);
-        if (json_get_string(json, "removed"))
-            json_object_object_del(left, json_get_string(json, "removed"));
-    }
 }
 
 int leftovers_remove(const struct check_subject *subject, struct outcome *outcome, uint32_t timeout_ms,
@@ -79,7 +67,8 @@ int leftovers_remove(const struct check_subject *subject, struct outcome *outcom
     int failed = child_fork(remove_left, &removal, timeout_ms, &end, error);
     if (failed)
         return failed;
-    strike_removed(left, end.report);
+    for (char *rest = end.report, *line; (line = strsep(&rest, "\n"));) /* deleted deployments, among other reports */
+        json_object_object_del(left, line);
     json_each_member(left, id, nothing) {
         AUTO_FREE char *message = text_format("objects of the deployment %s may be left", id);
         if (!message ||

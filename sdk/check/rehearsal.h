@@ -96,6 +96,8 @@ size_t rehearsal_gather(struct rehearsal *rehearsal, size_t level, bool *taken, 
 /* Calls the slot for all objects, level by level, in batches of one type. down: begins with the highest level. After
  * changes it waits before it goes to the next level, like the core. */
 bool rehearsal_all(struct rehearsal *rehearsal, const struct batch_request *request, bool down);
+/* The same as the core does it to known objects, if the provider has the slot. */
+bool rehearsal_apply(struct rehearsal *rehearsal, const char *slot, bool power_on);
 
 /* Creates everything, and waits after each level until it exists. */
 bool rehearsal_create(struct rehearsal *rehearsal);

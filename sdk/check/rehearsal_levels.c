@@ -5,6 +5,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "core/base/json.h"
+#include "core/loader/slot.h"
 #include "sdk/check/rehearsal.h"
 #include "sdk/check/watch/guard.h"
 #include "sdk/check/watch/watch.h"
@@ -130,8 +131,14 @@ bool rehearsal_is_free(struct rehearsal *rehearsal)
     return watch_is_self_contained();
 }
 
+bool rehearsal_apply(struct rehearsal *rehearsal, const char *slot, bool power_on)
+{
+    struct batch_request request = { .slot = slot, .known = true, .record = true, .power_on = power_on };
+    return !slot_invocation(rehearsal->check->plugin, slot).slot.any ||
+           rehearsal_all(rehearsal, &request, !power_on && strcmp(slot, "read"));
+}
+
 bool rehearsal_destroy(struct rehearsal *rehearsal)
 {
-    struct batch_request request = { .slot = "destroy", .known = true, .record = true };
-    return rehearsal_all(rehearsal, &request, true);
+    return rehearsal_apply(rehearsal, "destroy", false);
 }

@@ -6,7 +6,6 @@
 #include <string.h>
 
 #include "common/base/clock.h"
-#include "common/base/text.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/blueprint/blueprint.h"
@@ -282,18 +281,6 @@ bool scene_ask_something_else(struct scene *scene)
 
 /* ---- A provider's life ------------------------------------------------------------------------------------------- */
 
-static bool update(struct rehearsal *rehearsal)
-{
-    struct batch_request request = { .slot = "update", .known = true, .record = true, .power_on = true };
-    return !rehearsal->check->plugin->ops.provider.update || rehearsal_all(rehearsal, &request, false);
-}
-
-static bool switch_all(struct rehearsal *rehearsal, bool on)
-{
-    struct batch_request request = { .slot = "power", .known = true, .record = true, .power_on = on };
-    return !rehearsal->check->plugin->ops.provider.power || rehearsal_all(rehearsal, &request, !on);
-}
-
 bool scene_live(struct scene *scene, scene_fn *meanwhile)
 {
     struct rehearsal *rehearsal = &scene->rehearsal;
@@ -303,9 +290,9 @@ bool scene_live(struct scene *scene, scene_fn *meanwhile)
         return false;
     if (meanwhile)
         meanwhile(scene->check, scene);
-    return !provider ||
-           (update(rehearsal) && switch_all(rehearsal, false) && switch_all(rehearsal, true) &&
-            rehearsal_destroy(rehearsal) && rehearsal_expect(rehearsal, "destroy", MEMORIES_STATE_ABSENT, false));
+    return !provider || (rehearsal_apply(rehearsal, "update", true) && rehearsal_apply(rehearsal, "power", false) &&
+                         rehearsal_apply(rehearsal, "power", true) && rehearsal_destroy(rehearsal) &&
+                         rehearsal_expect(rehearsal, "destroy", MEMORIES_STATE_ABSENT, false));
 }
 
 /* ---- A life under difficulties ----------------------------------------------------------------------------------- */

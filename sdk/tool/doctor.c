@@ -14,7 +14,6 @@
 #include "cli/terminal/screen.h"
 #include "common/base/entries.h"
 #include "common/base/suggest.h"
-#include "common/base/text.h"
 #include "common/product/wrap.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
@@ -487,26 +486,16 @@ static int doctor_name(const struct tool_request *request, uint32_t kind, const 
     return code;
 }
 
-/* A name can contain the kind: "provider-local", "topology-pair". */
-static const char *split_name(const char *text, uint32_t *kind)
-{
-    AUTO_FREE char *file_name = text_format("%s.so", text);
-    struct plugin_file_name file;
-    *kind = 0;
-    if (!file_name || !plugin_file_name_parse(file_name, &file))
-        return text;
-    *kind = file.kind;
-    return strchr(text, '-') + 1;
-}
-
 int tool_doctor(const struct tool_request *request)
 {
     const char *subject = request->arguments[0];
     AUTO_JSON json_object *documents = json_object_new_array();
     if (!documents)
         return tool_report_no_memory(request);
-    uint32_t kind;
-    const char *name = split_name(subject, &kind);
+    /* A name can contain the kind: "provider-local", "topology-pair". */
+    struct plugin_file_name file;
+    uint32_t kind = plugin_file_name_parse(SHORT_TEXT(128, "%s.so", subject), &file) ? file.kind : 0;
+    const char *name = kind ? file.name : subject;
     int code;
     if (strpbrk(subject, "/."))
         code = doctor_file(request, subject, documents);

@@ -14,7 +14,6 @@
 #include "common/base/buffer.h"
 #include "common/base/clock.h"
 #include "common/base/http_date.h"
-#include "common/base/text.h"
 #include "common/product/installation.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
@@ -50,14 +49,10 @@ static char *fill_in(const struct project *project, const char *text)
     };
     struct buffer filled = { 0 };
     while (*text) {
-        size_t plain = strcspn(text, "@"), i = 0;
-        buffer_add_bytes(&filled, text, plain);
-        text += plain;
-        while (*text && i < ARRAY_COUNT(words) && strncmp(text, words[i].word, strlen(words[i].word)))
+        size_t i = 0;
+        while (i < ARRAY_COUNT(words) && !text_begins_with(text, words[i].word))
             i++;
-        if (!*text)
-            break;
-        buffer_add(&filled, i < ARRAY_COUNT(words) ? words[i].value : "@");
+        buffer_add(&filled, i < ARRAY_COUNT(words) ? words[i].value : (char[]){ *text, '\0' });
         text += i < ARRAY_COUNT(words) ? strlen(words[i].word) : 1;
     }
     return buffer_take(&filled);

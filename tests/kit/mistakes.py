@@ -77,6 +77,10 @@ def check_told_once():
         (failure,) = cases[1]["findings"]
         assert (failure["rule"], failure["slot"]) == ("Never sleep, never retry", "create"), failure
         assert ("destroy" in failure.get("other_slots", [])) == (others == "passed"), failure
+    misspelt = 'outputs, "machine_type" => outputs, "machine_typ"'
+    cases = check_harmed("provider.c", "old-core,create,life", [misspelt])
+    assert {case["outcome"] for case in cases} == {"passed"}, cases
+    assert sum("did you mean" in finding["message"] for case in cases for finding in case["findings"]) == 1, cases
 
 
 def broken_rules(file, case, changes):

@@ -11,7 +11,6 @@
 #include <sys/param.h>
 
 #include "common/base/clock.h"
-#include "common/base/text.h"
 #include "core/base/argument.h"
 #include "core/base/error.h"
 #include "core/base/json.h"

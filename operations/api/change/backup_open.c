@@ -1,6 +1,5 @@
 /* backup_open.c - opens a backup's file or an archive, and makes a configuration of it */
 #include "common/base/path.h"
-#include "common/base/text.h"
 #include "core/base/argument.h"
 #include "core/base/error.h"
 #include "core/base/json.h"

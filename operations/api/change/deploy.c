@@ -4,7 +4,6 @@
 #include <time.h>
 
 #include "common/base/clock.h"
-#include "common/base/text.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/api/export.h"

@@ -12,7 +12,6 @@
 #include <time.h>
 
 #include "common/base/clock.h"
-#include "common/base/text.h"
 #include "core/base/argument.h"
 #include "core/base/error.h"
 #include "core/base/json.h"

@@ -50,7 +50,7 @@ static int require_authority(struct session *session, memories_error **error)
 static int require_healthy(struct session *session, memories_error **error)
 {
     AUTO_JSON json_object *resources = session_refresh(session, error);
-    AUTO_JSON json_object *status = resources ? inspect_status(session, resources, error) : NULL;
+    AUTO_JSON json_object *status = resources ? inspect_status(session, resources, 0, error) : NULL;
     const char *word = json_get_string(status, "status"), *message = json_get_string(status, "message");
     if (!status)
         return MEMORIES_FAILED;

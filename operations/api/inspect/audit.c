@@ -129,32 +129,16 @@ static json_object *news_of(struct listening *listening, json_object *line, bool
     return event;
 }
 
-static bool is_open(json_object *line)
-{
-    const char *state = json_get_string(line, "state");
-    return !strcmp(state, "intent") || !strcmp(state, "pending");
-}
-
 /* Forgets lines that can't change any more. */
-static int forget(struct listening *listening, json_object *journal)
+static void forget(struct listening *listening, json_object *journal)
 {
-    AUTO_JSON json_object *told = json_object_new_object();
-    int64_t from = listening->journal_from;
-    bool found = false;
-    int failed = told ? 0 : MEMORIES_NO_MEMORY;
-    json_each_while(journal, line, !failed) {
+    json_each(journal, line) {
+        if (json_says(line, "state", "intent") || json_says(line, "state", "pending"))
+            return;
         int64_t sequence = json_get_int(line, "sequence", 0);
-        found = found || is_open(line);
-        if (!found)
-            from = sequence + 1;
-        else
-            failed = json_set_string(told, SHORT_TEXT(24, "%lld", (long long)sequence), json_get_string(line, "state"));
+        json_object_object_del(listening->told, SHORT_TEXT(24, "%lld", (long long)sequence));
+        listening->journal_from = sequence + 1;
     }
-    if (failed)
-        return failed;
-    listening->journal_from = from;
-    json_replace(&listening->told, STEAL(told));
-    return 0;
 }
 
 static int add_news(struct listening *listening, json_object *trail, memories_error **error)
@@ -169,7 +153,8 @@ static int add_news(struct listening *listening, json_object *trail, memories_er
         if (failed || (event && json_add(trail, STEAL(event))))
             return error_no_memory(error);
     }
-    return forget(listening, journal) ? error_no_memory(error) : 0;
+    forget(listening, journal);
+    return 0;
 }
 
 static int tell(struct listening *listening, json_object *trail, memories_error **error)

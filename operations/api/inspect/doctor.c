@@ -1,5 +1,4 @@
 /* doctor.c - whether a provider can work from this machine, as the provider says */
-#include "common/base/text.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/loader/call.h"

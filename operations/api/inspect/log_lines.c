@@ -92,9 +92,7 @@ static void end_line(struct reader *reader, struct sender *sender, bool is_whole
         log_merge_add(reader->merge, sender->time_ms, sender->node ? sender->node : "", sender->log ? sender->log : "",
                       length ? line->data + skipped : "", length - skipped, &reader->problem))
         reader->stopped = true;
-    if (length < line->length)
-        memmove(line->data, line->data + length, line->length - length);
-    buffer_truncate(line, line->length - length);
+    buffer_drop(line, length);
     sender->is_within = !is_whole;
 }
 

@@ -6,12 +6,12 @@
 #include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 #include "common/base/array.h"
 #include "common/base/clock.h"
 #include "common/base/io.h"
-#include "common/base/text.h"
 #include "core/base/error.h"
 
 #define MEMORY_BYTES (32u << 20)
@@ -163,18 +163,14 @@ static int fill(struct log_merge *merge, struct piece *piece, size_t wanted, mem
     if (piece->count)
         memmove(piece->bytes, piece->bytes + piece->first, piece->count);
     piece->first = 0;
-    size_t room = wanted > READ_BYTES ? wanted : READ_BYTES;
-    if (!ARRAY_RESERVE(piece->bytes, piece->capacity, room))
+    if (!ARRAY_RESERVE(piece->bytes, piece->capacity, MAX(wanted, READ_BYTES)))
         return error_no_memory(error);
-    while (piece->count < wanted && piece->at < piece->end) {
-        size_t free_bytes = piece->capacity - piece->count, left = (size_t)(piece->end - piece->at);
-        ssize_t got = TEMP_FAILURE_RETRY(
-            pread(merge->fd, piece->bytes + piece->count, free_bytes < left ? free_bytes : left, piece->at));
-        if (got <= 0)
-            return error_set_errno(error, got ? errno : EIO, "can't read the lines again that were to be put in order");
-        piece->count += (size_t)got;
-        piece->at += got;
-    }
+    size_t count = MIN(piece->capacity - piece->count, (size_t)(piece->end - piece->at));
+    ssize_t got = read_all_at(merge->fd, piece->bytes + piece->count, count, (uint64_t)piece->at);
+    if (got != (ssize_t)count)
+        return error_set_errno(error, got < 0 ? errno : EIO, "can't read the lines again that were to be put in order");
+    piece->count += count;
+    piece->at += got;
     return 0;
 }
 

@@ -1,7 +1,6 @@
 /* services.c - memories_services_get: the services that the topology runs, or else the programs of the nodes */
 #include <string.h>
 
-#include "common/base/text.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/api/outcome.h"

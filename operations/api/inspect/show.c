@@ -3,7 +3,6 @@
 
 #include <string.h>
 
-#include "common/base/text.h"
 #include "core/base/argument.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
@@ -93,7 +92,7 @@ static json_object *ask_members(struct session *session, json_object *resources,
     bool runs = text_equals(observed_status("running", resources), "running");
     if (!ports || (runs && addresses_begin(&sites, ports)))
         return error_null(error);
-    AUTO_JSON json_object *status = inspect_status_with(session, resources, flags, error);
+    AUTO_JSON json_object *status = inspect_status(session, resources, flags, error);
     if (!status || gateways_report(session, resources, status, error) ||
         addresses_report(session, resources, runs ? &sites : NULL, status, error))
         return NULL;

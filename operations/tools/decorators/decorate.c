@@ -1,5 +1,4 @@
 /* decorate.c - traces, simulated faults and isolation for the plugins of a context */
-#include "common/base/cleanup.h"
 #include "core/base/argument.h"
 #include "core/base/error.h"
 #include "operations/context/context.h"
@@ -24,7 +23,7 @@ int memories_fault_plugin(memories_context *context, const char *fault, memories
         return MEMORIES_INVALID;
     int failed = FIRST_FAILURE(check_name(context, request->plugin, error), fault_plugin(request, error));
     if (failed)
-        fault_request_free(request);
+        free(request);
     return failed;
 }
 

@@ -34,12 +34,11 @@ struct fault_request {
     unsigned long number;
     int32_t code;
     bool after;
-    char *text; /* the text of the request */
+    char text[]; /* of the request; a copy behind it holds the parts */
 };
-/* NULL with an error that names the wrong part. The request has to live as long as the process once fault_plugin has
- * got it. */
+/* For free(); NULL with an error that names the wrong part. The request has to live as long as the process once
+ * fault_plugin has got it. */
 struct fault_request *fault_parse(const char *text, memories_error **error);
-void fault_request_free(struct fault_request *request);
 
 int fault_plugin(struct fault_request *request, memories_error **error);
 

@@ -5,7 +5,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/base/text.h"
 #include "core/base/error.h"
 #include "core/loader/call_object.h"
 #include "core/loader/decorator.h"
@@ -13,14 +12,6 @@
 #include "core/loader/slot.h"
 
 /* ---- What is asked for ------------------------------------------------------------------------------------------- */
-
-static int refuse_form(const char *text, memories_error **error, const char *what)
-{
-    error_with_hint(error, MEMORIES_INVALID, "write PLUGIN:SLOT:N:ERROR, as in provider-local:create:2:transient", "%s",
-                    what);
-    error_where(error, "%s", text);
-    return MEMORIES_INVALID;
-}
 
 /* The error code with this name, or 0. */
 static int32_t code_of(const char *name)
@@ -31,65 +22,42 @@ static int32_t code_of(const char *name)
     return 0;
 }
 
-static int take_error(struct fault_request *request, char *name, memories_error **error)
+/* Splits `parts`, a copy of the text. Returns what is wrong with it, or NULL. */
+static const char *take_parts(struct fault_request *request, char *parts)
 {
-    char *after = strchr(name, ':');
-    if (after)
-        *after++ = '\0';
-    const struct slot *slot = slot_find(0, request->slot);
-    request->after = after;
-    request->code = code_of(name);
-    if (!request->code)
-        return refuse_form(request->text, error,
-                           "the last part is not an error: failed, denied, transient, … (memories/plugin.h)");
-    if (after && strcmp(after, "after"))
-        return refuse_form(request->text, error, "behind the error there can only be \":after\"");
-    if (after && slot->shape != INVOCATION_BATCH)
-        return refuse_form(request->text, error, "\":after\" is for slots that get batches");
-    return 0;
-}
-
-static int take_parts(struct fault_request *request, memories_error **error)
-{
-    AUTO_FREE char *copy = strdup(request->text);
-    char *slot = copy ? strchr(copy, ':') : NULL, *number = slot ? strchr(slot + 1, ':') : NULL;
-    char *name = number ? strchr(number + 1, ':') : NULL;
+    request->plugin = strsep(&parts, ":");
+    request->slot = strsep(&parts, ":");
+    char *end, *number = strsep(&parts, ":"), *name = strsep(&parts, ":");
     if (!name)
-        return copy ? refuse_form(request->text, error, "a fault has four parts, separated by colons")
-                    : error_no_memory(error);
-    *slot++ = *number++ = *name++ = '\0';
-    request->plugin = strdup(copy);
-    request->slot = strdup(slot);
-    if (!request->plugin || !request->slot)
-        return error_no_memory(error);
-    if (!slot_find(0, slot) || !strcmp(slot, "close"))
-        return refuse_form(request->text, error,
-                           "the second part is not a slot that can fail: create, read, plan, … (memories/plugin.h)");
-    char *end;
+        return "a fault has four parts, separated by colons";
+    const struct slot *slot = slot_find(0, request->slot);
     request->number = strtoul(number, &end, 10);
+    request->code = code_of(name);
+    request->after = parts;
+    if (!slot || slot->shape == INVOCATION_CLOSE)
+        return "the second part is not a slot that can fail: create, read, plan, … (memories/plugin.h)";
     if (*number < '0' || *number > '9' || *end || !request->number)
-        return refuse_form(request->text, error, "the third part is not a number from 1 on");
-    return take_error(request, name, error);
-}
-
-void fault_request_free(struct fault_request *request)
-{
-    if (!request)
-        return;
-    free(request->plugin);
-    free(request->slot);
-    free(request->text);
-    free(request);
+        return "the third part is not a number from 1 on";
+    if (!request->code)
+        return "the last part is not an error: failed, denied, transient, … (memories/plugin.h)";
+    if (parts && strcmp(parts, "after"))
+        return "behind the error there can only be \":after\"";
+    return parts && slot->shape != INVOCATION_BATCH ? "\":after\" is for slots that get batches" : NULL;
 }
 
 struct fault_request *fault_parse(const char *text, memories_error **error)
 {
-    struct fault_request *request = calloc(1, sizeof *request);
-    if (!request || !text_keep(&request->text, text))
-        error_no_memory(error);
-    else if (!take_parts(request, error))
-        return request;
-    fault_request_free(request);
+    size_t bytes = strlen(text) + 1;
+    AUTO_FREE struct fault_request *request = calloc(1, sizeof *request + 2 * bytes);
+    if (!request)
+        return error_null(error);
+    memcpy(request->text, text, bytes);
+    const char *problem = take_parts(request, memcpy(request->text + bytes, text, bytes));
+    if (!problem)
+        return STEAL(request);
+    error_with_hint(error, MEMORIES_INVALID, "write PLUGIN:SLOT:N:ERROR, as in provider-local:create:2:transient", "%s",
+                    problem);
+    error_where(error, "%s", text);
     return NULL;
 }
 

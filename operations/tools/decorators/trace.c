@@ -2,7 +2,6 @@
 #include "common/base/clock.h"
 #include "common/base/io.h"
 #include "common/base/mask.h"
-#include "common/base/text.h"
 #include "common/product/state.h"
 #include "operations/tools/decorators/decorators.h"
 
@@ -206,21 +205,21 @@ static const struct trace *trace_of(const struct plugin *plugin)
     return (const struct trace *)decorator;
 }
 
-static json_object *service_line(const struct trace *trace, const struct memories_call *call, const char *service)
+/* Takes `members` over; NULL writes nothing. */
+static void write_service(const struct memories_call *call, const char *service, json_object *members)
 {
-    AUTO_JSON json_object *line = line_new(trace, call, "host");
-    return line && !json_set_string(line, "service", service) ? STEAL(line) : NULL;
+    const struct trace *trace = trace_of(call->plugin);
+    AUTO_JSON json_object *owned = members, *line = members ? line_new(trace, call, "host") : NULL;
+    if (!json_set_string(line, "service", service) && !json_set_all(line, members))
+        write_line(trace, line);
 }
 
 static const char *trace_secret(struct memories_call *call, const char *reference, size_t *bytes)
 {
-    const struct trace *trace = trace_of(call->plugin);
-    const char *text = trace->host->secret(call, reference, bytes);
+    const char *text = trace_of(call->plugin)->host->secret(call, reference, bytes);
     if (text)
         remember_secret(text, 8);
-    AUTO_JSON json_object *line = service_line(trace, call, "secret");
-    if (line && !json_set_string(line, "reference", reference) && !json_set_bool(line, "found", text))
-        write_line(trace, line);
+    write_service(call, "secret", json_build(JSON_TEXT("reference", reference), JSON_BOOL("found", text)));
     return text;
 }
 
@@ -251,14 +250,12 @@ static int fill_http(json_object *line, const struct memories_http_request *cons
 static int32_t trace_http(struct memories_call *call, const struct memories_http_request *const *requests, size_t count,
                           const struct memories_http_response **responses)
 {
-    const struct trace *trace = trace_of(call->plugin);
     int64_t began_us = clock_monotonic_us();
-    int32_t code = trace->host->http(call, requests, count, responses);
-    AUTO_JSON json_object *line = service_line(trace, call, "http");
-    if (line && !json_set_int(line, "duration_us", clock_monotonic_us() - began_us) &&
-        !json_set_string(line, "code", memories_code_name(code)) &&
-        (code == MEMORIES_INTERNAL || !fill_http(line, requests, count, code ? NULL : responses)))
-        write_line(trace, line);
+    int32_t code = trace_of(call->plugin)->host->http(call, requests, count, responses);
+    AUTO_JSON json_object *line = json_build(JSON_INT("duration_us", clock_monotonic_us() - began_us),
+                                             JSON_TEXT("code", memories_code_name(code)));
+    if (code == MEMORIES_INTERNAL || !fill_http(line, requests, count, code ? NULL : responses))
+        write_service(call, "http", STEAL(line));
     return code;
 }
 
@@ -280,47 +277,40 @@ static int add_command(json_object *list, const struct memories_command *command
 static int32_t trace_run(struct memories_call *call, const struct memories_command *const *commands, size_t count,
                          const struct memories_command_result **results)
 {
-    const struct trace *trace = trace_of(call->plugin);
     int64_t began_us = clock_monotonic_us();
-    int32_t code = trace->host->run(call, commands, count, results);
-    AUTO_JSON json_object *line = service_line(trace, call, "run");
-    int failed = json_set_int(line, "duration_us", clock_monotonic_us() - began_us) ||
-                 json_set_string(line, "code", memories_code_name(code));
+    int32_t code = trace_of(call->plugin)->host->run(call, commands, count, results);
+    AUTO_JSON json_object *line = json_build(JSON_INT("duration_us", clock_monotonic_us() - began_us),
+                                             JSON_TEXT("code", memories_code_name(code)));
     json_object *list = json_set_new_array(line, "commands");
     /* Commands that break a rule may be incomplete. */
-    for (size_t i = 0; !failed && code != MEMORIES_INTERNAL && i < count; i++)
-        failed = add_command(list, commands[i], code ? NULL : results[i]);
-    if (!failed)
-        write_line(trace, line);
+    for (size_t i = 0; code != MEMORIES_INTERNAL && i < count; i++)
+        if (add_command(list, commands[i], code ? NULL : results[i]))
+            return code;
+    write_service(call, "run", STEAL(line));
     return code;
 }
 
 static void trace_log(struct memories_call *call, int32_t level, const char *text)
 {
-    const struct trace *trace = trace_of(call->plugin);
-    AUTO_JSON json_object *line = service_line(trace, call, "log");
-    if (line && !json_set_int(line, "level", level) && !set_text(line, "text", text))
-        write_line(trace, line);
-    trace->host->log(call, level, text);
+    AUTO_JSON json_object *line = json_build(JSON_INT("level", level));
+    if (!set_text(line, "text", text))
+        write_service(call, "log", STEAL(line));
+    trace_of(call->plugin)->host->log(call, level, text);
 }
 
 static void trace_progress(struct memories_call *call, size_t index, const char *text)
 {
-    const struct trace *trace = trace_of(call->plugin);
-    AUTO_JSON json_object *line = service_line(trace, call, "progress");
-    if (line && !json_set_int(line, "index", (int64_t)index) && !set_text(line, "text", text))
-        write_line(trace, line);
-    trace->host->progress(call, index, text);
+    AUTO_JSON json_object *line = json_build(JSON_INT("index", (int64_t)index));
+    if (!set_text(line, "text", text))
+        write_service(call, "progress", STEAL(line));
+    trace_of(call->plugin)->host->progress(call, index, text);
 }
 
 static int32_t trace_stream(struct memories_call *call, const char *node, const char *bytes, size_t count)
 {
-    const struct trace *trace = trace_of(call->plugin);
-    int32_t stop = trace->host->stream(call, node, bytes, count);
-    AUTO_JSON json_object *line = service_line(trace, call, "stream");
-    if (line && !json_set_string(line, "node", node) && !json_set_int(line, "bytes", (int64_t)count) &&
-        !json_set_bool(line, "stop", stop))
-        write_line(trace, line);
+    int32_t stop = trace_of(call->plugin)->host->stream(call, node, bytes, count);
+    write_service(call, "stream",
+                  json_build(JSON_TEXT("node", node), JSON_INT("bytes", (int64_t)count), JSON_BOOL("stop", stop)));
     return stop;
 }
 

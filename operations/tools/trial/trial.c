@@ -7,7 +7,6 @@
 
 #include "common/base/buffer.h"
 #include "common/base/clock.h"
-#include "common/base/text.h"
 #include "core/base/argument.h"
 #include "core/base/error.h"
 #include "core/base/json.h"

@@ -3,7 +3,6 @@
 
 #include <string.h>
 
-#include "common/base/text.h"
 #include "common/product/installation.h"
 #include "core/base/error.h"
 #include "core/base/file.h"

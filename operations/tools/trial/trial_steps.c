@@ -178,10 +178,8 @@ static int check_node(struct trial *trial, memories_deployment *deployment, cons
     int failed = deployment ? 0 : MEMORIES_FAILED;
     if (!failed && instance && trial->instance && strcmp(instance, trial->instance) != 0)
         failed = error_set(error, MEMORIES_FAILED, "the node is another one: %s was %s", instance, trial->instance);
-    if (!failed && !(*text = strdup(done)))
-        failed = error_no_memory(error);
     memories_deployment_free(deployment);
-    return failed;
+    return failed ? failed : trial_saw(text, error, "%s", done);
 }
 
 int trial_deploy(struct trial *trial, char **text, memories_error **error)
@@ -226,10 +224,8 @@ int trial_stop(struct trial *trial, char **text, memories_error **error)
     int failed = seen ? 0 : MEMORIES_FAILED;
     if (seen && strcmp(status, "stopped") != 0)
         failed = error_set(error, MEMORIES_FAILED, "it was switched off, and is %s", status);
-    if (!failed && !(*text = strdup("the node is off")))
-        failed = error_no_memory(error);
     memories_deployment_free(seen);
-    return failed;
+    return failed ? failed : trial_saw(text, error, "the node is off");
 }
 
 int trial_start(struct trial *trial, char **text, memories_error **error)

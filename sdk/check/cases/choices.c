@@ -1,7 +1,6 @@
 /* choices.c - the case in which nodes leave, come and change their order; nothing is created */
 #include <stdlib.h>
 
-#include "common/base/text.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "sdk/check/rehearsal.h"

@@ -180,10 +180,9 @@ void case_found_again(struct check *check)
 void case_update(struct check *check)
 {
     AUTO_REHEARSAL struct rehearsal rehearsal;
-    struct batch_request request = { .slot = "update", .known = true, .record = true, .power_on = true };
     bool good = rehearsal_begin(&rehearsal, check, "update") && rehearsal_create(&rehearsal);
     AUTO_JSON json_object *before = good ? remember(&rehearsal) : NULL;
-    if (before && rehearsal_all(&rehearsal, &request, false) &&
+    if (before && rehearsal_apply(&rehearsal, "update", true) &&
         rehearsal_expect(&rehearsal, "update", MEMORIES_STATE_READY, false)) {
         compare_remembered(&rehearsal, before, "update", "what can't be changed in place belongs into replace_on");
         count_objects(&rehearsal, "after an update");
@@ -192,15 +191,13 @@ void case_update(struct check *check)
 
 static bool power_all(struct rehearsal *rehearsal, bool on)
 {
-    struct batch_request request = { .slot = "power", .known = true, .record = true, .power_on = on };
-    return rehearsal_all(rehearsal, &request, !on) &&
+    return rehearsal_apply(rehearsal, "power", on) &&
            rehearsal_expect(rehearsal, "power", on ? MEMORIES_STATE_READY : MEMORIES_STATE_STOPPED, true);
 }
 
 static bool read_back(struct rehearsal *rehearsal, uint32_t state)
 {
-    struct batch_request request = { .slot = "read", .known = true, .record = true };
-    return rehearsal_all(rehearsal, &request, false) && rehearsal_expect(rehearsal, "read", state, true);
+    return rehearsal_apply(rehearsal, "read", false) && rehearsal_expect(rehearsal, "read", state, true);
 }
 
 static bool any_power(const struct rehearsal *rehearsal)
@@ -271,12 +268,11 @@ void case_destroy(struct check *check)
 {
     struct rehearsal rehearsal;
     struct batch_request never = { .slot = "destroy", .record = true };
-    struct batch_request read = { .slot = "read", .known = true, .record = true };
     if (rehearsal_begin(&rehearsal, check, "destroy") && rehearsal_all(&rehearsal, &never, true) &&
         rehearsal_expect(&rehearsal, "destroy", MEMORIES_STATE_ABSENT, false) && rehearsal_create(&rehearsal) &&
         rehearsal_destroy(&rehearsal) && rehearsal_expect(&rehearsal, "destroy", MEMORIES_STATE_ABSENT, false) &&
-        rehearsal_all(&rehearsal, &read, false) && rehearsal_expect(&rehearsal, "read", MEMORIES_STATE_ABSENT, false) &&
-        rehearsal_destroy(&rehearsal))
+        rehearsal_apply(&rehearsal, "read", false) &&
+        rehearsal_expect(&rehearsal, "read", MEMORIES_STATE_ABSENT, false) && rehearsal_destroy(&rehearsal))
         rehearsal_expect(&rehearsal, "destroy", MEMORIES_STATE_ABSENT, false);
     rehearsal_end(&rehearsal);
     if (!check->failed)
@@ -288,8 +284,7 @@ void case_destroy(struct check *check)
 /* Whether a deployment has not changed while another one, whose resources have the same keys, was changed. */
 static bool is_untouched(struct rehearsal *rehearsal, json_object *before, const char *meanwhile)
 {
-    struct batch_request read = { .slot = "read", .known = true, .record = true };
-    bool good = rehearsal_all(rehearsal, &read, false);
+    bool good = rehearsal_apply(rehearsal, "read", false);
     array_each_while(rehearsal->objects, rehearsal->count, object, good) {
         AUTO_JSON json_object *had = essence(json_get(before, object->key));
         AUTO_JSON json_object *has = essence(object->outputs);

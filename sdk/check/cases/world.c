@@ -115,7 +115,6 @@ void case_large_batch(struct check *check)
 {
     char texts[LARGE_BATCH][16];
     const char *names[LARGE_BATCH + 1] = { NULL };
-    struct batch_request off = { .slot = "power", .known = true, .record = true };
     struct rehearsal rehearsal;
     for (unsigned i = 0; i < LARGE_BATCH; i++)
         names[i] = text_write(texts[i], sizeof texts[i], "node%u", i + 1);
@@ -124,7 +123,7 @@ void case_large_batch(struct check *check)
         check_not_applicable(check, "prepare refuses so many nodes");
     rehearsal_end(&rehearsal);
     if (good && rehearsal_begin_with(&rehearsal, check, "large", NULL, names) && create_all(&rehearsal) &&
-        (!check->plugin->ops.provider.power || (rehearsal_all(&rehearsal, &off, true) &&
+        (!check->plugin->ops.provider.power || (rehearsal_apply(&rehearsal, "power", false) &&
                                                 rehearsal_expect(&rehearsal, "power", MEMORIES_STATE_STOPPED, true) &&
                                                 model_holds(&rehearsal, "after power"))))
         destroy_all(&rehearsal);

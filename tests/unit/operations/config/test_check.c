@@ -176,20 +176,11 @@ START_TEST(plugins_add_keys_and_narrow_those_of_the_core)
 }
 END_TEST
 
-START_TEST(a_wrong_description_is_a_defect_of_the_plugin)
+START_TEST(a_wrong_schema_is_a_defect_of_the_plugin)
 {
     static const struct {
         const char *topology, *provider, *expected;
     } cases[] = {
-        { "{}", PROVIDER(""),
-          "description: the topology describes itself wrongly: the key `version` is missing\n"
-          "  this is a defect of the plugin; docs/documents.md says what describe gives" },
-        { "{\"version\": 2}", PROVIDER(""),
-          "description.version: the topology describes itself wrongly: expected 1, found 2\n"
-          "  this is a defect of the plugin; docs/documents.md says what describe gives" },
-        { TOPOLOGY(""), "{\"version\": 1, \"resource_types\": {}}",
-          "description.resource_types: the provider describes itself wrongly: must have at least 1 key, found 0\n"
-          "  this is a defect of the plugin; docs/documents.md says what describe gives" },
         { TOPOLOGY("\"properties\": {\"a\": {\"typ\": \"string\"}}"), PROVIDER(""),
           "#/properties/a: the schema of this configuration is wrong: unknown keyword `typ`\n  did you mean `type`?" },
         { TOPOLOGY("\"$defs\": {\"cidr\": {\"type\": \"string\"}}"), PROVIDER(""),
@@ -292,7 +283,7 @@ int main(void)
     tcase_add_test(tests, wrong_configurations);
     tcase_add_test(tests, examples_are_the_configurations_of_the_guide);
     tcase_add_test(tests, plugins_add_keys_and_narrow_those_of_the_core);
-    tcase_add_test(tests, a_wrong_description_is_a_defect_of_the_plugin);
+    tcase_add_test(tests, a_wrong_schema_is_a_defect_of_the_plugin);
     tcase_add_test(tests, the_schema_of_a_file_stands_alone);
     tcase_add_test(tests, schemas_of_the_library_compile);
     tcase_add_test(tests, every_key_has_a_title);
