@@ -82,6 +82,8 @@ int post_send(struct post *post, CURLM *transfers, const struct target *target, 
     curl_easy_setopt(transfer, CURLOPT_WRITEDATA, &post->answer);
     curl_easy_setopt(transfer, CURLOPT_ERRORBUFFER, post->error);
     curl_easy_setopt(transfer, CURLOPT_CONNECTTIMEOUT, CONNECT_TIMEOUT_S);
+    /* On a kept connection to a server that has stopped or moved, a message that never arrived would be in doubt. */
+    curl_easy_setopt(transfer, CURLOPT_FORBID_REUSE, 1L);
     curl_easy_setopt(transfer, CURLOPT_TCP_KEEPALIVE, 1L);
     curl_easy_setopt(transfer, CURLOPT_TIMEOUT, TIMEOUT_S);
     return curl_multi_add_handle(transfers, transfer) ? problem_no_memory(problem) : 0;

@@ -78,7 +78,7 @@ bridge_recalls maize
 echo "a token is revoked while the deployment is stopped, too; the bridge finds the new one"
 ann=$MEMORIES_SERVER_TOKEN_FIELD_APP
 expect 0 memories stop one
-bridge_recalls 'memories start'
+bridge_recalls 'memories start one'
 contains "$(echo '{"jsonrpc": "2.0", "id": 1, "method": "tools/list"}' | "$builddir/server/memories-mcp" --deployment one)" inputSchema
 expect 1 "$builddir/server/memories-mcp" --deployment none </dev/null
 with_gateway 0 '{tokens: []}'
