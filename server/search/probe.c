@@ -20,8 +20,10 @@
 
 #define PROBED_NOTES_MIN 1024  /* of a layer: fewer are scanned sooner than its centres are compared */
 #define MARGIN_DEVIATIONS 2.5f /* of notes that only just reach the floor, their signs lose one in 160 */
-#define CODES_SLACK 0.002f /* signs estimate what the codes would give, which may be too low itself */
-#define OVERSHOOT 1.5 /* times the clusters that were read when the floor last rose */
+#define CODES_SLACK 0.002f     /* signs estimate what the codes would give, which may be too low itself */
+#define OVERSHOOT 1.5          /* times the clusters that were read when the floor last rose */
+#define THINNING_SHIFT 0.015f  /* of the aim, in spreads, for each factor e by which a filter reduces the notes */
+#define EXCLUDING_SHIFT (-0.04f)
 #define CENTRES_AT_ONCE 16
 #define CLUSTERS_AT_ONCE 8
 #define NOTES_AT_ONCE 16
@@ -93,6 +95,9 @@ struct probe {
     struct item untested[UNTESTED_MAX + LOOKUP_LANES]; /* notes whose facets are on their way from memory */
     size_t untested_count;
     size_t read, read_at_rise; /* clusters: by now, and when the floor last rose */
+    size_t tested, passed;     /* notes near the query, by the filter */
+    float share, spread;       /* means of all layers: how many of the notes pass, and the nearest cluster's spread */
+    int aim;                   /* the grade that a cluster has to reach */
 };
 
 static void test_notes(struct probe *probe)
@@ -100,8 +105,10 @@ static void test_notes(struct probe *probe)
     const struct collector *collector = probe->collector;
     array_each(probe->untested, probe->untested_count, note) {
         struct spot spot = { note->probed->layer->of_view->part, note->number };
-        if ((!spot.part->deferred || facet_test_passes(spot.part->deferred, spot.slot)) &&
-            (!collector->wants || collector->wants(collector, spot, note->cosine)))
+        if (spot.part->deferred && !facet_test_passes(spot.part->deferred, spot.slot))
+            continue;
+        probe->passed++;
+        if (!collector->wants || collector->wants(collector, spot, note->cosine))
             push(&probe->notes, note->cosine, *note);
     }
     probe->untested_count = 0;
@@ -148,6 +155,7 @@ static void read_cluster(struct probe *probe, struct item item, struct cluster c
             uint32_t slot = MIN(cluster.slots[first + lane], layer->set.slot_count - 1);
             probe->untested[probe->untested_count] = (struct item){ item.probed, slot, cosines[lane] + CODES_SLACK };
             probe->untested_count += !passing || bits_has(passing, slot);
+            probe->tested++;
             if (deferred)
                 facet_test_prefetch(deferred, slot);
         }
@@ -156,8 +164,8 @@ static void read_cluster(struct probe *probe, struct item item, struct cluster c
     }
 }
 
-/* Whether the filter leaves so few of the cluster's notes that their codes are read sooner than all signs. These notes are
- * taken then. */
+/* Whether the filter leaves so few of the cluster's notes that their codes are read sooner than all signs. These notes
+ * are taken then. */
 static bool take_if_sparse(struct probe *probe, struct item item, struct cluster cluster)
 {
     const struct vector_layer *layer = item.probed->layer;
@@ -169,14 +177,25 @@ static bool take_if_sparse(struct probe *probe, struct item item, struct cluster
         if ((count += bits_has(layer->of_view->passing, slots[count])) > SPARSE_NOTES_MAX)
             return false;
     }
+    probe->tested += cluster.count;
+    probe->passed += count;
     array_each(slots, count, slot)
         push(&probe->notes, 1, (struct item){ item.probed, *slot, 1 });
     return true;
 }
 
+/* A filter that thins out all clusters alike shortens their reach. One that excludes the query's surroundings leaves
+ * stray notes as the best, which lie beyond their clusters' reach more often. */
+static int choose_aim(const struct probe *probe)
+{
+    float expected = probe->share * (float)probe->tested, passed = (float)probe->passed;
+    float shift = passed < expected / 2 ? EXCLUDING_SHIFT : passed < 2 * expected ? THINNING_SHIFT : 0;
+    return grade_of(probe->collector->aim - shift * logf(probe->share) * probe->spread);
+}
+
 static bool is_promising(const struct probe *probe, int grade)
 {
-    return grade && (grade >= grade_of(probe->collector->aim) || probe->read < CLUSTERS_READ_MIN ||
+    return grade && (grade >= probe->aim || probe->read < CLUSTERS_READ_MIN ||
                      (double)probe->read < OVERSHOOT * (double)probe->read_at_rise);
 }
 
@@ -205,7 +224,9 @@ static void read_clusters(struct probe *probe)
     double floor;
     do
         floor = probe->collector->floor;
-    while (offer_notes(probe, floor) && (probe->collector->floor > floor || isinf(floor) || probe->notes.top == GRADES));
+    while (offer_notes(probe, floor) &&
+           (probe->collector->floor > floor || isinf(floor) || probe->notes.top == GRADES));
+    probe->aim = choose_aim(probe);
 }
 
 /* ---- Centres ---- */
@@ -238,9 +259,13 @@ static void compare_centres(struct probe *probe)
 }
 
 /* The cluster to which the query would belong is read whatever its reach. */
-static void begin_layer(struct probe *probe, struct probed_layer *probed)
+static void begin_layer(struct probe *probe, struct probed_layer *probed, float weight)
 {
+    const struct view_layer *layer = probed->layer->of_view;
+    float share = fminf(1, (float)layer->count / (float)probed->layer->set.count);
+    probe->share += weight * share * (layer->part->deferred ? layer->part->deferred->share : 1);
     struct near_centre nearest = centres_nearest(&probed->clusters.centres, &probe->query, probed->reaches);
+    probe->spread += weight * probed->clusters.headers[nearest.number].spread;
     push(&probe->clusters, INFINITY, (struct item){ probed, nearest.number, nearest.cosine });
     for (uint32_t first = 0; first < probed->clusters.centres.count; first += LOOKUP_LANES) {
         clusters_reach(probed->clusters.headers + first, probed->reaches + first);
@@ -257,7 +282,7 @@ static bool probe_layers(struct comparison *comparison, struct probed_layer *lay
     sign_query_init(&probe.query, (struct coded_vector){ comparison->codes, &comparison->coding },
                     comparison->dimensions);
     array_each(layers, count, probed)
-        begin_layer(&probe, probed);
+        begin_layer(&probe, probed, 1 / (float)count);
     while (is_promising(&probe, MAX(probe.centres.top, probe.clusters.top)))
         (probe.centres.top > probe.clusters.top ? compare_centres : read_clusters)(&probe);
     while (offer_notes(&probe, collector->floor))

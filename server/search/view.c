@@ -16,8 +16,6 @@
 #include "server/store/select.h"
 
 #define NOTES_PER_ROW 512 /* one row of the store's indexes is read for so many notes */
-#define SAMPLES_MAX 128   /* of a segment, to estimate how many of its notes pass */
-#define NOTES_PER_SAMPLE 32
 
 /* ---- Filtering ---- */
 
@@ -28,16 +26,6 @@ struct sieve {
     bool may_defer;
 };
 
-/* About which share of the segment's notes passes the filter's box and period. 0 without these, and for a small one. */
-static double sampled_share(const struct segment *segment, const struct filter *filter)
-{
-    const struct facet_test test = facet_test_of(segment, filter);
-    uint32_t count = segment->summary.count, samples = MIN(count / NOTES_PER_SAMPLE, SAMPLES_MAX), passing = 0;
-    for (uint32_t i = 0; i < samples && (filter->box || filter->period); i++)
-        passing += facet_test_passes(&test, scattered(i, count));
-    return passing ? (double)passing / samples : 0;
-}
-
 /* Whether so few notes pass one of the conditions that the store has named them. It would have to read notes for their
  * zones, which the facets have at hand. */
 static bool select_few(const struct snapshot *snapshot, struct reader *reader, const struct filter *filter,
@@ -46,7 +34,8 @@ static bool select_few(const struct snapshot *snapshot, struct reader *reader, c
     size_t budget = reader ? snapshot_notes(snapshot) / NOTES_PER_ROW : 0;
     double likely = 0;
     for (const struct part *part = snapshot->parts; budget && part < snapshot->parts + snapshot->count; part++)
-        if ((likely += sampled_share(part_segment(part), filter) * part_notes(part)) > 3.0 * (double)budget)
+        if ((likely += facet_test_of(part_segment(part), filter).share * (double)part_notes(part)) >
+            3.0 * (double)budget)
             return false;
     if (budget && filter->period) {
         int offset_minutes = 0;
@@ -182,16 +171,15 @@ static int sift_or_defer(const struct sieve *sieve, struct view_part *part, stru
 {
     const struct segment *segment = part->segment;
     bool may_defer = sieve->may_defer && !sieve->few && segment->sections[SECTION_CLUSTERS].length;
-    double share = may_defer ? sampled_share(segment, sieve->filter) : 0;
-    if (share < PROBED_SHARE_MIN)
+    const struct facet_test test = may_defer ? facet_test_of(segment, sieve->filter) : (struct facet_test){ 0 };
+    if (test.share < PROBED_SHARE_MIN)
         return sift(sieve, part, arena, problem);
     struct filter others = *sieve->filter;
     const struct filter facets = { .box = STEAL(others.box), .period = STEAL(others.period) };
     if (filter_conditions(&others) && sift(&(struct sieve){ sieve->reader, .filter = &others }, part, arena, problem))
         return problem->status;
-    if (share * part->count < PROBED_SHARE_MIN * segment->summary.count)
+    if (test.share * (double)part->count < PROBED_SHARE_MIN * segment->summary.count)
         return sift(&(struct sieve){ sieve->reader, .filter = &facets }, part, arena, problem);
-    const struct facet_test test = facet_test_of(segment, sieve->filter);
     part->deferred = (const void *)arena_copy(arena, &test, sizeof test);
     return part->deferred ? 0 : problem_no_memory(problem);
 }

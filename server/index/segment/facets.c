@@ -11,6 +11,8 @@
 #include "server/index/segment/bits.h"
 
 #define EXTENT_SLOTS 256u /* a multiple of 64 */
+#define SAMPLES_MAX 128
+#define NOTES_PER_SAMPLE 32
 
 struct extent {
     struct interval begins, ends, created, updated;
@@ -194,6 +196,9 @@ struct facet_test facet_test_of(const struct segment *segment, const struct filt
     struct box boxes[2];
     for (size_t i = 0, count = filter->box ? box_split(filter->box, boxes) : 0; i < count; i++)
         test.parts[i] = bounds_around(&boxes[i]);
+    uint32_t count = segment->summary.count, samples = MIN(count / NOTES_PER_SAMPLE, SAMPLES_MAX);
+    for (uint32_t i = 0; i < samples && (filter->box || filter->period); i++)
+        test.share += facet_test_passes(&test, scattered(i, count)) / (float)samples;
     return test;
 }
 

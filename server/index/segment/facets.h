@@ -59,6 +59,7 @@ struct facet_test {
     const struct filter *filter;
     struct period_bounds times;
     struct bounds parts[2]; /* of the box; the second is empty unless the box crosses 180° */
+    float share; /* of the segment's notes that pass, by a sample; 0 without these conditions, and in a small one */
 };
 
 struct facet_test facet_test_of(const struct segment *segment, const struct filter *filter);

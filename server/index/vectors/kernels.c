@@ -107,12 +107,14 @@ WITH_AVX2 static void look_up_avx2(const struct nibble_table *tables, size_t cou
     for (size_t i = 0; i < count; i += 2, bytes += 2 * LOOKUP_LANES) {
         __builtin_prefetch(later + i * LOOKUP_LANES);
         __m256i front = look_up_halves(&tables[i], bytes), back = look_up_halves(&tables[i + 1], bytes + LOOKUP_LANES);
-        pairs = _mm256_add_epi16(pairs, _mm256_add_epi16(front, back));
-        odd = _mm256_add_epi16(odd, _mm256_add_epi16(_mm256_srli_epi16(front, 8), _mm256_srli_epi16(back, 8)));
+        __m256i both = _mm256_add_epi8(front, back);
+        pairs = _mm256_add_epi16(pairs, both);
+        odd = _mm256_add_epi16(odd, _mm256_srli_epi16(both, 8));
     }
     __m256i even = _mm256_sub_epi16(pairs, _mm256_slli_epi16(odd, 8));
-    _mm256_storeu2_m128i((void *)(sums + 16), (void *)sums, _mm256_unpacklo_epi16(even, odd));
-    _mm256_storeu2_m128i((void *)(sums + 24), (void *)(sums + 8), _mm256_unpackhi_epi16(even, odd));
+    __m256i low = _mm256_unpacklo_epi16(even, odd), high = _mm256_unpackhi_epi16(even, odd);
+    _mm256_storeu_si256((void *)sums, _mm256_permute2x128_si256(low, high, 0x20));
+    _mm256_storeu_si256((void *)(sums + 16), _mm256_permute2x128_si256(low, high, 0x31));
 }
 #endif
 

@@ -11,7 +11,7 @@
 #define LOOKUP_LANES 32
 #define PREFETCH_BYTES 4096 /* `multiply` asks for the rows so far ahead */
 
-/* What each half of a byte stands for: at most 127. */
+/* What each half of a byte stands for: at most 63, so that four add up within a byte. */
 struct nibble_table {
     uint8_t low[16], high[16];
 };

@@ -9,7 +9,7 @@
 #define RUN 32
 #define STEP 8 /* floats in a register */
 #define ROTATION_ROUNDS 2
-#define QUERY_STEPS_MAX 31 /* four of them fit into an entry of a table */
+#define QUERY_STEPS_MAX 15 /* four of them fit into an entry of a table, and those of all numbers into 16 bits */
 
 /* SSE2 can't shift each number by another count. */
 #define FOUR_BITS(first) 1u << (first), 2u << (first), 4u << (first), 8u << (first)
@@ -133,7 +133,7 @@ ALSO_WITH_AVX2 void sign_query_init(struct sign_query *query, struct coded_vecto
     query->kernel = kernel_best();
     query->vector = vector;
     query->table_count = count / 8;
-    query->step = largest / fminf(QUERY_STEPS_MAX, (float)(UINT16_MAX / count));
+    query->step = largest / QUERY_STEPS_MAX;
     query->rounding_variance = (float)count * query->step * query->step / 12;
     int sizes = 0;
     for (size_t i = 0; i < query->table_count; i++) {

@@ -45,7 +45,7 @@ static bool multiplies(const struct kernel *kernel, size_t count, size_t row_byt
 
 static bool looks_up(const struct kernel *kernel, size_t count, enum filling filling)
 {
-    struct nibble_table *tables = new_bytes(count * sizeof *tables, 0, INT8_MAX, filling);
+    struct nibble_table *tables = new_bytes(count * sizeof *tables, 0, 63, filling);
     uint8_t *bytes = new_bytes(count * LOOKUP_LANES, 0, UINT8_MAX, RANDOM);
     uint16_t sums[LOOKUP_LANES];
     kernel->look_up(tables, count, bytes, bytes, sums);
