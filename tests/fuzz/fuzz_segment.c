@@ -125,7 +125,9 @@ static void search(struct snapshot *snapshot, const struct filter *filter)
     context_measure(&view);
     struct best best = { .limit = 5 };
     struct text_ranking *text = NULL;
-    rank_by_text(&view, factory.splitter, "hail w1 x7 maize on 1 January 1970", &best, &text, &problem);
+    const struct query words = { .text = "hail w1 x7 maize on 1 January 1970", .is_fuzzy = true };
+    struct phrases no_phrases = { 0 };
+    rank_by_text(&view, factory.splitter, &words, &no_phrases, &best, &text, &problem);
     text_ranking_free(text);
     for (size_t i = 0; i < best.count; i++)
         require(best.notes[i].position < view.count);

@@ -12,7 +12,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 static bool has_term(const struct term *term, void *context)
 {
     const struct segment *segment = context;
-    struct posting_list list = postings_find(&segment->sections[SECTION_WORDS], term->stems[0]);
+    struct letters room;
+    struct key key = term->is_derived ? derived_key(term->stems[0], &room) : term->stems[0];
+    struct posting_list list = postings_find(&segment->sections[SECTION_WORDS], key);
     return list.count && posting_slot(list.items[list.count - 1]) == 0;
 }
 

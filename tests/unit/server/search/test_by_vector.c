@@ -206,7 +206,7 @@ static void judge(const struct query *query, struct best *best)
             score +=
                 gain_of(position, cosine, baseline) + (by_text > 0 ? context_of(&comparison, position, baseline) : 0);
         if (by_text > 0 || has_vector[number])
-            best_offer(best, (struct scored){ score, position, by_text > 0, has_vector[number] });
+            best_offer(best, (struct scored){ score, position, by_text > 0, .by_vector = has_vector[number] });
     }
     text_ranking_free(text);
     scored_sort(best->notes, best->count);
