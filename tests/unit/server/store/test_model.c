@@ -179,7 +179,7 @@ static void expect_same(const struct buffer *found, const struct buffer *expecte
     ck_assert_msg(a[same] == b[same], "found \"%.200s\", not \"%.200s\"", a + same, b + same);
 }
 
-struct pages {
+struct paging {
     struct buffer lines;
     char last[8];
     size_t count;
@@ -187,7 +187,7 @@ struct pages {
 
 static int take_note(const struct note *note, void *context, struct problem *unused)
 {
-    struct pages *pages = context;
+    struct paging *pages = context;
     snprintf(pages->last, sizeof pages->last, "%s", note->id);
     pages->count++;
     return describe_note(note, &pages->lines, unused);
@@ -196,7 +196,7 @@ static int take_note(const struct note *note, void *context, struct problem *unu
 /* Reads a few pages, which may not be all. */
 static void expect_pages(struct store *store, const struct filter *filter, struct buffer *expected, size_t limit)
 {
-    struct pages pages = { 0 };
+    struct paging pages = { 0 };
     struct listing listing = { *filter, .limit = limit, .with_vectors = true };
     int left = PAGES_READ;
     do {
