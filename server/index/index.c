@@ -232,15 +232,29 @@ void visit_end(struct visit *visit)
     snapshot_unref(&visit->snapshot);
 }
 
+/* With the lock. */
+static bool is_behind(const struct index *index, const struct space *space)
+{
+    return space->is_building || !space->journal.is_kept || space->journal.count >= index->factory.settings.batch_notes;
+}
+
+/* Mostly none is, which spares a search the transaction that looks up its space. */
+static bool is_any_behind(struct index *index)
+{
+    LOCK_SCOPE(&index->lock);
+    const struct space *space = index->first_tended;
+    while (space && !is_behind(index, space))
+        space = space->next_tended;
+    return space;
+}
+
 bool index_is_behind(struct index *index, const char *name)
 {
     AUTO_READER struct reader *reader = NULL;
-    if (reader_borrow(index->factory.store, &reader, &(struct problem){ 0 }))
+    if (!is_any_behind(index) || reader_borrow(index->factory.store, &reader, &(struct problem){ 0 }))
         return false;
     size_t number = (size_t)rows_find_space(&reader->database, name);
     LOCK_SCOPE(&index->lock);
     const struct space *space = number < index->count ? index->spaces[number] : NULL;
-    return space && space->is_tended &&
-           (space->is_building || !space->journal.is_kept ||
-            space->journal.count >= index->factory.settings.batch_notes);
+    return space && space->is_tended && is_behind(index, space);
 }
