@@ -28,7 +28,6 @@ PARTS = ["vector", "filters", "exact", "text", "hybrid", "start", "copies"]
 QUERIES_MAX = 500
 SCANNING_SHARE, FTS5_SHARE = 10, 25  # slow searches get one in so many of the queries
 RESTARTS = 9
-COPIED_NOTES_MAX = 240000  # about one full segment, each of which is calibrated by itself
 FILTERS: dict[str, dict[str, Any]] = {
     "in a period of 50 %": {"period": 0.5},
     "in a period of 10 %": {"period": 0.1},
@@ -182,7 +181,7 @@ class Benchmark:
         if parts & {"vector", "hybrid"}:
             self.add(VECTOR, self.server, self.queries(vector=True, is_exact=False), self.truth())
         if "vector" in parts and not self.options.alone:
-            self.add_graph(HNSWLIB, Hnswlib(self.workload, self.vector_cache / "hnswlib-native"))
+            self.add_graph(HNSWLIB, Hnswlib(self.workload, self.vector_cache))
             faiss = Faiss(self.workload, self.vector_cache)
             self.add(FAISS, faiss, self.queries(vector=True), self.truth())
             self.remarks[FAISS] = ", " + faiss.tune(self.trials[FAISS].calls, self.truth())
@@ -266,9 +265,8 @@ class Benchmark:
                 self.goals.append((what, min(recalls[name] for name in names), "", f"≥ {goal}"))
 
     def measure_copies(self) -> None:
-        count = min(self.options.notes, COPIED_NOTES_MAX)
-        generated = [self.workload.vectors(batch) for batch in Workload(count, None).batches()]
-        sets = {"generated": (numpy.concatenate(generated), numpy.array([*map(vector_of, self.queries(vector=True))]))}
+        generated = numpy.concatenate([self.workload.vectors(batch) for batch in self.workload.batches()])
+        sets = {"generated": (generated, numpy.array([*map(vector_of, self.queries(vector=True))]))}
         for directory, dimensions in self.options.real:
             notes, queries = (read_halves(Path(directory), kind, int(dimensions)) for kind in ("notes", "questions"))
             sets[Path(directory).name] = notes, queries
@@ -276,7 +274,7 @@ class Benchmark:
         worst = 1.0
         for name, (notes, queries) in sets.items():
             cells = []
-            for vectors in variants(notes, count):
+            for vectors in variants(notes, self.options.notes):
                 server = self.started(self.options.program, self.scratch / "copies")
                 worst = min(worst, share := measure_recall(server, vectors, queries))
                 cells.append(f"{share:.4f} ({len(vectors):,})")

@@ -14,7 +14,7 @@ from libraries import cached, vector_of
 from trials import RECALL_GOAL, Answers, recall, tune_ef
 from workload import DIMENSIONS, Query, Workload, note_id, numpy, require, skip
 
-HNSW_M, HNSW_EF_CONSTRUCTION = 16, 100
+HNSW_M, HNSW_EF_CONSTRUCTION = 32, 100
 
 # Fast scans of 4-bit codes, whose best hits are ranked again by their floats.
 FAISS_INDEXES = ["IVF{lists},PQ192x4fs", "PCAR128,IVF{lists},PQ64x4fs", "PCAR128,IVF{lists},PQ128x4fs"]
@@ -23,7 +23,7 @@ FAISS_TRAINED_PER_LIST = 40
 
 
 class Hnswlib:
-    def __init__(self, workload: Workload, path: Path) -> None:
+    def __init__(self, workload: Workload, directory: Path) -> None:
         self.workload, self.ef = workload, LIMIT
         with tempfile.NamedTemporaryFile(suffix=".so") as file:
             subprocess.run(["c++", "-O3", "-march=native", "-shared", "-fPIC", "-o", file.name,
@@ -35,7 +35,7 @@ class Hnswlib:
         library.hnsw_add.argtypes = [c_void_p, c_void_p, c_size_t]
         library.hnsw_save_and_free.argtypes = [c_void_p, c_char_p]
         library.hnsw_search.argtypes = [c_void_p, c_void_p, c_size_t, c_size_t, c_void_p]
-        self.graph = library.hnsw_load(DIMENSIONS, bytes(cached(path, self.build)))
+        self.graph = library.hnsw_load(DIMENSIONS, bytes(cached(directory / f"hnswlib-{HNSW_M}", self.build)))
 
     def build(self, path: Path) -> None:
         """In one thread: more would give another graph each time."""

@@ -3,7 +3,7 @@
  *
  * It is a best-first search over all layers. A centre's signs, then its codes, tell how high its cluster may reach; a
  * note's signs tell whether its codes are worth reading. Each step takes several items, so that they come from memory
- * side by side.
+ * side by side. The floor and the aim (comparison.h) are about the cosine of the last of the best notes so far.
  *
  * Clusters are read until their reach is below the collector's aim. A filter, a large limit, or a query that has no
  * near notes keep the aim low, and more is read: in the worst case all signs. Reaches are calibrated with notes, which
@@ -22,14 +22,16 @@
 #define MARGIN_DEVIATIONS 2.5f /* of notes that only just reach the floor, their signs lose one in 160 */
 #define CODES_SLACK 0.002f     /* signs estimate what the codes would give, which may be too low itself */
 #define OVERSHOOT 1.5          /* times the clusters that were read when the floor last rose */
-#define THINNING_SHIFT 0.015f  /* of the aim, in spreads, for each factor e by which a filter reduces the notes */
-#define EXCLUDING_SHIFT (-0.04f)
 #define CENTRES_AT_ONCE 16
 #define CLUSTERS_AT_ONCE 8
 #define NOTES_AT_ONCE 16
 #define SPARSE_NOTES_MAX 3
 #define UNTESTED_MAX 64
 #define GRADES 1024 /* between the cosines -1 and 1 */
+
+/* How far choose_aim moves the aim, in spreads, for each factor e by which a filter reduces the notes. */
+#define THINNING_SHIFT 0.015f
+#define EXCLUDING_SHIFT (-0.04f)
 
 struct probed_layer {
     const struct vector_layer *layer;
@@ -46,11 +48,13 @@ struct item {
 
 /* ---- A priority queue with a list for each grade. All zero is an empty one. ---- */
 
+struct link {
+    struct item item;
+    uint32_t next; /* an index from 1; or 0 */
+};
+
 struct queue {
-    struct link {
-        struct item item;
-        uint32_t next;
-    } * links; /* counted from 1 */
+    struct link *links;
     size_t count, capacity;
     uint32_t firsts[GRADES + 1];
     int top; /* the highest grade of an item; 0 if there is none */
@@ -114,24 +118,24 @@ static void test_notes(struct probe *probe)
     probe->untested_count = 0;
 }
 
-/* Offers the best few of the waiting notes whose signs give them at least this cosine. Returns whether there were any.
- */
-static bool offer_notes(struct probe *probe, double least)
+/* Offers the best few of the queued notes that may reach the floor. Returns whether it has risen. */
+static bool offer_notes(struct probe *probe)
 {
     struct coded_vector vectors[NOTES_AT_ONCE];
     struct spot spots[NOTES_AT_ONCE];
     size_t count = 0;
-    for (int grade = grade_of(least); count < NOTES_AT_ONCE && probe->notes.top >= grade; count++) {
+    double floor = probe->collector->floor;
+    for (int grade = grade_of(floor); count < NOTES_AT_ONCE && probe->notes.top >= grade; count++) {
         struct item note = pop(&probe->notes);
         const struct vector_layer *layer = note.probed->layer;
         vectors[count] = vector_at(&layer->set, vector_row(&layer->set, note.number));
         spots[count] = (struct spot){ layer->of_view->part, note.number };
     }
-    double floor = probe->collector->floor;
     comparison_offer(probe->comparison, vectors, spots, count, probe->collector);
-    if (probe->collector->floor > floor)
+    bool has_risen = probe->collector->floor > floor;
+    if (has_risen)
         probe->read_at_rise = probe->read;
-    return count;
+    return has_risen;
 }
 
 /* ---- Clusters ---- */
@@ -220,12 +224,10 @@ static void read_clusters(struct probe *probe)
     for (size_t i = 0; i < dense; i++)
         read_cluster(probe, items[i], clusters[i], clusters[i + 1].blocks ?: clusters[i].blocks);
     test_notes(probe);
-    /* Notes are offered as long as they raise the floor. The rest may be below it by the end. */
-    double floor;
-    do
-        floor = probe->collector->floor;
-    while (offer_notes(probe, floor) &&
-           (probe->collector->floor > floor || isinf(floor) || probe->notes.top == GRADES));
+    /* Once the floor stands still, notes with an estimate wait: most will be below it by the end. */
+    while (probe->notes.top &&
+           (offer_notes(probe) || probe->collector->floor == -INFINITY || probe->notes.top == GRADES))
+        continue;
     probe->aim = choose_aim(probe);
 }
 
@@ -285,8 +287,8 @@ static bool probe_layers(struct comparison *comparison, struct probed_layer *lay
         begin_layer(&probe, probed, 1 / (float)count);
     while (is_promising(&probe, MAX(probe.centres.top, probe.clusters.top)))
         (probe.centres.top > probe.clusters.top ? compare_centres : read_clusters)(&probe);
-    while (offer_notes(&probe, collector->floor))
-        continue;
+    while (probe.notes.top >= grade_of(collector->floor))
+        offer_notes(&probe);
     free(probe.centres.links);
     free(probe.clusters.links);
     free(probe.notes.links);

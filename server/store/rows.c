@@ -300,7 +300,7 @@ static void remove_note(struct database *database, struct state *state, int64_t 
                      space, note.tags[i].name, note.tags[i].value, number);
     if (note.place)
         remove_place(database, space, number);
-    if (note.time)
+    if (note.time) /* from a stripe, the trigger of schema_allow_stripes deletes it */
         database_run(database, "DELETE FROM period WHERE space = ? AND level = ? AND begins = ? AND number = ?", "iiii",
                      space, (int64_t)period_level(&note.period), note.period.begins_us, number);
     embeddings_remove(database, number);

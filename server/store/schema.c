@@ -97,7 +97,7 @@ void schema_upgrade(struct database *database)
                                          STORE_APPLICATION_ID, STORE_FORMAT));
 }
 
-/* Earlier releases find an instant in any stripe, but would delete it only from the first. */
+/* Any release finds an instant in its stripe. With a trigger, earlier ones delete it from there too. */
 void schema_allow_stripes(struct database *database)
 {
     database_run(

@@ -22,10 +22,10 @@ bool select_within(struct database *database, const struct filter *filter, size_
  * The keys are part of the store's format. */
 
 #define GRID_RANGES_MAX 48
-#define PLACE_STRIPE(number) ((number) / 131072 % 8) /* of up to 19 m */
-#define INSTANT_STRIPE(number)                                                            \
-    ((number) / 65536 % 16) /* of up to 33 ms; a trigger in schema.c has the same formula \
-                             */
+
+/* The levels for a note's number. They widen a query by at most 19 m and 33 ms. schema.c has the second in SQL. */
+#define PLACE_STRIPE(number) ((number) / 131072 % 8)
+#define INSTANT_STRIPE(number) ((number) / 65536 % 16)
 
 struct cell_range {
     int64_t first, last;

@@ -21,8 +21,8 @@ static inline bool has_avx2(void)
 #endif
 
 /* For plain C that the compiler vectorizes: it is compiled twice, and the loader chooses. Both give the same numbers.
- */
-#if defined __x86_64__ && !defined __clang__
+ * The choice is made too early for ThreadSanitizer, and for the stack protector of a static program. */
+#if defined __x86_64__ && !defined __clang__ && !defined __SANITIZE_THREAD__ && !defined __SSP_ALL__
 #define ALSO_WITH_AVX2 __attribute__((target_clones("avx2", "default"), flatten))
 #else
 #define ALSO_WITH_AVX2

@@ -14,7 +14,7 @@ static int round_to_code(double value)
     return (int)(value + (CODE_MAX + 0.5)) - CODE_MAX;
 }
 
-ALSO_WITH_AVX2 float largest_size(const float *numbers, size_t count)
+ALSO_WITH_AVX2 float largest_magnitude(const float *numbers, size_t count)
 {
     float largest[RUN] = { 0 };
     for (size_t at = 0; at < count; at += RUN)
@@ -31,7 +31,8 @@ ALSO_WITH_AVX2 struct coding codes_make(const float *vector, size_t dimensions, 
     float padded[NOTE_DIMENSIONS_MAX];
     memset(mempcpy(padded, vector, dimensions * sizeof *vector), 0, (count - dimensions) * sizeof *vector);
 
-    double stretch = (double)CODE_MAX / largest_size(padded, count), squares[RUN] = { 0 }, lost_squares[RUN] = { 0 };
+    double stretch = (double)CODE_MAX / largest_magnitude(padded, count), squares[RUN] = { 0 },
+           lost_squares[RUN] = { 0 };
     for (size_t at = 0; at < count; at += RUN) {
         for (size_t i = 0; i < RUN; i++) {
             double stretched = padded[at + i] * stretch;

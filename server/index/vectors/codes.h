@@ -37,7 +37,7 @@ static inline int32_t bits_of_float(float number)
 }
 
 /* Of a multiple of CODE_STEP_BYTES numbers. */
-float largest_size(const float *numbers, size_t count);
+float largest_magnitude(const float *numbers, size_t count);
 
 /* Writes codes_bytes(dimensions) codes. The numbers are finite, and not all zero. */
 struct coding codes_make(const float *vector, size_t dimensions, int8_t *codes);

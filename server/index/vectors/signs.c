@@ -128,7 +128,7 @@ ALSO_WITH_AVX2 void sign_query_init(struct sign_query *query, struct coded_vecto
     size_t count = codes_bytes(dimensions);
     float rotated[NOTE_DIMENSIONS_MAX];
     rotate(vector, dimensions, rotated);
-    float largest = fmaxf(largest_size(rotated, count), FLT_EPSILON);
+    float largest = fmaxf(largest_magnitude(rotated, count), FLT_EPSILON);
 
     query->kernel = kernel_best();
     query->vector = vector;
