@@ -68,7 +68,6 @@ int32_t objects_forget(struct objects *objects)
         code = mark(objects, done + i, count - i < MARKED_AT_ONCE ? count - i : MARKED_AT_ONCE);
     for (size_t i = 0; requests && i < objects->count; i++)
         json_object_put(requests[i].parameters);
-    if (replies)
-        aws_replies_clear(replies, objects->count);
+    aws_replies_clear(replies, objects->count);
     return code;
 }

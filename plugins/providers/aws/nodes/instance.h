@@ -89,8 +89,8 @@ int32_t instances_act(struct objects *objects, const struct instance_action *act
 
 /* launches.c */
 int32_t instances_create(struct objects *objects);
-/* The number of requests that launch nodes with these lowered inputs; 0: no memory. */
-size_t instances_launch_count(struct memories_call *call, json_object *const *inputs, size_t count);
+/* The number of requests that launch the new nodes of these planned operations. */
+size_t instances_launch_count(struct memories_call *call, json_object *operations);
 
 /* ---- One request that launches instances ----
  *

@@ -62,7 +62,7 @@ int32_t instances_ask_present(struct objects *objects, const char *action, struc
     int32_t code = instances_ask(objects, action, chosen, *count, reply);
     if (code || !may_name_unknown(reply))
         return code;
-    aws_replies_clear(reply, 1);
+    aws_reply_clear(reply);
     *reply = (struct aws_reply){ 0 };
     code = leave_out_gone(objects, chosen, count, take_gone);
     return code || !*count ? code : instances_ask(objects, action, chosen, *count, reply);

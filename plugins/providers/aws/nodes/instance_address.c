@@ -70,9 +70,7 @@ int32_t instance_disassociate(struct objects *objects, const struct object *obje
     const char *association = json_get_string(address, "associationId");
     if (code || !association)
         return code;
-    AUTO_JSON json_object *parameters = json_object_new_object();
-    if (json_set_string(parameters, "AssociationId", association))
-        return plugin_no_memory(objects->call);
+    AUTO_JSON json_object *parameters = json_build(JSON_TEXT("AssociationId", association));
     code = objects_request(objects, &aws_ec2, "DisassociateAddress", parameters, reply);
     if (failure_is(reply->code, FAILURE_NOT_FOUND))
         reply->error.code = MEMORIES_OK;

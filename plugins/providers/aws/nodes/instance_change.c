@@ -56,10 +56,8 @@ bool instance_is_as_wanted(struct objects *objects, const struct object *object,
 static int32_t set_attribute(struct objects *objects, const struct object *object, const char *name, const char *value,
                              struct aws_reply *reply)
 {
-    AUTO_JSON json_object *parameters = json_object_new_object();
-    if (json_set_string(parameters, "InstanceId", id_of(object)) |
-        json_set_string(json_set_new_object(parameters, name), "Value", value))
-        return plugin_no_memory(objects->call);
+    AUTO_JSON json_object *parameters =
+        json_build(JSON_TEXT("InstanceId", id_of(object)), JSON_OBJECT(name, JSON_TEXT("Value", value)));
     return objects_request(objects, &aws_ec2, "ModifyInstanceAttribute", parameters, reply);
 }
 

@@ -188,9 +188,8 @@ void instance_look(const struct snapshot *snapshot, const struct object *object,
             observed->state = states[i].state;
     observed->poll_ms = poll_ms(snapshot->call, instance);
     observed->reason = json_get_string(reason, "message"); /* it begins with the code */
-    if (observed->state != MEMORIES_STATE_ABSENT) {
+    if (observed->state != MEMORIES_STATE_ABSENT)
         observed->outputs = instance_outputs(instance);
-        return;
-    }
-    observed->reason_code = json_get_string_or(reason, "code", "terminated");
+    else
+        observed->reason_code = json_get_string_or(reason, "code", "terminated");
 }

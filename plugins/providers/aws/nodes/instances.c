@@ -181,7 +181,6 @@ static int32_t switch_monitoring(struct objects *objects, bool on)
     return code;
 }
 
-/* An update begins with a refresh, as each of its later steps does. */
 /* Only the first boot waits for the data disk without a limit, and nothing but a boot mounts it. */
 static void warn_of_detached_disk(const struct objects *objects, const struct object *object)
 {
@@ -193,6 +192,7 @@ static void warn_of_detached_disk(const struct objects *objects, const struct ob
                    object->operation->key, objects->cloud->deployment, object_node(object));
 }
 
+/* An update begins with a refresh, as each of its later steps does. */
 static int32_t instance_update(struct objects *objects)
 {
     array_each(objects->items, objects->count, object)
@@ -257,27 +257,14 @@ static int instance_compare(const struct snapshot *snapshot, const struct object
            kind_compare_text(object, "address", json_get_string(seen, "privateIpAddress"), names);
 }
 
-/* All new instances are looked at together. */
-static int count_launches(struct memories_call *call, json_object *operations, json_object *calls)
-{
-    json_object **inputs = plugin_host->allocate(call, (json_count(operations) + 1) * sizeof(json_object *));
-    size_t count = 0;
-    json_each_while(operations, operation, inputs)
-        if (operation_is(operation, "create"))
-            inputs[count++] = json_get_object(operation, "inputs");
-    size_t launches = inputs ? instances_launch_count(call, inputs, count) : 0;
-    if (count && !launches)
-        return MEMORIES_NO_MEMORY;
-    return calls_add(calls, "create", "RunInstances", launches) |
-           calls_add(calls, "wait", "DescribeInstances", count > 0);
-}
-
-/* An update begins with a look at all instances. */
+/* All new instances are looked at together. An update begins with a look at all instances. */
 static int instance_count_calls(struct memories_call *call, json_object *operations, json_object *calls)
 {
     size_t any_updated = operations_count(operations, "update") > 0;
     size_t any_deleted = operations_count(operations, "delete") > 0;
-    return count_launches(call, operations, calls) | instance_count_parts(operations, calls) |
+    size_t launches = instances_launch_count(call, operations);
+    return calls_add(calls, "create", "RunInstances", launches) |
+           calls_add(calls, "wait", "DescribeInstances", launches > 0) | instance_count_parts(operations, calls) |
            instance_count_changes(operations, calls) | calls_add(calls, "wait", "DescribeInstances", any_updated) |
            calls_add(calls, "delete", "TerminateInstances", any_deleted) |
            calls_add(calls, "wait", "DescribeInstances", any_deleted);

@@ -4,13 +4,14 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
+#include "plugins/common/cloud/inspect/calls.h"
 #include "plugins/common/cloud/objects/places.h"
 #include "plugins/providers/aws/api/failure.h"
 #include "plugins/providers/aws/nodes/instance.h"
 #include "sdk/kit/plugin.h"
 
 /* Everything that the request has, but the name; NULL for one that has an address of its own. */
-static char *likeness_of(const struct object *object)
+static char *likeness_of(struct memories_call *call, const struct object *object)
 {
     AUTO_JSON json_object *alike = NULL;
     if (json_get(object->inputs, "address") || json_object_deep_copy(object->inputs, &alike, NULL))
@@ -19,8 +20,7 @@ static char *likeness_of(const struct object *object)
     json_object_object_del(alike, "modified");
     if (json_get(alike, "data_volume") && json_set_bool(alike, "data_volume", true))
         return NULL;
-    const char *text = json_object_to_json_string_ext(alike, JSON_C_TO_STRING_PLAIN);
-    return text ? strdup(text) : NULL;
+    return plugin_json_text(call, alike);
 }
 
 /* The token of a lone launch is its node's; of several it follows from theirs. */
@@ -57,10 +57,9 @@ static void choose_place(struct aws *aws, struct launch *launch)
 static void join_launch(struct launch *launches, size_t *count, struct object *object, char *likeness)
 {
     array_each_while(launches, *count, launch, likeness) {
-        if (launch->count == LAUNCHED_AT_ONCE || !launch->likeness || strcmp(launch->likeness, likeness) != 0)
+        if (launch->count == LAUNCHED_AT_ONCE || !text_equals(launch->likeness, likeness))
             continue;
         launch->members[launch->count++] = object;
-        free(likeness);
         return;
     }
     struct launch *launch = &launches[(*count)++];
@@ -69,18 +68,17 @@ static void join_launch(struct launch *launches, size_t *count, struct object *o
     launch->likeness = likeness;
 }
 
-size_t instances_launch_count(struct memories_call *call, json_object *const *inputs, size_t count)
+size_t instances_launch_count(struct memories_call *call, json_object *operations)
 {
-    struct object *objects = plugin_host->allocate(call, (count + 1) * sizeof *objects);
-    struct launch *launches = plugin_host->allocate(call, (count + 1) * sizeof *launches);
-    size_t launch_count = 0;
-    for (size_t i = 0; objects && launches && i < count; i++) {
-        objects[i].inputs = inputs[i];
-        join_launch(launches, &launch_count, &objects[i], likeness_of(&objects[i]));
+    struct launch *launches = plugin_allocate(call, (json_count(operations) + 1) * sizeof *launches);
+    struct object object = { 0 };
+    size_t count = 0;
+    json_each_while(operations, operation, launches) {
+        object.inputs = json_get_object(operation, "inputs");
+        if (operation_is(operation, "create"))
+            join_launch(launches, &count, &object, likeness_of(call, &object));
     }
-    for (size_t i = 0; i < launch_count; i++)
-        free(launches[i].likeness);
-    return launch_count;
+    return count;
 }
 
 /* Of nodes launched together some may be seen sooner than others. The same request under the same token is safe at any
@@ -210,8 +208,7 @@ static int32_t send_launches(struct objects *objects, struct launch *launches, s
             take_launch(objects, &launches[i], &replies[i]);
         forget_refused(objects, &launches[i]);
     }
-    if (replies)
-        aws_replies_clear(replies, count);
+    aws_replies_clear(replies, count);
     return code;
 }
 
@@ -219,7 +216,7 @@ static int32_t send_launches(struct objects *objects, struct launch *launches, s
  * as before. */
 static char *likeness_now(const struct objects *objects, const struct object *object)
 {
-    char *likeness = likeness_of(object);
+    char *likeness = likeness_of(objects->call, object);
     if (likeness && object_is_in_doubt(objects, object))
         *likeness = '?';
     return likeness;
@@ -237,9 +234,7 @@ int32_t instances_create(struct objects *objects)
             join_launch(launches, &count, object, likeness_now(objects, object));
     if (!code)
         code = send_launches(objects, launches, count);
-    for (size_t i = 0; i < count; i++) {
-        free(launches[i].likeness);
+    for (size_t i = 0; i < count; i++)
         json_object_put(launches[i].parameters);
-    }
     return code;
 }

@@ -66,7 +66,6 @@ const char *object_holders(struct objects *objects, const struct object *object)
             tell_holders(&text, &holders[i], json_get_array(replies[i].document, holders[i].list));
         json_object_put(requests[i].parameters);
     }
-    if (count)
-        aws_replies_clear(replies, count);
+    aws_replies_clear(replies, count);
     return buffer_text(&text);
 }

@@ -152,8 +152,8 @@ static int32_t choose_among_nodes(struct preparation *preparation, json_object *
 static bool opens(json_object *permission, int64_t port)
 {
     const char *protocol = json_get_string(permission, "ipProtocol");
-    bool has_port =
-        reply_number(permission, "fromPort") <= (double)port && (double)port <= reply_number(permission, "toPort");
+    bool has_port = json_get_double(permission, "fromPort") <= (double)port &&
+                    (double)port <= json_get_double(permission, "toPort");
     bool has_ranges =
         json_count(json_get_array(permission, "ipRanges")) || json_count(json_get_array(permission, "prefixListIds"));
     return has_ranges && (text_equals(protocol, "-1") || (text_equals(protocol, "tcp") && has_port));

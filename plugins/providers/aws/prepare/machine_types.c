@@ -11,20 +11,14 @@
 
 /* ---- What a type has ---- */
 
-double reply_number(json_object *object, const char *key)
-{
-    const char *text = json_get_string(object, key);
-    return text ? strtod(text, NULL) : 0;
-}
-
 double machine_processors(json_object *type)
 {
-    return reply_number(json_get_object(type, "vCpuInfo"), "defaultVCpus");
+    return json_get_double(json_get_object(type, "vCpuInfo"), "defaultVCpus");
 }
 
 double machine_memory_mib(json_object *type)
 {
-    return reply_number(json_get_object(type, "memoryInfo"), "sizeInMiB");
+    return json_get_double(json_get_object(type, "memoryInfo"), "sizeInMiB");
 }
 
 const char *machine_name(json_object *type)
@@ -66,8 +60,9 @@ const char *machine_shortcoming(struct memories_call *call, json_object *type, j
     for (; machine.gpu_count < GPU_KINDS_MAX && machine.gpu_count < json_count(machine_gpus(type));
          machine.gpu_count++) {
         json_object *gpu = json_at(machine_gpus(type), machine.gpu_count);
-        gpus[machine.gpu_count] = (struct machine_gpu){ json_get_string(gpu, "name"), reply_number(gpu, "count"),
-                                                        reply_number(json_get_object(gpu, "memoryInfo"), "sizeInMiB") };
+        gpus[machine.gpu_count] =
+            (struct machine_gpu){ json_get_string(gpu, "name"), json_get_double(gpu, "count"),
+                                  json_get_double(json_get_object(gpu, "memoryInfo"), "sizeInMiB") };
     }
     return machine_lacks(call, &machine, hardware);
 }
@@ -138,12 +133,7 @@ const char *machine_quota(const char *type)
                    { " f ", "L-74FC7D96" },
                    { " inf ", "L-1945791B" },
                    { " trn ", "L-2C3B7624" } };
-    char family[16] = " ";
-    size_t length = strcspn(type, "0123456789");
-    if (length == 0 || length + 3 > sizeof family)
-        return NULL;
-    memcpy(family + 1, type, length);
-    memcpy(family + 1 + length, " ", 2);
+    const char *family = SHORT_TEXT(16, " %.*s ", (int)strcspn(type, "0123456789"), type);
     for (size_t i = 0; i < ARRAY_COUNT(quotas); i++)
         if (strstr(quotas[i].families, family))
             return quotas[i].code;

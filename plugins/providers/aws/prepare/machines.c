@@ -56,16 +56,15 @@ static int ask_candidates(struct preparation *preparation, bool from_one)
                                      72, 96, 112, 128, 192, 224, 256, 384, 448, 896 };
     json_object *values = json_object_new_array(), *parameters = json_object_new_object();
     int failed = 0;
-    bool any = false;
     for (size_t s = 0; s < ARRAY_COUNT(sizes); s++) {
         bool wanted = false;
         array_each(preparation->demands, preparation->count, demand) {
             struct processor_range range = hardware_processors(demand->hardware, GB_PER_PROCESSOR_MAX);
             wanted |= !demand->type && (from_one || sizes[s] >= range.least) && sizes[s] <= range.most;
         }
-        any |= wanted;
         failed |= wanted ? json_add_string(values, plugin_format(preparation->call, "%lld", (long long)sizes[s])) : 0;
     }
+    bool any = json_count(values);
     failed |= questions_filter(parameters, "vcpu-info.default-vcpus", values);
     failed |= aws_add_filter(parameters, "current-generation", "true");
     failed |= aws_add_filter(parameters, "bare-metal", "false");
@@ -106,13 +105,8 @@ int32_t machines_fail_question(struct preparation *preparation, enum aws_questio
 
 json_object *machine_type(struct preparation *preparation, const char *name)
 {
-    static const enum aws_question lists[] = { ASK_TYPES, ASK_CANDIDATES };
-    for (size_t k = 0; k < ARRAY_COUNT(lists); k++) {
-        json_each(questions_items(questions_of(preparation), lists[k]), type)
-            if (!strcmp(machine_name(type), name))
-                return type;
-    }
-    return NULL;
+    json_object *named = json_find(questions_items(questions_of(preparation), ASK_TYPES), "instanceType", name);
+    return named ? named : json_find(questions_items(questions_of(preparation), ASK_CANDIDATES), "instanceType", name);
 }
 
 bool machine_is_offered(const struct preparation *preparation, const char *type, const char *zone)
@@ -237,9 +231,7 @@ static void note_missing_metrics(struct preparation *preparation, const struct d
 {
     json_object *monitoring = json_get_object(preparation->spec, "monitoring");
     json_object *alerts = json_get_array(monitoring, "alerts"), *metrics = json_get_array(monitoring, "metrics");
-    bool wanted = metrics && json_has_string(metrics, "disk_io");
-    json_each(alerts, alert)
-        wanted |= json_says(alert, "type", "disk");
+    bool wanted = json_has_string(metrics, "disk_io") || json_find(alerts, "type", "disk");
     if (wanted && json_get_bool(monitoring, "enabled", true) && json_says(type, "hypervisor", "xen"))
         preparation_note(preparation, preparation_where(preparation, demand),
                          "EC2 measures no disks of a %s: there is no disk_io, and no alarm for it; types of the Nitro "

@@ -79,8 +79,6 @@ double machine_memory_mib(json_object *type);
 bool machine_has_architecture(json_object *type, const char *architecture);
 const char *machine_architecture(json_object *type);
 json_object *machine_gpus(json_object *type);
-/* Numbers are text in AWS's replies; 0: there is none. */
-double reply_number(json_object *object, const char *key);
 /* NULL when the type satisfies the hardware, or else what it lacks. */
 const char *machine_shortcoming(struct memories_call *call, json_object *type, json_object *hardware);
 /* As strcmp: negative when `one` is a better choice than `other` where both would do. */

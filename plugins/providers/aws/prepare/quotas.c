@@ -76,7 +76,7 @@ static double processors_counted(json_object *instance, const char *quota)
     json_object *cpu = json_get_object(instance, "cpuOptions");
     if (!text_equals(machine_quota(machine_name(instance)), quota) || json_get_string(instance, "instanceLifecycle"))
         return 0;
-    return reply_number(cpu, "coreCount") * reply_number(cpu, "threadsPerCore");
+    return json_get_double(cpu, "coreCount") * json_get_double(cpu, "threadsPerCore");
 }
 
 static double processors_running(const struct questions *questions, const char *quota)

@@ -60,6 +60,18 @@ static int add_sources(const struct lowering *lowering, json_object *rule, json_
     return failed;
 }
 
+/* Returns its properties, which lack sources and ports. */
+static json_object *begin_rule(struct lowering *lowering, json_object *rules, const char *name, int64_t priority,
+                               const char *access, const char *protocol)
+{
+    json_object *rule = json_add_new_object(rules), *own = json_set_new_object(rule, "properties");
+    resources_set_text(&lowering->resources, rule, "name", name);
+    lowering->resources.failed |= json_fill(
+        own, JSON_INT("priority", priority), JSON_TEXT("direction", "Inbound"), JSON_TEXT("access", access),
+        JSON_TEXT("protocol", protocol), JSON_TEXT("sourcePortRange", "*"), JSON_TEXT("destinationAddressPrefix", "*"));
+    return own;
+}
+
 static void add_rule(struct lowering *lowering, json_object *rules, const char *name, json_object *asked)
 {
     AUTO_JSON json_object *sources = json_object_new_array();
@@ -68,51 +80,32 @@ static void add_rule(struct lowering *lowering, json_object *rules, const char *
     ranges_drop_covered(sources); /* Azure refuses a rule whose ranges overlap */
     if (!json_count(sources) || !protocol)
         return;
-    json_object *rule = json_add_new_object(rules), *own = json_set_new_object(rule, "properties");
+    json_object *own = begin_rule(lowering, rules, resource_name(lowering->call, name, NETWORK_NAME_MAX),
+                                  FIRST_PRIORITY + (int64_t)json_count(rules), "Allow", protocol);
     json_object *ports = json_get_array(asked, "ports");
     bool has_ports = json_count(ports) && (!strcmp(protocol, "Tcp") || !strcmp(protocol, "Udp"));
-    int failed = json_set_string(rule, "name", resource_name(lowering->call, name, NETWORK_NAME_MAX)) |
-                 json_set_int(own, "priority", FIRST_PRIORITY + (int64_t)json_count(rules) - 1) |
-                 json_set_string(own, "direction", "Inbound") | json_set_string(own, "access", "Allow") |
-                 json_set_string(own, "protocol", protocol) | json_set_string(own, "sourcePortRange", "*") |
-                 json_set_string(own, "destinationAddressPrefix", "*");
-    failed |= json_set(own, "sourceAddressPrefixes", json_ref(sources));
+    int failed = json_set(own, "sourceAddressPrefixes", json_ref(sources));
     failed |= has_ports ? json_set(own, "destinationPortRanges", json_ref(ports))
                         : json_set_string(own, "destinationPortRange", "*");
     lowering->resources.failed |= failed;
 }
 
-/* A rule about one of Azure's tags for addresses, which can't stand in a list of sources. */
-struct tag_rule {
-    const char *name, *access, *protocol, *source, *port;
-    int priority;
-};
-
-static void add_tag_rule(struct lowering *lowering, json_object *rules, const struct tag_rule *given)
+/* tag: one of Azure's names for addresses, which can't stand in a list of sources. */
+static void set_tag(struct lowering *lowering, json_object *properties, const char *tag, const char *port)
 {
-    json_object *rule = json_add_new_object(rules), *own = json_set_new_object(rule, "properties");
-    lowering->resources.failed |=
-        json_set_string(rule, "name", given->name) | json_set_int(own, "priority", given->priority) |
-        json_set_string(own, "direction", "Inbound") | json_set_string(own, "access", given->access) |
-        json_set_string(own, "protocol", given->protocol) | json_set_string(own, "sourcePortRange", "*") |
-        json_set_string(own, "destinationAddressPrefix", "*") |
-        json_set_string(own, "sourceAddressPrefix", given->source);
-    resources_set_text(&lowering->resources, own, "destinationPortRange", given->port);
+    resources_set_text(&lowering->resources, properties, "sourceAddressPrefix", tag);
+    resources_set_text(&lowering->resources, properties, "destinationPortRange", port);
 }
 
 /* By default Azure lets in all traffic from the network. The last rule keeps out what no other rule lets in. Its tag
  * also covers the address of a balancer's probes, and Azure's own rule for those comes behind it. */
 static void add_last_rules(struct lowering *lowering, json_object *rules)
 {
-    static const struct tag_rule rest = { "memories-rest", "Deny", "*", "VirtualNetwork", "*", LAST_PRIORITY };
-    if (lowering->balancer) {
-        const char *port = plugin_format(lowering->call, "%d", (int)json_get_int(lowering->balancer, "check_port", 0));
-        const struct tag_rule probes = {
-            "memories-probes", "Allow", "Tcp", "AzureLoadBalancer", port, LAST_PRIORITY - 1
-        };
-        add_tag_rule(lowering, rules, &probes);
-    }
-    add_tag_rule(lowering, rules, &rest);
+    const char *port = SHORT_TEXT(16, "%d", (int)json_get_int(lowering->balancer, "check_port", 0));
+    if (lowering->balancer)
+        set_tag(lowering, begin_rule(lowering, rules, "memories-probes", LAST_PRIORITY - 1, "Allow", "Tcp"),
+                "AzureLoadBalancer", port);
+    set_tag(lowering, begin_rule(lowering, rules, "memories-rest", LAST_PRIORITY, "Deny", "*"), "VirtualNetwork", "*");
 }
 
 const char *firewall_key(const struct lowering *lowering)

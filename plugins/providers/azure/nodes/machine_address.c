@@ -92,9 +92,7 @@ static int32_t create_own_address(struct objects *objects, struct object *object
 static int32_t attach(struct objects *objects, struct object *object, json_object *interface, const char *address,
                       const char *delete_option)
 {
-    AUTO_JSON json_object *body = NULL;
-    if (json_object_deep_copy(interface, &body, NULL))
-        return plugin_no_memory(objects->call);
+    AUTO_JSON json_object *body = json_copy(interface);
     json_object *link = json_set_new_object(interface_configuration(body), "publicIPAddress");
     if (json_set_string(link, "id", address) ||
         json_set_string(json_set_new_object(link, "properties"), "deleteOption", delete_option))

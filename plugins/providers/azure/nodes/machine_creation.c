@@ -78,10 +78,8 @@ static int add_interface(const struct objects *objects, const struct object *obj
     const char *known = json_get_string(object->inputs, "interface");
     if (!known)
         return add_own_interface(objects, object, network);
-    json_object *interface = json_add_new_object(json_set_new_array(network, "networkInterfaces"));
-    json_object *options = json_set_new_object(interface, "properties");
-    return json_set_string(interface, "id", known) | json_set_bool(options, "primary", true) |
-           json_set_string(options, "deleteOption", "Detach");
+    return json_add_object(json_set_new_array(network, "networkInterfaces"), JSON_TEXT("id", known),
+                           JSON_OBJECT("properties", JSON_BOOL("primary", true), JSON_TEXT("deleteOption", "Detach")));
 }
 
 /* Azure requires an ssh key. Where the configuration has none, it is a key that nobody can use (lower/nodes.c). */

@@ -25,15 +25,11 @@ static json_object *storage_of(json_object *machine)
     return json_get_object(json_get_object(machine, "properties"), "storageProfile");
 }
 
-static json_object *find_data_link(json_object *links)
-{
-    return json_find_int(links, "lun", DATA_DISK_LUN);
-}
-
 static struct disk find_disk(const struct object *object, const struct view *view, json_object *machine, bool is_root)
 {
     json_object *storage = storage_of(machine), *own = asked_disk(object, is_root ? "root" : "data");
-    json_object *link = is_root ? json_get(storage, "osDisk") : find_data_link(json_get_array(storage, "dataDisks"));
+    json_object *link =
+        is_root ? json_get(storage, "osDisk") : json_find_int(json_get(storage, "dataDisks"), "lun", DATA_DISK_LUN);
     const char *id = json_get_string(json_get_object(link, "managedDisk"), "id");
     return (struct disk){ own ? own : asked_disk(object, "attached"), link, view_find(view, &kind_disk, id), is_root };
 }
@@ -114,7 +110,8 @@ static int32_t turn_cache_off(struct objects *objects, struct object *object, js
     AUTO_JSON json_object *body = json_object_new_object();
     AUTO_JSON json_object *links = json_copy(json_get(storage_of(machine), "dataDisks"));
     json_object *storage = json_set_new_object(json_set_new_object(body, "properties"), "storageProfile");
-    if (json_set_string(find_data_link(links), "caching", "None") || json_set(storage, "dataDisks", json_ref(links)))
+    if (json_set_string(json_find_int(links, "lun", DATA_DISK_LUN), "caching", "None") ||
+        json_set(storage, "dataDisks", json_ref(links)))
         return plugin_no_memory(objects->call);
     return object_change(objects, object, "PATCH", NULL, body);
 }

@@ -40,6 +40,11 @@ double size_number(json_object *size, const char *name)
     return text ? strtod(text, NULL) : 0;
 }
 
+static bool offers_ultra(json_object *size_or_zones)
+{
+    return is_same_id(size_capability(size_or_zones, "UltraSSDAvailable"), "True");
+}
+
 static const char *name_of(json_object *size)
 {
     return json_get_string_or(size, "name", "");
@@ -47,8 +52,7 @@ static const char *name_of(json_object *size)
 
 static const char *architecture_of(json_object *size)
 {
-    const char *architecture = size_capability(size, "CpuArchitectureType");
-    return architecture && !strcasecmp(architecture, "Arm64") ? "arm64" : "x86_64";
+    return is_same_id(size_capability(size, "CpuArchitectureType"), "Arm64") ? "arm64" : "x86_64";
 }
 
 /* Azure tells how many GPUs a size has. Their model follows only from the size's name (learn.microsoft.com: "GPU
@@ -203,12 +207,6 @@ static bool is_sold_in_zones(json_object *size)
         if (is_sold(size, json_string_at(zones_of(size), i)))
             return true;
     return false;
-}
-
-static bool offers_ultra(json_object *size_or_zones)
-{
-    const char *available = size_capability(size_or_zones, "UltraSSDAvailable");
-    return available && !strcasecmp(available, "True");
 }
 
 /* Azure writes "Name" where its description has "name". */
@@ -500,13 +498,6 @@ int32_t machines_choose(struct preparation *preparation)
     return code;
 }
 
-static size_t add_zone(const char *zones[ZONES_MAX], size_t count, const char *zone)
-{
-    if (count < ZONES_MAX && !text_is_among(zone, zones, count))
-        zones[count++] = zone;
-    return count;
-}
-
 /* Chooses among the zones that offer one of the sizes. The zone of a node that is in none is "". */
 int32_t zones_choose(struct preparation *preparation)
 {
@@ -514,8 +505,9 @@ int32_t zones_choose(struct preparation *preparation)
     size_t count = 1;
     array_each(preparation->demands, preparation->count, demand) {
         json_object *size = size_find(preparation, demand->chosen_type), *own = zones_of(size);
-        for (size_t k = 0; k < json_count(own); k++)
-            count = add_zone(zones, count, json_string_at(own, k));
+        json_each_string_while(own, zone, count < ZONES_MAX)
+            if (!text_is_among(zone, zones, count))
+                zones[count++] = zone;
         if (!demand->zone && json_count(own) && !is_sold_in_zones(size))
             preparation_note(preparation, preparation_where(preparation, demand),
                              "it is in no zone: the subscription may use %s in %s only without one",

@@ -58,10 +58,7 @@ static json_object *machine_of(struct preparation *preparation, const struct dem
     json_object *machines = azure_preparing(preparation)->machines;
     const char *name = azure_machine_name(preparation->call, preparation->cloud->deployment, demand->name);
     preparation->failed |= !name;
-    json_each(machines, machine)
-        if (is_same_id(json_get_string(machine, "name"), name))
-            return json_get_object(machine, "properties");
-    return NULL;
+    return json_get_object(id_find(machines, "name", name), "properties");
 }
 
 /* The controller of a resized machine's disks, if its new size does not have it; else NULL. */

@@ -142,20 +142,18 @@ static void remove_member(json_object *policy, const char *role, const char *mem
         }
 }
 
-static bool has_any_role(json_object *policy, json_object *roles, const char *member)
+static size_t count_roles(json_object *policy, json_object *roles, const char *member)
 {
-    int place = -1;
-    json_each_string_while(roles, role, place < 0)
-        find_binding(policy, role, member, &place);
-    return place >= 0;
+    size_t count = 0;
+    int place;
+    json_each_string(roles, role)
+        count += find_binding(policy, role, member, &place) && place >= 0;
+    return count;
 }
 
 static bool has_roles(json_object *policy, json_object *roles, const char *member)
 {
-    int place = 0;
-    json_each_string_while(roles, role, place >= 0)
-        find_binding(policy, role, member, &place);
-    return place >= 0;
+    return count_roles(policy, roles, member) == json_count(roles);
 }
 
 static void answer_roles(const struct objects *objects, struct object *object)
@@ -223,7 +221,7 @@ static int32_t settle_roles(struct objects *objects, bool wanted)
             object_fail(objects, object, &reply.error);
         else if (!code && wanted && member && has_roles(reply.document, roles_of(object), member))
             answer_roles(objects, object);
-        else if (!code && (!member || (!wanted && !has_any_role(reply.document, roles_of(object), member))))
+        else if (!code && (!member || (!wanted && !count_roles(reply.document, roles_of(object), member))))
             object_answer(objects, object, MEMORIES_STATE_ABSENT, NULL, 0);
         else if (!code)
             code = write_policy(objects, object, reply.document, wanted);

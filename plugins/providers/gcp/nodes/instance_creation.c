@@ -18,35 +18,24 @@
 /* ---- Who is created together ---- */
 
 /* Everything but the name; NULL for one that has an address or a disk of its own. */
-static char *likeness_of(json_object *inputs)
+static char *likeness_of(struct memories_call *call, json_object *inputs)
 {
-    AUTO_JSON json_object *alike = NULL;
-    if (json_get(inputs, "address") || json_get(inputs, "data_disk") || json_object_deep_copy(inputs, &alike, NULL))
-        return NULL;
-    json_object_object_del(alike, "name");
-    const char *text = json_object_to_json_string_ext(alike, JSON_C_TO_STRING_PLAIN);
-    return text ? strdup(text) : NULL;
+    AUTO_JSON json_object *alike =
+        json_get(inputs, "address") || json_get(inputs, "data_disk") ? NULL : json_copy(inputs);
+    if (alike)
+        json_object_object_del(alike, "name");
+    return plugin_json_text(call, alike);
 }
 
-static void join(struct group *groups, size_t *count, struct object *object)
+static void join(struct memories_call *call, struct group *groups, size_t *count, struct object *object)
 {
-    char *likeness = likeness_of(object->inputs);
-    array_each_while(groups, *count, group, likeness) {
-        if (group->count == CREATED_AT_ONCE || !group->likeness || strcmp(group->likeness, likeness) != 0)
-            continue;
-        group->members[group->count++] = object;
-        free(likeness);
-        return;
-    }
-    struct group *group = &groups[(*count)++];
-    group->members[group->count++] = object;
-    group->likeness = likeness;
-}
-
-static void groups_clear(struct group *groups, size_t count)
-{
-    for (size_t i = 0; i < count; i++)
-        free(groups[i].likeness);
+    char *likeness = likeness_of(call, object->inputs);
+    size_t at = 0;
+    while (at < *count && (groups[at].count == CREATED_AT_ONCE || !text_equals(groups[at].likeness, likeness)))
+        at++;
+    if (at == *count)
+        groups[(*count)++].likeness = likeness;
+    groups[at].members[groups[at].count++] = object;
 }
 
 size_t instances_request_count(struct memories_call *call, json_object *operations)
@@ -57,10 +46,8 @@ size_t instances_request_count(struct memories_call *call, json_object *operatio
     size_t group_count = 0;
     for (size_t i = 0; objects && groups && i < count; i++) {
         objects[i].inputs = json_get_object(json_at(operations, i), "inputs");
-        join(groups, &group_count, &objects[i]);
+        join(call, groups, &group_count, &objects[i]);
     }
-    if (groups)
-        groups_clear(groups, group_count);
     return group_count;
 }
 
@@ -107,8 +94,8 @@ static void note_refused(const struct objects *objects, const struct object *obj
     if (error->code == MEMORIES_CAPACITY) {
         note_no_room(objects, object, zone);
     } else if (gcp_failure_is_no_image(error)) {
-        const char *image = json_get_string(object->inputs, "image");
-        image_note_withdrawn(objects->cloud, object->operation->key + strlen(NODE_PREFIX), image ? image : "");
+        image_note_withdrawn(objects->cloud, node_of_key(object->operation->key),
+                             json_get_string_or(object->inputs, "image", ""));
         error->code = MEMORIES_CAPACITY;
         error->hint = "name another image, or its family: `image: projects/P/global/images/family/F`";
     }
@@ -172,9 +159,6 @@ int32_t instance_create(struct objects *objects)
     if (!groups)
         return plugin_no_memory(objects->call);
     array_each(objects->items, objects->count, object)
-        join(groups, &count, object);
-    size_t described = describe(objects, groups, count);
-    int32_t code = create_groups(objects, groups, described);
-    groups_clear(groups, count);
-    return code;
+        join(objects->call, groups, &count, object);
+    return create_groups(objects, groups, describe(objects, groups, count));
 }

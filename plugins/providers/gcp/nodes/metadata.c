@@ -15,10 +15,7 @@ int metadata_set(json_object *items, const char *key, const char *value)
     json_object *item = json_find(items, "key", key);
     if (!value)
         return MEMORIES_NO_MEMORY;
-    if (item)
-        return json_set_string(item, "value", value);
-    item = json_add_new_object(items);
-    return json_set_string(item, "key", key) | json_set_string(item, "value", value);
+    return json_fill(item ? item : json_add_new_object(items), JSON_TEXT("key", key), JSON_TEXT("value", value));
 }
 
 void metadata_remove(json_object *items, const char *key)
@@ -30,13 +27,8 @@ void metadata_remove(json_object *items, const char *key)
 
 json_object *metadata_copy(json_object *seen, json_object **items)
 {
-    AUTO_JSON json_object *metadata = NULL;
-    json_object *known = json_get_object(seen, "metadata");
-    if (!known || json_object_deep_copy(known, &metadata, NULL))
-        return NULL;
-    *items = json_get_array(metadata, "items");
-    if (!*items)
-        *items = json_set_new_array(metadata, "items");
+    AUTO_JSON json_object *metadata = json_copy(json_get_object(seen, "metadata"));
+    *items = json_ensure_array(metadata, "items");
     return *items ? STEAL(metadata) : NULL;
 }
 

@@ -78,8 +78,6 @@ const char *redirect_commands(struct memories_call *call, json_object *inputs)
 
 json_object *redirect_bootstrap(json_object *inputs)
 {
-    AUTO_JSON json_object *bootstrap = NULL;
-    if (json_object_deep_copy(json_get_object(inputs, "bootstrap"), &bootstrap, NULL))
-        return NULL;
-    return packages_add(bootstrap, "iptables", "iptables") ? STEAL(bootstrap) : NULL;
+    AUTO_JSON json_object *bootstrap = json_copy(json_get_object(inputs, "bootstrap"));
+    return bootstrap && packages_add(bootstrap, "iptables", "iptables") ? STEAL(bootstrap) : NULL;
 }

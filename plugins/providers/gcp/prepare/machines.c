@@ -119,16 +119,6 @@ static bool wants_gpu(const struct preparation *preparation)
     return false;
 }
 
-/* Keeps those items of an aggregated list that are in the deployment's region. */
-static int keep_own(const struct preparation *preparation, json_object *kept, json_object *items)
-{
-    int failed = 0;
-    json_each_while(items, item, !failed)
-        if (prepare_has_zone(preparation, zone_of(item)))
-            failed = json_add(kept, json_ref(item));
-    return failed;
-}
-
 static int32_t take_answers(struct preparation *preparation, const struct question *questions, size_t count)
 {
     struct gcp_preparation *own = gcp_preparing(preparation);
@@ -136,7 +126,9 @@ static int32_t take_answers(struct preparation *preparation, const struct questi
         if (questions[i].error.code)
             return plugin_host->fail(preparation->call, &questions[i].error);
         bool types = !strncmp(questions[i].action, "machineTypes", strlen("machineTypes"));
-        preparation->failed |= keep_own(preparation, types ? own->types : own->accelerators, questions[i].answer);
+        json_each(questions[i].answer, item)
+            if (prepare_has_zone(preparation, zone_of(item))) /* an aggregated list has other regions too */
+                preparation->failed |= json_add(types ? own->types : own->accelerators, json_ref(item));
     }
     return MEMORIES_OK;
 }
@@ -339,9 +331,8 @@ int machine_set_gpus(const struct preparation *preparation, const char *type, js
 /* Nodes of a role mostly want the same: what was found for the one before holds for the next. */
 static bool is_alike(const struct demand *one, const struct demand *other)
 {
-    bool same_type = one->type && other->type ? !strcmp(one->type, other->type) : one->type == other->type;
-    bool same_zone = one->zone && other->zone ? !strcmp(one->zone, other->zone) : one->zone == other->zone;
-    return same_type && same_zone && json_object_equal(one->hardware, other->hardware);
+    return text_is_same(one->type, other->type) && text_is_same(one->zone, other->zone) &&
+           json_object_equal(one->hardware, other->hardware);
 }
 
 int32_t machines_choose(struct preparation *preparation)
