@@ -173,16 +173,6 @@ static int add_bundle(struct tar_stream *layer, json_object *request, const char
     return 0;
 }
 
-static int32_t add_or_fail(struct swarm *swarm, struct tar_stream *layer, const char *reference)
-{
-    int error = add_bundle(layer, swarm->request, reference);
-    if (!error)
-        return MEMORIES_OK;
-    return plugin_fail_errno(swarm->call, error, reference,
-                             plugin_format(swarm->call, "run: memories update %s FILE", swarm->deployment),
-                             "can't read the copy of a file or directory that config.server names");
-}
-
 static int largest_first(const void *first, const void *second)
 {
     const struct tar_stream *one = first, *other = second;
@@ -192,15 +182,18 @@ static int largest_first(const void *first, const void *second)
 /* An engine uses a layer again only if all below it are the same. So the largest lie lowest. */
 int32_t layers_of_bundles(struct swarm *swarm, json_object *bundles, struct tar_stream *layers, size_t *count)
 {
-    int32_t code = MEMORIES_OK;
     *count = 0;
-    json_each_string_while(bundles, bundle, !code) {
+    json_each_string(bundles, bundle) {
         if (*count < BUNDLE_LAYERS_MAX)
             layers[(*count)++] = TAR_STREAM(swarm->call);
-        code = add_or_fail(swarm, &layers[*count - 1], bundle);
+        int error = add_bundle(&layers[*count - 1], swarm->request, bundle);
+        if (error)
+            return plugin_fail_errno(swarm->call, error, bundle,
+                                     plugin_format(swarm->call, "run: memories update %s FILE", swarm->deployment),
+                                     "can't read the copy of a file or directory that config.server names");
     }
     for (size_t i = 0; i < *count; i++)
         tar_stream_end(&layers[i]);
     qsort(layers, *count, sizeof *layers, largest_first);
-    return code;
+    return MEMORIES_OK;
 }

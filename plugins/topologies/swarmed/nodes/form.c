@@ -201,41 +201,31 @@ int32_t form_set_heartbeat(struct swarm *swarm)
 
 /* ---- joining ---- */
 
-struct tokens {
-    const char *manager;
-    const char *worker;
-    json_object *answer; /* owned */
-};
-
-/* The tokens live in this call's memory only. */
-static int32_t read_tokens(struct swarm *swarm, struct tokens *tokens)
+/* *tokens: {"Manager", "Worker"}, to be put; they are kept nowhere. Without them the slot waits. */
+static int32_t read_tokens(struct swarm *swarm, json_object **tokens)
 {
-    *tokens = (struct tokens){ 0 };
     const struct memories_http_response *response;
     int32_t code = swarm_send(swarm, swarm_request(swarm, swarm->manager, "GET", "/swarm", NULL), &response);
     if (code)
         return code;
-    tokens->answer = swarm_document(response);
-    json_object *join = json_get_object(tokens->answer, "JoinTokens");
-    tokens->manager = json_get_string(join, "Manager");
-    tokens->worker = json_get_string(join, "Worker");
-    if (!tokens->manager || !tokens->worker)
+    AUTO_JSON json_object *answer = swarm_document(response);
+    *tokens = json_ref(json_get_object(answer, "JoinTokens"));
+    if (!json_get_string(*tokens, "Manager") || !json_get_string(*tokens, "Worker"))
         swarm_wait(swarm, "asking %s for the way into the swarm: %s", swarm->manager->name,
                    http_problem(swarm->call, response));
     return MEMORIES_OK;
 }
 
-static json_object *join_request(struct swarm *swarm, const struct swarm_node *node, const struct tokens *tokens)
+static json_object *join_request(struct swarm *swarm, const struct swarm_node *node, json_object *tokens)
 {
     AUTO_JSON json_object *body = json_object_new_object();
     int failed = form_set_addresses(swarm, node, body);
-    failed |= json_set_string(body, "JoinToken", swarm_wants_manager(node) ? tokens->manager : tokens->worker);
+    failed |=
+        json_set_string(body, "JoinToken", json_get_string(tokens, swarm_wants_manager(node) ? "Manager" : "Worker"));
     json_object *remotes = json_set_new_array(body, "RemoteAddrs");
-    array_each(swarm->nodes, swarm->count, other) {
-        if (!other->is_manager || other->problem)
-            continue;
-        failed |= json_add_string(remotes, swarm_format(swarm, "%s:%d", other->private_address, SWARM_PORT));
-    }
+    array_each(swarm->nodes, swarm->count, other)
+        if (other->is_manager && !other->problem)
+            failed |= json_add_string(remotes, swarm_format(swarm, "%s:%d", other->private_address, SWARM_PORT));
     return failed ? NULL : STEAL(body);
 }
 
@@ -260,7 +250,7 @@ static size_t choose_joiners(struct swarm *swarm, const struct swarm_node **join
 
 /* *refused: the first node whose request was refused, and *problem why; NULL: all were accepted. */
 static int32_t send_joins(struct swarm *swarm, const struct swarm_node *const *joiners, size_t count,
-                          const struct tokens *tokens, const struct swarm_node **refused, const char **problem)
+                          json_object *tokens, const struct swarm_node **refused, const char **problem)
 {
     struct batch batch = { .swarm = swarm };
     for (size_t i = 0; i < count; i++) {
@@ -317,14 +307,13 @@ int32_t form_join(struct swarm *swarm)
         return MEMORIES_OK;
     /* The nodes get their images before the swarm gives them tasks. */
     int32_t code = images_load(swarm, joiners, count);
-    struct tokens tokens = { 0 };
+    AUTO_JSON json_object *tokens = NULL;
     const struct swarm_node *refused = NULL;
     const char *problem = NULL;
     if (!code && count)
         code = read_tokens(swarm, &tokens);
-    if (!code && tokens.worker)
-        code = send_joins(swarm, joiners, count, &tokens, &refused, &problem);
-    json_object_put(tokens.answer);
+    if (!code && json_get_string(tokens, "Worker"))
+        code = send_joins(swarm, joiners, count, tokens, &refused, &problem);
     if (code || swarm->waiting)
         return code;
     return await_joins(swarm, in_swarm, wanted, refused ? refused : missing, problem);
@@ -436,9 +425,9 @@ static int32_t await_nodes(struct swarm *swarm)
         if (!stays(node))
             continue;
         wanted++;
-        const char *reachability = json_get_string(json_get_object(node->listed, "ManagerStatus"), "Reachability");
         bool is_well = node->listed && !strcmp(listed_state(node->listed), "ready") &&
-                       (!swarm_wants_manager(node) || (reachability && !strcmp(reachability, "reachable")));
+                       (!swarm_wants_manager(node) ||
+                        json_says(json_get(node->listed, "ManagerStatus"), "Reachability", "reachable"));
         ready += is_well;
         missing = is_well || missing ? missing : node;
     }

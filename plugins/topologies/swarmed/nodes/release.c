@@ -6,6 +6,7 @@
  * Each node goes at its own pace. Like converge, this looks at what is there and does the next thing.
  */
 #include <string.h>
+#include <sys/param.h>
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
@@ -78,14 +79,6 @@ static void choose_manager(struct release *release)
             chosen = node;
     }
     swarm->manager = chosen;
-}
-
-static bool leave_all(const struct release *release)
-{
-    for (size_t i = 0; i < release->swarm.count; i++)
-        if (!release->leaving[i])
-            return false;
-    return true;
 }
 
 /* ---- what runs where ---- */
@@ -248,11 +241,9 @@ static bool next_change(const struct release *release, const struct swarm_node *
 static int64_t longest_grace_ms(const struct swarm *swarm)
 {
     int64_t longest_ns = 0;
-    for (size_t i = 0; i < json_count(swarm->services_listed); i++) {
-        json_object *container = service_container(service_listed_spec(json_at(swarm->services_listed, i)));
-        int64_t grace_ns = json_get_int(container, "StopGracePeriod", 0);
-        longest_ns = grace_ns > longest_ns ? grace_ns : longest_ns;
-    }
+    json_each(swarm->services_listed, listed)
+        longest_ns =
+            MAX(longest_ns, json_get_int(service_container(service_listed_spec(listed)), "StopGracePeriod", 0));
     return longest_ns / 1000000;
 }
 
@@ -453,13 +444,17 @@ static int32_t go_on(struct release *release)
     struct swarm *swarm = &release->swarm;
     bool is_check = json_get_bool(swarm->request, "check", false);
     swarm->timeout_ms = release->survivor || is_check ? LIST_TIMEOUT_MS : 0;
-    int32_t code = swarm_read(swarm);
+    int32_t code = swarm->manager ? swarm_read(swarm) : MEMORIES_OK;
     if (code)
         return code;
     if (is_check)
         return release->survivor ? MEMORIES_OK : release_check(swarm, release->leaving, &release->losses);
-    if (release->survivor && (swarm->problem || !has_majority(swarm)))
+    if (release->survivor && (!swarm->manager || swarm->problem || !has_majority(swarm)))
         return form_again(release);
+    if (!swarm->manager) {
+        swarm_wait(swarm, "waiting for a manager that stays");
+        return MEMORIES_OK;
+    }
     if (swarm->problem) {
         swarm_wait_steadily(swarm, "waiting for the managers", swarm->problem);
         return MEMORIES_OK;
@@ -470,17 +465,6 @@ static int32_t go_on(struct release *release)
     return FIRST_FAILURE(settle(release), await_gateways(release),
                          release->settled ? api_stop_before_database(swarm, release->leaving) : 0,
                          release->is_resting ? rest_nodes(release) : release_nodes(release));
-}
-
-static int32_t go_without_manager(struct release *release)
-{
-    bool is_check = json_get_bool(release->swarm.request, "check", false);
-    if (is_check)
-        return release->survivor ? MEMORIES_OK : release_check(&release->swarm, release->leaving, &release->losses);
-    if (release->survivor)
-        return form_again(release);
-    swarm_wait(&release->swarm, "waiting for a manager that stays");
-    return MEMORIES_OK;
 }
 
 static bool waits_in_vain(const struct swarm *swarm)
@@ -497,12 +481,13 @@ int32_t swarmed_release(struct memories_call *call, const char *request)
     if (release.survivor && (code = check_survivor(&release)))
         return code;
     choose_manager(&release);
+    bool any_stays = memchr(release.leaving, false, release.swarm.count);
     /* Without a balancer the requests of a node that restarts are lost anyway. */
     bool is_in_vain = release.is_resting && !json_get(release.swarm.spec, "load_balancer");
-    if (swarm_is_absent(&release.swarm) || leave_all(&release) || is_in_vain)
+    if (swarm_is_absent(&release.swarm) || !any_stays || is_in_vain)
         memcpy(release.released, release.leaving, release.swarm.count);
     else
-        code = release.swarm.manager ? go_on(&release) : go_without_manager(&release);
+        code = go_on(&release);
     if (release.is_resting && waits_in_vain(&release.swarm))
         memcpy(release.released, release.leaving, release.swarm.count);
     return code ? code : answer(&release);

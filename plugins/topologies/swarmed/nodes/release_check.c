@@ -21,8 +21,7 @@ static bool has_lists(const struct swarm *swarm)
 static int64_t reserved(json_object *service, const char *key, int64_t unit)
 {
     json_object *amount = json_get_object(json_get_object(service, "resources"), "reservations");
-    json_object *value = json_get(amount, key);
-    return value ? (int64_t)(json_object_get_double(value) * (double)unit) : 0;
+    return (int64_t)(json_get_double(amount, key) * (double)unit);
 }
 
 static int32_t check_reservations(const struct check *check, const char *key, const char *docker_key, int64_t unit,

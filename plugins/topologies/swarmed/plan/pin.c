@@ -17,13 +17,9 @@
 /* Images name architectures as Go does. Processors of 64 bits run the programs of their predecessors, too. */
 static const char *processor_for(const char *architecture)
 {
-    static const struct {
-        const char *image, *processor;
-    } names[] = { { "amd64", "x86_64" }, { "386", "x86_64" }, { "arm", "arm64" }, { "aarch64", "arm64" } };
-    for (size_t i = 0; i < ARRAY_COUNT(names); i++)
-        if (!strcmp(architecture, names[i].image))
-            return names[i].processor;
-    return architecture;
+    if (!strcmp(architecture, "amd64") || !strcmp(architecture, "386"))
+        return "x86_64";
+    return !strcmp(architecture, "arm") || !strcmp(architecture, "aarch64") ? "arm64" : architecture;
 }
 
 /* Only Docker can tell which nodes satisfy constraints. */

@@ -14,6 +14,7 @@
 #include <unistd.h>
 
 #include "common/base/cleanup.h"
+#include "common/base/io.h"
 #include "common/base/json.h"
 #include "plugins/topologies/swarmed/services/services.h"
 #include "sdk/kit/http.h"
@@ -78,11 +79,10 @@ static int32_t read_source(struct swarm *swarm, const char *service, json_object
     if (!buffer)
         return plugin_no_memory(swarm->call);
     AUTO_FD int source = open(path ? path : "", O_RDONLY | O_CLOEXEC);
-    ssize_t count = source < 0 ? -1 : 1;
-    for (*bytes = 0; count > 0 && (count = read(source, buffer + *bytes, FILE_BYTES_MAX + 1 - *bytes)) > 0;)
-        *bytes += (size_t)count;
+    ssize_t count = source < 0 ? -1 : read_all_at(source, buffer, FILE_BYTES_MAX + 1, 0);
     *content = buffer;
-    if (count == 0)
+    *bytes = (size_t)count;
+    if (count >= 0)
         return MEMORIES_OK;
     return plugin_fail_errno(swarm->call, errno, service,
                              "run memories update with a configuration that names the file",
@@ -195,10 +195,10 @@ static int32_t create_object(struct swarm *swarm, const struct kind *kind, const
     int32_t code = read_data(swarm, service, file, &data);
     if (code)
         return code;
-    AUTO_JSON json_object *body = json_object_new_object();
-    if (!path || json_set_string(body, "Name", json_get_string(reference, kind->name)) ||
-        json_set_string(json_set_new_object(body, "Labels"), LABEL_DEPLOYMENT, swarm->deployment) ||
-        json_set_string(body, "Data", data))
+    AUTO_JSON json_object *body =
+        json_build(JSON_TEXT("Name", json_get_string(reference, kind->name)),
+                   JSON_OBJECT("Labels", JSON_TEXT(LABEL_DEPLOYMENT, swarm->deployment)), JSON_TEXT("Data", data));
+    if (!path || !body)
         return plugin_no_memory(swarm->call);
     const struct memories_http_response *response;
     code = swarm_send(swarm, swarm_post(swarm, swarm->manager, path, body), &response);
@@ -249,11 +249,9 @@ int32_t files_bring(struct swarm *swarm, json_object *definition)
 /* Somebody else's service may use it too. */
 static bool is_used(const struct swarm *swarm, const struct kind *kind, const char *id)
 {
-    for (size_t i = 0; i < json_count(swarm->services_listed); i++) {
-        json_object *container = service_container(service_listed_spec(json_at(swarm->services_listed, i)));
-        if (json_find(json_get(container, kind->list), kind->id, id))
+    json_each(swarm->services_listed, listed)
+        if (json_find(json_get(service_container(service_listed_spec(listed)), kind->list), kind->id, id))
             return true;
-    }
     return false;
 }
 

@@ -48,8 +48,7 @@ struct output {
     struct reading *reading;
     const struct swarm_node *node;
     json_object *container;
-    char *bytes; /* a frame that has not come whole yet */
-    size_t count, capacity;
+    struct buffer frame;        /* that has not come whole yet */
     char since[48];             /* the moment after the last line, as Docker wants it */
     int64_t lines;              /* that have come */
     int64_t skipped;            /* so many of them are not wanted */
@@ -133,16 +132,13 @@ static size_t take_frames(struct output *output, const char *bytes, size_t count
 static int32_t on_body(void *user_data, const char *bytes, size_t count)
 {
     struct output *output = user_data;
-    if (output->count > LOG_BYTES_MAX + FRAME_HEAD_BYTES ||
-        !ARRAY_RESERVE(output->bytes, output->capacity, output->count + count + 1)) {
+    struct buffer *frame = &output->frame;
+    buffer_add_bytes(frame, bytes, count);
+    if (frame->failed || frame->length - count > LOG_BYTES_MAX + FRAME_HEAD_BYTES) {
         output->reading->failed = true;
         return 1;
     }
-    memcpy(output->bytes + output->count, bytes, count);
-    output->count += count;
-    size_t taken = take_frames(output, output->bytes, output->count);
-    output->count -= taken;
-    memmove(output->bytes, output->bytes + taken, output->count);
+    buffer_drop(frame, take_frames(output, frame->data, frame->length));
     return output->reading->stopped;
 }
 
@@ -197,7 +193,7 @@ static int32_t read_output(struct output *output, const char *id, bool has_all,
     int32_t code = swarm_send(reading->swarm, request, response);
     if (!code && (*response)->status == 200 && (*response)->body_bytes) /* an earlier core gives it as a whole */
         on_body(output, (*response)->body, (*response)->body_bytes);
-    output->count = 0;
+    buffer_clear(&output->frame);
     return code;
 }
 
@@ -219,7 +215,6 @@ static int32_t read_container(struct reading *reading, const struct swarm_node *
     }
     if (!code)
         code = read_output(&output, id, is_counted, &response);
-    free(output.bytes);
     if (code)
         return code;
     const char *before = json_get_string(reading->cursor, id), *reached = *output.since ? output.since : before;
@@ -288,15 +283,6 @@ static int32_t read_one_task(struct reading *reading, json_object *lists)
 
 /* ---- All nodes ---- */
 
-/* Where the logs ended of nodes that do not answer now: they would be read from their beginning in a later call. */
-static void keep_places(struct reading *reading)
-{
-    json_object_object_foreach(reading->cursor, id, since) {
-        if (!json_get(reading->next, id))
-            reading->failed |= json_set(reading->next, id, json_ref(since));
-    }
-}
-
 static int32_t read_nodes(struct reading *reading)
 {
     static const char path[] = "/containers/json?all=1&filters=%7B%22label%22%3A%5B%22" SERVICE_LABEL "%22%5D%7D";
@@ -320,8 +306,10 @@ static int32_t read_nodes(struct reading *reading)
     }
     if (!code && reading->wants_one_task)
         code = read_one_task(reading, lists);
-    if (reading->is_partial && reading->cursor)
-        keep_places(reading);
+    /* The logs of nodes that do not answer now would else be read from their beginning in a later call. */
+    json_each_member(reading->cursor, id, since)
+        if (reading->is_partial && !json_get(reading->next, id))
+            reading->failed |= json_set(reading->next, id, json_ref(since));
     return code;
 }
 

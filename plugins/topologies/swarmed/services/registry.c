@@ -86,11 +86,6 @@ int registry_label(struct swarm *swarm, json_object *service, json_object *label
     return fingerprint ? json_set_string(labels, LABEL_LOGIN, fingerprint) : MEMORIES_NO_MEMORY;
 }
 
-static const char *fingerprint_of(json_object *definition)
-{
-    return label_in(definition, LABEL_LOGIN);
-}
-
 void registry_add_login(struct swarm *swarm, json_object *service, struct memories_http_request *request)
 {
     const char *text = login_text(swarm, service);
@@ -111,7 +106,7 @@ void registry_add_login(struct swarm *swarm, json_object *service, struct memori
 void registry_add_header(struct swarm *swarm, json_object *listed, json_object *definition,
                          struct memories_http_request *request)
 {
-    if (fingerprint_of(definition) || fingerprint_of(service_listed_spec(listed)))
+    if (label_in(definition, LABEL_LOGIN) || label_in(service_listed_spec(listed), LABEL_LOGIN))
         registry_add_login(swarm, service_of_spec(swarm, json_get_string(definition, "Name")), request);
 }
 
@@ -125,9 +120,9 @@ static bool is_refusal(const struct memories_http_response *response, const char
  * must go on with a login that has expired, for the nodes may have the image. */
 int32_t registry_try_login(struct swarm *swarm, json_object *listed, json_object *definition)
 {
-    const char *name = json_get_string(definition, "Name"), *fingerprint = fingerprint_of(definition);
+    const char *name = json_get_string(definition, "Name"), *fingerprint = label_in(definition, LABEL_LOGIN);
     bool is_asked_for = text_equals(swarm->reason, "deploy") || text_equals(swarm->reason, "update");
-    if (!is_asked_for || !fingerprint || text_equals(fingerprint, fingerprint_of(service_listed_spec(listed))))
+    if (!is_asked_for || !fingerprint || text_equals(fingerprint, label_in(service_listed_spec(listed), LABEL_LOGIN)))
         return MEMORIES_OK;
     json_object *service = service_of_spec(swarm, name), *login = json_get_object(service, "registry");
     const char *text = login_text(swarm, service);

@@ -184,7 +184,8 @@ static int32_t note_changes(struct swarm *swarm, struct change *changes, size_t 
         return plugin_no_memory(swarm->call);
     json_each(services, service) {
         const char *name = json_get_string(service, "name");
-        json_object *listed = service_listed(swarm, name), *spec = NULL;
+        json_object *listed = service_listed(swarm, name);
+        AUTO_JSON json_object *spec = NULL;
         if (listed && !service_is_ours(swarm, listed))
             return plugin_fail(swarm->call, MEMORIES_CONFLICT, name,
                                "remove that service, or give this one another name",
@@ -192,14 +193,10 @@ static int32_t note_changes(struct swarm *swarm, struct change *changes, size_t 
         int32_t code = definition_make(swarm, service, &spec);
         if (code)
             return code;
-        if (count_restarts(swarm, listed, spec)) {
-            json_object_put(spec);
+        if (count_restarts(swarm, listed, spec))
             return plugin_no_memory(swarm->call);
-        }
-        if (listed && is_as_wanted(listed, spec))
-            json_object_put(spec);
-        else
-            changes[(*count)++] = (struct change){ listed, spec };
+        if (!listed || !is_as_wanted(listed, spec))
+            changes[(*count)++] = (struct change){ listed, STEAL(spec) };
     }
     json_each(swarm->services_listed, listed) {
         if (service_is_ours(swarm, listed) && !json_get(wanted, service_name(listed)))

@@ -36,8 +36,7 @@ int64_t swarm_time_ms(const char *text)
 
 const char *task_problem(json_object *task)
 {
-    const char *said = json_get_string(json_get_object(task, "Status"), "Err");
-    return said && *said ? said : NULL;
+    return text_or_null(json_get_string(json_get_object(task, "Status"), "Err"));
 }
 
 bool task_is_ending(json_object *task)
