@@ -207,13 +207,6 @@ static void note_no_way_in(struct preparation *preparation)
         existing_key);
 }
 
-/* What the topology has to say about nodes that are separate machines in somebody else's network. */
-static void add_cloud_notes(struct preparation *preparation)
-{
-    json_each(json_get_array(preparation->spec, "cloud_notes"), note)
-        preparation->failed |= json_add(preparation->notes, json_ref(note));
-}
-
 /* ---- The choice ---- */
 
 static int add_unless_held(json_object *ranges, const char *cidr)
@@ -301,7 +294,8 @@ int32_t operators_choose(struct preparation *preparation)
         note_openings(preparation);
     if (!preparation->earlier) {
         note_no_way_in(preparation);
-        add_cloud_notes(preparation);
+        /* What the topology has to say about nodes that are separate machines in somebody else's network. */
+        preparation->failed |= json_add_all(preparation->notes, json_get_array(preparation->spec, "cloud_notes"));
     }
     return MEMORIES_OK;
 }

@@ -231,21 +231,10 @@ static bool can_move(const struct preparation *preparation, const struct demand 
     const char *subnet = json_get_string(demand->earlier, "subnet");
     if (!demand->displaced || !demand->has_address || preparation->terms->is_regional)
         return demand->displaced;
-    array_each(preparation->demands, preparation->count, other) {
-        const char *others = json_get_string(other->earlier, "subnet");
-        if (others && subnet && !strcmp(others, subnet) && !place_is_lost(preparation->cloud, other->name))
+    array_each(preparation->demands, preparation->count, other)
+        if (json_says(other->earlier, "subnet", subnet) && !place_is_lost(preparation->cloud, other->name))
             return false;
-    }
     return subnet && !json_get(preparation->cloud->config, preparation->terms->existing_key);
-}
-
-static void settle_displaced(struct preparation *preparation)
-{
-    array_each(preparation->demands, preparation->count, demand) {
-        demand->displaced = can_move(preparation, demand);
-        if (demand->displaced)
-            demand->zone = NULL;
-    }
 }
 
 int32_t preparation_read_demands(struct preparation *preparation)
@@ -255,12 +244,14 @@ int32_t preparation_read_demands(struct preparation *preparation)
     preparation->demands = plugin_allocate(preparation->call, (preparation->count + 1) * sizeof *preparation->demands);
     if (!preparation->demands)
         return plugin_no_memory(preparation->call);
-    for (size_t i = 0; i < preparation->count; i++) {
-        const char *name = json_get_string(json_at(nodes, i), "name");
-        find_addressed(preparation, json_get(json_at(nodes, i), "bootstrap"), name);
-    }
+    json_each(nodes, node)
+        find_addressed(preparation, json_get(node, "bootstrap"), json_get_string(node, "name"));
     for (size_t i = 0; i < preparation->count; i++)
         read_demand(preparation, &preparation->demands[i], json_at(nodes, i));
-    settle_displaced(preparation);
+    array_each(preparation->demands, preparation->count, demand) {
+        demand->displaced = can_move(preparation, demand);
+        if (demand->displaced)
+            demand->zone = NULL;
+    }
     return MEMORIES_OK;
 }

@@ -7,20 +7,6 @@
 #include "plugins/common/cloud/api/client.h"
 #include "plugins/common/cloud/inspect/calls.h"
 
-/* Takes the answer of the same question among those that were asked ahead; false: it is not among them. */
-static bool take_ready(const struct preparation *preparation, struct question *question)
-{
-    array_each(preparation->ahead, preparation->ahead_count, ready) {
-        if (strcmp(ready->path, question->path) != 0)
-            continue;
-        question->answer = ready->answer;
-        question->reason = ready->reason;
-        question->error = ready->error;
-        return true;
-    }
-    return false;
-}
-
 static int32_t send_questions(struct preparation *preparation, struct question *const *questions, size_t count)
 {
     struct rest_list *lists = plugin_allocate(preparation->call, count * sizeof *lists);
@@ -50,7 +36,11 @@ int32_t preparation_ask(struct preparation *preparation, struct question *questi
     for (size_t i = 0; i < count; i++) {
         if (!questions[i].path)
             return plugin_no_memory(preparation->call);
-        if (!take_ready(preparation, &questions[i]))
+        const struct question *ready =
+            ARRAY_FIND(preparation->ahead, preparation->ahead_count, path, questions[i].path);
+        if (ready)
+            questions[i] = *ready;
+        else
             open[open_count++] = &questions[i];
     }
     return open_count ? send_questions(preparation, open, open_count) : MEMORIES_OK;

@@ -12,11 +12,6 @@
 /* The prefix of a network whose CIDR follows from one of its subnets. */
 #define BITS_ROUND_SUBNET 16
 
-int32_t ranges_refuse(struct preparation *preparation, const char *where, const char *hint, const char *what)
-{
-    return plugin_fail(preparation->call, MEMORIES_INVALID, where, hint, "%s", what);
-}
-
 static bool parse_at(json_object *cidrs, size_t at, struct block *block)
 {
     const char *text = json_string_at(cidrs, at);
@@ -59,17 +54,15 @@ static int32_t choose_block(struct preparation *preparation, struct block *block
     if (!asked && earlier)
         asked = earlier;
     if (asked && !block_parse(asked, block))
-        return ranges_refuse(
-            preparation, where, "give a block such as 10.0.0.0/16",
-            plugin_format(preparation->call, "%s needs an IPv4 block for a network", preparation->cloud->name));
+        return plugin_fail(preparation->call, MEMORIES_INVALID, where, "give a block such as 10.0.0.0/16",
+                           "%s needs an IPv4 block for a network", preparation->cloud->name);
     if (!asked && !block_round(json_get_array(network, "subnets"), block))
         block_parse(DEFAULT_CIDR, block);
     if (block->prefix < terms->block_bits_least || block->prefix > terms->block_bits_most)
-        return ranges_refuse(
-            preparation, where,
-            plugin_format(preparation->call, "choose one between /%u and /%u", terms->block_bits_least,
-                          terms->block_bits_most),
-            plugin_format(preparation->call, "%s makes no network of /%u", preparation->cloud->name, block->prefix));
+        return plugin_fail(preparation->call, MEMORIES_INVALID, where,
+                           plugin_format(preparation->call, "choose one between /%u and /%u", terms->block_bits_least,
+                                         terms->block_bits_most),
+                           "%s makes no network of /%u", preparation->cloud->name, block->prefix);
     preparation->failed |=
         json_set_string(json_set_new_object(preparation->choices, "network"), "cidr", BLOCK_TEXT(*block));
     return MEMORIES_OK;
@@ -89,16 +82,16 @@ static int32_t choose_range(struct preparation *preparation, struct block networ
                              .is_public = json_get_bool(subnet, "public", false),
                              .is_fixed = asked != NULL };
     if (asked && !block_parse(asked, &range->block))
-        return ranges_refuse(
-            preparation, subnet_path(preparation, subnet), "give a block such as 10.0.1.0/24",
-            plugin_format(preparation->call, "%s needs an IPv4 block for a subnet", preparation->cloud->name));
+        return plugin_fail(preparation->call, MEMORIES_INVALID, subnet_path(preparation, subnet),
+                           "give a block such as 10.0.1.0/24", "%s needs an IPv4 block for a subnet",
+                           preparation->cloud->name);
     if (!asked && !block_part(network, network.prefix + SUBNET_BITS, (uint32_t)index, &range->block))
-        return ranges_refuse(preparation, "config.network.cidr", "choose a larger one",
-                             "the network's block is too small");
+        return plugin_fail(preparation->call, MEMORIES_INVALID, "config.network.cidr", "choose a larger one",
+                           "the network's block is too small");
     if (!block_holds(network, range->block))
-        return ranges_refuse(preparation, subnet_path(preparation, subnet),
-                             "choose a block within the network's, or give config.network.cidr",
-                             plugin_format(preparation->call, "%s is not within the network's block", asked));
+        return plugin_fail(preparation->call, MEMORIES_INVALID, subnet_path(preparation, subnet),
+                           "choose a block within the network's, or give config.network.cidr",
+                           "%s is not within the network's block", asked);
     return MEMORIES_OK;
 }
 
@@ -122,8 +115,8 @@ int32_t ranges_choose(struct preparation *preparation, struct ranges *ranges)
         code = choose_range(preparation, ranges->network, json_at(subnets, i), i, &ranges->items[i]);
     for (size_t i = 0; !code && i < ranges->count; i++)
         if (overlaps(ranges, i, ranges->items[i].block))
-            code = ranges_refuse(preparation, "config.network.subnets", "give blocks that don't overlap",
-                                 "the blocks of the subnets overlap");
+            code = plugin_fail(preparation->call, MEMORIES_INVALID, "config.network.subnets",
+                               "give blocks that don't overlap", "the blocks of the subnets overlap");
     return code;
 }
 

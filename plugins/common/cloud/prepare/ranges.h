@@ -33,9 +33,6 @@ bool ranges_find_free(const struct ranges *ranges, struct block *block);
 /* Takes out of an array of CIDRs those that lie within another, or repeat one. What is not an IPv4 block stays. */
 void ranges_drop_covered(json_object *cidrs);
 
-/* Reports a CIDR that can't be used. */
-int32_t ranges_refuse(struct preparation *preparation, const char *where, const char *hint, const char *what);
-
 /* ---- Addresses of nodes that must be known before the nodes are made ---- */
 
 /* The address that an earlier preparation chose for a node, or NULL. */

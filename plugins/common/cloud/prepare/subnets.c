@@ -73,10 +73,8 @@ static int32_t add_subnet(struct preparation *preparation, const struct ranges *
     struct block block;
     if (json_find(chosen_subnets(preparation), "key", key))
         return MEMORIES_OK;
-    bool found = find_part(preparation, range->block, prefix, nodes, &block);
-    if (!found)
-        found = find_part(preparation, ranges->network, range->block.prefix, nodes, &block);
-    if (!found)
+    if (!find_part(preparation, range->block, prefix, nodes, &block) &&
+        !find_part(preparation, ranges->network, range->block.prefix, nodes, &block))
         return plugin_fail(preparation->call, MEMORIES_INVALID,
                            range->is_fixed ? "config.network.subnets" : "config.network.cidr", "give it a larger block",
                            "the block of the subnet %s has too few addresses for %zu nodes", range->name, nodes);

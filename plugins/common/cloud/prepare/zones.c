@@ -43,13 +43,12 @@ static bool can_have(struct placing *placing, const struct demand *demand, const
            preparation->terms->is_offered(preparation, demand, zone);
 }
 
+/* The nodes with this one's role in a zone; NULL: anywhere. */
 static size_t alike_in(const struct placing *placing, const struct demand *demand, const char *zone)
 {
-    const struct demand *demands = placing->preparation->demands;
     size_t count = 0;
-    for (size_t i = 0; i < placing->preparation->count; i++)
-        count += demands[i].chosen_zone && !strcmp(demands[i].chosen_zone, zone) &&
-                 !strcmp(role_of(&demands[i]), role_of(demand));
+    array_each(placing->preparation->demands, placing->preparation->count, other)
+        count += (!zone || text_equals(other->chosen_zone, zone)) && !strcmp(role_of(other), role_of(demand));
     return count;
 }
 
@@ -99,11 +98,9 @@ static const char *zone_of_companions(const struct preparation *preparation, con
 {
     const char *subnet = json_get_string(demand->earlier, "subnet");
     bool moves = !preparation->terms->is_regional && demand->displaced && demand->has_address;
-    for (size_t i = 0; moves && i < preparation->count; i++) {
-        const char *zone = preparation->demands[i].chosen_zone;
-        if (zone && json_says(preparation->demands[i].earlier, "subnet", subnet))
-            return zone;
-    }
+    array_each_while(preparation->demands, preparation->count, other, moves)
+        if (other->chosen_zone && json_says(other->earlier, "subnet", subnet))
+            return other->chosen_zone;
     return NULL;
 }
 
@@ -118,14 +115,6 @@ static void note_move(struct preparation *preparation, const struct demand *dema
                          demand->chosen_type);
 }
 
-static size_t count_alike(const struct preparation *preparation, const struct demand *demand)
-{
-    size_t count = 0;
-    for (size_t i = 0; i < preparation->count; i++)
-        count += !strcmp(role_of(&preparation->demands[i]), role_of(demand));
-    return count;
-}
-
 /* Nodes with fixed addresses are those that form a quorum. One note is enough. */
 static void note_majority(const struct placing *placing)
 {
@@ -133,7 +122,7 @@ static void note_majority(const struct placing *placing)
     array_each(preparation->demands, preparation->count, demand) {
         if (!demand->displaced || !demand->has_address || !demand->chosen_zone)
             continue;
-        size_t all = count_alike(preparation, demand), there = alike_in(placing, demand, demand->chosen_zone);
+        size_t all = alike_in(placing, demand, NULL), there = alike_in(placing, demand, demand->chosen_zone);
         if (all < ZONES_USED || 2 * there < all)
             continue;
         preparation_note(preparation, "zones",

@@ -67,14 +67,11 @@ static json_object *group_missing(const struct snapshot *snapshot, enum snapshot
 /* NULL: no memory. */
 static json_object *question_for(enum snapshot_list list, json_object *group)
 {
+    if (!ids[list].filter)
+        return json_build(JSON_REF("InstanceId", group));
     AUTO_JSON json_object *parameters = json_object_new_object();
-    int failed;
-    if (ids[list].filter) {
-        json_object *filter = json_add_new_object(json_set_new_array(parameters, "Filter"));
-        failed = json_set_string(filter, "Name", ids[list].filter) | json_set(filter, "Value", json_ref(group));
-    } else {
-        failed = json_set(parameters, "InstanceId", json_ref(group));
-    }
+    json_object *filters = json_set_new_array(parameters, "Filter");
+    int failed = json_add_object(filters, JSON_TEXT("Name", ids[list].filter), JSON_REF("Value", group));
     return failed ? NULL : STEAL(parameters);
 }
 

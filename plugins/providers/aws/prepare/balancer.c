@@ -78,9 +78,7 @@ int balancer_ask(struct preparation *preparation)
     json_object *ids = json_get_array(preparation->cloud->config, SUBNETS_KEY);
     if (!ids || !balancers_asked(preparation))
         return 0;
-    json_object *parameters = json_object_new_object();
-    return json_set(parameters, "SubnetId", json_ref(ids)) |
-           questions_add(questions_of(preparation), ASK_BALANCER_SUBNETS, parameters);
+    return questions_add(questions_of(preparation), ASK_BALANCER_SUBNETS, json_build(JSON_REF("SubnetId", ids)));
 }
 
 static json_object *earlier_subnets(const struct preparation *preparation)

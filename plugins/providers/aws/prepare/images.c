@@ -99,8 +99,7 @@ int images_ask(struct preparation *preparation)
 
 static int64_t number_of(json_object *ebs, const char *key)
 {
-    const char *text = json_get_string(ebs, key);
-    return text ? strtoll(text, NULL, 10) : 0;
+    return json_object_get_int64(json_get(ebs, key)); /* which reads the text of a reply */
 }
 
 /* A further disk that the image brings. AWS makes it as it was when the image was made, maybe neither encrypted nor
@@ -187,18 +186,13 @@ static void renew(struct preparation *preparation, json_object *images, json_obj
 
 int32_t images_choose(struct preparation *preparation)
 {
-    static const enum aws_question asked[] = { ASK_IMAGE, ASK_PARAMETERS };
     AUTO_JSON json_object *found = json_object_new_object();
     json_object *images = json_set_new_object(preparation->choices, "images");
     json_object *recorded = json_get_object(preparation->earlier, "images");
-    int32_t code = MEMORIES_OK;
-    for (size_t i = 0; i < ARRAY_COUNT(asked); i++) {
-        const struct aws_list *list = questions_error(questions_of(preparation), asked[i]);
-        struct memories_error_detail error = list ? list->error : (struct memories_error_detail){ 0 };
-        error.where = asked[i] == ASK_IMAGE ? "config.image" : NULL;
-        if (list)
-            return plugin_host->fail(preparation->call, &error);
-    }
+    int32_t code = FIRST_FAILURE(machines_fail_question(preparation, ASK_IMAGE, "config.image"),
+                                 machines_fail_question(preparation, ASK_PARAMETERS, NULL));
+    if (code)
+        return code;
     if (!found || !images)
         return plugin_no_memory(preparation->call);
     if (json_count(questions_items(questions_of(preparation), ASK_IMAGE)))
@@ -206,8 +200,7 @@ int32_t images_choose(struct preparation *preparation)
     read_parameters(preparation, found);
     if (!recorded)
         keep_present_images(preparation, found);
-    json_each_member(recorded, architecture, choice)
-        preparation->failed |= json_set(images, architecture, json_ref(choice));
+    preparation->failed |= json_set_all(images, recorded);
     renew(preparation, images, found);
     return code;
 }

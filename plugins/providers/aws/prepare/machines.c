@@ -42,9 +42,7 @@ static int ask_named(struct preparation *preparation)
             failed |= json_add_string(names, demand->type);
     if (!json_count(names))
         return failed | !names;
-    json_object *types = json_object_new_object();
-    failed |= json_set_new(types, "InstanceType", json_ref(names));
-    failed |= questions_add(questions_of(preparation), ASK_TYPES, types);
+    failed |= questions_add(questions_of(preparation), ASK_TYPES, json_build(JSON_REF("InstanceType", names)));
     return failed | ask_about(preparation, names);
 }
 

@@ -85,8 +85,7 @@ int32_t modified_choose(struct preparation *preparation)
 
 int permissions_ask_volumes(struct questions *questions)
 {
-    json_object *parameters = json_object_new_object();
-    return json_set_bool(parameters, "DryRun", true) | questions_add(questions, ASK_MAY_VOLUMES, parameters);
+    return questions_add(questions, ASK_MAY_VOLUMES, json_build(JSON_BOOL("DryRun", true)));
 }
 
 static bool is_denied(const struct questions *questions, enum aws_question question)

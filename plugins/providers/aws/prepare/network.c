@@ -38,9 +38,9 @@ static int32_t add_nat_range(struct preparation *preparation, struct ranges *ran
         ranges->count++;
         return range->name ? MEMORIES_OK : plugin_no_memory(preparation->call);
     }
-    return ranges_refuse(preparation, "config.network.nat",
-                         "enable config.network.subnets.public, give a larger config.network.cidr, or say nat: false",
-                         "the network has no free block for the subnet of the NAT gateway");
+    return plugin_fail(preparation->call, MEMORIES_INVALID, "config.network.nat",
+                       "enable config.network.subnets.public, give a larger config.network.cidr, or say nat: false",
+                       "the network has no free block for the subnet of the NAT gateway");
 }
 
 /* Nodes without public addresses reach nothing through an internet gateway: their subnet counts as a private one. */

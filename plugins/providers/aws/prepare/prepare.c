@@ -82,17 +82,13 @@ static int ask_existing(struct preparation *preparation)
     json_object *groups = json_get_array(preparation->cloud->config, "security_group_ids");
     int failed = 0;
     if (subnets) {
-        json_object *by_id = json_object_new_object(), *by_subnet = json_object_new_object();
-        failed |= json_set_new(by_id, "SubnetId", json_ref(subnets)) |
-                  questions_add(questions_of(preparation), ASK_SUBNETS, by_id) |
+        json_object *by_subnet = json_object_new_object();
+        failed |= questions_add(questions_of(preparation), ASK_SUBNETS, json_build(JSON_REF("SubnetId", subnets))) |
                   questions_filter(by_subnet, "subnet-id", json_ref(subnets)) |
                   questions_add(questions_of(preparation), ASK_INTERFACES, by_subnet);
     }
-    if (groups) {
-        json_object *by_id = json_object_new_object();
-        failed |= json_set_new(by_id, "GroupId", json_ref(groups)) |
-                  questions_add(questions_of(preparation), ASK_GROUPS, by_id);
-    }
+    if (groups)
+        failed |= questions_add(questions_of(preparation), ASK_GROUPS, json_build(JSON_REF("GroupId", groups)));
     return failed;
 }
 

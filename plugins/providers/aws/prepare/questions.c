@@ -56,15 +56,12 @@ int questions_filter(json_object *parameters, const char *name, json_object *val
 
 int questions_add_quota(struct questions *questions, const char *service, const char *code)
 {
-    for (size_t i = 0; code && i < questions->quota_count; i++)
-        if (!strcmp(questions->quotas[i], code))
-            return 0;
-    if (!code || questions->quota_count == ARRAY_COUNT(questions->quotas))
+    if (!code || text_is_among(code, questions->quotas, questions->quota_count) ||
+        questions->quota_count == ARRAY_COUNT(questions->quotas))
         return 0;
-    json_object *parameters = json_object_new_object();
-    int failed = json_set_string(parameters, "ServiceCode", service) | json_set_string(parameters, "QuotaCode", code);
+    json_object *parameters = json_build(JSON_TEXT("ServiceCode", service), JSON_TEXT("QuotaCode", code));
     questions->quotas[questions->quota_count] = code;
-    return failed | questions_add(questions, ASK_QUOTA + questions->quota_count++, parameters);
+    return questions_add(questions, ASK_QUOTA + questions->quota_count++, parameters);
 }
 
 int32_t questions_ask(struct questions *questions, struct aws *aws, struct memories_call *call, const char *region)

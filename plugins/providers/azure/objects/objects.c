@@ -93,13 +93,10 @@ json_object *object_outputs_with(const struct object *object, const char *id)
 void object_answer_change(const struct objects *objects, struct object *object, json_object *outputs,
                           const struct rest_reply *reply)
 {
-    if (!outputs || (reply->poll && json_set_string(outputs, "poll", reply->poll))) {
-        json_object_put(outputs);
-        object_fail_for_memory(objects, object);
-        return;
-    }
-    object_answer(objects, object, MEMORIES_STATE_PENDING, outputs,
-                  reply->poll_after_ms ? reply->poll_after_ms : POLL_MS);
+    if (json_set_optional_string(outputs, "poll", reply->poll))
+        json_object_put(STEAL(outputs));
+    object_answer_new(objects, object, MEMORIES_STATE_PENDING, outputs,
+                      reply->poll_after_ms ? reply->poll_after_ms : POLL_MS);
 }
 
 /* Marks the outputs of an object that is being created: if that fails, what exists of it is deleted. */

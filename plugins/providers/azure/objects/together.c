@@ -22,14 +22,12 @@ struct deployment {
 static int32_t add_user_data(const struct objects *objects, const struct deployment *deployment, size_t number,
                              json_object *body, json_object *secrets)
 {
-    const char *data = NULL, *name = plugin_format(objects->call, "m%zu", number);
+    const char *data = NULL, *name = SHORT_TEXT(32, "m%zu", number);
     int32_t code = deployment->together->render(objects, deployment->members[number], &data);
-    if (code)
-        return code;
-    const char *reference = name ? plugin_format(objects->call, "[parameters('userData').%s]", name) : NULL;
-    int failed = !reference || json_set_string(secrets, name, data) |
-                                   json_set_string(json_get_object(body, "properties"), "userData", reference);
-    return failed ? plugin_no_memory(objects->call) : MEMORIES_OK;
+    if (!code && (json_set_string(secrets, name, data) ||
+                  json_set_format(json_get(body, "properties"), "userData", "[parameters('userData').%s]", name)))
+        return plugin_no_memory(objects->call);
+    return code;
 }
 
 static int32_t add_member(const struct objects *objects, const struct deployment *deployment, size_t number,

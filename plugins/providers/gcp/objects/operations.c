@@ -13,21 +13,16 @@ void object_answer_pending(const struct objects *objects, struct object *object,
                            json_object *operation)
 {
     AUTO_JSON json_object *taken = outputs;
-    if (json_set_string(taken, "operation", link_path(json_get_string(operation, "selfLink"))))
-        object_fail_for_memory(objects, object);
-    else
-        object_answer(objects, object, MEMORIES_STATE_PENDING, STEAL(taken), OPERATION_POLL_MS);
+    int failed = json_set_string(taken, "operation", link_path(json_get_string(operation, "selfLink")));
+    object_answer_new(objects, object, MEMORIES_STATE_PENDING, failed ? NULL : STEAL(taken), OPERATION_POLL_MS);
 }
 
 void object_answer_operation(const struct objects *objects, struct object *object, const char *path,
                              json_object *operation)
 {
     AUTO_JSON json_object *outputs = object_copy_outputs(object);
-    const char *on_record = json_get_string(object->outputs, "path");
-    if (json_set_string(outputs, "path", path ? path : on_record))
-        object_fail_for_memory(objects, object);
-    else
-        object_answer_pending(objects, object, STEAL(outputs), operation);
+    int failed = json_set_string(outputs, "path", path ? path : json_get_string(object->outputs, "path"));
+    object_answer_pending(objects, object, failed ? NULL : STEAL(outputs), operation);
 }
 
 /* One request may have created several objects. */
