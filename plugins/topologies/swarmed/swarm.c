@@ -39,8 +39,7 @@ void swarm_wait(struct swarm *swarm, const char *format, ...)
 void swarm_wait_steadily(struct swarm *swarm, const char *what, const char *problem)
 {
     const char *before = json_get_string(swarm->request, "waiting_for");
-    size_t length = strlen(what);
-    if (before && !strncmp(before, what, length) && !strncmp(before + length, ": ", 2))
+    if (text_begins_with(text_after(before, what), ": "))
         swarm_wait(swarm, "%s", before);
     else
         swarm_wait(swarm, "%s%s%s", what, problem ? ": " : "", problem ? problem : "");
@@ -48,8 +47,7 @@ void swarm_wait_steadily(struct swarm *swarm, const char *what, const char *prob
 
 int64_t swarm_waits_for_ms(const struct swarm *swarm)
 {
-    const char *before = json_get_string(swarm->request, "waiting_for");
-    bool is_same = before && swarm->waiting && !strcmp(before, swarm->waiting);
+    bool is_same = json_says(swarm->request, "waiting_for", swarm->waiting);
     return is_same ? json_get_int(swarm->request, "waiting_ms", 0) : 0;
 }
 
@@ -149,7 +147,18 @@ static void take_info(struct swarm *swarm, struct swarm_node *node, const struct
         node->swarm_state = "error";
 }
 
-static int32_t ask_all(struct swarm *swarm)
+/* A manager without complaint; else one that has a complaint, so that somebody can say what is wrong. */
+static void find_manager(struct swarm *swarm)
+{
+    array_each(swarm->nodes, swarm->count, node) {
+        if (!node->is_manager || strcmp(node->swarm_state, "active"))
+            continue;
+        if (!swarm->manager || (swarm->manager->problem && !node->problem))
+            swarm->manager = node;
+    }
+}
+
+int32_t swarm_ask(struct swarm *swarm)
 {
     struct batch batch = { .swarm = swarm };
     for (struct swarm_node *node = swarm->nodes; node < swarm->nodes + swarm->count; node++) {
@@ -161,18 +170,8 @@ static int32_t ask_all(struct swarm *swarm)
     int32_t code = batch_send(&batch);
     for (size_t i = 0; !code && i < batch.count; i++)
         take_info(swarm, &swarm->nodes[batch.nodes[i] - swarm->nodes], batch.responses[i]);
+    find_manager(swarm);
     return code;
-}
-
-/* A manager without complaint; else one that has a complaint, so that somebody can say what is wrong. */
-static void find_manager(struct swarm *swarm)
-{
-    array_each(swarm->nodes, swarm->count, node) {
-        if (!node->is_manager || strcmp(node->swarm_state, "active"))
-            continue;
-        if (!swarm->manager || (swarm->manager->problem && !node->problem))
-            swarm->manager = node;
-    }
 }
 
 /* ---- the request ---- */
@@ -194,8 +193,7 @@ static int32_t read_node(struct swarm *swarm, struct swarm_node *node, json_obje
     node->is_unseen = json_get_bool(from, "unseen", false);
     if (!node->name || !node->state)
         return plugin_fail(call, MEMORIES_INTERNAL, NULL, NULL, "the request has a node without name or state");
-    node->private_address = json_get_string(outputs, "private_address");
-    node->private_address = node->private_address ? node->private_address : address;
+    node->private_address = json_get_string_or(outputs, "private_address", address);
     if (!address)
         return MEMORIES_OK;
     node->address = address;
@@ -234,14 +232,6 @@ int32_t swarm_begin(struct swarm *swarm, struct memories_call *call, const char 
     *swarm = (struct swarm){ .call = call };
     swarm->request = plugin_parse(call, request, "request");
     return swarm->request ? read_request(swarm) : MEMORIES_INTERNAL;
-}
-
-int32_t swarm_ask(struct swarm *swarm)
-{
-    int32_t code = ask_all(swarm);
-    if (!code)
-        find_manager(swarm);
-    return code;
 }
 
 int32_t swarm_open(struct swarm *swarm, struct memories_call *call, const char *request)
@@ -402,10 +392,8 @@ int32_t swarm_read(struct swarm *swarm)
                                     &swarm->networks_listed };
     int32_t code = http_send_all(swarm->call, requests, ARRAY_COUNT(requests), responses);
     swarm->problem = NULL;
-    for (size_t i = 0; !code && i < ARRAY_COUNT(lists); i++) {
-        json_object_put(*lists[i]);
-        *lists[i] = take_list(swarm, responses[i]);
-    }
+    for (size_t i = 0; !code && i < ARRAY_COUNT(lists); i++)
+        json_replace(lists[i], take_list(swarm, responses[i]));
     return FIRST_FAILURE(code, match_nodes(swarm), index_nodes(swarm));
 }
 

@@ -1,5 +1,6 @@
 /* tasks.c - what the tasks of the services do, and waiting until they run */
 #include <string.h>
+#include <sys/param.h>
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
@@ -38,7 +39,7 @@ struct tally {
     const char *at;      /* the node on which it failed; NULL: on none, or on one that is not of the deployment */
     json_object *addresses;
     json_object *containers; /* [{"node", "container"}] of those that run */
-    json_object *short_runs; /* {place: true}: a task has failed there soon after its start, see place_of */
+    json_object *short_runs; /* {place: true}: a task has failed there soon after its start, see note_place */
     json_object *young;      /* {place: true}: a task has been running there for less than RECOVERED_MS */
 };
 
@@ -85,30 +86,23 @@ static void note_problem(struct tally *tally, json_object *task, const char *at)
     tally->at = at;
 }
 
-/* A task's slot, or its node if the service is global, with its spec: failures from before an update do not count.
- * NULL: no memory. */
-static const char *place_of(struct swarm *swarm, json_object *task)
-{
-    json_object *slot = json_get(task, "Slot");
-    return plugin_format(swarm->call, "%s %s", json_object_to_json_string(slot ? slot : json_get(task, "NodeID")),
-                         json_object_to_json_string(json_get(task, "Spec")));
-}
-
+/* A place is a task's slot, or its node if the service is global, with its spec: failures from before an update do not
+ * count. */
 static int note_place(struct swarm *swarm, json_object *places, json_object *task)
 {
-    const char *place = place_of(swarm, task);
+    json_object *slot = json_get(task, "Slot") ? json_get(task, "Slot") : json_get(task, "NodeID");
+    const char *place = plugin_format(swarm->call, "%s %s", json_object_to_json_string(slot),
+                                      json_object_to_json_string(json_get(task, "Spec")));
     return place ? json_set_bool(places, place, true) : MEMORIES_NO_MEMORY;
 }
 
 /* Whether the task's own program has ended with an error, soon after its start. */
 static bool was_short_run(json_object *task)
 {
-    static const char exited[] = "task: non-zero exit";
     json_object *status = json_get_object(task, "Status");
-    const char *said = json_get_string(status, "Err");
     int64_t life_ms =
         swarm_time_ms(json_get_string(status, "Timestamp")) - swarm_time_ms(json_get_string(task, "CreatedAt"));
-    return said && !strncmp(said, exited, strlen(exited)) && life_ms < SHORT_RUN_MS;
+    return text_begins_with(task_problem(task), "task: non-zero exit") && life_ms < SHORT_RUN_MS;
 }
 
 /* The running tasks, without those that may keep ending. */
@@ -208,8 +202,7 @@ static bool was_updated_now(struct swarm *swarm, const struct tally *tally)
 
 int64_t services_watch_ms(const struct swarm *swarm)
 {
-    int64_t asked_ms = json_get_int(swarm->request, "watch_ms", 0);
-    return asked_ms > STEADY_MS ? asked_ms : STEADY_MS;
+    return MAX(json_get_int(swarm->request, "watch_ms", 0), STEADY_MS);
 }
 
 /* Docker watches the tasks with which it replaces others. It does not watch those of a service that an update adds, or
@@ -276,12 +269,11 @@ static bool lacks_node(const struct tally *tally)
  * in it again (github.com/moby/libnetwork/issues/1765). */
 static const char *advice(struct swarm *swarm, const struct tally *tally, const char *otherwise)
 {
-    static const char stuck[] = "network sandbox join failed";
     if (lacks_node(tally))
         return plugin_format(swarm->call,
                              "a node that it may need is down, overloaded or drained; see: memories status %s",
                              swarm->deployment);
-    if (!tally->at || strncmp(tally->problem, stuck, strlen(stuck)) != 0)
+    if (!tally->at || !text_begins_with(tally->problem, "network sandbox join failed"))
         return image_is_built(tally->service) ? "look at config.server.sources and config.server.models" : otherwise;
     return plugin_format(swarm->call, "Docker's network on %s is stuck; replace the node: memories heal %s --node %s",
                          tally->at, swarm->deployment, tally->at);
@@ -354,8 +346,8 @@ static int32_t nudge(struct swarm *swarm, const struct tally *tally)
 static int64_t complete_for_ms(struct swarm *swarm)
 {
     int64_t now_ms = plugin_host->now_ms(swarm->call), since_ms = now_ms - swarm->elapsed_ms;
-    for (size_t i = 0; i < json_count(swarm->nodes_listed); i++) {
-        int64_t joined_ms = swarm_time_ms(json_get_string(json_at(swarm->nodes_listed, i), "CreatedAt"));
+    json_each(swarm->nodes_listed, listed) {
+        int64_t joined_ms = swarm_time_ms(json_get_string(listed, "CreatedAt"));
         since_ms = joined_ms && joined_ms > since_ms ? joined_ms : since_ms;
     }
     return now_ms - since_ms;
@@ -364,11 +356,8 @@ static int64_t complete_for_ms(struct swarm *swarm)
 /* An engine that is restarted loses containers and networks of its tasks. That is not the service's fault. */
 static bool lost_its_engine(const struct tally *tally)
 {
-    static const char *const signs[] = { "No such container", "error while removing network" };
-    for (size_t i = 0; tally->problem && i < ARRAY_COUNT(signs); i++)
-        if (!strncmp(tally->problem, signs[i], strlen(signs[i])))
-            return true;
-    return false;
+    return text_begins_with(tally->problem, "No such container") ||
+           text_begins_with(tally->problem, "error while removing network");
 }
 
 static int64_t patience_ms(const struct swarm *swarm, const struct tally *tally)

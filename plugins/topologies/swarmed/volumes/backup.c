@@ -264,15 +264,14 @@ static int32_t save_all(struct swarm *swarm, size_t *volumes, struct notes *note
 /* The archives of images that the backup has only the paths of. It can't be deployed without them. */
 static json_object *list_archives(const struct swarm *swarm)
 {
-    AUTO_JSON json_object *archives = json_object_new_array(), *seen = json_object_new_object();
+    AUTO_JSON json_object *archives = json_object_new_array();
     int failed = !archives;
     json_each_while(json_get_array(swarm->spec, "services"), service, !failed) {
         const char *path = json_get_string(service, "image_archive");
-        if (!path || image_archive_is_kept(service) || json_get(seen, path))
+        if (!path || image_archive_is_kept(service) || json_find(archives, "path", path))
             continue;
         const char *why = plugin_format(swarm->call, "it has the image %s", json_get_string(service, "image"));
-        failed = !why || json_add_object(archives, JSON_TEXT("path", path), JSON_TEXT("why", why)) ||
-                 json_set_bool(seen, path, true);
+        failed = !why || json_add_object(archives, JSON_TEXT("path", path), JSON_TEXT("why", why));
     }
     return failed ? NULL : STEAL(archives);
 }

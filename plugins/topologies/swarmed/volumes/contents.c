@@ -122,16 +122,11 @@ static int read_all(struct tar_reader *reader, int file, off_t at)
     AUTO_FREE char *chunk = malloc(CHUNK_BYTES);
     if (!chunk)
         return ENOMEM;
-    for (;;) {
-        ssize_t got = TEMP_FAILURE_RETRY(pread(file, chunk, CHUNK_BYTES, at));
-        if (got < 0)
-            return errno;
-        if (!got)
-            return 0;
+    ssize_t got;
+    for (; (got = TEMP_FAILURE_RETRY(pread(file, chunk, CHUNK_BYTES, at))) > 0; at += got)
         if (tar_reader_add(reader, chunk, (size_t)got))
             return -1;
-        at += got;
-    }
+    return got ? errno : 0;
 }
 
 int32_t contents_read(struct contents *contents, struct memories_call *call, const char *path, int64_t offset)
