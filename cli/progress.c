@@ -5,9 +5,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 
-#include "cli/report.h"
 #include "cli/terminal/screen.h"
 #include "cli/work.h"
 #include "common/base/array.h"

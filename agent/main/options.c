@@ -8,7 +8,6 @@
 
 #include <memories/version.h>
 
-#include "agent/base/text.h"
 #include "agent/notices/notice.h"
 #include "agent/systemd/install.h"
 #include "agent/web/web.h"

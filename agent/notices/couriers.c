@@ -9,7 +9,6 @@
 #include <sys/file.h>
 #include <sys/wait.h>
 
-#include "agent/base/text.h"
 #include "agent/notices/notice.h"
 #include "agent/notices/routes.h"
 #include "common/base/cleanup.h"

@@ -2,7 +2,6 @@
 #include "agent/notices/notice.h"
 
 #include <ctype.h>
-#include <string.h>
 
 #include "agent/base/clock.h"
 #include "agent/base/text.h"

@@ -4,7 +4,6 @@
 #include <libgen.h>
 #include <string.h>
 
-#include "agent/base/text.h"
 #include "common/base/buffer.h"
 #include "common/base/cleanup.h"
 

@@ -1,5 +1,4 @@
 /* defragment.c - the command defragment: gives free room in the nodes' databases back */
-#include <stdio.h>
 
 #include "cli/command.h"
 #include "cli/report.h"

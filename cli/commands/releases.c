@@ -1,5 +1,4 @@
 /* releases.c - the commands releases and rollback */
-#include <stdio.h>
 #include <string.h>
 
 #include "cli/command.h"

@@ -2,7 +2,6 @@
 #include "cli/terminal/when.h"
 
 #include <limits.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "common/base/clock.h"

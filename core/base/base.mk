@@ -1,9 +1,9 @@
 core_sources += \
 	%D%/argument.c %D%/argument.h \
 	%D%/backoff.c %D%/backoff.h \
+	%D%/crypto.c %D%/crypto.h \
 	%D%/error.c %D%/error.h \
 	%D%/file.c %D%/file.h \
-	%D%/gcm.c %D%/gcm.h \
 	%D%/hint_parts.c %D%/hint_parts.h \
 	%D%/holder.c %D%/holder.h \
 	%D%/json.c %D%/json.h \

@@ -1,12 +1,13 @@
 /* file.c - files and directories, with errors of the core, see file.h */
 #include "core/base/file.h"
 
+#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <libgen.h>
 #include <string.h>
 #include <sys/stat.h>
 
-#include "common/base/entries.h"
 #include "common/base/fs.h"
 #include "common/base/io.h"
 #include "common/base/json.h"
@@ -40,6 +41,17 @@ char *file_read(const char *path, size_t max_bytes, size_t *bytes, memories_erro
         return NULL;
     }
     return read_all(fd, path, max_bytes, bytes, error);
+}
+
+int file_put(const char *path, const char *text, bool sync, memories_error **error)
+{
+    AUTO_FREE char *copy = path ? strdup(path) : NULL;
+    if (!copy)
+        return error_no_memory(error);
+    if (!text)
+        return unlink(path) && errno != ENOENT ? error_set_errno(error, errno, "can't remove %s", path) : 0;
+    return FIRST_FAILURE(directory_make(dirname(copy), 0700, error),
+                         file_write(path, text, strlen(text), 0600, sync, error));
 }
 
 int file_sync_name(const char *path, memories_error **error)

@@ -13,6 +13,10 @@ char *file_read(const char *path, size_t max_bytes, size_t *bytes, memories_erro
 /* Writes a temporary file and renames it, so that every process sees the old file or the whole new one. sync: this is
  * true even after a power failure, but waits for the disk twice. */
 int file_write(const char *path, const void *content, size_t bytes, mode_t mode, bool sync, memories_error **error);
+/* file_write for a private text, whose directory is made as by directory_make. text NULL: the file is removed if it
+ * exists. path: NULL without memory. */
+int file_put(const char *path, const char *text, bool sync, memories_error **error);
+
 /* Waits until the entry of `path` in its directory is on disk. */
 int file_sync_name(const char *path, memories_error **error);
 /* Waits until everything that was written to the file system of `path` is on disk. */

@@ -9,9 +9,9 @@
 
 #include <limits.h>
 #include <openssl/crypto.h>
-#include <openssl/rand.h>
 #include <string.h>
 
+#include "core/base/crypto.h"
 #include "core/base/error.h"
 #include "core/store/database.h"
 #include "core/store/seal.h"
@@ -43,8 +43,8 @@ int rows_make_key(struct store *store, memories_error **error)
     unsigned char key[SEAL_KEY_BYTES];
     AUTO_STATEMENT sqlite3_stmt *statement =
         database_prepare(store, "INSERT OR IGNORE INTO sealing VALUES (1, ?1)", error);
-    if (!statement || RAND_bytes(key, sizeof key) != 1)
-        return error_set(error, MEMORIES_FAILED, "can't make the store's key: there are no random numbers");
+    if (!statement || random_fill(key, sizeof key, error))
+        return MEMORIES_FAILED;
     sqlite3_bind_blob(statement, 1, key, sizeof key, SQLITE_STATIC);
     int failed = statement_run(store, statement, "make the store's key", error);
     OPENSSL_cleanse(key, sizeof key);

@@ -5,15 +5,14 @@
 #include <openssl/crypto.h>
 #include <openssl/evp.h>
 #include <openssl/hmac.h>
-#include <openssl/rand.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
 #include "common/base/hex.h"
+#include "core/base/crypto.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
-#include "core/base/gcm.h"
 
 /* An encrypted text is the version of this layout, the nonce, the text and the tag. */
 #define LAYOUT 1
@@ -59,7 +58,7 @@ static void seal_text(sqlite3_context *context, int count, sqlite3_value **value
         return;
     }
     *sealed = LAYOUT;
-    if (RAND_bytes(sealed + 1, GCM_NONCE_BYTES) == 1 &&
+    if (!random_fill(sealed + 1, GCM_NONCE_BYTES, NULL) &&
         gcm_apply(GCM_ENCRYPT, seal->key, sealed + 1, sealed + HEAD_BYTES, text, (size_t)bytes,
                   sealed + HEAD_BYTES + bytes)) {
         sqlite3_result_blob(context, sealed, bytes + FRAME_BYTES, sqlite3_free);
@@ -168,9 +167,8 @@ char *store_unseal(struct store *store, const char *sealed, memories_error **err
 
 static int make_key(struct seal *seal, memories_error **error)
 {
-    if (RAND_bytes(seal->key, sizeof seal->key) != 1)
-        return error_set(error, MEMORIES_FAILED, "can't make the store's key: there are no random numbers");
-    int failed = file_write(seal->path, seal->key, sizeof seal->key, 0600, true, error);
+    int failed = FIRST_FAILURE(random_fill(seal->key, sizeof seal->key, error),
+                               file_write(seal->path, seal->key, sizeof seal->key, 0600, true, error));
     seal->has_key = !failed;
     return failed;
 }

@@ -1,21 +1,17 @@
 /* glance.c - what the beginning of a backup tells about it, see glance.h */
 #include "operations/archive/glance.h"
 
-#include <openssl/sha.h>
 #include <unistd.h>
 
 #include "common/base/buffer.h"
-#include "common/base/hex.h"
+#include "core/base/crypto.h"
 #include "operations/archive/archive.h"
 #include "operations/archive/stream.h"
 
 void glance_at_data(struct glance *glance, const char *bytes, size_t count, json_object *ignored)
 {
-    unsigned char digest[SHA256_DIGEST_LENGTH];
-    if (!SHA256((const unsigned char *)bytes, count, digest))
-        return;
-    hex_write(digest, sizeof digest, glance->digest);
-    glance->has_no_files = archive_has_no_files(bytes, count, ignored);
+    if (sha256_hex(bytes, count, glance->digest, sizeof glance->digest))
+        glance->has_no_files = archive_has_no_files(bytes, count, ignored);
 }
 
 static void judge_data(struct glance *glance, struct backup_stream *stream, json_object *ignored)

@@ -3,8 +3,6 @@
 
 #include <openssl/crypto.h>
 #include <openssl/evp.h>
-#include <openssl/rand.h>
-#include <openssl/sha.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -39,13 +37,11 @@ struct parameters {
 
 static void print_line(const struct parameters *parameters, char line[SEALING_LINE_BYTES])
 {
-    unsigned char digest[SHA256_DIGEST_LENGTH] = { 0 };
     char sum[2 * SUM_BYTES + 1];
     snprintf(line, SEALING_LINE_BYTES, LINE_BEGIN "%u %s %s", parameters->format, parameters->cost, parameters->salt,
              parameters->check);
     size_t length = strlen(line);
-    SHA256((const unsigned char *)line, length, digest);
-    hex_write(digest, SUM_BYTES, sum);
+    sha256_hex(line, length, sum, sizeof sum);
     snprintf(line + length, SEALING_LINE_BYTES - length, " %s\n", sum);
 }
 
@@ -93,12 +89,8 @@ struct sealing *sealing_new(const char *passphrase, unsigned cost, char format, 
                             memories_error **error)
 {
     struct parameters parameters = { .format = format, .cost = cost };
-    unsigned char salt[SALT_BYTES];
-    if (RAND_bytes(salt, sizeof salt) != 1) {
-        error_set(error, MEMORIES_FAILED, "can't make a key of the passphrase: there are no random numbers");
+    if (random_hex(parameters.salt, sizeof parameters.salt, error))
         return NULL;
-    }
-    hex_write(salt, sizeof salt, parameters.salt);
     struct sealing *sealing = derive(passphrase, &parameters, error);
     print_line(&parameters, line);
     return sealing;
@@ -133,23 +125,13 @@ void sealing_free(struct sealing *sealing)
 
 /* ---- Chunks ---- */
 
-static bool apply(struct sealing *sealing, enum gcm_direction direction, unsigned char *chunk, size_t count)
+bool sealing_apply(struct sealing *sealing, enum gcm_direction direction, unsigned char *chunk, size_t count)
 {
     unsigned char nonce[GCM_NONCE_BYTES] = { 0 };
     for (size_t i = 0; i < sizeof sealing->chunks; i++)
         nonce[GCM_NONCE_BYTES - 1 - i] = (unsigned char)(sealing->chunks >> 8 * i);
     sealing->chunks++;
     return gcm_apply(direction, sealing->key, nonce, chunk, chunk, count, chunk + count);
-}
-
-bool sealing_encrypt(struct sealing *sealing, unsigned char *chunk, size_t count)
-{
-    return apply(sealing, GCM_ENCRYPT, chunk, count);
-}
-
-bool sealing_decrypt(struct sealing *sealing, unsigned char *chunk, size_t count)
-{
-    return apply(sealing, GCM_DECRYPT, chunk, count);
 }
 
 void sealing_skip(struct sealing *sealing, uint64_t chunks)

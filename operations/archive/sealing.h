@@ -14,7 +14,7 @@
 
 #include <memories/memories.h>
 
-#include "core/base/gcm.h"
+#include "core/base/crypto.h"
 
 #define SEALING_CHUNK_BYTES (1u << 16)
 #define SEALING_TAG_BYTES GCM_TAG_BYTES
@@ -36,10 +36,9 @@ int sealing_open(struct sealing **sealing, const char *line, const char *passphr
                  memories_error **error);
 void sealing_free(struct sealing *sealing);
 
-/* Encrypts the next chunk in place, and puts its tag behind the `count` bytes. */
-bool sealing_encrypt(struct sealing *sealing, unsigned char *chunk, size_t count);
-/* The reverse. false: the chunk is not the one that was written there. */
-bool sealing_decrypt(struct sealing *sealing, unsigned char *chunk, size_t count);
+/* Encrypts or decrypts the next chunk in place; its tag is behind the `count` bytes. Decrypting fails if the chunk is
+ * not the one that was written there. */
+bool sealing_apply(struct sealing *sealing, enum gcm_direction direction, unsigned char *chunk, size_t count);
 /* Passes over chunks that are not read. */
 void sealing_skip(struct sealing *sealing, uint64_t chunks);
 

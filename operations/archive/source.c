@@ -84,14 +84,13 @@ static int copy_unsealed(memories_backup_file *source, json_object *header, char
     struct backup_writer *writer = fd < 0 ? NULL : backup_writer_new(fd, *path, header, NULL, 0, error);
     const char *bytes = "";
     size_t count = 0;
-    uint64_t data_bytes;
     if (!writer)
         return MEMORIES_FAILED;
     int failed = backup_stream_next(source->stream, &bytes, &count, error);
     while (!failed && count && !backup_writer_add(writer, bytes, count))
         failed = backup_stream_next(source->stream, &bytes, &count, error);
     if (!failed)
-        failed = backup_writer_finish(writer, &data_bytes, error);
+        failed = backup_writer_finish(writer, error);
     backup_writer_free(writer);
     return failed;
 }

@@ -96,7 +96,8 @@ static int refill(struct backup_stream *stream, memories_error **error)
     if (failed)
         return failed;
     size_t tag_bytes = stream->sealing ? SEALING_TAG_BYTES : 0;
-    if (got < tag_bytes || (stream->sealing && !sealing_decrypt(stream->sealing, stream->chunk, got - tag_bytes)))
+    if (got < tag_bytes ||
+        (stream->sealing && !sealing_apply(stream->sealing, GCM_DECRYPT, stream->chunk, got - tag_bytes)))
         return backup_refuse(stream->name, "is damaged or cut off, though the passphrase is right", error);
     stream->has_ended = got < sizeof stream->chunk;
     stream->at = 0;

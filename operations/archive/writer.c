@@ -34,7 +34,7 @@ static void put(struct backup_writer *writer, const void *bytes, size_t count)
 
 static void put_chunk(struct backup_writer *writer)
 {
-    if (!writer->number && !sealing_encrypt(writer->sealing, writer->chunk, writer->filled))
+    if (!writer->number && !sealing_apply(writer->sealing, GCM_ENCRYPT, writer->chunk, writer->filled))
         writer->number = ENOMEM;
     put(writer, writer->chunk, writer->filled + SEALING_TAG_BYTES);
     writer->filled = 0;
@@ -141,13 +141,12 @@ static void end_plain(struct backup_writer *writer)
     put(writer, line, BACKUP_PLAIN_LINE_BYTES);
 }
 
-int backup_writer_finish(struct backup_writer *writer, uint64_t *data_bytes, memories_error **error)
+int backup_writer_finish(struct backup_writer *writer, memories_error **error)
 {
     if (writer->sealing)
         put_chunk(writer); /* even an empty one: a short chunk marks the end */
     else
         end_plain(writer);
-    *data_bytes = writer->added_bytes - writer->bundle_bytes;
     return backup_writer_check(writer, error);
 }
 

@@ -22,8 +22,8 @@ struct backup_writer *backup_writer_new(int fd, const char *name, json_object *h
 int backup_writer_add(struct backup_writer *writer, const char *bytes, size_t count);
 /* Returns the error of a write that has failed: this may be why the data have ended early. */
 int backup_writer_check(struct backup_writer *writer, memories_error **error);
-/* Completes the file. *data_bytes: how many were added after the bundles. */
-int backup_writer_finish(struct backup_writer *writer, uint64_t *data_bytes, memories_error **error);
+/* Completes the file. */
+int backup_writer_finish(struct backup_writer *writer, memories_error **error);
 /* Those data, so that nobody has to read and decrypt the file for a glance; NULL if they are too long for one. */
 const struct buffer *backup_writer_short_data(const struct backup_writer *writer);
 void backup_writer_free(struct backup_writer *writer);

@@ -244,8 +244,7 @@ static int judge(struct backup_output *output, memories_error **error)
 
 int backup_output_complete(struct backup_output *output, memories_error **error)
 {
-    uint64_t data_bytes;
-    int failed = FIRST_FAILURE(backup_writer_finish(output->writer, &data_bytes, error), judge(output, error),
+    int failed = FIRST_FAILURE(backup_writer_finish(output->writer, error), judge(output, error),
                                output->target.path ? backup_target_commit(&output->target, error) : 0);
     output->is_complete = !failed;
     if (!failed && output->lineage.loss)

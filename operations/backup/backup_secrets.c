@@ -5,9 +5,9 @@
 
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/secret.h"
 #include "operations/archive/source.h"
 #include "operations/backup/offsite.h"
+#include "operations/blueprint/secret_values.h"
 #include "operations/blueprint/used.h"
 #include "operations/config/config.h"
 
@@ -149,16 +149,6 @@ static int refuse_missing(const struct backup_file *file, json_object *missing, 
     return MEMORIES_DENIED;
 }
 
-/* Copies a secret with the form that it has as a file's content. */
-static int copy_secret(json_object *to, json_object *from, const char *name)
-{
-    const struct secret_key key = secret_content_key(name);
-    json_object *content;
-    json_object_object_del(to, key.text);
-    return json_set(to, name, json_ref(json_get(from, name))) ||
-           (json_object_object_get_ex(from, key.text, &content) && json_set(to, key.text, json_ref(content)));
-}
-
 int backup_secrets_adopt(memories_context *context, const char *id, const memories_config *config, json_object *values,
                          memories_error **error)
 {
@@ -181,7 +171,7 @@ int backup_secrets_adopt(memories_context *context, const char *id, const memori
             warn(context, id,
                  text_format("the secret %s gets another value than the backup's data were written with", name));
         else if (!is_given && saved)
-            failed |= copy_secret(values, secrets, name);
+            failed |= secret_values_copy(values, secrets, name);
         else if (!is_given && !whole && may_have(&file, name))
             failed |= json_add_string(missing, name);
         else if (!saved && value && !json_get(config->secrets, name))

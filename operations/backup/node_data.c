@@ -241,7 +241,8 @@ static int take_step(struct session *session, json_object *node, const struct st
         return take_step_there(session, node, step, error);
     const char *name = json_get_string(node, "name");
     AUTO_JSON json_object *paths = node_data_paths(session, "", error);
-    AUTO_FREE char *lock = restore_nodes_path(session); /* stays until restore_forget: an undo may find the disk full */
+    /* It stays until restore_forget: an undo may find the disk full. */
+    AUTO_FREE char *lock = restore_path(session, RESTORE_NODES);
     int failed = !paths ? MEMORIES_FAILED : lock ? directory_make(lock, 0700, error) : error_no_memory(error);
     if (failed)
         return failed;

@@ -31,7 +31,7 @@ bool restore_lacks_files(const struct session *session)
                       pending_is_restoring(record, "undo"));
     if (!store_is_shared(session->store) || !(is_wanted || is_staged))
         return false;
-    AUTO_FREE char *own = sharing_machine_name(session->context), *staged = restore_staged_path(session);
+    AUTO_FREE char *own = sharing_machine_name(session->context), *staged = restore_path(session, RESTORE_STAGED);
     const char *path = is_wanted ? json_get_string(state, "file") : staged;
     return !path || access(path, F_OK) != 0 || (own && json_get(state, "machine") && !json_says(state, "machine", own));
 }

@@ -114,7 +114,7 @@ static int make_and_send(struct session *session, const char *staged, const char
         AUTO_JSON json_object *beside = node_data_paths(session, ".restored", error);
         return beside ? make_data(session, staged, token, beside, error) : MEMORIES_FAILED;
     }
-    AUTO_FREE char *directory = restore_nodes_path(session);
+    AUTO_FREE char *directory = restore_path(session, RESTORE_NODES);
     int failed = directory ? directory_remove(directory, error) : error_no_memory(error);
     AUTO_JSON json_object *targets = failed ? NULL : make_targets(session, directory, error);
     if (!targets)
@@ -168,7 +168,7 @@ static int complete_here(struct session *session, memories_error **error)
 /* Returns when the new data are on disk. After a failure nothing of them is left on the nodes. */
 static int prepare(struct session *session, const struct backup_file *file, const char *token, memories_error **error)
 {
-    AUTO_FREE char *staged = restore_staged_path(session);
+    AUTO_FREE char *staged = restore_path(session, RESTORE_STAGED);
     int failed = staged ? node_data_step(session, is_here(session) ? "clear" : "look", error) : error_no_memory(error);
     if (failed && staged && access(staged, F_OK))
         restore_forget(session);
@@ -256,7 +256,7 @@ static int take_phases(struct session *session, memories_error **error)
 {
     int failed = 0;
     if (!pending_get(session->record, PENDING_RESTORING)) {
-        AUTO_FREE char *staged = restore_staged_path(session);
+        AUTO_FREE char *staged = restore_path(session, RESTORE_STAGED);
         if (staged && !access(staged, F_OK))
             clean_up(session); /* removes the data of a process that ended before the restore was recorded */
         return 0;

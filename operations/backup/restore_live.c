@@ -72,7 +72,7 @@ static int on_data(const char *node, const char *bytes, size_t count, void *user
 
 static int save_former(struct session *session, memories_error **error)
 {
-    AUTO_FREE char *path = restore_former_path(session);
+    AUTO_FREE char *path = restore_path(session, RESTORE_FORMER);
     AUTO_JSON json_object *request = path ? session_refreshed_request(session, "backup", error) : NULL;
     AUTO_JSON json_object *answer = NULL;
     if (!request)
@@ -129,7 +129,7 @@ static int end_former_way_back(struct session *session, memories_error **error)
 
 static int prepare(struct session *session, const struct backup_file *file, const char *token, memories_error **error)
 {
-    AUTO_FREE char *staged = restore_staged_path(session);
+    AUTO_FREE char *staged = restore_path(session, RESTORE_STAGED);
     int failed = staged ? end_former_way_back(session, error) : error_no_memory(error);
     return failed ? failed : restore_stage(session, file, staged, error);
 }
@@ -142,7 +142,7 @@ static int stage_wanted(struct session *session, memories_error **error)
 
 static int put_back(struct session *session, const char *staged, memories_error **error)
 {
-    AUTO_FREE char *former = restore_former_path(session);
+    AUTO_FREE char *former = restore_path(session, RESTORE_FORMER);
     return FIRST_FAILURE(former ? fill(session, former, staged, error) : error_no_memory(error),
                          lineages_forget(session, false, NULL, error), restore_finish(session, error));
 }
@@ -151,7 +151,7 @@ static int take_phases(struct session *session, memories_error **error)
 {
     if (!pending_get(session->record, PENDING_RESTORING) || pending_is_restoring(session->record, "check"))
         return 0;
-    AUTO_FREE char *staged = restore_staged_path(session);
+    AUTO_FREE char *staged = restore_path(session, RESTORE_STAGED);
     if (!staged)
         return error_no_memory(error);
     int failed = FIRST_FAILURE(pending_is_restoring(session->record, "wanted") ? stage_wanted(session, error) : 0,

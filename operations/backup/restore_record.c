@@ -6,11 +6,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include <openssl/rand.h>
-
-#include "common/base/hex.h"
 #include "common/base/path.h"
 #include "common/base/utf8.h"
+#include "core/base/crypto.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
@@ -64,14 +62,10 @@ static int note_machine(json_object *state, const memories_context *context)
 json_object *restore_new_state(const struct session *session, const char *phase, const char *file,
                                const memories_backup_file *source)
 {
-    unsigned char random[8];
-    char token[2 * sizeof random + 1];
+    char token[16 + 1];
     AUTO_JSON json_object *state = json_object_new_object();
-    if (RAND_bytes(random, sizeof random) != 1)
-        return NULL;
-    hex_write(random, sizeof random, token);
-    int failed = json_set_string(state, "phase", phase) || json_set_string(state, "token", token) ||
-                 (file && json_set_string(state, "file", file)) ||
+    int failed = random_hex(token, sizeof token, NULL) || json_set_string(state, "phase", phase) ||
+                 json_set_string(state, "token", token) || (file && json_set_string(state, "file", file)) ||
                  (shared_is_configured(session->context) && note_machine(state, session->context)) ||
                  (source && (note_origin(state, source) || note_versions(state, source)));
     return failed ? NULL : STEAL(state);
@@ -88,7 +82,7 @@ int restore_enter(struct session *session, const char *phase, memories_error **e
 int restore_put_wanted(struct session *session, json_object *record, const memories_backup_file *source,
                        memories_error **error)
 {
-    AUTO_FREE char *directory = restore_kept_path(session);
+    AUTO_FREE char *directory = restore_path(session, RESTORE_KEPT);
     AUTO_FREE char *path = directory ? backup_source_keep(source, directory, error) : NULL;
     if (!path)
         return directory ? MEMORIES_FAILED : error_no_memory(error);
@@ -99,7 +93,7 @@ int restore_put_wanted(struct session *session, json_object *record, const memor
 void restore_drop_wanted(struct session *session, json_object *record, const memories_backup_file *source)
 {
     const char *path = json_get_string(pending_get(record, PENDING_RESTORING), "file");
-    AUTO_FREE char *directory = restore_kept_path(session);
+    AUTO_FREE char *directory = restore_path(session, RESTORE_KEPT);
     if (path && directory && source->directory && !unlink(path))
         rmdir(directory); /* unless the process that has got the id uses it */
 }
@@ -112,24 +106,9 @@ int restore_open_wanted(const struct session *session, struct backup_file *file,
 
 /* ---- The backup's data ---- */
 
-char *restore_staged_path(const struct session *session)
+char *restore_path(const struct session *session, const char *ending)
 {
-    return text_format("%s/restores/%s", session->context->state_dir, session->id);
-}
-
-char *restore_former_path(const struct session *session)
-{
-    return text_format("%s/restores/%s.former", session->context->state_dir, session->id);
-}
-
-char *restore_nodes_path(const struct session *session)
-{
-    return text_format("%s/restores/%s.nodes", session->context->state_dir, session->id);
-}
-
-char *restore_kept_path(const struct session *session)
-{
-    return text_format("%s/restores/%s.from", session->context->state_dir, session->id);
+    return text_format("%s/restores/%s%s", session->context->state_dir, session->id, ending);
 }
 
 char *restore_directory(const memories_context *context, memories_error **error)
@@ -147,8 +126,8 @@ int restore_stage(struct session *session, const struct backup_file *file, const
 
 void restore_forget(struct session *session)
 {
-    AUTO_FREE char *staged = restore_staged_path(session), *former = restore_former_path(session);
-    AUTO_FREE char *nodes = restore_nodes_path(session), *kept = restore_kept_path(session);
+    AUTO_FREE char *staged = restore_path(session, RESTORE_STAGED), *former = restore_path(session, RESTORE_FORMER);
+    AUTO_FREE char *nodes = restore_path(session, RESTORE_NODES), *kept = restore_path(session, RESTORE_KEPT);
     bool is_wanted = pending_is_restoring(session->record, "wanted") && !record_has_goal(session->record, "deleted");
     if (kept && !is_wanted)
         directory_remove(kept, NULL);

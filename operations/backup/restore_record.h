@@ -20,15 +20,17 @@ int restore_finish(struct session *session, memories_error **error);
 /* STATE_DIR/restores, which has the files below; it is created. New string. */
 char *restore_directory(const memories_context *context, memories_error **error);
 /* The backup's data as a separate file. It exists from the beginning of a restore to its end, so it also shows that
- * a process ended before it could record the restore. New string. */
-char *restore_staged_path(const struct session *session);
-/* A file for the old data, for topologies that have no better place for them. New string. */
-char *restore_former_path(const struct session *session);
-/* A directory for data that are on their way to nodes on other machines; node_data.sh on this machine locks it. New
- * string. */
-char *restore_nodes_path(const struct session *session);
-/* A directory for the backup of a new deployment, if that is only a copy (operations/archive/source.h). New string. */
-char *restore_kept_path(const struct session *session);
+ * a process ended before it could record the restore. */
+#define RESTORE_STAGED ""
+/* A file for the old data, for topologies that have no better place for them. */
+#define RESTORE_FORMER ".former"
+/* A directory for data that are on their way to nodes on other machines; node_data.sh on this machine locks it. */
+#define RESTORE_NODES ".nodes"
+/* A directory for the backup of a new deployment, if that is only a copy (operations/archive/source.h). */
+#define RESTORE_KEPT ".from"
+/* The path with one of these endings. New string. */
+char *restore_path(const struct session *session, const char *ending);
+
 /* Opens the backup that a new deployment has on record. */
 int restore_open_wanted(const struct session *session, struct backup_file *file, memories_error **error);
 /* Copies the data out of a backup to `staged`, and checks them. */

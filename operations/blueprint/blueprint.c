@@ -327,10 +327,8 @@ int blueprint_prepare(const struct plugin *provider, void *instance, const struc
     if (failed)
         return failed;
     blueprint->choices = json_ref(json_get_object(answer, "choices"));
-    if (!blueprint->choices) {
-        error_set(error, MEMORIES_INTERNAL, "provider %s: prepare gave no choices", provider->name);
-        return MEMORIES_INTERNAL;
-    }
+    if (!blueprint->choices)
+        return error_set(error, MEMORIES_INTERNAL, "provider %s: prepare gave no choices", provider->name);
     return json_add_all(blueprint->notes, json_get_array(answer, "notes")) ? error_no_memory(error) : 0;
 }
 

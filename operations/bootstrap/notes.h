@@ -7,10 +7,7 @@
 /* where: a place in the configuration, or NULL. text: NULL without memory. 0 or MEMORIES_NO_MEMORY. */
 static inline int notes_add(json_object *notes, const char *where, const char *text)
 {
-    json_object *note = text ? json_object_new_object() : NULL;
-    if (!note || json_add(notes, note) || json_set_string(note, "where", where))
-        return MEMORIES_NO_MEMORY;
-    return json_set_string(note, "text", text);
+    return text ? json_add_object(notes, JSON_TEXT("where", where), JSON_TEXT("text", text)) : MEMORIES_NO_MEMORY;
 }
 
 /* The same for a note that is shown as a warning. */

@@ -2,7 +2,6 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/loader/schemas.h"
-#include "core/validator/schema.h"
 #include "operations/config/care_keys.h"
 #include "operations/config/config.h"
 

@@ -13,12 +13,10 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include <openssl/rand.h>
-
 #include "common/base/cleanup.h"
 #include "common/base/entries.h"
-#include "common/base/hex.h"
 #include "common/base/io.h"
+#include "core/base/crypto.h"
 #include "core/base/json.h"
 #include "operations/archive/archive.h"
 #include "operations/node/node_command.h"
@@ -43,10 +41,8 @@ static struct lineage parse(const char *text)
 
 static struct lineage draw(void)
 {
-    unsigned char random[LINEAGE_DIGITS / 2];
-    struct lineage lineage = { .is_known = RAND_bytes(random, sizeof random) == 1 };
-    if (lineage.is_known)
-        hex_write(random, sizeof random, lineage.text);
+    struct lineage lineage = { 0 };
+    lineage.is_known = !random_hex(lineage.text, sizeof lineage.text, NULL);
     return lineage;
 }
 

@@ -10,6 +10,7 @@
 #include "common/base/array.h"
 #include "common/base/hex.h"
 #include "common/base/json.h"
+#include "core/base/crypto.h"
 #include "core/base/error.h"
 #include "operations/log/layout.h"
 
@@ -116,7 +117,7 @@ static void set_sum(struct catalog_lock *lock)
 static int make_lock(const char *passphrase, const struct key *key, struct catalog_lock *lock, memories_error **error)
 {
     AUTO_KEY struct key outer;
-    int code = key_random(lock->salt, sizeof lock->salt, error);
+    int code = random_fill(lock->salt, sizeof lock->salt, error);
     if (!code)
         code = key_of_passphrase(passphrase, lock->salt, sizeof lock->salt, LOCK_PASSES, &outer, error);
     if (code)
@@ -139,7 +140,7 @@ int catalog_new(const char *passphrase, struct catalog *catalog, memories_error 
         return error_no_memory(error);
     AUTO_KEY struct key for_backups;
     int code = FIRST_FAILURE(key_for_backups(passphrase, &for_backups, error),
-                             key_random(catalog->keys->key.bytes, KEY_BYTES, error));
+                             random_fill(catalog->keys->key.bytes, KEY_BYTES, error));
     if (code)
         return code;
     memcpy(catalog->keys->for_backups, for_backups.bytes, KEY_BYTES);

@@ -5,7 +5,6 @@
 #include <inttypes.h>
 #include <openssl/evp.h>
 #include <openssl/hmac.h>
-#include <openssl/rand.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -34,13 +33,6 @@ void plain_wipe(struct buffer *plain)
     if (plain->data)
         OPENSSL_cleanse(plain->data, plain->length);
     buffer_clear(plain);
-}
-
-int key_random(void *bytes, size_t count, memories_error **error)
-{
-    if (RAND_bytes(bytes, (int)count) != 1)
-        return error_set(error, MEMORIES_FAILED, "can't write shared state: OpenSSL has no random numbers");
-    return 0;
 }
 
 int key_of_passphrase(const char *passphrase, const void *salt, size_t salt_bytes, unsigned passes, struct key *key,
@@ -157,7 +149,7 @@ static int seal_stream(const struct key *key, const char *name, struct stream *s
 {
     unsigned char head[HEAD_BYTES], tag[ENVELOPE_TAG_BYTES];
     snprintf((char *)head, sizeof head, ENVELOPE_BEGIN "%08" PRIx32 "\n", key->number);
-    if (key_random(head + ENVELOPE_LINE_BYTES, ENVELOPE_NONCE_BYTES, NULL))
+    if (random_fill(head + ENVELOPE_LINE_BYTES, ENVELOPE_NONCE_BYTES, NULL))
         return EIO;
     AUTO_CIPHER EVP_CIPHER_CTX *cipher = cipher_new(key, name, head, true);
     int number = give(stream, head, sizeof head), length;

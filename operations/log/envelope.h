@@ -11,7 +11,7 @@
 #include <memories/memories.h>
 
 #include "common/base/buffer.h"
-#include "core/base/gcm.h"
+#include "core/base/crypto.h"
 
 #define ENVELOPE_FORMAT 1
 #define ENVELOPE_MAGIC "memories-state "
@@ -35,7 +35,6 @@ void key_wipe(struct key *key);
 void plain_wipe(struct buffer *plain);
 #define AUTO_PLAIN __attribute__((cleanup(plain_wipe)))
 
-int key_random(void *bytes, size_t count, memories_error **error);
 /* scrypt (RFC 7914) with 64 MiB, `passes` times. */
 int key_of_passphrase(const char *passphrase, const void *salt, size_t salt_bytes, unsigned passes, struct key *key,
                       memories_error **error);

@@ -5,7 +5,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/base/hex.h"
 #include "common/base/variadic.h"
 #include "operations/log/envelope.h"
 
@@ -17,15 +16,6 @@ bool layout_is_word(const char *text)
 {
     size_t length = strspn(text, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-");
     return length > 0 && length < TEAM_WORD_BYTES && !text[length] && text[0] != '.';
-}
-
-int layout_new_mark(char mark[TEAM_MARK_BYTES], memories_error **error)
-{
-    unsigned char bytes[MARK_DIGITS / 2];
-    int code = key_random(bytes, sizeof bytes, error);
-    if (!code)
-        hex_write(bytes, sizeof bytes, mark);
-    return code;
 }
 
 static PRINTF_LIKE(1, 2) struct object_name name_of(const char *format, ...)

@@ -28,7 +28,6 @@ struct object_name {
 
 /* Whether it can be the id or the name of a log. */
 bool layout_is_word(const char *text);
-int layout_new_mark(char mark[TEAM_MARK_BYTES], memories_error **error);
 
 struct object_name layout_catalog(int64_t version);
 /* The folder of all logs that have or had this name. */

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "common/base/hex.h"
+#include "core/base/crypto.h"
 #include "core/base/error.h"
 #include "operations/log/team_private.h"
 
@@ -64,7 +65,7 @@ int log_record_prepare(const struct log *log, int64_t number, const char *suffix
     AUTO_KEY struct key key;
     int code = team_newest_key(log->team, &key, error);
     if (!code)
-        code = key_random(trailer.parts, sizeof trailer.parts, error);
+        code = random_fill(trailer.parts, sizeof trailer.parts, error);
     for (size_t offset = LOG_PART_BYTES; !code && offset < payload.count;) {
         AUTO_BATCH struct object_batch parts = { 0 };
         for (; !code && offset < payload.count && parts.count < PARTS_AT_ONCE; offset += LOG_PART_BYTES)

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "common/base/clock.h"
+#include "core/base/crypto.h"
 #include "core/base/error.h"
 #include "operations/log/log.h"
 #include "operations/log/record.h"
@@ -217,7 +218,7 @@ int log_new(struct team *team, const char *id, const char *name, struct log *log
     *log = (struct log){ .team = team, .epoch = catalog.epoch };
     snprintf(log->id, sizeof log->id, "%s", id);
     snprintf(log->name, sizeof log->name, "%s", name ? name : "");
-    return code ? code : layout_new_mark(log->mark, error);
+    return code ? code : random_hex(log->mark, sizeof log->mark, error);
 }
 
 static int enter(struct catalog *catalog, const void *wish, memories_error **error)

@@ -110,7 +110,8 @@ static char *script_of(const struct session *session)
     return text_format("%s%s", measures ? session->space_script : "", script_units);
 }
 
-enum exec_trust units_trust(const struct session *session, json_object *resources, const char *node)
+/* Whether a login that only asks this node may be the first one. */
+static enum exec_trust units_trust(const struct session *session, json_object *resources, const char *node)
 {
     json_each(resources, resource)
         if (json_says(resource, "node", node) && login_is_new_machine(session, resource))

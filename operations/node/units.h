@@ -28,8 +28,6 @@ json_object *units_ask(struct session *session, json_object *resources, json_obj
  * its own with these resources. */
 json_object *units_refresh(struct session *session, uint32_t lines, memories_error **error);
 
-/* Whether a login that only asks this node may be the first one. */
-enum exec_trust units_trust(const struct session *session, json_object *resources, const char *node);
 /* Runs a short command that only adds detail. The arguments are as in struct node_command. */
 int units_query(struct session *session, json_object *resources, const char *node, const char *const *words,
                 const char *doing, struct buffer *output, memories_error **error);

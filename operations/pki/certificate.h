@@ -62,8 +62,6 @@ bool certificate_is_wide(X509 *certificate, const struct profile *profile);
 
 /* In all functions `directory` holds the secrets, and `name` is that of a pair in it: "nodes/node1". */
 
-/* The number of the list; 0 if there is none, -1 if it can't be read. */
-int64_t revocation_number(const char *directory);
 bool revocation_has(const char *directory, X509 *certificate);
 
 /* To be called before `certificate` is replaced. It stays valid, so it has to be revoked when its node leaves. */

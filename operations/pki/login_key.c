@@ -3,12 +3,11 @@
 
 #include <openssl/core_names.h>
 #include <openssl/pem.h>
-#include <openssl/sha.h>
 #include <string.h>
 #include <unistd.h>
 
 #include "common/base/base64.h"
-#include "common/base/hex.h"
+#include "core/base/crypto.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
@@ -20,28 +19,17 @@
 #define KEY_TYPE "ecdsa-sha2-nistp256"
 #define POINT_BYTES 65
 
-static char *path_of(const struct secrets *secrets, const char *name)
-{
-    return text_format("%s/%s", secrets->directory, name);
-}
-
-static bool has_file(const struct secrets *secrets, const char *name)
-{
-    AUTO_FREE char *path = path_of(secrets, name);
-    return path && !access(path, F_OK);
-}
-
 /* NULL: it is missing, or is not a key. */
 static EVP_PKEY *read_key(const struct secrets *secrets)
 {
-    AUTO_FREE char *path = path_of(secrets, KEY_FILE);
+    AUTO_FREE char *path = secrets_path(secrets, KEY_FILE);
     AUTO_STREAM BIO *file = path ? BIO_new_file(path, "r") : NULL;
     return file ? PEM_read_bio_PrivateKey(file, NULL, NULL, (char[]){ "" }) : NULL;
 }
 
 static int write_key(const struct secrets *secrets, const char *name, EVP_PKEY *key, memories_error **error)
 {
-    AUTO_FREE char *path = path_of(secrets, name);
+    AUTO_FREE char *path = secrets_path(secrets, name);
     AUTO_STREAM BIO *memory = BIO_new(BIO_s_mem());
     if (!key || !memory || !PEM_write_bio_PrivateKey(memory, key, NULL, NULL, 0, NULL, NULL))
         return error_set(error, MEMORIES_FAILED, "can't make the login key of %s", secrets->deployment);
@@ -67,7 +55,7 @@ static char *public_line(EVP_PKEY *key)
 /* The public half follows from the key, so this also repairs what a crash between the two files has left. */
 static int write_public(struct secrets *secrets, EVP_PKEY *key, memories_error **error)
 {
-    AUTO_FREE char *line = key ? public_line(key) : NULL, *path = path_of(secrets, LOGIN_PUBLIC_FILE);
+    AUTO_FREE char *line = key ? public_line(key) : NULL, *path = secrets_path(secrets, LOGIN_PUBLIC_FILE);
     if (!line) {
         error_set(error, MEMORIES_FAILED, "%s/" KEY_FILE " is not a key that memories has made", secrets->directory);
         error_hint(error, "remove the file; then `memories update %s` makes another", secrets->deployment);
@@ -81,7 +69,7 @@ static int write_public(struct secrets *secrets, EVP_PKEY *key, memories_error *
 
 bool login_key_is_lost(const struct secrets *secrets)
 {
-    return has_file(secrets, LOGIN_PUBLIC_FILE) && !has_file(secrets, KEY_FILE);
+    return secrets_have_file(secrets, LOGIN_PUBLIC_FILE) && !secrets_have_file(secrets, KEY_FILE);
 }
 
 int login_key_replace(struct secrets *secrets, memories_error **error)
@@ -96,7 +84,7 @@ int login_key_replace(struct secrets *secrets, memories_error **error)
 int login_key_prepare(struct secrets *secrets, memories_error **error)
 {
     KEEP_OPENSSL_ERRORS;
-    if (!has_file(secrets, KEY_FILE))
+    if (!secrets_have_file(secrets, KEY_FILE))
         return login_key_is_lost(secrets) ? 0 : login_key_replace(secrets, error);
     AUTO_PKEY EVP_PKEY *key = read_key(secrets);
     return write_public(secrets, key, error);
@@ -104,20 +92,16 @@ int login_key_prepare(struct secrets *secrets, memories_error **error)
 
 bool login_key_fingerprint(struct secrets *secrets, char fingerprint[LOGIN_FINGERPRINT_BYTES])
 {
-    unsigned char digest[SHA256_DIGEST_LENGTH];
     const char *line = secrets_get(secrets, SECRET_LOGIN, NULL, NULL);
-    if (!line || !SHA256((const unsigned char *)line, strlen(line), digest))
-        return false;
-    hex_write(digest, LOGIN_FINGERPRINT_BYTES / 2, fingerprint);
-    return true;
+    return line && sha256_hex(line, strlen(line), fingerprint, LOGIN_FINGERPRINT_BYTES);
 }
 
 int login_key_tell_files(const struct secrets *secrets, json_object *login)
 {
-    AUTO_FREE char *key = path_of(secrets, KEY_FILE), *former = path_of(secrets, FORMER_FILE);
-    AUTO_FREE char *known_hosts = path_of(secrets, ".known_hosts");
+    AUTO_FREE char *key = secrets_path(secrets, KEY_FILE), *former = secrets_path(secrets, FORMER_FILE);
+    AUTO_FREE char *known_hosts = secrets_path(secrets, ".known_hosts");
     json_object *files = json_set_new_array(login, "identity_files");
     return !key || !former || !known_hosts || json_add_string(files, key) ||
-           (has_file(secrets, FORMER_FILE) && json_add_string(files, former)) ||
+           (secrets_have_file(secrets, FORMER_FILE) && json_add_string(files, former)) ||
            json_set_string(login, "known_hosts", known_hosts);
 }

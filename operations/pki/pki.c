@@ -13,7 +13,6 @@
 #include <openssl/evp.h>
 #include <openssl/pem.h>
 #include <openssl/x509v3.h>
-#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -146,7 +145,7 @@ static enum secrets_renewal shared_renewal(enum secrets_renewal renewal)
 static int64_t first_until_ms(const struct secrets *secrets, const struct profile *profile, X509 *replaced)
 {
     int64_t first_ms = replaced ? dates_of(replaced).first_until_ms : 0;
-    if (!replaced && rotation_read(secrets->directory) == ROTATION_AT_ONCE)
+    if (!replaced && secrets_rotation(secrets) == ROTATION_AT_ONCE)
         return clock_true_ms() + profile->days * DAY_MS;
     return !replaced || first_ms ? first_ms : dates_of(replaced).until_ms;
 }
@@ -238,20 +237,14 @@ static int obtain_holder(const struct secrets *secrets, const char *holder, cons
     return obtain_pair(secrets, file, &profile, ca, is_shared ? shared_renewal(renewal) : renewal, &pair, error);
 }
 
-static bool has_file(const struct secrets *secrets, const char *name, const char *suffix)
-{
-    AUTO_FREE char *path = path_of(secrets, name, suffix);
-    return path && access(path, F_OK) == 0;
-}
-
 bool secrets_have_authority(const struct secrets *secrets)
 {
-    return has_file(secrets, "ca", "crt") && has_file(secrets, "ca", "key");
+    return secrets_have_file(secrets, "ca.crt") && secrets_have_file(secrets, "ca.key");
 }
 
 bool secrets_lack_authority(const struct secrets *secrets)
 {
-    return has_file(secrets, "ca", "crt") && !has_file(secrets, "ca", "key");
+    return secrets_have_file(secrets, "ca.crt") && !secrets_have_file(secrets, "ca.key");
 }
 
 /* Makes the next authority, unless an earlier run has made it. */
@@ -269,8 +262,8 @@ static int rotate_authority(const struct secrets *secrets, enum rotation step, c
                             struct pair *ca, memories_error **error)
 {
     bool is_first = step == ROTATION_TRUST || step == ROTATION_AT_ONCE;
-    int failed = FIRST_FAILURE(is_first ? make_next(secrets, authority, error) : 0,
-                               rotation_settle(secrets->directory, step, error));
+    int failed =
+        FIRST_FAILURE(is_first ? make_next(secrets, authority, error) : 0, rotation_settle(secrets, step, error));
     if (failed)
         return failed;
     *ca = read_pair(secrets, "ca");
@@ -296,9 +289,9 @@ static int obtain_all(const struct secrets *secrets, const char *const *holders,
                                     .days = LEAF_DAYS,
                                     .renewal_days = LEAF_RENEWAL_DAYS };
     AUTO_PAIR struct pair client_pair = { 0 };
-    enum rotation step = rotation_read(secrets->directory);
+    enum rotation step = secrets_rotation(secrets);
     int failed = 0;
-    if (step == ROTATION_AT_ONCE || (step >= ROTATION_TRUST && has_file(secrets, "ca", "key")))
+    if (step == ROTATION_AT_ONCE || (step >= ROTATION_TRUST && secrets_have_file(secrets, "ca.key")))
         failed = rotate_authority(secrets, step, &authority, ca, error);
     else if (!secrets_lack_authority(secrets))
         failed = obtain_pair(secrets, "ca", &authority, NULL, RENEW_NOTHING, ca, error);
@@ -332,34 +325,6 @@ int secrets_renew_holder(struct secrets *secrets, const char *holder, const char
                                           : no_authority(secrets, holder, error);
     secrets_forget(secrets);
     return failed;
-}
-
-/* ---- Rotation ---- */
-
-int secrets_rotate(struct secrets *secrets, bool authority, memories_error **error)
-{
-    enum rotation step = rotation_read(secrets->directory);
-    bool has_authority = secrets_have_authority(secrets);
-    if (step == ROTATION_AT_ONCE || (step >= ROTATION_TRUST && has_authority))
-        return 0;
-    enum rotation first = !authority ? ROTATION_KEYS : has_authority ? ROTATION_TRUST : ROTATION_AT_ONCE;
-    return FIRST_FAILURE(secrets_make_directories(secrets, error), rotation_clear(secrets->directory, error),
-                         rotation_write(secrets->directory, first, error));
-}
-
-enum rotation secrets_rotation(const struct secrets *secrets)
-{
-    return rotation_read(secrets->directory);
-}
-
-int secrets_rotation_advance(struct secrets *secrets, memories_error **error)
-{
-    enum rotation step = rotation_read(secrets->directory);
-    if (step == ROTATION_TRUST || step == ROTATION_SIGN)
-        return rotation_write(secrets->directory, step + 1, error);
-    /* Without this, work that ends between two of the files that are removed would make yet another authority. */
-    int failed = step == ROTATION_AT_ONCE ? rotation_write(secrets->directory, ROTATION_LEAVE, error) : 0;
-    return failed ? failed : rotation_clear(secrets->directory, error);
 }
 
 size_t secrets_authorities(struct secrets *secrets)
@@ -408,12 +373,6 @@ int secrets_revoke(struct secrets *secrets, const char *node, memories_error **e
                                           : openssl_error("read the key", "ca", error);
     secrets_forget(secrets);
     return failed;
-}
-
-int64_t secrets_revocations_number(const struct secrets *secrets)
-{
-    KEEP_OPENSSL_ERRORS;
-    return revocation_number(secrets->directory);
 }
 
 /* ---- Validity ---- */

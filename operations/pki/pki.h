@@ -31,17 +31,6 @@ enum rotation {
     ROTATION_AT_ONCE /* the former one's key is lost: nodes refuse each other until all have certificates of the next */
 };
 
-/* The present step of the secrets in `directory`. */
-enum rotation rotation_read(const char *directory);
-/* On disk when it returns. */
-int rotation_write(const char *directory, enum rotation step, memories_error **error);
-/* After the last step, and before the first: removes what the steps have left. */
-int rotation_clear(const char *directory, memories_error **error);
-
-/* Writes the authority's files as the step needs them, whatever earlier step they are from. Before
- * ROTATION_TRUST and ROTATION_AT_ONCE next.crt and next.key have to be there. */
-int rotation_settle(const char *directory, enum rotation step, memories_error **error);
-
 /* ---- shipper.c: the only identity that receivers accept (docs/shipping.md) ----
  *
  * It is made for each use and never written down, so nothing can hand it out. */

@@ -68,10 +68,11 @@ static bool is_listed(X509_CRL *list, X509 *certificate)
     return X509_CRL_get0_by_serial(list, NULL, X509_get0_serialNumber(certificate)) != 0;
 }
 
-int64_t revocation_number(const char *directory)
+int64_t secrets_revocations_number(const struct secrets *secrets)
 {
+    KEEP_OPENSSL_ERRORS;
     AUTO_LIST X509_CRL *list = NULL;
-    return read_list(directory, &list, NULL) ? -1 : number_of(list);
+    return read_list(secrets->directory, &list, NULL) ? -1 : number_of(list);
 }
 
 bool revocation_has(const char *directory, X509 *certificate)

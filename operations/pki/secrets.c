@@ -76,6 +76,17 @@ const char *secrets_directory(const struct secrets *secrets)
     return secrets->directory;
 }
 
+char *secrets_path(const struct secrets *secrets, const char *name)
+{
+    return text_format("%s/%s", secrets->directory, name);
+}
+
+bool secrets_have_file(const struct secrets *secrets, const char *name)
+{
+    AUTO_FREE char *path = secrets_path(secrets, name);
+    return path && !access(path, F_OK);
+}
+
 int secrets_remove(struct secrets *secrets, memories_error **error)
 {
     secrets_forget(secrets);
@@ -111,7 +122,7 @@ int secrets_make_directories(const struct secrets *secrets, memories_error **err
 {
     int failed = directory_make(secrets->directory, 0700, error);
     for (size_t i = 0; !failed && i < ARRAY_COUNT(kinds); i++) {
-        AUTO_FREE char *path = text_format("%s/%s", secrets->directory, kinds[i].directory);
+        AUTO_FREE char *path = secrets_path(secrets, kinds[i].directory);
         failed = path ? directory_make(path, 0700, error) : error_no_memory(error);
     }
     return failed;
@@ -132,20 +143,17 @@ char *secrets_file_of(const char *reference)
     for (size_t i = 0; i < ARRAY_COUNT(fixed); i++)
         if (!strcmp(reference, fixed[i].reference))
             return strdup(fixed[i].file);
-    if (!strncmp(reference, SECRET_TOKEN, strlen(SECRET_TOKEN))) {
-        const char *token = reference + strlen(SECRET_TOKEN);
+    const char *token = text_after(reference, SECRET_TOKEN), *of_sites = text_after(reference, SITES_SECRET);
+    if (token)
         return holder_is_name(token) ? text_format(TOKENS_DIRECTORY "/%s", token) : NULL;
-    }
-    if (text_begins_with(reference, SITES_SECRET)) {
-        const char *file = reference + strlen(SITES_SECRET);
-        return holder_is_name(file) ? text_format(SITES_DIRECTORY "/%s", file) : NULL;
-    }
-    static const char prefix[] = "secret:";
-    bool is_secret = !strncmp(reference, prefix, strlen(prefix));
-    const struct holder_kind *kind = is_secret ? holder_kind_of(reference + strlen(prefix)) : NULL;
+    if (of_sites)
+        return holder_is_name(of_sites) ? text_format(SITES_DIRECTORY "/%s", of_sites) : NULL;
+
+    const char *holder = text_after(reference, "secret:");
+    const struct holder_kind *kind = holder ? holder_kind_of(holder) : NULL;
     if (!kind)
         return NULL;
-    const char *begin = reference + strlen(prefix) + strlen(kind->prefix), *slash = strrchr(begin, '/');
+    const char *begin = holder + strlen(kind->prefix), *slash = strrchr(begin, '/');
     if (!slash)
         return NULL;
     const char *suffix = !strcmp(slash, "/certificate") ? "crt" : !strcmp(slash, "/key") ? "key" : NULL;
@@ -156,7 +164,7 @@ char *secrets_file_of(const char *reference)
 char *secrets_path_of(const struct secrets *secrets, const char *reference)
 {
     AUTO_FREE char *file = reference ? secrets_file_of(reference) : NULL;
-    return file ? text_format("%s/%s", secrets->directory, file) : NULL;
+    return file ? secrets_path(secrets, file) : NULL;
 }
 
 int secrets_write_stream(const char *path, BIO *memory, bool sync, memories_error **error)
@@ -191,7 +199,7 @@ static struct secret *load(const struct secrets *secrets, const char *reference,
     const char *token = text_after(reference, SECRET_TOKEN), *label = token ? strchr(token, '/') : NULL;
     AUTO_FREE char *stored = strndup(reference, label ? (size_t)(label - reference) : strlen(reference));
     AUTO_FREE char *file = stored ? secrets_file_of(stored) : NULL;
-    AUTO_FREE char *path = file ? text_format("%s/%s", secrets->directory, file) : NULL;
+    AUTO_FREE char *path = file ? secrets_path(secrets, file) : NULL;
     struct secret *secret = path ? calloc(1, sizeof *secret) : NULL;
     if (!file) {
         error_set(error, MEMORIES_NOT_FOUND, "there is no secret \"%s\"", reference);
@@ -235,7 +243,7 @@ const char *secrets_get(struct secrets *secrets, const char *reference, size_t *
 int secrets_put(struct secrets *secrets, const char *reference, const char *text, memories_error **error)
 {
     AUTO_FREE char *file = secrets_file_of(reference);
-    AUTO_FREE char *path = file ? text_format("%s/%s", secrets->directory, file) : NULL;
+    AUTO_FREE char *path = file ? secrets_path(secrets, file) : NULL;
     if (!file)
         return error_set(error, MEMORIES_INVALID, "\"%s\" is not a reference to a secret", reference);
     AUTO_FREE char *directory = path ? strndup(path, (size_t)(strrchr(path, '/') - path)) : NULL;

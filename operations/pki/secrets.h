@@ -1,4 +1,4 @@
-/* secrets.h - what pki.c needs of secrets.c; all others use pki.h */
+/* secrets.h - what the files of this folder need of secrets.c; all others use pki.h */
 #ifndef OPERATIONS_PKI_SECRETS_H
 #define OPERATIONS_PKI_SECRETS_H
 
@@ -31,11 +31,19 @@ DEFINE_CLEANUP(free_stream, BIO, BIO_free)
 /* Writes what a stream in memory holds to a private file, and wipes it. path: NULL without memory. */
 int secrets_write_stream(const char *path, BIO *memory, bool sync, memories_error **error);
 
+/* The path of a file in the directory. New string; NULL without memory. */
+char *secrets_path(const struct secrets *secrets, const char *name);
+bool secrets_have_file(const struct secrets *secrets, const char *name);
+
 /* The whole path of a reference's file, as a new string; NULL when it is no reference. */
 char *secrets_path_of(const struct secrets *secrets, const char *reference);
 int secrets_make_directories(const struct secrets *secrets, memories_error **error);
 /* "secret:node/node1/key" -> "nodes/node1.key", as a new string; NULL when it is no reference. */
 char *secrets_file_of(const char *reference);
+
+/* rotation.c: writes the authority's files as the step needs them, whatever earlier step they are from. Before
+ * ROTATION_TRUST and ROTATION_AT_ONCE next.crt and next.key have to be there. */
+int rotation_settle(const struct secrets *secrets, enum rotation step, memories_error **error);
 
 struct holder_kind {
     const char *prefix, *directory, *extended_usage;

@@ -6,12 +6,11 @@
 
 #include <openssl/core_names.h>
 #include <openssl/pem.h>
-#include <openssl/rand.h>
 #include <openssl/x509v3.h>
 
 #include "common/base/base64.h"
-#include "common/base/hex.h"
 #include "common/product/sites.h"
+#include "core/base/crypto.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
@@ -109,13 +108,9 @@ static int prepare_key(const struct secrets *secrets, const char *key_reference,
 
 static int prepare_peer_key(struct secrets *secrets, memories_error **error)
 {
-    unsigned char random[PEER_KEY_BYTES];
-    char text[2 * sizeof random + 1];
-    if (RAND_bytes(random, sizeof random) != 1)
-        return error_set(error, MEMORIES_FAILED, "can't make the gateways' key: there are no random numbers");
-    hex_write(random, sizeof random, text);
-    int failed = secrets_put(secrets, SITES_PEER_KEY, text, error); /* keeps one that exists */
-    OPENSSL_cleanse(random, sizeof random);
+    char text[2 * PEER_KEY_BYTES + 1];
+    /* secrets_put keeps one that exists */
+    int failed = FIRST_FAILURE(random_hex(text, sizeof text, error), secrets_put(secrets, SITES_PEER_KEY, text, error));
     OPENSSL_cleanse(text, sizeof text);
     return failed;
 }

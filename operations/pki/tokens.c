@@ -7,11 +7,11 @@
 
 #include <openssl/crypto.h>
 #include <openssl/hmac.h>
-#include <openssl/rand.h>
 #include <openssl/sha.h>
 
 #include "common/base/buffer.h"
 #include "common/base/hex.h"
+#include "core/base/crypto.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
@@ -35,13 +35,12 @@ json_object *tokens_of(json_object *spec)
 /* {name: digest}, empty without the file. New reference; NULL with an error. */
 static json_object *read_digests(const char *path, memories_error **error)
 {
-    size_t bytes;
     AUTO_JSON json_object *digests = json_object_new_object();
     if (!path || !digests)
         return error_null(error);
     if (access(path, F_OK) && errno == ENOENT)
         return STEAL(digests);
-    AUTO_FREE char *text = file_read(path, DIGESTS_BYTES_MAX, &bytes, error);
+    AUTO_FREE char *text = file_read(path, DIGESTS_BYTES_MAX, NULL, error);
     char *rest = text;
     for (char *line; (line = strsep(&rest, "\n"));) {
         const char *name = strlen(line) > DIGEST_DIGITS + 2 ? line + DIGEST_DIGITS + 2 : "";
@@ -69,23 +68,19 @@ static int write_digests(const char *path, json_object *digests, memories_error 
 /* One that exists stays: `recover` has found it on a node. */
 static int make_token(struct secrets *secrets, const char *name, json_object *digests, memories_error **error)
 {
-    unsigned char random[RANDOM_BYTES], digest[SHA256_DIGEST_LENGTH];
     char token[sizeof PREFIX + 2 * RANDOM_BYTES] = PREFIX, digits[DIGEST_DIGITS + 1];
     AUTO_FREE char *reference = text_format(SECRET_TOKEN "%s", name);
     if (!reference)
         return error_no_memory(error);
-    if (RAND_bytes(random, sizeof random) != 1)
-        return error_set(error, MEMORIES_FAILED, "can't make the token %s: there are no random numbers", name);
-    hex_write(random, sizeof random, token + strlen(PREFIX));
-    int failed = secrets_put(secrets, reference, token, error);
-    OPENSSL_cleanse(random, sizeof random);
+    int failed = FIRST_FAILURE(random_hex(token + strlen(PREFIX), sizeof token - strlen(PREFIX), error),
+                               secrets_put(secrets, reference, token, error));
     OPENSSL_cleanse(token, sizeof token);
     secrets_forget(secrets); /* it may know a revoked one of this name */
     const char *kept = failed ? NULL : secrets_get(secrets, reference, NULL, error);
     if (!kept)
         return MEMORIES_FAILED;
-    hex_write(SHA256((const unsigned char *)kept, strlen(kept), digest), sizeof digest, digits);
-    return json_set_string(digests, name, digits) ? error_no_memory(error) : 0;
+    bool is_noted = sha256_hex(kept, strlen(kept), digits, sizeof digits) && !json_set_string(digests, name, digits);
+    return is_noted ? 0 : error_no_memory(error);
 }
 
 int tokens_make(struct secrets *secrets, json_object *names, memories_error **error)
@@ -139,14 +134,12 @@ int tokens_keep_only(const char *directory, json_object *names, memories_error *
 /* The value is written last, so that it tells whether all is done. */
 static int set_token(struct secrets *secrets, const char *name, const char *value, memories_error **error)
 {
-    unsigned char digest[SHA256_DIGEST_LENGTH];
     char digits[DIGEST_DIGITS + 1];
     AUTO_FREE char *list = text_format("%s/" DIGESTS_FILE, secrets_directory(secrets));
     AUTO_FREE char *path = text_format("%s/" TOKENS_DIRECTORY "/%s", secrets_directory(secrets), name);
     AUTO_FREE char *beside = path ? text_format("%s" FINGERPRINT_SUFFIX, path) : NULL;
     AUTO_JSON json_object *digests = read_digests(list, error);
-    hex_write(SHA256((const unsigned char *)value, strlen(value), digest), sizeof digest, digits);
-    if (!beside || json_set_string(digests, name, digits))
+    if (!beside || !sha256_hex(value, strlen(value), digits, sizeof digits) || json_set_string(digests, name, digits))
         return digests ? error_no_memory(error) : MEMORIES_FAILED;
     return write_digests(list, digests, error) || file_write(beside, digits, FINGERPRINT_DIGITS, 0600, true, error) ||
            file_write(path, value, strlen(value), 0600, true, error);

@@ -2,6 +2,7 @@
 #include "operations/place/place.h"
 
 #include <string.h>
+#include <sys/param.h>
 
 #include "common/base/clock.h"
 #include "core/base/backoff.h"
@@ -224,11 +225,6 @@ static int fail_for_good(const struct place *place, memories_error *problem, mem
     return error_move(error, problem);
 }
 
-static int64_t least(int64_t one, int64_t other)
-{
-    return one < other ? one : other;
-}
-
 static int send_batch(struct place *place, struct batch batch, struct place_limits limits, memories_error **error)
 {
     AUTO_ERROR memories_error *problem = NULL;
@@ -240,7 +236,7 @@ static int send_batch(struct place *place, struct batch batch, struct place_limi
         if (left_ms <= 0 && (problem || !batch.has_files))
             return give_up(place, problem, error);
         if (!batch.has_files)
-            limits.timeout_ms = failures || batch.content_bytes > SMALL_BYTES ? left_ms : least(left_ms, FIRST_TRY_MS);
+            limits.timeout_ms = failures || batch.content_bytes > SMALL_BYTES ? left_ms : MIN(left_ms, FIRST_TRY_MS);
         AUTO_ERROR memories_error *earlier = STEAL(problem);
         int code = try_batch(place, batch, limits, &problem);
         if (!code)
@@ -249,8 +245,9 @@ static int send_batch(struct place *place, struct batch batch, struct place_limi
             return fail_for_good(place, STEAL(problem), error);
         if (earlier && clock_monotonic_ms() >= deadline_ms) /* this try was cut short, and tells less */
             return give_up(place, earlier, error);
-        int64_t pause_ms = least(backoff_ms(++failures, code, problem->retry_after_ms, arc4random()), PAUSE_MAX_MS);
-        clock_wait(least(pause_ms, deadline_ms - clock_monotonic_ms()), limits.cancel);
+        int64_t pause_ms = backoff_ms(++failures, code, problem->retry_after_ms, arc4random());
+        left_ms = deadline_ms - clock_monotonic_ms();
+        clock_wait(MIN(MIN(pause_ms, PAUSE_MAX_MS), left_ms), limits.cancel);
     }
     return 0;
 }

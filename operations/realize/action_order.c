@@ -1,9 +1,7 @@
 /* action_order.c - the actions that a topology declares, and checked orders for them, see action_order.h */
 #include "operations/realize/action_order.h"
 
-#include <openssl/rand.h>
-
-#include "common/base/hex.h"
+#include "core/base/crypto.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/validator/schema.h"
@@ -88,12 +86,10 @@ static int settle(json_object *order, json_object *action, uint32_t flags, memor
 json_object *action_order_new(json_object *action, const char *name, const char *arguments, uint32_t flags,
                               memories_error **error)
 {
-    unsigned char random[16];
-    char token[2 * sizeof random + 1];
+    char token[32 + 1];
     AUTO_JSON json_object *order = json_object_new_object();
-    if (RAND_bytes(random, sizeof random) != 1)
-        return error_null(error);
-    hex_write(random, sizeof random, token);
+    if (random_hex(token, sizeof token, error))
+        return NULL;
     if (json_set_string(order, "action", name) || json_set_string(order, "token", token) ||
         json_set(order, "arguments", json_parse(arguments ? arguments : "{}", "the arguments", NULL)))
         return error_null(error);

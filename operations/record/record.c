@@ -52,8 +52,7 @@ json_object *record_nodes(json_object *record)
 
 bool record_has_goal(json_object *record, const char *goal)
 {
-    const char *recorded = record_goal(record);
-    return recorded && !strcmp(recorded, goal);
+    return text_equals(record_goal(record), goal);
 }
 
 bool record_has_worked(json_object *record)

@@ -123,7 +123,7 @@ static int write_archive(memories_context *context, const struct log_file *file,
     bool is_damaged = false;
     failed = backup_bundles_write(writer, header, context->state_dir, &context->cancel, &is_damaged, error);
     if (!failed)
-        failed = backup_writer_finish(writer, &(uint64_t){ 0 }, error);
+        failed = backup_writer_finish(writer, error);
     backup_writer_free(writer);
     if (failed || !is_damaged)
         return failed;

@@ -10,7 +10,7 @@
 
 #include "common/base/entries.h"
 #include "common/base/fs.h"
-#include "common/base/hex.h"
+#include "core/base/crypto.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
@@ -77,12 +77,7 @@ static int write_file(const char *directory, const char *name, const char *text,
     if (!place_is_name(name))
         return error_set(error, MEMORIES_FAILED, "the shared state names a file outside of %s", directory);
     AUTO_FREE char *path = text_format("%s/%s", directory, name + strlen(PREFIX));
-    AUTO_FREE char *parent = path ? strndup(path, (size_t)(strrchr(path, '/') - path)) : NULL;
-    if (!parent)
-        return error_no_memory(error);
-    if (!text)
-        return unlink(path) && errno != ENOENT ? error_set_errno(error, errno, "can't remove %s", path) : 0;
-    return FIRST_FAILURE(directory_make(parent, 0700, error), file_write(path, text, strlen(text), 0600, false, error));
+    return file_put(path, text, false, error);
 }
 
 /* {name: text, or null} that turns `before` into `after`. New reference. */
@@ -108,14 +103,12 @@ struct stamp {
 
 static int stamp_rows(struct replica *replica, json_object *rows, struct stamp *stamp, memories_error **error)
 {
-    unsigned char digest[SHA256_DIGEST_LENGTH];
     const char *text = json_object_to_json_string_ext(rows, JSON_C_TO_STRING_PLAIN);
     *stamp = (struct stamp){ 0 };
-    if (!text || !SHA256((const unsigned char *)text, strlen(text), digest))
+    if (!text || !sha256_hex(text, strlen(text), stamp->digest, sizeof stamp->digest))
         return error_no_memory(error);
     memcpy(stamp->mark, replica->log.mark, sizeof stamp->mark);
     snprintf(stamp->number, sizeof stamp->number, "%020lld", (long long)replica_number(replica));
-    hex_write(digest, sizeof digest, stamp->digest);
     return 0;
 }
 
@@ -248,9 +241,7 @@ int shared_save_secrets(struct store *store, memories_error **error)
 int shared_secrets_keep(const memories_context *context, const char *id, memories_error **error)
 {
     AUTO_FREE char *path = stamp_path(context, id);
-    if (!path)
-        return error_no_memory(error);
-    return unlink(path) && errno != ENOENT ? error_set_errno(error, errno, "can't remove %s", path) : 0;
+    return file_put(path, NULL, false, error);
 }
 
 int shared_secrets_remove_all(memories_context *context, memories_error **error)

@@ -2,7 +2,6 @@
 #include "operations/shared/state.h"
 
 #include <errno.h>
-#include <openssl/sha.h>
 #include <string.h>
 #include <sys/file.h>
 #include <sys/param.h>
@@ -10,9 +9,9 @@
 #include "common/base/clock.h"
 #include "common/base/encoding.h"
 #include "common/base/fs.h"
-#include "common/base/hex.h"
 #include "common/base/variadic.h"
 #include "common/product/names.h"
+#include "core/base/crypto.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "operations/context/care_lock.h"
@@ -56,15 +55,9 @@ int state_address(const memories_context *context, char **address, memories_erro
 
 int state_join(const memories_context *context, const char *address, memories_error **error)
 {
-    AUTO_FREE char *directory = text_format("%s/shared", context->state_dir);
     AUTO_FREE char *path = text_format(JOINED_FILE, context->state_dir);
-    AUTO_FREE char *line = text_format("%s\n", address ? address : "");
-    if (!directory || !path || !line)
-        return error_no_memory(error);
-    if (!address)
-        return unlink(path) && errno != ENOENT ? error_set_errno(error, errno, "can't remove %s", path) : 0;
-    int failed = directory_make(directory, 0700, error);
-    return failed ? failed : file_write(path, line, strlen(line), 0600, true, error);
+    AUTO_FREE char *line = address ? text_format("%s\n", address) : NULL;
+    return address && !line ? error_no_memory(error) : file_put(path, line, true, error);
 }
 
 /* ---- Work on this machine ---- */
@@ -123,12 +116,9 @@ static int read_lease_length(int64_t *lease_ms, memories_error **error)
 
 static char *directory_for(const char *state_dir, const char *address)
 {
-    unsigned char digest[SHA256_DIGEST_LENGTH];
     char name[2 * DIGEST_BYTES + 1];
-    if (!SHA256((const unsigned char *)address, strlen(address), digest))
-        return NULL;
-    hex_write(digest, DIGEST_BYTES, name);
-    return text_format("%s/shared/%s", state_dir, name);
+    return sha256_hex(address, strlen(address), name, sizeof name) ? text_format("%s/shared/%s", state_dir, name)
+                                                                   : NULL;
 }
 
 static int read_keys(struct state *state, memories_error **error)
@@ -233,12 +223,9 @@ int state_save(struct state *state, memories_error **error)
 {
     char *text = team_save(state->team);
     AUTO_FREE char *path = text_format(KEYS_FILE, state->directory);
-    int failed = text && path ? 0 : error_no_memory(error);
-    bool is_new = !failed && !text_equals(text, state->saved);
-    if (is_new)
-        failed = directory_make(state->directory, 0700, error);
-    if (is_new && !failed)
-        failed = file_write(path, text, strlen(text), 0600, true, error);
+    int failed = text ? 0 : error_no_memory(error);
+    if (text && !text_equals(text, state->saved))
+        failed = file_put(path, text, true, error);
     if (!failed) {
         text_wipe(&state->saved);
         state->saved = STEAL(text);

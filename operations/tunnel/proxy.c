@@ -5,7 +5,6 @@
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <openssl/crypto.h>
-#include <openssl/rand.h>
 #include <poll.h>
 #include <signal.h>
 #include <sys/eventfd.h>
@@ -13,7 +12,7 @@
 #include "common/base/array.h"
 #include "common/base/child.h"
 #include "common/base/clock.h"
-#include "common/base/hex.h"
+#include "core/base/crypto.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 
@@ -259,12 +258,10 @@ static void *serve(void *argument)
 
 int proxy_start(struct tunnels *tunnels, memories_error **error)
 {
-    unsigned char random[PASSWORD_BYTES];
     struct sockaddr_in address = { .sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK) };
     socklen_t size = sizeof address;
-    if (RAND_bytes(random, sizeof random) != 1)
-        return error_set(error, MEMORIES_INTERNAL, "OpenSSL has no random bytes");
-    hex_write(random, sizeof random, tunnels->password);
+    if (random_hex(tunnels->password, sizeof tunnels->password, error))
+        return MEMORIES_FAILED;
     AUTO_FD int listener = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
     AUTO_FD int waker = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
     if (listener < 0 || waker < 0 || bind(listener, (struct sockaddr *)&address, size) || listen(listener, SOMAXCONN) ||

@@ -189,7 +189,6 @@ static void warn_of_user(struct session *session, json_object *user)
 
 int uses_warn_of_users(struct session *session, memories_error **error)
 {
-    (void)error;
     if (!json_get(record_spec(session->record), "client_ports") || session->reason == FOR_DEPLOY)
         return 0;
     AUTO_JSON json_object *users = uses_find_users(session);

@@ -1,5 +1,4 @@
 /* slots.c - how important each slot is, and what does not work without it */
-#include <string.h>
 
 #include "common/base/array.h"
 #include "common/base/cleanup.h"

@@ -8,9 +8,8 @@
  *     push: upload the bundles; mark the record; begin the log with a copy; remove the record
  *     pull: download keys and bundles; copy the record, with the mark; end the log; remove the mark
  */
-#include <openssl/rand.h>
 
-#include "common/base/hex.h"
+#include "core/base/crypto.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
@@ -44,11 +43,9 @@ struct move {
 /* Also in the audit trail of the store that the deployment leaves. */
 static int make_mark(struct move *move, struct store *from, memories_error **error)
 {
-    unsigned char random[TOKEN_BYTES];
     char token[2 * TOKEN_BYTES + 1];
-    if (RAND_bytes(random, sizeof random) != 1)
-        return error_set(error, MEMORIES_FAILED, "can't move %s: there are no random numbers", move->id);
-    hex_write(random, sizeof random, token);
+    if (random_hex(token, sizeof token, error))
+        return MEMORIES_FAILED;
     json_replace(&move->mark, json_object_new_object());
     if (json_fill(move->mark, JSON_TEXT("verb", move->verb), JSON_TEXT("address", place_address(move->state->place)),
                   JSON_TEXT("token", token)))

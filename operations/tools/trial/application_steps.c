@@ -12,7 +12,6 @@
 #include "common/base/child.h"
 #include "core/base/error.h"
 #include "operations/config/config.h"
-#include "operations/session/login.h"
 #include "operations/tools/trial/trial_steps.h"
 
 #define VISIT_PATH "/visit"

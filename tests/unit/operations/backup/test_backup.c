@@ -45,15 +45,13 @@ static const char data[] = "some data\nin lines\n\0and a NUL";
 
 static void write_into(struct backup_target *target, const char *passphrase, const char *bytes, size_t count)
 {
-    uint64_t added = 0;
     AUTO_JSON json_object *header =
         json_parse("{\"topology\": \"consensus\", \"config\": {\"a\": \"line\\nbreak\"}}", "", NULL);
     struct backup_writer *writer = backup_writer_new(target->fd, target->name, header, passphrase, SEALING_COST, NULL);
     ck_assert_ptr_nonnull(writer);
     ck_assert_int_eq(backup_writer_add(writer, bytes, 1), 0);
     ck_assert_int_eq(backup_writer_add(writer, bytes + 1, count - 1), 0);
-    ck_assert_int_eq(backup_writer_finish(writer, &added, NULL), 0);
-    ck_assert_uint_eq(added, count);
+    ck_assert_int_eq(backup_writer_finish(writer, NULL), 0);
     backup_writer_free(writer);
 }
 

@@ -402,13 +402,12 @@ static void write_backup(const char *passphrase, bool expects_damage)
     AUTO_JSON json_object *header = json_object_new_object();
     AUTO_FD int fd = open("backup", O_WRONLY | O_CREAT | O_TRUNC, 0600);
     bool is_damaged;
-    uint64_t data_bytes;
     ck_assert_int_eq(backup_bundles_list(header, "state", digest, NULL), 0);
     struct backup_writer *writer = backup_writer_new(fd, "backup", header, passphrase, SEALING_COST, NULL);
     ck_assert(!backup_bundles_write(writer, header, "state", &cancel, &is_damaged, NULL) &&
-              !backup_writer_add(writer, DATA, strlen(DATA)) && !backup_writer_finish(writer, &data_bytes, NULL));
+              !backup_writer_add(writer, DATA, strlen(DATA)) && !backup_writer_finish(writer, NULL));
     backup_writer_free(writer);
-    ck_assert(data_bytes == strlen(DATA) && is_damaged == expects_damage);
+    ck_assert(is_damaged == expects_damage);
 }
 
 /* Takes the bundle into the other state directory, without a look at the digest of the whole file. */

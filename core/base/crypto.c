@@ -1,8 +1,34 @@
-/* gcm.c - authenticated encryption, see gcm.h */
-#include "core/base/gcm.h"
+/* crypto.c - random numbers, digests and authenticated encryption, see crypto.h */
+#include "core/base/crypto.h"
 
 #include <limits.h>
 #include <openssl/evp.h>
+#include <openssl/rand.h>
+#include <openssl/sha.h>
+
+#include "common/base/hex.h"
+
+int random_fill(void *bytes, size_t count, memories_error **error)
+{
+    return RAND_bytes(bytes, (int)count) == 1 ? 0 : error_set(error, MEMORIES_FAILED, "OpenSSL has no random numbers");
+}
+
+int random_hex(char *text, size_t size, memories_error **error)
+{
+    unsigned char bytes[32];
+    int failed = random_fill(bytes, sizeof bytes, error);
+    hex_write(bytes, failed ? 0 : size / 2, text);
+    OPENSSL_cleanse(bytes, sizeof bytes);
+    return failed;
+}
+
+bool sha256_hex(const void *bytes, size_t count, char *text, size_t size)
+{
+    unsigned char digest[SHA256_DIGEST_LENGTH];
+    bool is_done = SHA256(bytes, count, digest);
+    hex_write(digest, is_done ? size / 2 : 0, text);
+    return is_done;
+}
 
 bool gcm_apply(enum gcm_direction direction, const unsigned char *key, const unsigned char *nonce, unsigned char *to,
                const unsigned char *from, size_t count, unsigned char *tag)
