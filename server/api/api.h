@@ -99,4 +99,7 @@ struct deletion {
 /* Deletes the notes that pass, in as many transactions as it takes. A problem tells how many are gone. */
 int api_delete_notes(struct request *request, struct deletion *deletion);
 
+/* Adds the id and the beginning of the text of a note that is about to be lost, to the items of a JSON array. */
+void api_add_example(struct buffer *examples, const struct note *note);
+
 #endif

@@ -7,8 +7,10 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
+#include "common/base/utf8.h"
 #include "server/notes/note.h"
 
+#define EXAMPLE_BYTES 200
 #define CONFLICT_TIMEOUT_MS 20000
 
 static int catch_up(struct request *request)
@@ -217,12 +219,37 @@ static int check_ends(const struct period *period, const char *name, struct prob
     return 0;
 }
 
-static int check_periods(const struct filter *filter, struct problem *problem)
+/* A negated value that was lost or quoted on its way meets no note, and so spares none. */
+static int check_spared(const struct tag *tags, size_t count, bool needs_all, struct problem *problem)
 {
-    for (size_t i = 0; i < filter->clause_count; i++)
-        for (size_t j = 0; j < filter->clauses[i].filter_count; j++)
-            if (check_periods(&filter->clauses[i].filters[j], problem))
-                return problem->status;
+    static const char *const lost[] = { "", "null", "None", "undefined", NULL };
+    for (size_t i = 0; i < count; i++) {
+        if (text_is_listed(tags[i].value, lost) || strspn(tags[i].value, "[{\""))
+            return problem_invalid(problem, tags[i].name,
+                                   "\"%.60s\" looks like a missing value or quoted JSON, so nothing is deleted; name "
+                                   "the values to spare as {\"nin\": [\"ann\", \"bob\"]}",
+                                   tags[i].value);
+        if (needs_all && tags_run(tags + i, count - i) > 1)
+            return problem_invalid(problem, tags[i].name,
+                                   "within \"not\", a list spares only notes with all of its values, so nothing is "
+                                   "deleted; write {\"in\": [...]} for any of them, or \"and\" for all");
+    }
+    return 0;
+}
+
+static int check_filter(const struct filter *filter, bool is_negated, struct problem *problem)
+{
+    if (is_negated && check_spared(filter->tags, filter->tag_count, true, problem))
+        return problem->status;
+    for (size_t i = 0; i < filter->clause_count; i++) {
+        const struct clause *clause = &filter->clauses[i];
+        bool spares = is_negated != clause->is_negated;
+        int status = spares ? check_spared(clause->tags, clause->tag_count, false, problem) : 0;
+        for (size_t j = 0; !status && j < clause->filter_count; j++)
+            status = check_filter(&clause->filters[j], spares, problem);
+        if (status)
+            return status;
+    }
     return FIRST_FAILURE(check_ends(filter->period, "datetime", problem),
                          check_ends(filter->created, "created", problem),
                          check_ends(filter->updated, "updated", problem));
@@ -235,7 +262,7 @@ int api_delete_notes(struct request *request, struct deletion *deletion)
     struct summary passing = { 0 };
     bool needs_count = deletion->is_dry_run || deletion->max_count < INT64_MAX;
     deletion->filter.space = request->space;
-    if (check_periods(&deletion->filter, problem) || catch_up(request) ||
+    if (check_filter(&deletion->filter, false, problem) || catch_up(request) ||
         (needs_count && store_summarize(api->store, &deletion->filter, false, &passing, problem)))
         return problem->status;
     if (deletion->is_dry_run) {
@@ -255,4 +282,13 @@ int api_delete_notes(struct request *request, struct deletion *deletion)
     return problem_set(problem, status == 503 ? 504 : status, problem->code,
                        "%" PRId64 " memories are deleted, and more may be left; repeat the request: %s", purge.count,
                        problem->message);
+}
+
+void api_add_example(struct buffer *examples, const struct note *note)
+{
+    char text[EXAMPLE_BYTES + 1] = "";
+    memcpy(text, note->text, utf8_uncut_bytes(note->text, strnlen(note->text, EXAMPLE_BYTES)));
+    buffer_add_member(examples, examples->length ? ",{\"id\":" : "{\"id\":", note->id);
+    buffer_add_member(examples, ",\"text\":", text);
+    buffer_add(examples, "}");
 }

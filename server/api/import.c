@@ -6,6 +6,7 @@
  */
 #include <ctype.h>
 #include <inttypes.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -20,8 +21,8 @@
 /* They share a commit, and so the pages of the indexes that it writes. Other writes wait for it. */
 #define BATCH_NOTES (20 * CHANGES_MAX)
 #define BATCH_BYTES (5 * TRANSACTION_BYTES_MAX)
-#define RENAMED_STEM_BYTES (NOTE_ID_BYTES_MAX - sizeof "~0123456789abcdef")
-#define SECOND_US 1000000
+#define ALIAS_SUFFIX_BYTES sizeof "~0123456789abcdef"
+#define EXAMPLES_MAX 10
 
 /* For a note whose id the space has, with other content. By default: both for the number of a row, else replace. */
 enum policy { EXISTING_REPLACE, EXISTING_KEEP, EXISTING_BOTH, EXISTING_DEFAULT };
@@ -35,11 +36,12 @@ struct record {
     struct arena arena;
     size_t index, line, bytes;
     enum verdict verdict;
-    bool has_row_number, is_renamed;
+    bool has_id, is_exported;
+    const char *alias; /* its id if its own is taken; NULL if it is never renamed */
 };
 
 struct seen_id {
-    uint64_t hash;
+    uint64_t hash, content; /* the latter is 0 unless the note may be renamed */
     uint32_t index, line;
 };
 
@@ -52,7 +54,9 @@ struct import {
 
     size_t total, stored;                           /* notes of the file; how many of the first ones are dealt with */
     uint64_t superseded[COMPARED_IDS_MAX / 64 + 1]; /* by index: a later note of the file has the same id */
-    size_t counts[VERDICTS], renamed;
+    uint64_t repeated[COMPARED_IDS_MAX / 64 + 1];   /* an earlier one has, and both are kept */
+    size_t counts[VERDICTS], renamed, example_count;
+    struct buffer examples; /* of the notes that are replaced */
     int64_t revision;
 
     /* The batch */
@@ -96,7 +100,8 @@ static int read_charset(struct request *request, const char **charset)
 
 static int read_options(struct import *import)
 {
-    static const char *const names[] = { "text", "dates", "zone", "existing", "id_prefix", "dry_run", "advice", NULL };
+    static const char *const names[] = { "text",     "date_column", "time_column", "dates",  "zone",
+                                         "existing", "id_prefix",   "dry_run",     "advice", NULL };
     struct request *request = import->request;
     struct input_options *options = &import->bulk.input.options;
     const char *policy = request_parameter(request, "existing");
@@ -106,6 +111,10 @@ static int read_options(struct import *import)
         return request->problem.status;
     options->gives_no_advice = !gives_advice;
     options->text_name = request_parameter(request, "text");
+    options->date_name = request_parameter(request, "date_column");
+    options->time_name = request_parameter(request, "time_column");
+    if ((options->date_name || options->time_name) && import->bulk.format != BULK_CSV)
+        return problem_invalid(&request->problem, NULL, "only a table has columns; in JSON, name the member \"time\"");
     import->id_prefix = text_or_null(request_parameter(request, "id_prefix"));
     while (import->policy < EXISTING_DEFAULT && !text_equals(policy, policy_names[import->policy]))
         import->policy++;
@@ -131,23 +140,55 @@ static int read_note(const struct import *import, struct bulk *bulk, struct aren
 
 /* ---- Checking ---- */
 
+/* In any format of a spreadsheet: 1,000 or 1 000, '001, #1, (1), 1.00E+03. */
+static bool is_number(const char *id)
+{
+    static const char characters[] = "0123456789０１２３４５６７８９٠١٢٣٤٥٦٧٨٩#.,+()'’ \u00A0\u202F";
+    size_t bytes;
+    for (id += *id == '-'; *id; id += bytes) {
+        for (bytes = 1; (id[bytes] & 0xC0) == 0x80;)
+            bytes++;
+        if (!memmem(characters, sizeof characters, id, bytes) && strncasecmp(id, "e+", 2))
+            return false;
+    }
+    return true;
+}
+
+/* The hash in a note's alias, or 0 if it gets none. It is of the content, so the same file finds its notes again. */
+static uint64_t alias_hash(struct import *import, const struct input *input, const struct note *note)
+{
+    if (!note->id || import->policy == EXISTING_REPLACE ||
+        (import->policy != EXISTING_BOTH && (!input->is_row || import->id_prefix || !is_number(note->id))))
+        return 0;
+    buffer_truncate(&import->scratch, 0);
+    note_write_members(&import->scratch, note, VECTOR_AS_BASE64);
+    return fnv1a_64(FNV1A_64_START, import->scratch.data, import->scratch.length);
+}
+
 static int compare_ids(const void *one, const void *other)
 {
     const struct seen_id *a = one, *b = other;
-    return a->hash != b->hash ? (a->hash > b->hash) - (a->hash < b->hash)
-                              : (a->index > b->index) - (a->index < b->index);
+    return memcmp(a, b, offsetof(struct seen_id, index)) ?: (a->index > b->index) - (a->index < b->index);
 }
 
-static void mark_superseded(struct import *import, struct seen_id *ids, size_t count)
+/* Of the notes that share an id and are all kept, the first one has the id. */
+static void mark_repetitions(struct import *import, struct seen_id *ids, size_t count)
 {
+    const struct seen_id *first = NULL;
     array_sort(ids, count, sizeof *ids, compare_ids);
-    for (size_t i = 1; i < count; i++) {
-        if (ids[i].hash != ids[i - 1].hash)
-            continue;
-        bits_add(import->superseded, ids[i - 1].index);
-        import->bulk.input.line = ids[i].line;
-        input_warn(&import->bulk.input, WARNING_SAME_ID,
-                   "a note has the same id as one in line %" PRIu32 ", and replaces it", ids[i - 1].line);
+    for (size_t i = 0; i < count; i++) {
+        if (i + 1 < count && ids[i].hash == ids[i + 1].hash && ids[i].content == ids[i + 1].content) {
+            bits_add(import->superseded, ids[i].index);
+            import->bulk.input.line = ids[i + 1].line;
+            input_warn(&import->bulk.input, WARNING_SAME_ID,
+                       "a note has the same id as one in line %" PRIu32 ", and replaces it", ids[i].line);
+        } else if (!first || first->hash != ids[i].hash) {
+            first = &ids[i];
+        } else { /* a note without an alias is sorted first, and stays so */
+            bool is_earlier = first->content && ids[i].index < first->index;
+            bits_add(import->repeated, is_earlier ? first->index : ids[i].index);
+            first = is_earlier ? &ids[i] : first;
+        }
     }
 }
 
@@ -163,44 +204,44 @@ static int check_all(struct import *import, struct problem *problem)
         if (!note.text)
             break;
         if (note.id && import->total < COMPARED_IDS_MAX) {
-            struct seen_id id = { fnv1a_64(FNV1A_64_START, note.id, strlen(note.id)), (uint32_t)import->total,
+            struct seen_id id = { fnv1a_64(FNV1A_64_START, note.id, strlen(note.id)),
+                                  alias_hash(import, &bulk.input, &note), (uint32_t)import->total,
                                   (uint32_t)bulk.input.line };
             buffer_add_bytes(&ids, &id, sizeof id);
         }
     }
-    mark_superseded(import, (void *)ids.data, ids.length / sizeof(struct seen_id));
-    return ids.failed ? problem_no_memory(problem) : 0;
+    mark_repetitions(import, (void *)ids.data, ids.length / sizeof(struct seen_id));
+    return ids.failed || import->scratch.failed ? problem_no_memory(problem) : 0;
 }
 
 /* ---- Comparing a batch with the stored notes ---- */
 
-/* The new id follows from the content, so that the same file finds its notes again. */
-static void rename_record(struct import *import, struct record *record)
-{
-    struct buffer *text = &import->scratch;
-    struct note *note = &record->note;
-    buffer_truncate(text, 0);
-    note_write_members(text, note, VECTOR_AS_BASE64);
-    uint64_t hash = fnv1a_64(FNV1A_64_START, text->data, text->length);
-    buffer_truncate(text, 0);
-    buffer_printf(text, "%.*s~%016" PRIx64, (int)utf8_uncut_bytes(note->id, strnlen(note->id, RENAMED_STEM_BYTES)),
-                  note->id, hash);
-    text->failed |= !arena_keep(&record->arena, text->data, &note->id);
-    record->bytes += NOTE_ID_BYTES_MAX - RENAMED_STEM_BYTES;
-    record->is_renamed = true;
-}
-
 /* Whether a row is known to stand for the stored note, and does not only share its number. An export has the note's
- * first writing to the microsecond. A feature that is sent again with another `text=` has the old text among its tags.
- */
-static bool is_row_of(struct note row, const struct note *stored)
+ * first writing. A feature that is sent again with another `text=` has the old text among its tags. */
+static bool is_row_of(struct note row, bool is_exported, const struct note *stored)
 {
     bool keeps_text = false;
     for (size_t i = 0; i < row.tag_count; i++)
         keeps_text |= !*stored->text || !strcmp(row.tags[i].value, stored->text);
     row.text = stored->text;
-    return (row.created_us == stored->created_us && row.created_us % SECOND_US) ||
-           (keeps_text && note_is_equal(&row, stored));
+    return (is_exported && row.created_us == stored->created_us) || (keeps_text && note_is_equal(&row, stored));
+}
+
+/* A vector that the file lacks stays while the text does. An export that was edited gets a new `updated`. */
+static void replace(struct import *import, struct record *record, const struct note *stored)
+{
+    struct note *note = &record->note;
+    record->verdict = REPLACED;
+    if (!note->vector && stored->vector && !strcmp(note->text, stored->text)) {
+        note->dimensions = stored->dimensions;
+        note->vector = (void *)arena_copy(&record->arena, stored->vector, stored->dimensions * sizeof(float));
+        import->scratch.failed |= !note->vector || !arena_keep(&record->arena, stored->model, &note->model);
+        record->bytes += note_written_bytes(stored, &import->scratch); /* an upper bound */
+    }
+    if (note->created_us == stored->created_us && note->updated_us == stored->updated_us)
+        note->created_us = note->updated_us = 0;
+    if (import->example_count++ < EXAMPLES_MAX)
+        api_add_example(&import->examples, stored);
 }
 
 static void judge(const struct note *stored, size_t index, void *context)
@@ -208,41 +249,46 @@ static void judge(const struct note *stored, size_t index, void *context)
     struct import *import = context;
     struct record *record = &import->records[index];
     struct note own = record->note;
-    bool has_its_times = (!own.created_us || own.created_us == stored->created_us) &&
-                         (!own.updated_us || own.updated_us == stored->updated_us);
+    bool has_its_times =
+        (!own.created_us || own.created_us == stored->created_us) && own.updated_us <= stored->updated_us;
+    bool is_alias = import->ids[index] == record->alias;
     if (!own.vector) { /* an export as CSV has none, and must not remove it */
         own.vector = stored->vector;
         own.dimensions = stored->dimensions;
         own.model = stored->model;
     }
+    if (is_alias)
+        record->note.id = record->alias;
     if (has_its_times && note_is_equal(&own, stored))
         record->verdict = SAME;
-    else if (import->policy == EXISTING_KEEP || record->is_renamed)
+    else if (import->policy == EXISTING_KEEP || is_alias)
         record->verdict = KEPT;
-    else if (import->policy == EXISTING_BOTH ||
-             (import->policy == EXISTING_DEFAULT && record->has_row_number && !is_row_of(own, stored)))
-        rename_record(import, record);
+    else if (import->policy == EXISTING_BOTH || (record->alias && !is_row_of(own, record->is_exported, stored)))
+        record->note.id = record->alias;
     else
-        record->verdict = REPLACED;
+        replace(import, record, stored);
 }
 
-/* The second round is for the ids that the first has made. */
+/* Aliases are looked up first, and then the ids: a note keeps its alias after the other note with its id is gone. */
 static int judge_batch(struct import *import, struct problem *problem)
 {
     const struct api *api = import->request->context;
     for (int round = 0; round < 2; round++) {
+        for (size_t i = 0; i < import->count; i++) {
+            const struct record *record = &import->records[i];
+            bool has_own_id = record->has_id && record->note.id != record->alias;
+            import->ids[i] = !round ? record->alias : has_own_id ? record->note.id : NULL;
+        }
         if (store_get_each(api->store, import->request->space, import->ids, import->count, judge, import, problem))
             return problem->status;
-        for (size_t i = 0; i < import->count; i++)
-            import->ids[i] = import->records[i].is_renamed ? import->records[i].note.id : NULL;
     }
-    return import->scratch.failed ? problem_no_memory(problem) : 0;
+    return import->scratch.failed || import->examples.failed ? problem_no_memory(problem) : 0;
 }
 
 static void tally(struct import *import, const struct record *record)
 {
     struct input *input = &import->bulk.input;
-    bool is_renamed = record->verdict == NEW && record->is_renamed;
+    bool is_renamed = record->verdict == NEW && record->note.id == record->alias;
     import->counts[record->verdict]++;
     import->renamed += is_renamed;
     input->line = record->line;
@@ -251,7 +297,8 @@ static void tally(struct import *import, const struct record *record)
                    record->note.id);
     if (is_renamed && import->policy != EXISTING_BOTH)
         input_warn(input, WARNING_RENAMED,
-                   "another note has this row's number as its id, so both are kept, and this one becomes \"%.80s\"",
+                   "another note has this row's number as its id, so both are kept, and this one becomes \"%.80s\"; to "
+                   "correct notes, edit an export and import that",
                    record->note.id);
 }
 
@@ -325,20 +372,31 @@ static int add_record(struct import *import, size_t index, struct problem *probl
         arena_clear(&import->records[--import->count].arena);
         return 0;
     }
-    import->ids[import->count - 1] = note->id;
+    record->has_id = note->id;
     record->line = import->bulk.input.line;
-    record->has_row_number =
-        import->bulk.input.is_row && !import->id_prefix && note->id && !note->id[strspn(note->id, "#.0123456789")];
+    record->is_exported = import->bulk.input.is_exported;
+    uint64_t hash = alias_hash(import, &import->bulk.input, note);
+    if (hash) {
+        char alias[NOTE_ID_BYTES_MAX];
+        snprintf(alias, sizeof alias, "%.*s~%016" PRIx64,
+                 (int)utf8_uncut_bytes(note->id, strnlen(note->id, sizeof alias - ALIAS_SUFFIX_BYTES)), note->id, hash);
+        if (!arena_keep(&record->arena, alias, &record->alias))
+            return problem_no_memory(problem);
+        if (index < COMPARED_IDS_MAX && bits_has(import->repeated, index))
+            note->id = record->alias;
+    }
     note->space = import->request->space;
     if (note_ensure_id(note, &record->arena, problem))
         return problem->status;
-    import->bytes += record->bytes = note_written_bytes(note, &import->scratch);
+    import->bytes += record->bytes = note_written_bytes(note, &import->scratch) + (hash ? ALIAS_SUFFIX_BYTES : 0);
     return import->scratch.failed ? problem_no_memory(problem) : 0;
 }
 
 /* It reads once beyond the last note, for the warnings about the file's end. */
 static int store_all(struct import *import, struct problem *problem)
 {
+    const struct api *api = import->request->context;
+    import->revision = store_checkpoint(api->store).revision;
     int status = 0;
     for (size_t index = 0; !status && index <= import->total;) {
         while (!status && index <= import->total && import->count < BATCH_NOTES && import->bytes < BATCH_BYTES)
@@ -364,6 +422,8 @@ static void write_answer(const struct import *import, struct buffer *answer)
         "%s",
         counts[NEW] + counts[SAME] + counts[REPLACED], counts[NEW], counts[SAME], counts[REPLACED], counts[KEPT],
         import->renamed, import->revision, import->is_dry_run ? ",\"dry_run\":true" : "");
+    if (import->examples.length)
+        buffer_printf(answer, ",\"replaces\":[%s]", import->examples.data);
     input_write_warnings(&import->bulk.input, answer);
     buffer_add(answer, "}");
 }
@@ -377,13 +437,12 @@ int bulk_import(struct request *request, enum bulk_format format)
         return problem_no_memory(problem);
     import->request = request;
     import->bulk = (struct bulk){ .format = format, .input.window.source = body_of(request) };
-    if (read_options(import) || check_all(import, problem) || log_catch_up(api->log, REVISION_LATEST, problem))
-        return problem->status;
-    import->revision = store_checkpoint(api->store).revision;
-    int status = store_all(import, problem);
+    int status = FIRST_FAILURE(read_options(import), check_all(import, problem),
+                               log_catch_up(api->log, REVISION_LATEST, problem), store_all(import, problem));
     if (!status)
         write_answer(import, &request->answer);
     bulk_clear(&import->bulk);
     buffer_clear(&import->scratch);
+    buffer_clear(&import->examples);
     return status;
 }

@@ -280,12 +280,14 @@ static int post_transaction(struct request *request)
         check_transaction_size(&transaction, problem) ||
         log_change(api->log, transaction.changes, transaction.count, &revision, problem))
         return request->problem.status;
+    size_t replaced = 0;
     for (size_t i = 0; i < transaction.count; i++) {
+        replaced += transaction.changes[i].existed;
         buffer_add(&request->answer, i ? ",{" : "{\"memories\":[{");
         add_receipt_members(&request->answer, transaction.changes[i].note.id, revision);
         buffer_add(&request->answer, "}");
     }
-    buffer_printf(&request->answer, "],\"revision\":%" PRId64 "}", revision);
+    buffer_printf(&request->answer, "],\"replaced\":%zu,\"revision\":%" PRId64 "}", replaced, revision);
     return 0;
 }
 
@@ -330,7 +332,8 @@ static int delete_notes(struct request *request)
         api_catch_up(request) || api_delete_notes(request, &deletion))
         return request->problem.status;
     buffer_printf(&request->answer, "{\"count\":%" PRId64 ",\"deleted\":%" PRId64 ",\"revision\":%" PRId64 "%s}",
-                  deletion.count, deletion.count, deletion.revision, deletion.is_dry_run ? ",\"dry_run\":true" : "");
+                  deletion.count, deletion.is_dry_run ? 0 : deletion.count, deletion.revision,
+                  deletion.is_dry_run ? ",\"dry_run\":true" : "");
     return 0;
 }
 

@@ -10,6 +10,7 @@
 #define ANSWER_BYTES_MAX ((size_t)64 << 20)
 #define CONNECT_TIMEOUT_S 10L
 #define TIMEOUT_S 300L
+#define STAND_IN_TIMEOUT_S 8L /* for all but calls of tools; the SDKs give a server up after 60 s */
 #define START_ADVICE "If \"memories status\" shows it stopped, ask the user to run \"memories start\""
 
 static size_t collect(char *bytes, size_t size, size_t count, void *context)
@@ -85,7 +86,9 @@ int post_send(struct post *post, CURLM *transfers, const struct target *target, 
     /* On a kept connection to a server that has stopped or moved, a message that never arrived would be in doubt. */
     curl_easy_setopt(transfer, CURLOPT_FORBID_REUSE, 1L);
     curl_easy_setopt(transfer, CURLOPT_TCP_KEEPALIVE, 1L);
-    curl_easy_setopt(transfer, CURLOPT_TIMEOUT, TIMEOUT_S);
+    const char *method = json_value_member_text(post->message, "method", &post->arena);
+    curl_easy_setopt(transfer, CURLOPT_TIMEOUT,
+                     !method || text_equals(method, "tools/call") ? TIMEOUT_S : STAND_IN_TIMEOUT_S);
     return curl_multi_add_handle(transfers, transfer) ? problem_no_memory(problem) : 0;
 }
 

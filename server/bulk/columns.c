@@ -34,13 +34,17 @@ static const char *const *const names[COLUMN_ROLES] = {
 
 static const char separators[] = { ',', ';', '\t', '|' };
 
-struct column_meaning column_meaning(const char *name, const char *text_name)
+struct column_meaning column_meaning(const char *name, const struct input_options *options)
 {
-    if (text_name && !strcasecmp(name, text_name))
-        return (struct column_meaning){ COLUMN_TEXT, 0 };
+    const char *chosen[COLUMN_ROLES] = {
+        [COLUMN_TEXT] = options->text_name, [COLUMN_DATE] = options->date_name, [COLUMN_TIME] = options->time_name
+    };
+    for (enum column_role role = COLUMN_ID; role < COLUMN_ROLES; role++)
+        if (chosen[role] && !strcasecmp(name, chosen[role]))
+            return (struct column_meaning){ role, 0 };
     for (enum column_role role = COLUMN_ID; role < COLUMN_ROLES; role++)
         for (size_t rank = 0; names[role][rank]; rank++)
-            if (!strcasecmp(name, names[role][rank]) && !(text_name && role == COLUMN_TEXT))
+            if (!strcasecmp(name, names[role][rank]) && !chosen[role])
                 return (struct column_meaning){ role, rank };
     return (struct column_meaning){ COLUMN_TAG, 0 };
 }
@@ -64,7 +68,7 @@ static int examine(const struct input *input, struct candidate *candidate, struc
     candidate->cells = status ? 0 : row.count;
     for (size_t i = 0; i < candidate->cells; i++) {
         const char *name = csv_trim(row.cells[i].text);
-        struct column_meaning meaning = column_meaning(name, input->options.text_name);
+        struct column_meaning meaning = column_meaning(name, &input->options);
         candidate->filled_cells += *name != '\0';
         candidate->known_names += meaning.role != COLUMN_TAG && strlen(name) > 1; /* "x" is often a tick */
         candidate->has_text |= meaning.role == COLUMN_TEXT;

@@ -2,6 +2,7 @@
 #include "server/bulk/json_file.h"
 
 #include <inttypes.h>
+#include <stdio.h>
 #include <string.h>
 
 #include "common/base/cleanup.h"
@@ -142,6 +143,8 @@ static const char *find_owner(const struct tag_list *owners, const char *name, c
 
 /* ---- Records of any program ---- */
 
+static const char *const plain_members[] = { "id", "time", "place", "vector", "model", "revision", NULL };
+
 static int add_loose_member(const struct json_member *member, struct input *input, struct arena *arena,
                             struct draft *draft, struct problem *problem)
 {
@@ -153,8 +156,7 @@ static int add_loose_member(const struct json_member *member, struct input *inpu
         return draft_add_time(draft, time, input, problem) ? problem_within(problem, "time") : 0;
     if (!strcmp(name, "tags") && json_value_kind(member->value) == JSON_KIND_OBJECT)
         return draft_add_tags(draft, member->value, problem);
-    if (is_text || !text_name ||
-        text_is_listed(name, (const char *[]){ "id", "time", "place", "vector", "model", "revision", NULL }))
+    if (is_text || !text_name || text_is_listed(name, plain_members))
         buffer_add_bytes(draft_member(draft, is_text ? "text" : name), member->value.bytes, member->value.length);
     else
         draft_add_tag(draft, name, member->value);
@@ -180,6 +182,12 @@ int loose_note_read(struct json_span record, struct input *input, struct arena *
         return status;
     bool may_lack_text =
         !strcmp(problem->where, "text") || !(input->options.text_name || json_value_member(record, "text").length);
+    if (!may_lack_text && !input->options.text_name && json_value_member(record, problem->where).length &&
+        !text_is_listed(problem->where, plain_members)) {
+        size_t length = strlen(problem->message);
+        snprintf(problem->message + length, sizeof problem->message - length, "; with text=text it becomes a tag");
+        problem->option = "text";
+    }
     return may_lack_text ? input_ask(input, OPTION_TEXT, problem) : status;
 }
 

@@ -12,15 +12,13 @@ static const struct {
     [OPTION_TEXT] = { "text", "text=NAME in the URL names the column or member that has the text" },
     [OPTION_DATES] = { "dates", "add dates=dmy or dates=mdy to the URL, or write dates as 2026-05-03" },
     [OPTION_ZONE] = { "zone", "add one to the URL, such as zone=Europe/Vienna, zone=UTC or zone=-07:00" },
-    [OPTION_EXISTING] = { "existing",
-                          "existing=replace, keep or both in the URL chooses, and dry_run=true asks first" },
+    [OPTION_EXISTING] = { "existing", "existing=keep or both in the URL spares it, and dry_run=true asks first" },
 };
 
 static const enum input_option option_of_warning[WARNING_KINDS] = {
     [WARNING_TEXT_NAME] = OPTION_TEXT,
     [WARNING_NO_TEXT] = OPTION_TEXT,
     [WARNING_REPLACED] = OPTION_EXISTING,
-    [WARNING_RENAMED] = OPTION_EXISTING,
 };
 
 int input_ask(const struct input *input, enum input_option option, struct problem *problem)

@@ -6,8 +6,9 @@
 #include "server/bulk/dates.h"
 
 struct input_options {
-    const char *text_name; /* of the column or property that has the notes' text; or NULL */
-    const char *charset;   /* in small letters; or NULL */
+    const char *text_name;             /* of the column or property that has the notes' text; or NULL */
+    const char *date_name, *time_name; /* likewise, of a table's columns */
+    const char *charset;               /* in small letters; or NULL */
     struct date_style dates;
     bool gives_no_advice; /* messages do not say how an option is put into the URL: the client has fields for them */
 };
@@ -35,8 +36,9 @@ enum warning {
 struct input {
     struct text_window window;
     struct input_options options;
-    size_t line; /* where the note begins that is being read */
-    bool is_row; /* that note comes from a table or the like, whose ids may only count its rows */
+    size_t line;      /* where the note begins that is being read */
+    bool is_row;      /* that note comes from a table or the like, whose ids may only count its rows */
+    bool is_exported; /* it has the form of this server's export */
     struct {
         size_t count;
         struct problem first;

@@ -154,7 +154,7 @@ static void borrow_text(struct input *input, struct note *note)
     const struct tag *best = NULL;
     size_t rank = SIZE_MAX;
     for (size_t i = 0; i < note->tag_count; i++) {
-        struct column_meaning meaning = column_meaning(note->tags[i].name, input->options.text_name);
+        struct column_meaning meaning = column_meaning(note->tags[i].name, &input->options);
         if (meaning.role == COLUMN_TEXT && meaning.rank < rank && *note->tags[i].value && !note->tags[i].is_listed) {
             best = &note->tags[i];
             rank = meaning.rank;
@@ -203,6 +203,7 @@ static int read_feature(struct json_reader *reader, struct input *input, struct 
         *reader = again;
         status = read_with_loose_time(feature, input, arena, note, problem);
     }
+    input->is_exported = !status && note->updated_us && property_of(feature, "revision").length;
     if (status || *note->text)
         return status;
     /* A text that is empty on purpose, as in our own export, stays so. */
@@ -350,7 +351,11 @@ static int read_value(struct json_file *file, struct input *input, struct arena 
     if (!file->list && json_reader_peek(&file->reader) == JSON_KIND_ARRAY)
         return enter_list(file, "", problem);
     enum shape shape = shape_of(file->reader, usual_shape(file));
-    input->is_row = shape == SHAPE_FEATURE || (shape == SHAPE_NOTE && input->options.text_name);
+    struct json_span rest = { file->reader.at, (size_t)(file->reader.end - file->reader.at) };
+    input->is_exported = false;
+    input->is_row = shape == SHAPE_FEATURE || (shape == SHAPE_NOTE && input->options.text_name) ||
+                    (file->list && strcmp(file->list, "memories") &&
+                     json_value_kind(json_value_member(rest, "id")) == JSON_KIND_NUMBER);
     if (shape == SHAPE_NOTE)
         return read_note(&file->reader, input, arena, note, problem);
     if (shape == SHAPE_FEATURE)

@@ -7,6 +7,7 @@
 #include "common/base/cleanup.h"
 #include "common/service/json/decimal.h"
 #include "server/bulk/draft.h"
+#include "server/notes/members.h"
 #include "server/notes/place.h"
 
 #define MINUS_SIGN "\xE2\x88\x92" /* U+2212, of Nordic locales */
@@ -58,6 +59,16 @@ static void settle_axes(struct table *table, struct input *input)
         y->meaning.role = COLUMN_TAG;
 }
 
+static bool has_header_of_export(const struct table *table)
+{
+    static const enum column_role roles[] = { COLUMN_TIME, COLUMN_LONGITUDE, COLUMN_PLACE, COLUMN_CREATED,
+                                              COLUMN_UPDATED };
+    for (size_t i = 0; i < ARRAY_COUNT(roles); i++)
+        if (!table->by_role[roles[i]] || table->by_role[roles[i]]->meaning.rank)
+            return false;
+    return true;
+}
+
 static int read_header(struct table *table, struct input *input, struct problem *problem)
 {
     struct csv_row row;
@@ -74,13 +85,17 @@ static int read_header(struct table *table, struct input *input, struct problem 
         bool is_literal = cell.is_quoted && text_begins_with(cell.text, COLUMN_TAG_PREFIX);
         const char *name = is_literal ? cell.text : csv_trim(cell.text);
         table->is_padded |= strlen(name) < length;
-        table->columns[i] = (struct column){ name, column_meaning(name, input->options.text_name) };
+        table->columns[i] = (struct column){ name, column_meaning(name, &input->options) };
         if (*name)
             table->column_count = i + 1;
         if (table->columns[i].meaning.role != COLUMN_TAG && assign_role(table, &table->columns[i], problem))
             return input_locate(input, problem);
     }
+    const char *missing = table->by_role[COLUMN_DATE] ? NULL : input->options.date_name;
+    if (missing || (!table->by_role[COLUMN_TIME] && (missing = input->options.time_name)))
+        return problem_invalid(problem, NULL, "the table has no column \"%.60s\"; name one of its header", missing);
     settle_axes(table, input);
+    input->is_exported = has_header_of_export(table);
     const struct column *text = table->by_role[COLUMN_TEXT];
     if (text && text->meaning.rank)
         input_warn(input, WARNING_TEXT_NAME, "the column \"%s\" is taken as the text", text->name);
@@ -300,8 +315,8 @@ static int add_cell(const struct column *column, const char *text, struct input 
             buffer_add(draft_member(draft, "vector"), text);
             return 0;
         }
-        input_warn(input, WARNING_VECTOR, "\"%.40s\" becomes a tag: a vector is a JSON array, such as [0.1, -0.5]",
-                   text);
+        input_warn(input, WARNING_VECTOR,
+                   "\"%.40s\" becomes a tag: a vector is a JSON array, such as [0.1, -0.5], and not all zero", text);
         add_tag(draft, column->name, text);
         return 0;
     case COLUMN_TAG:
@@ -315,12 +330,21 @@ static int add_cell(const struct column *column, const char *text, struct input 
     }
 }
 
+static bool is_vector(const char *text)
+{
+    AUTO_ARENA struct arena arena = { 0 };
+    struct json_reader reader = json_reader_of(text, strlen(text));
+    struct note note;
+    struct problem ignored;
+    return !json_reader_finish(&reader, vector_read(&reader, &arena, &note.vector, &note.dimensions, &ignored),
+                               &ignored);
+}
+
 static int add_cells(const struct table *table, const struct csv_row *row, struct input *input, struct draft *draft,
                      struct problem *problem)
 {
     const char *vector = value_of(table, row, COLUMN_VECTOR);
-    draft->has_vector = vector && *vector == '[' && vector[1] != ']' && !strchr(vector, '"') &&
-                        !check_json(vector, &(struct problem){ 0 });
+    draft->has_vector = vector && *vector == '[' && is_vector(vector);
     bool has_text = false;
     for (size_t i = 0; i < row->count; i++) {
         const struct column *column = i < table->column_count && *table->columns[i].name ? &table->columns[i] : NULL;

@@ -36,8 +36,7 @@ struct column_meaning {
     size_t rank; /* of several columns, that of the lowest rank gets the role; 0 for the role's own name */
 };
 
-/* `text_name` is that of input_options. */
-struct column_meaning column_meaning(const char *name, const char *text_name);
+struct column_meaning column_meaning(const char *name, const struct input_options *options);
 
 /* Moves the window from the file's beginning to the header, past titles, and finds the separator. */
 int columns_find_header(struct input *input, char *separator, struct problem *problem);

@@ -11,7 +11,8 @@ static bool needs_prefix(const char *name, struct buffer *scratch)
 {
     buffer_add(scratch, name);
     return scratch->failed || strcmp(csv_trim(scratch->data), name) || csv_needs_escape(name) ||
-           column_meaning(name, NULL).role != COLUMN_TAG || text_begins_with(name, COLUMN_TAG_PREFIX);
+           column_meaning(name, &(struct input_options){ 0 }).role != COLUMN_TAG ||
+           text_begins_with(name, COLUMN_TAG_PREFIX);
 }
 
 void table_write_header(struct buffer *buffer, const struct tag_columns *columns)

@@ -290,11 +290,12 @@ static bool is_time(const char *name)
 static void add_argument(struct conversion *conversion, const char *name, struct json_span value,
                          struct json_span schema)
 {
+    bool is_null = json_value_kind(value) == JSON_KIND_NULL; /* a model in strict mode leaves an argument out so */
     if (schema.length && (!has_type(schema, "string") || is_time(name)))
         value = unquote(conversion, value);
     value = has_type(schema, "string") ? unlist(value) : value;
     bool is_empty = schema.length && is_nothing(value);
-    if (is_empty && (!conversion->tool->sees_empty_arguments || json_value_kind(value) == JSON_KIND_NULL))
+    if (is_empty && (!conversion->tool->sees_empty_arguments || is_null))
         return;
     buffer_add_string(conversion->normal, name);
     buffer_add(conversion->normal, ":");

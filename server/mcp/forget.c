@@ -8,16 +8,12 @@
 
 #define MAX_COUNT_DEFAULT 20 /* as in tools/forget.json */
 #define EXAMPLES_MAX 10
-#define EXAMPLE_BYTES 200
 #define IS_EMPTY "this is empty, so nothing is deleted; give it a value, or leave it out"
 
 static int add_example(const struct note *note, void *context, struct problem *problem)
 {
     struct buffer *examples = context;
-    buffer_add_member(examples, examples->length ? ",{\"id\":" : "{\"id\":", note->id);
-    buffer_add(examples, ",\"text\":");
-    excerpt_write_text(examples, note->text, &(struct excerpt){ .bytes = EXAMPLE_BYTES });
-    buffer_add(examples, "}");
+    api_add_example(examples, note);
     return examples->failed ? problem_no_memory(problem) : 0;
 }
 

@@ -143,7 +143,8 @@ static const char *why_nothing(const struct recall *recall)
         return "There are no further memories. ";
     if (filter_conditions(&recall->query.filter))
         return "No memory fits. Try fewer filters: datetime and bbox pass only memories that have a time or a place, "
-               "and tags must be spelt exactly. ";
+               "and tags must be spelt exactly. A list asks for all of its values; for any of them, or to compare, "
+               "give a tag an object with in, ne, gte or lt. ";
     return recall->query.text ? "No memory fits. Try other words, or no query for those that were written last. "
                               : "Nothing has been remembered yet. ";
 }

@@ -3,6 +3,7 @@
  *
  * Filters also delete. So an empty list or filter, which a client's bug easily makes, is refused and not ignored.
  */
+#include <ctype.h>
 #include <string.h>
 
 #include "common/base/array.h"
@@ -86,6 +87,10 @@ static int read_bound(struct reading *reading, bool is_included, struct range_bo
         return problem_invalid(reading->problem, NULL, "a range takes one bound at each end, and no empty one");
     *bound = (struct range_bound){ comparand_of(text, strlen(text)), is_included };
     bound->value.is_time |= !strcmp(text, "now") && period_is_valid(text, &bound->value.time);
+    if (!bound->value.is_number && !bound->value.is_time && isdigit((unsigned char)text[strspn(text, " +-.,<=>$€£")]))
+        return problem_invalid(
+            reading->problem, NULL,
+            "\"%.60s\" is neither a number nor a time; write it as 1200.5, 2026-05-03 or 2026-05-03T14:00Z", text);
     return 0;
 }
 
@@ -98,11 +103,14 @@ static int read_operator(struct reading *reading, size_t which, struct range *bo
         return read_bound(reading, which == GTE || which == LTE, which < LT ? &bounded->lower : &bounded->upper);
     struct clause *clause = &reading->pending[reading->pending_count++];
     *clause = (struct clause){ .is_negated = which == NE || which == NIN };
-    if (which == IN || which == NIN || (which != EXISTS && json_reader_peek(&reading->reader) != JSON_KIND_ARRAY))
+    bool takes_list = which == IN || which == NIN, exists;
+    if (which != EXISTS && takes_list != (json_reader_peek(&reading->reader) == JSON_KIND_ARRAY))
+        return member_mismatch(&reading->reader, takes_list ? "an array such as [\"ann\", \"bob\"]" : "one value",
+                               reading->problem);
+    if (which != EXISTS)
         return read_values(reading, bounded->name, clause);
-    bool exists;
     if (!json_reader_boolean(&reading->reader, &exists))
-        return member_mismatch(&reading->reader, which == EXISTS ? "true or false" : "one value", reading->problem);
+        return member_mismatch(&reading->reader, "true or false", reading->problem);
     *clause = (struct clause){ .range = unbounded, .is_negated = !exists };
     return 0;
 }
@@ -192,6 +200,9 @@ static int read_member(struct reading *reading, size_t member, const char *other
         filter->box = box;
         return box ? box_read(&reading->reader, reading->arena, box, problem) : problem_no_memory(problem);
     }
+    if (json_reader_peek(&reading->reader) == JSON_KIND_OBJECT)
+        return member_mismatch(
+            &reading->reader, "a period with its ends included, such as \"../2026-04-30\" or \"2026-05/..\",", problem);
     struct period *period = arena_take(reading->arena, 1, sizeof *period);
     const char *text;
     *(member == CREATED ? &filter->created : member == UPDATED ? &filter->updated : &filter->period) = period;

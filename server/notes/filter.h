@@ -59,7 +59,7 @@ struct range {
     } lower, upper;
 };
 
-/* A bound that is a number or a time excludes the values that are not. Any other compares by bytes. */
+/* A bound excludes the values of another kind: numbers, times, or other texts, which compare by bytes. */
 bool range_has(const struct range *range, const char *value, size_t length);
 
 /* Whether a note of the filter's space passes it. */

@@ -38,7 +38,7 @@ static bool is_within(const struct comparand *value, const struct range_bound *b
         order = (value->number > end->number) - (value->number < end->number);
     else if (value->is_time && end->is_time)
         order = compare_times(&value->time, &end->time);
-    else if (end->is_number || end->is_time)
+    else if (end->is_number || end->is_time || value->is_number || value->is_time)
         return false;
     else if (!(order = memcmp(value->text, end->text, MIN(value->length, end->length))))
         order = (value->length > end->length) - (value->length < end->length);

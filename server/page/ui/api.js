@@ -83,7 +83,7 @@ function afterOf({ links }) {
 
 const LIMIT_MAX = 1000;
 const FIRST_MATCHES = 50;
-const MEDIA_TYPES = { csv: "text/csv", tsv: "text/csv", geojson: "application/geo+json",
+const MEDIA_TYPES = { csv: "text/csv", json: "application/json", geojson: "application/geo+json",
                       jsonl: "application/x-ndjson", ndjson: "application/x-ndjson" }; // by a file's ending
 
 const pathOf = id => `/v1/memories/${encodeURIComponent(id)}`;
@@ -146,8 +146,9 @@ export function deleteNote(note) {
 }
 
 // Returns the counts and warnings.
-export function importNotes(file, options) {
-    const headers = { "Content-Type": MEDIA_TYPES[file.name.split(".").at(-1).toLowerCase()] ?? "application/json" };
+export async function importNotes(file, options) {
+    const guess = /^\s*[[{\x1e]/.test(await file.slice(0, 100).text()) ? "application/json" : "text/csv";
+    const headers = { "Content-Type": MEDIA_TYPES[file.name.split(".").at(-1).toLowerCase()] ?? guess };
     return write("POST", "/v1/memories", { body: file, headers, parameters: { ...options, advice: "false" },
                                            signal: AbortSignal.timeout(IMPORT_TIMEOUT_MS) });
 }

@@ -34,6 +34,7 @@ async function preview(file) {
         return;
     const counts = Object.entries(COUNTS).filter(([name]) => answer[name] || name === "new");
     $("import-preview").append(makeFields(counts.map(([name, label]) => [label, answer[name].toLocaleString()])),
+                               ...(answer.replaces ?? []).map(note => makeRemark(`Replaces ${note.id}: ${note.text}`)),
                                ...(answer.warnings ?? []).map(makeRemark));
     Object.assign($("import-start"), { disabled: false, className: answer.replaced ? "danger" : "primary",
                                        textContent: answer.replaced ? "Import and replace" : "Import" });

@@ -46,12 +46,13 @@ export function patchOfTags(from, to) {
     return Object.fromEntries(changes.filter(differs));
 }
 
-const TOKEN = new RegExp(String.raw`${QUOTED}|[!<>]=|[^\s"(),=<>!]+|\S`, "g");
+const LOOSELY_QUOTED = "'[^']*'|[“„][^“”]*[“”]|[‘‚][^‘’]*[‘’]"; // as in SQL, or from a phone's keyboard
+const TOKEN = new RegExp(String.raw`(${LOOSELY_QUOTED})|${QUOTED}|[!<>]=|[^\s"(),=<>!]+|\S`, "g");
 const OPERATORS = new Map([["=", "eq"], ["!=", "ne"], ["<", "lt"], ["<=", "lte"], [">", "gt"], [">=", "gte"]]);
 
 // The API's filter for a line such as `user=ann or user=bob, not done`. A comma is an "and" that binds least.
 export function readCondition(line) {
-    const tokens = line.match(TOKEN) ?? [];
+    const tokens = [...line.matchAll(TOKEN)].map(([all, loose]) => (loose ? JSON.stringify(loose.slice(1, -1)) : all));
     const take = word => tokens[0]?.toLowerCase() === word && tokens.shift();
     const fail = wanted => {
         throw new Error(`${wanted} is expected ${tokens.length ? `before ${tokens[0]}` : "at the end"}. ` +
@@ -72,6 +73,8 @@ export function readCondition(line) {
             const inner = all();
             return take(")") ? inner : fail("A closing bracket");
         }
+        if (/^[^"].*:/.test(tokens[0] ?? "") && !OPERATORS.has(tokens[1]))
+            throw new Error(`Write ${tokens[0].replace(":", "=")}, or put quotes around a tag's name with a colon.`);
         const name = word("A tag's name"), operator = OPERATORS.has(tokens[0]) && OPERATORS.get(tokens.shift());
         return { tags: { [name]: operator ? { [operator]: word("A value") } : { exists: true } } };
     }

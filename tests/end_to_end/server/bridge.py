@@ -80,6 +80,12 @@ class Bridge(unittest.TestCase):
         self.assertEqual((answer["id"], bridge.returncode), (2, 0))
         self.assertIn("may have been made", answer["result"]["content"][0]["text"])
 
+    def test_it_stands_in_for_a_server_that_hangs(self) -> None:
+        with socket.create_server(("127.0.0.1", 0)) as listener:
+            [answer] = self.talk(request(0, "initialize", protocolVersion="2025-06-18"),
+                                 MEMORIES_SERVER_URL=f"http://127.0.0.1:{listener.getsockname()[1]}")
+        self.assertEqual(answer["result"]["protocolVersion"], "2025-06-18")
+
     def test_it_stands_in_while_the_server_is_off(self) -> None:
         def ask(message: Any) -> Any:
             assert bridge.stdout

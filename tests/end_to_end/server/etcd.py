@@ -44,6 +44,7 @@ class WithEtcd(Case):
         self.check_damage(one)
         self.check_sizes(one, two)
         self.check_edits_at_once(one, two)
+        self.check_imports_and_filters(one, two)
 
     def check_damage(self, server):
         self.put(server, "b", "second")

@@ -89,6 +89,12 @@ def ids(answer: Json) -> list[str]:
     return [note["id"] for note in answer["memories"]]
 
 
+def negates_a_list(asked: Json, is_negated: bool = False) -> bool:
+    return (is_negated and any(isinstance(test, list) for test in asked.get("tags", {}).values())
+            or any(negates_a_list(inner, is_negated != (kind == "not"))
+                   for kind in ("or", "and", "not") for inner in listed(asked.get(kind, []))))
+
+
 class Filters(unittest.TestCase):
     def ask(self, method: str, path: str, body: Any = None, status: int = 200, **parameters: Any) -> Any:
         query = "".join(f"&{name}={quote(json.dumps(value))}" for name, value in parameters.items())
@@ -120,6 +126,9 @@ class Filters(unittest.TestCase):
             for limit in 3, 1000:  # a short page tests note by note, and a long one reads the indexes
                 self.assertEqual(ids(self.ask("GET", "/v1/memories", filter=asked, limit=limit)), wanted[:limit], asked)
             preview = self.tool("forget", {**asked, "dry_run": True})
+            if negates_a_list(asked):
+                self.assertIn("a list spares only", preview)
+                continue
             self.assertEqual((preview["count"], [each["id"] for each in preview["examples"]]),
                              (len(wanted), wanted[:10]), asked)
             if seed % 10 == 0 and wanted:
@@ -138,7 +147,7 @@ class Filters(unittest.TestCase):
         for test, wanted in (({"lt": "10"}, [0]), ({"gte": 4, "lte": 1e1}, [0, 1]), ({"gt": 9007199254740992}, [2]),
                              ({"gt": "ab", "lt": "no"}, [3, 4]), ({"lte": "2020-05"}, [6, 7]), ({"gt": "2020-05"}, [8]),
                              ({"gt": "2020-06-01T06:00Z"}, [7]), ({"lt": "now"}, [6, 7, 8]),
-                             ({"gte": 2020, "lte": 2020}, [6, 7, 8])):
+                             ({"gte": 2020, "lte": 2020}, [6, 7, 8]), ({"lt": "yesterday"}, [3, 4, 5])):
             asked = {"tags": {"v": test}}
             for answer in self.ask("GET", "/v1/memories", filter=asked), self.tool("recall", asked):
                 self.assertEqual(sorted(map(values.index, ids(answer))), wanted, test)
@@ -149,9 +158,13 @@ class Filters(unittest.TestCase):
         for _ in range(9):
             deep = {"and": deep}  # type: ignore[dict-item]
         tests: list[Any] = [None, [], {}, {"nin": []}, {"ne": None}, {"gte": ""}, {"like": "a"}, {"gt": 1, "gte": 1},
-                            {"eq": ["a"]}, {"exists": 1}, {"nin": list(range(1001))}]
+                            {"eq": ["a"]}, {"exists": 1}, {"nin": list(range(1001))}, {"nin": '["ann"]'},
+                            {"nin": "ann,bob"}, {"ne": ""}, {"ne": '["ann"]'}, {"nin": ["ann", "None"]},
+                            *({"lt": bound} for bound in ("31.12.2024", "2026-5-1", "2,5", "$5"))]
         wrong: list[Json] = [{"or": []}, {"not": {}}, {"or": [{}]}, {"or": any_user}, {"or": [any_user] * 51}, deep,
                              {"id": ""}, {"datetime": ""}, {"and": [{"created": "/"}]}, {"not": {"user": "ann"}},
+                             {"not": {"tags": {"user": ""}}}, {"not": {"tags": {"user": ["ann", "bob"]}}},
+                             {"datetime": "None"}, {"updated": {"lt": "2026"}},
                              *({"tags": {"user": test}} for test in tests)]
         for asked in wrong:
             self.ask("DELETE", "/v1/memories", status=400, filter={**asked, "created": "2026"})
@@ -165,7 +178,8 @@ class Filters(unittest.TestCase):
 
     def test_a_deletion_has_a_preview_and_a_bound(self) -> None:
         self.fill(30)
-        self.assertEqual(self.ask("DELETE", "/v1/memories", all=True, dry_run=True)["deleted"], 30)
+        preview = self.ask("DELETE", "/v1/memories", all=True, dry_run=True)
+        self.assertEqual((preview["count"], preview["deleted"]), (30, 0))
         self.assertEqual(self.ask("DELETE", "/v1/memories", None, 409, all=True, max_count=29)["error"]["param"],
                          "max_count")
         self.assertIn("30 memories pass", self.tool("forget", {"created": "2026"}))

@@ -6,8 +6,9 @@ import json
 import signal
 import sqlite3
 import unittest
+from urllib.parse import quote
 
-from harness import wait_until, without_times
+from harness import Server, wait_until, without_times
 
 TOKENS = {"replica": ("replicate", "*"), "ann": ("read", "ann")}
 LINES = {"Content-Type": "application/x-ndjson"}
@@ -118,6 +119,23 @@ class Case(unittest.TestCase):
         for server in servers:
             self.assertEqual(texts(server, "&space=edits"), {id: "once"})
             self.assertEqual("".join(patiently(server, "GET", path).json["tags"]), "01234567")
+
+    def check_imports_and_filters(self, one: Server, two: Server) -> None:
+        def load(server: Server, rows: str) -> list[int]:
+            answer = patiently(server, "POST", "/v1/memories?space=sheets", b"id,text,n\n" + rows.encode(),
+                               headers={"Content-Type": "text/csv"})
+            return [answer.json[name] for name in ("new", "same", "replaced", "renamed")]
+
+        self.assertEqual(load(two, "1,well,1\n2,pump,2\na,hail,3"), [3, 0, 0, 0])
+        self.assertEqual(load(one, "1,vet,10\n2,pump,2\na,rain,3"), [1, 1, 1, 1])
+        asked = {"or": [{"tags": {"n": {"gt": 9}}}, {"not": {"tags": {"n": {"in": [1, 2, 10]}}}}]}
+        path = "/v1/memories?space=sheets&filter=" + quote(json.dumps(asked))
+        hits = patiently(one, "POST", "/v1/search?space=sheets", asked).json["memories"]
+        self.assertEqual(sorted(hit["text"] for hit in hits), ["rain", "vet"])
+        self.assertEqual(patiently(two, "DELETE", path + "&dry_run=true").json["count"], 2)
+        self.expect(patiently(one, "DELETE", path + "&max_count=1"), 409)
+        self.assertEqual(patiently(one, "DELETE", path).json["deleted"], 2)
+        self.assertEqual(texts(two, "&space=sheets"), {"1": "well", "2": "pump"})
 
     def check_whole_note(self, writer, reader):
         note = {"id": 'a/"b" \\ ü', "text": "Hail\n\x01 \U0001F33D", "time": "2026-05-03T14:00:00Z",

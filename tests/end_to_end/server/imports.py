@@ -44,7 +44,7 @@ class Imports(unittest.TestCase):
         self.assertEqual(self.notes(), before)
         answer = self.send(kind, body, **options)
         self.assertEqual({**answer, "dry_run": True, "revision": 0}, {**foretold, "revision": 0})
-        answer.update(count=0, revision=0, warnings=len(answer.get("warnings", [])))
+        answer.update(count=0, revision=0, replaces=0, warnings=len(answer.get("warnings", [])))
         return {name: value for name, value in answer.items() if value}
 
     def notes(self) -> list[Any]:
@@ -54,7 +54,7 @@ class Imports(unittest.TestCase):
         return sorted(note["text"] for note in self.notes())
 
     def test_row_numbers_replace_nothing_of_another_sheet(self) -> None:
-        for kind in CSV, GEOJSON:
+        for kind in CSV, GEOJSON, JSON:
             self.setUp()
             self.assertEqual(self.load(kind, sheet(kind, "a", "b")), {"new": 2})
             self.assertEqual(self.load(kind, sheet(kind, "c", "d", "e")), {"new": 3, "renamed": 2, "warnings": 1})
@@ -62,6 +62,47 @@ class Imports(unittest.TestCase):
             self.assertEqual(self.load(kind, sheet(kind, "c", "d", "e")), {"same": 3})
             self.assertEqual(self.load(kind, sheet(kind, "a", "b")), {"same": 2})
             self.assertEqual((self.notes(), self.texts()), (before, list("abcde")))
+
+    def test_a_row_number_has_any_format(self) -> None:
+        for id in "1,000", "1,0", "'001", "1\u202f000", "1’000", "１", "(1)", "1.00E+03", "A1", "Б1", "2026-05-03":
+            times = "2026-01-01T10:00:00.123456Z;" * 2
+            answers = [self.load(CSV, f"id;created_at;updated_at;text\n{id};{times}{text}") for text in ("well", "vet")]
+            self.assertIn("replaced" if id in ("A1", "Б1", "2026-05-03") else "renamed", answers[1], id)
+
+    def test_stacked_tables_keep_all_rows(self) -> None:
+        stacked = "\n".join(sheet(CSV, *texts) for texts in ("ab", "cd", "ed"))
+        for options in {}, {"existing": "both"}, {"existing": "keep"}:
+            self.setUp()
+            self.assertEqual(self.load(CSV, stacked, **options)["renamed"], 3)
+            self.assertEqual(self.load(CSV, stacked, **options)["same"], 5)
+            self.assertEqual((self.texts(), self.notes()[0]["text"]), (list("abcde"), "a"))
+
+    def test_a_second_sheet_is_corrected_and_sent_again(self) -> None:
+        self.load(CSV, sheet(CSV, "well"))
+        self.assertRegex(self.send(CSV, sheet(CSV, "vet"))["warnings"][0], "edit an export and import that$")
+        self.assertEqual(self.send(CSV, sheet(CSV, "x"), existing="replace", dry_run="true")["replaces"],
+                         [{"id": "1", "text": "well"}])
+        self.load(CSV, server.ask("GET", "/v1/memories?f=csv").body.decode().replace("vet", "vet fixed"))
+        self.assertEqual(self.texts(), ["vet fixed", "well"])
+        server.ask("DELETE", "/v1/memories/1")
+        self.assertEqual(self.load(CSV, sheet(CSV, "vet")), {"kept": 1})
+
+    def test_an_edited_tag_keeps_the_vector(self) -> None:
+        self.load(LINES, json.dumps({"id": 1, "text": "x", "tags": {"u": "ann"}, "vector": [1, 2], "model": "m",
+                                     "created": "2020-01-01T10:00:00Z"}))
+        [before] = self.notes()
+        edited = server.ask("GET", "/v1/memories?f=csv").body.decode().replace("ann", "bob")
+        self.assertEqual(self.load(CSV, edited), {"replaced": 1, "warnings": 1})
+        self.assertEqual(self.load(CSV, edited), {"same": 1})
+        [after] = self.notes()
+        self.assertEqual({name for name in before if before[name] != after[name]}, {"tags", "updated", "revision"})
+
+    def test_columns_and_members_of_other_names(self) -> None:
+        body = "Notiz;Datum;Uhrzeit\nx;20.7.2026;14:30"
+        self.load(CSV, body, text="Notiz", date_column="Datum", time_column="Uhrzeit", zone="+02:00")
+        self.assertEqual(self.notes()[0]["time"], "2026-07-20T14:30:00+02:00")
+        self.assertIn('no column "Tag"', self.send(CSV, body, text="Notiz", date_column="Tag")["error"]["message"])
+        self.assertIn("text=text", self.send(JSON, '[{"text": "x", "user": "y"}]')["error"]["message"])
 
     def test_each_format_follows_the_choice(self) -> None:
         for kind in CSV, JSON, LINES, GEOJSON:
@@ -75,6 +116,7 @@ class Imports(unittest.TestCase):
             self.assertEqual(self.texts(), list("acde"))
         page = json.dumps({"memories": [{"id": 1, "text": "z"}]})
         self.assertEqual((self.send(JSON, page, dry_run="true")["replaced"], self.texts()), (1, list("acde")))
+        self.assertEqual(self.send(JSON, page)["replaced"], 1)
 
     def test_counts_hold_over_batches_and_repeated_ids(self) -> None:
         chance = random.Random(1)
@@ -139,6 +181,7 @@ class Imports(unittest.TestCase):
                          {"new": 2, "warnings": 1})
         self.assertEqual([(note.get("vector"), note.get("model"), note.get("tags") or None) for note in self.notes()],
                          [([1, -0.5], "m", None), (None, None, {"Model": "T", "embedding": "[1 2]"})])
+        self.assertEqual(self.load(CSV, 'text,vector\nx,"[0,0]"\ny,[null]\nz,[1e99]'), {"new": 3, "warnings": 1})
 
     def test_relations_belong_to_the_user_of_their_memories(self) -> None:
         def export(users: list[str], sources: list[str], relations_first: bool = False) -> str:

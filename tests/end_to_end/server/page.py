@@ -227,7 +227,7 @@ class Page(PageCase):
             self.browser.devtools("DOM.setFileInputFiles", files=[path], objectId=field["result"]["objectId"])
 
         self.expected_complaints = ["400"]
-        path = os.path.join(self.enterContext(tempfile.TemporaryDirectory()), "Notes.CSV")
+        path = os.path.join(self.enterContext(tempfile.TemporaryDirectory()), "Notes.txt")
         self.visit()
         self.browser.click("#add")
         choose("text,time\nSown,soon\n")
@@ -250,6 +250,7 @@ class Page(PageCase):
             self.picture("import-question")
             self.browser.press(keys)
         self.expect_text("#import-preview", "Replaced for good1")
+        self.expect_text("#import-preview", "Replaces a: Sown")
         self.picture("import-preview")
         address = f"/v1/memories/a?space={self.space}"
         self.assertEqual(self.server.ask("GET", address).json["text"], "Sown")
@@ -266,6 +267,7 @@ class Page(PageCase):
         notes = [{"id": id, "text": f"Lunch {id}", "tags": tags[id]} for id in tags]
         self.visit(notes)
         for line, wanted in (("user=ann OR user=bob, size>9", "b"), ("user=ann or user=bob and size>9", "ab"),
+                             ("user='Cy Lee' or user=“ann”", "ac"),
                              ("not size", "c"), ('not (user="Cy Lee" or size >= 10)', "a"), ("user!=ann", "bc")):
             type_in(line)
             self.expect_notes(*wanted, among=notes)
@@ -274,6 +276,8 @@ class Page(PageCase):
         self.picture("conditions")
         type_in("user=Cy Lee")
         self.expect_text("#failure-message", "before Lee")
+        type_in("user:ann")
+        self.expect_text("#failure-message", "user=ann")
 
     def test_time_range_is_in_local_days(self):
         night = {"id": "night", "text": "Just after midnight in Vienna", "time": "2026-05-03T22:30:00Z"}

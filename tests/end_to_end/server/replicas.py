@@ -53,6 +53,9 @@ class WithPrimary(Replication):
     def test_times_of_writing_are_the_same_everywhere(self):
         self.check_times_of_writing(self.replica(self.port), self.primary)
 
+    def test_a_replica_imports_and_filters(self) -> None:
+        self.check_imports_and_filters(self.replica(self.port), self.primary)
+
     def test_a_copy_from_a_rolled_back_primary_is_loaded_again(self):
         def restart(tags, updated):
             self.primary.stop()
