@@ -140,10 +140,13 @@ static int read_note(const struct import *import, struct bulk *bulk, struct aren
 
 /* ---- Checking ---- */
 
-/* In any format of a spreadsheet: 1,000 or 1 000, '001, #1, (1), 1.00E+03. */
+/* In any format of a spreadsheet: 1,000 or 1 000, '001, #1, (1), 1.00E+03; but not 10.0.0.1 or 3.5.2026. */
 static bool is_number(const char *id)
 {
     static const char characters[] = "0123456789０１２３４５６７８９٠١٢٣٤٥٦٧٨٩#.,+()'’ \u00A0\u202F";
+    const char *dot = strchr(id, '.'), *last_dot = strrchr(id, '.');
+    if (dot != last_dot && (strspn(dot + 1, "0123456789") != 3 || last_dot != dot + 4))
+        return false;
     size_t bytes;
     for (id += *id == '-'; *id; id += bytes) {
         for (bytes = 1; (id[bytes] & 0xC0) == 0x80;)
@@ -252,7 +255,7 @@ static void judge(const struct note *stored, size_t index, void *context)
     bool has_its_times =
         (!own.created_us || own.created_us == stored->created_us) && own.updated_us <= stored->updated_us;
     bool is_alias = import->ids[index] == record->alias;
-    if (!own.vector) { /* an export as CSV has none, and must not remove it */
+    if (!own.vector) { /* a file without it, such as an export as CSV, does not remove it */
         own.vector = stored->vector;
         own.dimensions = stored->dimensions;
         own.model = stored->model;

@@ -3,6 +3,7 @@
 
 #include "server/mcp/protocol.h"
 
+#define METHOD_NOT_FOUND (-32601)
 #define INTERNAL_ERROR (-32603)
 #define NO_CACHING "\"ttlMs\":0,\"cacheScope\":\"private\","
 
@@ -24,9 +25,9 @@ static bool stand_in(struct buffer *response, struct json_span request, const ch
     const char *method = json_value_member_text(request, "method", &arena);
     bool is_modern = text_equals(
         json_value_member_text(json_value_member(params, "_meta"), META "protocolVersion", &arena), MODERN_REVISION);
-    if (!method || !text_is_listed(method, methods))
+    if (!method || !text_is_listed(method, methods) || (is_modern && text_equals(method, "ping")))
         return false;
-    buffer_printf(response, "\"result\":{%s", is_modern && !text_equals(method, "ping") ? MODERN_RESULT_MEMBERS : "");
+    buffer_printf(response, "\"result\":{%s", is_modern ? MODERN_RESULT_MEMBERS : "");
     if (text_equals(method, "initialize")) {
         protocol_add_agreement(response, json_value_member_text(params, "protocolVersion", &arena),
                                "{\"listChanged\":true}");
@@ -51,7 +52,8 @@ static bool add_response(struct buffer *response, const char *before, struct jso
         return false;
     buffer_printf(response, "%s{\"jsonrpc\":\"2.0\",\"id\":%.*s,", before, SPAN_WHOLE(id));
     if (failure->status != SERVER_IS_OFF || !stand_in(response, request, failure->message)) {
-        buffer_printf(response, "\"error\":{\"code\":%d,\"message\":", INTERNAL_ERROR);
+        buffer_printf(response, "\"error\":{\"code\":%d,\"message\":",
+                      failure->status == SERVER_IS_OFF ? METHOD_NOT_FOUND : INTERNAL_ERROR);
         buffer_add_string(response, failure->message);
     }
     buffer_add(response, "}}");

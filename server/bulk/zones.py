@@ -32,7 +32,9 @@ if not index:
 lines = [line.split() for line in index.read_text().splitlines() if line.startswith(("Z ", "L "))] if index else []
 for name in sorted({line[1] for line in lines if line[0] == "Z"} & zoneinfo.available_timezones()):
     zone = zoneinfo.ZoneInfo(name)
-    names = [name, *(line[2] for line in lines if line[:2] == ["L", name])]
+    names = [name]
+    for target in names:  # the list grows, since a link may lead to a link
+        names += [line[2] for line in lines if line[:2] == ["L", target]]
     print(f'{{ " {" ".join(names)} ", (const struct zone_change[]){{')
     for moment in changes(zone):
         print(f"{{ {(moment - EPOCH) // MINUTE}, {round((zone.utcoffset(moment) or timedelta()) / MINUTE)} }},")

@@ -104,5 +104,7 @@ int forget_call(struct request *request, struct json_span arguments, struct buff
         return problem_invalid(problem, "max_count", "a whole number is expected, such as the count of a dry_run");
     if (!id)
         return forget_all(request, arguments, &deletion, result);
+    if (!deletion.max_count && !deletion.is_dry_run)
+        return problem_invalid(problem, "max_count", "0 allows no deletion; leave it out");
     return deletion.is_dry_run ? preview(request, id, &deletion, result) : forget_one(request, id, result);
 }

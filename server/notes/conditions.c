@@ -15,17 +15,25 @@
 #define DEPTH_MAX 8
 #define PARTS_MAX 100   /* inner filters, and tests of tags: each may cost a pass over the space */
 #define VALUES_MAX 1000 /* that tags are compared with */
+#define IS_EMPTY "this is empty; fill it, or leave it out"
 
 struct reading {
     struct json_reader reader;
     struct arena *arena;
     struct problem *problem;
+    const char *others; /* as in filter_parse */
     size_t depth, parts, values;
     struct clause pending[PARTS_MAX]; /* a stack with the clauses of the filters that are being read */
     size_t pending_count;
 };
 
-static int read_filter(struct reading *reading, const char *others, struct filter *filter);
+static int read_filter(struct reading *reading, struct filter *filter);
+
+/* Only there may a condition be empty, as released clients expect. */
+static bool is_top_of_search(const struct reading *reading)
+{
+    return reading->others && !reading->depth;
+}
 
 static int spend(struct reading *reading, size_t parts, size_t values)
 {
@@ -44,7 +52,7 @@ static int begin_list(struct reading *reading, bool *is_array, size_t *count)
     const struct json_span rest = { reader->at, (size_t)(reader->end - reader->at) };
     *is_array = json_reader_enter(reader, JSON_KIND_ARRAY);
     *count = *is_array ? json_value_count(rest) : 1;
-    return *count ? 0 : problem_invalid(reading->problem, NULL, "this list is empty; fill it, or leave it out");
+    return *count ? 0 : problem_invalid(reading->problem, NULL, IS_EMPTY);
 }
 
 /* ---- Tags ---- */
@@ -134,25 +142,29 @@ static int read_operators(struct reading *reading, struct json_span tag)
     return seen ? name_check(tag_name, "a tag's name", NOTE_NAME_BYTES_MAX, problem) : not_an_operator(problem);
 }
 
-static int read_tag(struct reading *reading, struct json_span name, bool needs_value, struct tag_list *list)
+static int read_tag(struct reading *reading, struct json_span name, struct tag_list *list)
 {
     size_t before = list->count;
     if (json_reader_enter(&reading->reader, JSON_KIND_OBJECT))
         return read_operators(reading, name);
     if (tag_list_read_one(list, name, &reading->reader, reading->arena, reading->problem))
         return reading->problem->status;
-    return needs_value && list->count == before ? problem_invalid(reading->problem, NULL, "each tag needs a value")
-                                                : spend(reading, 0, list->count - before);
+    return !is_top_of_search(reading) && list->count == before
+               ? problem_invalid(reading->problem, NULL, "each tag needs a value")
+               : spend(reading, 0, list->count - before);
 }
 
-static int read_tags(struct reading *reading, bool needs_values, struct filter *filter)
+static int read_tags(struct reading *reading, struct filter *filter)
 {
     struct tag_list list = { 0 };
     if (!json_reader_enter(&reading->reader, JSON_KIND_OBJECT))
         return member_mismatch(&reading->reader, "an object such as {\"parcel\": \"17\"}", reading->problem);
-    for (struct json_span name; json_reader_member(&reading->reader, &name);)
-        if (read_tag(reading, name, needs_values, &list))
+    bool is_lost = !is_top_of_search(reading);
+    for (struct json_span name; json_reader_member(&reading->reader, &name); is_lost = false)
+        if (read_tag(reading, name, &list))
             return problem_within(reading->problem, "%.*s", SPAN_SHOWN(name));
+    if (is_lost)
+        return problem_invalid(reading->problem, NULL, IS_EMPTY);
     return tag_list_keep(&list, reading->arena, &filter->tags, &filter->tag_count, reading->problem);
 }
 
@@ -176,7 +188,7 @@ static int read_inner_filters(struct reading *reading, size_t member)
     if (!filters)
         return problem_no_memory(reading->problem);
     for (size_t i = 0; (!is_array || json_reader_item(&reading->reader)) && i < count; i++)
-        if (read_filter(reading, NULL, &filters[i]))
+        if (read_filter(reading, &filters[i]))
             return is_array ? problem_within(reading->problem, "[%zu]", i) : reading->problem->status;
     for (size_t i = 0, per_clause = member == AND ? 1 : count; i < count; i += per_clause)
         reading->pending[reading->pending_count++] =
@@ -185,16 +197,17 @@ static int read_inner_filters(struct reading *reading, size_t member)
     return 0;
 }
 
-static int read_member(struct reading *reading, size_t member, const char *others, struct filter *filter)
+static int read_member(struct reading *reading, size_t member, struct filter *filter)
 {
     struct problem *problem = reading->problem;
     if (member == MEMBER_COUNT)
         return problem_invalid(problem, NULL, "a %s has no such member; it has %s" FILTER_MEMBERS,
-                               others ? "search" : "filter", others ? others : "");
+                               is_top_of_search(reading) ? "search" : "filter",
+                               is_top_of_search(reading) ? reading->others : "");
     if (json_reader_null(&reading->reader))
-        return 0;
+        return reading->others ? 0 : problem_invalid(problem, NULL, IS_EMPTY);
     if (member >= TAGS)
-        return member == TAGS ? read_tags(reading, !others, filter) : read_inner_filters(reading, member);
+        return member == TAGS ? read_tags(reading, filter) : read_inner_filters(reading, member);
     if (member == BBOX) {
         struct box *box = arena_take(reading->arena, 1, sizeof *box);
         filter->box = box;
@@ -210,7 +223,7 @@ static int read_member(struct reading *reading, size_t member, const char *other
                   : problem_no_memory(problem);
 }
 
-static int read_filter(struct reading *reading, const char *others, struct filter *filter)
+static int read_filter(struct reading *reading, struct filter *filter)
 {
     struct problem *problem = reading->problem;
     size_t first = reading->pending_count, member;
@@ -219,12 +232,11 @@ static int read_filter(struct reading *reading, const char *others, struct filte
     if (!json_reader_enter(&reading->reader, JSON_KIND_OBJECT))
         return member_mismatch(&reading->reader, "a filter such as {\"tags\": {\"user\": \"ann\"}}", problem);
     for (struct json_span name; json_reader_member(&reading->reader, &name);)
-        if (member_find(name, members, MEMBER_COUNT, &seen, &member, problem) ||
-            read_member(reading, member, others, filter))
+        if (member_find(name, members, MEMBER_COUNT, &seen, &member, problem) || read_member(reading, member, filter))
             return problem_within(problem, "%.*s", SPAN_SHOWN(name));
     filter->clause_count = reading->pending_count - first;
     reading->pending_count = first;
-    if (!others && !filter_conditions(filter))
+    if (!is_top_of_search(reading) && !filter_conditions(filter))
         return problem_invalid(problem, NULL, "this filter is empty; give it any of " FILTER_MEMBERS);
     filter->clauses =
         (void *)arena_copy(reading->arena, &reading->pending[first], filter->clause_count * sizeof *filter->clauses);
@@ -234,8 +246,10 @@ static int read_filter(struct reading *reading, const char *others, struct filte
 int filter_parse(struct json_span json, const char *others, struct arena *arena, struct filter *filter,
                  struct problem *problem)
 {
-    struct reading reading = { .reader = json_value_reader(json), .arena = arena, .problem = problem };
+    struct reading reading = {
+        .reader = json_value_reader(json), .arena = arena, .problem = problem, .others = others
+    };
     struct json_reader syntax = reading.reader; /* is checked first, so that lists can be counted */
     json_reader_skip(&syntax, NULL);
-    return FIRST_FAILURE(json_reader_finish(&syntax, 0, problem), read_filter(&reading, others, filter));
+    return FIRST_FAILURE(json_reader_finish(&syntax, 0, problem), read_filter(&reading, filter));
 }

@@ -2,12 +2,14 @@
  * select.c - finds the notes that pass a filter, see select.h
  *
  * Nothing tells beforehand which condition is the narrowest. So the index of each is read in turn, with a budget that
- * grows, until one comes to its end. The work stays in proportion to that one.
+ * grows, until one comes to its end. The work stays in proportion to that one. Inner filters multiply these
+ * attempts, so together they may cost only as much as reading each note, which is done instead once they have.
  */
 #include "server/store/select.h"
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "common/base/array.h"
 #include "common/base/cleanup.h"
@@ -22,13 +24,15 @@ struct scan {
     struct database *database;
     int64_t space;
     size_t budget; /* what is left of it; 0: the scan has given up */
+    size_t *total; /* what is left for all scans of the outermost filter */
     int64_t *numbers;
     size_t count, capacity;
 };
 
 static void spend(struct scan *scan, size_t cost)
 {
-    scan->budget -= cost < scan->budget ? cost : scan->budget;
+    *scan->total -= MIN(cost, *scan->total);
+    scan->budget = *scan->total && cost < scan->budget ? scan->budget - cost : 0;
 }
 
 static bool next_row(struct scan *scan, sqlite3_stmt *rows)
@@ -246,13 +250,15 @@ static void complement(struct scan *scan)
     }
 }
 
-static void scan_clause(struct scan *scan, const char *space, const struct clause *clause)
+static bool scan_filter(const struct scan *outer, const struct filter *filter, struct selection *selection);
+
+static void scan_clause(struct scan *scan, const struct clause *clause)
 {
     for (size_t i = 0; i < clause->filter_count && scan->budget; i++) {
         AUTO_SELECTION struct selection passing = { 0 };
-        struct filter inner = clause->filters[i];
-        inner.space = space;
-        spend(scan, select_within(scan->database, &inner, scan->budget, &passing) ? passing.count : SIZE_MAX);
+        if (!scan_filter(scan, &clause->filters[i], &passing))
+            scan->budget = 0;
+        spend(scan, passing.count);
         for (size_t j = 0; j < passing.count; j++)
             keep(scan, passing.numbers[j]);
         sort_numbers(scan); /* or filters that overlap would multiply the memory */
@@ -269,13 +275,13 @@ static void scan_clause(struct scan *scan, const char *space, const struct claus
  * there. */
 static bool scan_condition(struct scan *scan, const struct filter *filter, size_t condition, size_t budget)
 {
-    scan->budget = budget;
+    scan->budget = MIN(budget, *scan->total);
     scan->count = 0;
     size_t other = filter->tag_count + filter->clause_count;
     if (condition < filter->tag_count)
         scan_tag(scan, &filter->tags[condition]);
     else if (condition < other)
-        scan_clause(scan, filter->space, &filter->clauses[condition - filter->tag_count]);
+        scan_clause(scan, &filter->clauses[condition - filter->tag_count]);
     else if (filter->period && condition == other++)
         scan_period(scan, filter->period);
     else if (filter->created && condition == other++)
@@ -324,6 +330,7 @@ static void apply_others(struct scan *scan, const struct filter *filter, size_t 
         if (condition == applied)
             continue;
         if (!scan_condition(scan, filter, condition, selection->count * (NOTE_COST / 2))) {
+            spend(scan, selection->count * NOTE_COST);
             test_each_note(scan->database, filter, selection);
             return;
         }
@@ -331,18 +338,12 @@ static void apply_others(struct scan *scan, const struct filter *filter, size_t 
     }
 }
 
-bool select_within(struct database *database, const struct filter *filter, size_t budget, struct selection *selection)
+/* Whether what is left of the outer scan's budget was enough. */
+static bool scan_filter(const struct scan *outer, const struct filter *filter, struct selection *selection)
 {
-    *selection = (struct selection){ .space = rows_find_space(database, filter->space),
-                                     .is_whole_space = !filter_conditions(filter) };
-    if (selection->is_whole_space) {
-        selection->count =
-            (size_t)database_run(database, "SELECT notes FROM space WHERE number = ?", "i", selection->space);
-        return true;
-    }
-    struct scan scan = { .database = database, .space = selection->space };
+    struct scan scan = { outer->database, outer->space, .total = outer->total };
     size_t narrowest;
-    bool is_found = scan_narrowest(&scan, filter, budget, &narrowest);
+    bool is_found = scan_narrowest(&scan, filter, outer->budget, &narrowest);
     if (is_found) {
         selection->numbers = STEAL(scan.numbers);
         selection->count = scan.count;
@@ -353,10 +354,27 @@ bool select_within(struct database *database, const struct filter *filter, size_
     return is_found;
 }
 
+bool select_within(struct database *database, const struct filter *filter, size_t budget, struct selection *selection)
+{
+    int64_t space = rows_find_space(database, filter->space);
+    size_t notes = (size_t)database_run(database, "SELECT notes FROM space WHERE number = ?", "i", space);
+    size_t total = filter->clause_count ? MIN(notes, budget) * NOTE_COST : SIZE_MAX;
+    bool is_whole = !filter_conditions(filter);
+    *selection = (struct selection){ .space = space, .is_whole_space = is_whole, .count = is_whole ? notes : 0 };
+    return is_whole || scan_filter(&(struct scan){ database, space, budget, .total = &total }, filter, selection);
+}
+
 int reader_select(struct reader *reader, const struct filter *filter, struct selection *selection,
                   struct problem *problem)
 {
-    select_within(&reader->database, filter, SIZE_MAX, selection);
+    if (!select_within(&reader->database, filter, SIZE_MAX, selection)) {
+        struct scan all = { &reader->database, selection->space, SIZE_MAX, .total = &(size_t){ SIZE_MAX } };
+        complement(&all);
+        sort_numbers(&all);
+        selection->numbers = all.numbers;
+        selection->count = all.count;
+        test_each_note(&reader->database, filter, selection);
+    }
     if (reader->database.failure)
         selection_clear(selection);
     return database_problem(&reader->database, problem);

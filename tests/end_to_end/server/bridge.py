@@ -104,6 +104,8 @@ class Bridge(unittest.TestCase):
         agreed = ask(request(0, "initialize", protocolVersion="2025-06-18"))["result"]
         self.assertEqual(agreed["protocolVersion"], "2025-06-18")
         own = [{"ttlMs": 0, **ask(question)["result"]} for question in questions]
+        for unknown in request(7, "resources/list"), request(8, _meta=meta):
+            self.assertEqual(ask(unknown)["error"]["code"], -32601)
         for is_first in True, False:
             refusal = ask(call(5, "remember", text="Hail"))["result"]
             self.assertTrue(refusal["isError"])

@@ -140,6 +140,15 @@ class Filters(unittest.TestCase):
                 self.ask("POST", "/v1/memories", [notes[int(gone[1:])] for gone in wanted])
         self.assertGreater(telling, 100)
 
+    def test_a_filter_too_costly_for_the_indexes(self) -> None:
+        notes = self.fill(900)
+        asked: Json = {"or": [{"tags": {"rare": {"gt": 150 + step}}} for step in range(40)]}
+        for _ in range(7):
+            asked = {"or": [asked]}
+        wanted = [note["id"] for note in notes if passes(note, asked)]
+        self.assertEqual(ids(self.ask("GET", "/v1/memories", filter=asked, limit=1000)), wanted)
+        self.assertEqual(self.ask("DELETE", "/v1/memories", filter=asked, dry_run=True)["count"], len(wanted))
+
     def test_a_bound_says_how_values_compare(self) -> None:
         values = ["004", "10", "9007199254740993", "abc", "nan", "now", "2020-05-03", "2020-05-31T23:30:00-07:00",
                   "2020-06-01 05:00"]
@@ -164,7 +173,8 @@ class Filters(unittest.TestCase):
         wrong: list[Json] = [{"or": []}, {"not": {}}, {"or": [{}]}, {"or": any_user}, {"or": [any_user] * 51}, deep,
                              {"id": ""}, {"datetime": ""}, {"and": [{"created": "/"}]}, {"not": {"user": "ann"}},
                              {"not": {"tags": {"user": ""}}}, {"not": {"tags": {"user": ["ann", "bob"]}}},
-                             {"datetime": "None"}, {"updated": {"lt": "2026"}},
+                             {"datetime": "None"}, {"updated": {"lt": "2026"}}, {"tags": {}},
+                             {"or": [{"created": "2026", "tags": {}}]}, {"or": [{"created": "2026", "not": None}]},
                              *({"tags": {"user": test}} for test in tests)]
         for asked in wrong:
             self.ask("DELETE", "/v1/memories", status=400, filter={**asked, "created": "2026"})
@@ -184,6 +194,7 @@ class Filters(unittest.TestCase):
                          "max_count")
         self.assertIn("30 memories pass", self.tool("forget", {"created": "2026"}))
         self.assertEqual(self.tool("forget", {"id": "n0001", "dry_run": True})["count"], 1)
+        self.assertIn("max_count", self.tool("forget", {"id": "n0001", "max_count": 0}))
         self.assertTrue(self.tool("forget", {"id": "n0001", "tags": {}, "max_count": ""})["deleted"])
         self.assertEqual(self.tool("forget", {"id": None, "created": "2026", "max_count": 29})["count"], 29)
 

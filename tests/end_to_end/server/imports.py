@@ -64,10 +64,11 @@ class Imports(unittest.TestCase):
             self.assertEqual((self.notes(), self.texts()), (before, list("abcde")))
 
     def test_a_row_number_has_any_format(self) -> None:
-        for id in "1,000", "1,0", "'001", "1\u202f000", "1’000", "１", "(1)", "1.00E+03", "A1", "Б1", "2026-05-03":
+        names = "A1", "Б1", "2026-05-03", "10.0.0.1", "192.168.100.200", "1.2.3"
+        for id in "1,000", "1,0", "'001", "1\u202f000", "1’000", "１", "(1)", "1.00E+03", "1.000.000", *names:
             times = "2026-01-01T10:00:00.123456Z;" * 2
             answers = [self.load(CSV, f"id;created_at;updated_at;text\n{id};{times}{text}") for text in ("well", "vet")]
-            self.assertIn("replaced" if id in ("A1", "Б1", "2026-05-03") else "renamed", answers[1], id)
+            self.assertIn("replaced" if id in names else "renamed", answers[1], id)
 
     def test_stacked_tables_keep_all_rows(self) -> None:
         stacked = "\n".join(sheet(CSV, *texts) for texts in ("ab", "cd", "ed"))

@@ -88,8 +88,6 @@ connect one
 equal "$(token=$ann call GET /v1/memories/hail)" 401
 equal "$(token=$MEMORIES_SERVER_TOKEN_FIELD_APP call GET /v1/memories/hail)" 200
 bridge_recalls maize
-exec 8>&- 9<&-
-wait "$bridge"
 
 echo "a backup stops nothing"
 pid_of() { pgrep -of "memories-server .*--deployment $MEMORIES_DEPLOYMENT"; }
@@ -119,6 +117,15 @@ expect 0 memories rotate one --ca
 connect one
 equal "$MEMORIES_SERVER_TOKEN" "$first"
 recalls maize hail
+bridge_recalls maize
+expect 0 memories delete one
+
+echo "the bridge finds a server that is deployed again; as root, at another address"
+expect 0 memories deploy one.yaml --from one.backup --name one --set isolation=process --set 'server={gateway: {tokens: [{name: field-app}]}}'
+connect one
+bridge_recalls maize
+exec 8>&- 9<&-
+wait "$bridge"
 expect 0 memories delete one
 
 echo "another machine needs no key for the notes, and has its own token"
