@@ -70,11 +70,11 @@ static int32_t read_tokens(struct server_plan *plan, json_object *tokens)
             return code;
         json_object *token = json_at(tokens, i);
         const char *name = json_get_string(token, "name"), *sha256 = json_get_string(token, "sha256");
-        const char *right = json_get_string(token, "right"), *space = json_get_string(token, "space");
         name = name ? name : plugin_format(call, "sha256-%.16s", sha256);
         if (!name)
             return plugin_no_memory(call);
-        grant(plan, name, right ? right : "read", space ? space : "default", sha256);
+        grant(plan, name, json_get_string_or(token, "right", "read"), json_get_string_or(token, "space", "default"),
+              sha256);
     }
     return MEMORIES_OK;
 }
@@ -198,8 +198,7 @@ void server_add_gateway_options(const struct server_plan *plan, json_object *com
     for (size_t i = 0; i < ARRAY_COUNT(rates); i++) {
         int64_t rate = json_get_int(gateway_of(spec), rates[i][0], 0);
         if (rate)
-            spec->failed |= json_add_string(command, rates[i][1]) |
-                            json_add_string(command, plugin_format(spec->call, "%" PRId64, rate));
+            SPEC_ADD_WORDS(spec, command, rates[i][1], plugin_format(spec->call, "%" PRId64, rate));
     }
     if (server_is_balanced(spec))
         SPEC_ADD_WORDS(spec, command, "--proxy-port",

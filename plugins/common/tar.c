@@ -1,6 +1,7 @@
 /* tar.c - reads the members of tar archives, see tar.h */
 #include "plugins/common/tar.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -152,18 +153,10 @@ static int take_records(struct tar_reader *reader, char *records, struct tar_mem
 
 static void read_names(struct tar_reader *reader)
 {
-    const char *block = reader->block;
-    size_t prefix = strnlen(block + 345, PREFIX_BYTES), name = strnlen(block, NAME_BYTES), at = 0;
-    if (prefix) {
-        memcpy(reader->name, block + 345, prefix);
-        reader->name[prefix] = '/';
-        at = prefix + 1;
-    }
-    memcpy(reader->name + at, block, name);
-    reader->name[at + name] = '\0';
-    size_t link = strnlen(block + 157, NAME_BYTES);
-    memcpy(reader->link, block + 157, link);
-    reader->link[link] = '\0';
+    const char *block = reader->block, *prefix = block + 345;
+    snprintf(reader->name, sizeof reader->name, "%.*s%s%.*s", PREFIX_BYTES, prefix, *prefix ? "/" : "", NAME_BYTES,
+             block);
+    snprintf(reader->link, sizeof reader->link, "%.*s", NAME_BYTES, block + 157);
 }
 
 static bool keep(struct tar_reader *reader, const char *bytes, size_t count)
@@ -277,10 +270,8 @@ int tar_reader_add(struct tar_reader *reader, const char *bytes, size_t count)
 {
     int failed = reader->problem != NULL;
     while (count && !failed && !reader->is_over) {
-        size_t wanted = TAR_BLOCK_BYTES - reader->filled;
-        if (reader->left)
-            wanted = reader->left < count ? (size_t)reader->left : count;
-        size_t taken = wanted < count ? wanted : count;
+        uint64_t wanted = reader->left ? reader->left : TAR_BLOCK_BYTES - reader->filled;
+        size_t taken = wanted < count ? (size_t)wanted : count;
         reader->at += taken;
         if (reader->left) {
             failed = take_content(reader, bytes, taken);

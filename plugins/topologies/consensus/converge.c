@@ -218,8 +218,8 @@ static int32_t finish_without_data(struct cluster *cluster)
 static int32_t await_turn(struct cluster *cluster)
 {
     const struct member *sick = cluster_find_sick(cluster);
-    const char *why = sick ? cluster_keep(cluster, plugin_format(cluster->call, "%s: %s", sick->name, sick->problem))
-                           : "they do not agree on a leader";
+    const char *why =
+        sick ? cluster_format(cluster, "%s: %s", sick->name, sick->problem) : "they do not agree on a leader";
     if (defragment_has_begun(cluster) || json_get_int(cluster->request, "elapsed_ms", 0) < DEFRAGMENT_PATIENCE_MS)
         return wait_on(cluster, plugin_format(cluster->call, "waiting until all members work; %s", why),
                        poll_after_ms(cluster));

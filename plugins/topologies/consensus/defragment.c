@@ -38,8 +38,8 @@ static int32_t work(struct cluster *cluster, const struct member *member, const 
 static const char *problem_of(struct cluster *cluster, const struct member *member,
                               const struct memories_http_response *response)
 {
-    return cluster_keep(cluster, plugin_format(cluster->call, "%s: %s", member->name,
-                                               cluster_keep(cluster, http_problem(cluster->call, response))));
+    return cluster_format(cluster, "%s: %s", member->name,
+                          cluster_keep(cluster, http_problem(cluster->call, response)));
 }
 
 /* ---- Old revisions ---- */
@@ -120,9 +120,8 @@ static int32_t note_turn(struct cluster *cluster, struct defragmentation *state,
     int failed = json_add_object(json_get_array(state->progress, "members"), JSON_TEXT("name", member->name),
                                  JSON_INT("before_bytes", (int64_t)member->db_size_bytes),
                                  JSON_INT("after_bytes", (int64_t)after_bytes));
-    state->message = cluster_keep(cluster, plugin_format(cluster->call, "%s is defragmented: from %s to %s",
-                                                         member->name, space_text(cluster, member->db_size_bytes),
-                                                         space_text(cluster, after_bytes)));
+    state->message = cluster_format(cluster, "%s is defragmented: from %s to %s", member->name,
+                                    space_text(cluster, member->db_size_bytes), space_text(cluster, after_bytes));
     return failed ? plugin_no_memory(cluster->call) : MEMORIES_OK;
 }
 

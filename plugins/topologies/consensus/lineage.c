@@ -44,8 +44,7 @@ static const char *recorded_mark(const struct cluster *cluster)
 /* mark: may be NULL. */
 static const char *make_lineage(struct cluster *cluster, const struct member *member, const char *mark)
 {
-    return cluster_keep(cluster, plugin_format(cluster->call, "%" PRIx64 "%s%s", member->cluster_id, mark ? "-" : "",
-                                               mark ? mark : ""));
+    return cluster_format(cluster, "%" PRIx64 "%s%s", member->cluster_id, mark ? "-" : "", mark ? mark : "");
 }
 
 /* Two callers at once may each have added one. The recorded one counts then, or else the first. NULL: there is none. */
@@ -68,7 +67,7 @@ static int32_t add_mark(struct cluster *cluster, const struct member *member, co
     uint64_t number;
     if (getentropy(&number, sizeof number))
         return plugin_fail_errno(cluster->call, errno, NULL, NULL, "can't get a random number");
-    const char *mark = cluster_keep(cluster, plugin_format(cluster->call, "%0*" PRIx64, MARK_DIGITS, number));
+    const char *mark = cluster_format(cluster, "%0*" PRIx64, MARK_DIGITS, number);
     int32_t code = cluster_post(cluster, member, "/v3/auth/role/add",
                                 plugin_format(cluster->call, "{\"name\":\"" ROLE_PREFIX "%s\"}", mark), &response);
     if (!code && response->status == 200)

@@ -130,8 +130,7 @@ static int32_t await_members(struct purge *purge)
     AUTO_JSON json_object *unused = json_object_new_object();
     int32_t code = MEMORIES_OK;
     if (sick)
-        purge->message =
-            cluster_keep(cluster, plugin_format(cluster->call, "%s does not work: %s", sick->name, sick->problem));
+        purge->message = cluster_format(cluster, "%s does not work: %s", sick->name, sick->problem);
     else if (!cluster->leader || !cluster->agreed)
         purge->message = "the members do not agree on a leader";
     else if (!progress_of(purge))

@@ -88,8 +88,7 @@ static int32_t ask_servers(struct cluster *cluster, struct servers *servers)
 
 static const char *describe(struct cluster *cluster, const char *node, const char *reason)
 {
-    return cluster_keep(cluster,
-                        plugin_format(cluster->call, "the server on %s: %s", node, cluster_keep(cluster, reason)));
+    return cluster_format(cluster, "the server on %s: %s", node, cluster_keep(cluster, reason));
 }
 
 /* Whether a person has ordered the keys that etcd has now: by a restore, also one that is undone, or by giving up
@@ -105,7 +104,7 @@ static int32_t order_reload(struct cluster *cluster, const char *lineage)
 {
     struct memories_call *call = cluster->call;
     const struct memories_http_response *response;
-    const char *key = cluster_keep(cluster, plugin_format(call, SERVER_RELOAD_KEYS "%s", lineage));
+    const char *key = cluster_format(cluster, SERVER_RELOAD_KEYS "%s", lineage);
     const char *body =
         plugin_format(call, "{\"key\":\"%s\"}", cluster_keep(cluster, plugin_base64(call, key, strlen(key), 0)));
     return cluster->spokesman ? cluster_post(cluster, cluster->spokesman, "/v3/kv/put", body, &response) : MEMORIES_OK;
@@ -135,8 +134,7 @@ int32_t servers_await(struct cluster *cluster, struct server_findings *findings,
     for (size_t i = 0; !code && !*waiting && i < servers.count; i++) {
         const char *name = servers.names[i], *reason = server_awaited(cluster->request, name, &servers.health[i]);
         if (reason)
-            *waiting =
-                cluster_keep(cluster, plugin_format(cluster->call, "waiting for %s", describe(cluster, name, reason)));
+            *waiting = cluster_format(cluster, "waiting for %s", describe(cluster, name, reason));
     }
     for (size_t i = 0; !code && !*waiting && i < servers.count; i++) {
         server_log_lack(cluster->call, cluster->request, servers.names[i], &servers.health[i]);
@@ -154,8 +152,7 @@ static const char *describe_room(struct cluster *cluster, const struct servers *
                             ? plugin_format(call, "the %s of %s", least->part, least->node)
                             : plugin_format(call, "the storage quota of %" PRIu64 " MiB", cluster->quota_bytes >> 20);
     const char *number = least->notes_left ? plugin_format(call, "about %" PRId64, least->notes_left) : "no";
-    return cluster_keep(cluster, plugin_format(call, "%s more notes fit %s", cluster_keep(cluster, number),
-                                               cluster_keep(cluster, limit)));
+    return cluster_format(cluster, "%s more notes fit %s", cluster_keep(cluster, number), cluster_keep(cluster, limit));
 }
 
 int32_t servers_describe_room(struct cluster *cluster, const char **text)

@@ -9,6 +9,7 @@
 #include <inttypes.h>
 #include <memories/kit/run.h>
 #include <stdlib.h>
+#include <sys/param.h>
 
 #include "common/base/json.h"
 #include "common/product/room.h"
@@ -32,7 +33,7 @@ uint64_t space_quota_bytes(json_object *spec)
 
 const char *space_text(struct cluster *cluster, uint64_t bytes)
 {
-    return cluster_keep(cluster, plugin_format(cluster->call, "%.1f MiB", (double)bytes / (1 << 20)));
+    return cluster_format(cluster, "%.1f MiB", (double)bytes / (1 << 20));
 }
 
 const struct member *space_largest(const struct cluster *cluster)
@@ -64,8 +65,7 @@ uint64_t space_used_bytes(const struct cluster *cluster)
 {
     uint64_t most = 0;
     array_each(cluster->members, cluster->count, member)
-        if (member->db_used_bytes > most)
-            most = member->db_used_bytes;
+        most = MAX(most, member->db_used_bytes);
     return most;
 }
 
@@ -77,10 +77,9 @@ uint64_t space_limit_bytes(const struct cluster *cluster)
 
 static const char *describe_use(struct cluster *cluster)
 {
-    return cluster_keep(cluster,
-                        plugin_format(cluster->call, "etcd uses %s, and notes are written up to %s, %d %% of its quota",
-                                      space_text(cluster, space_used_bytes(cluster)),
-                                      space_text(cluster, space_limit_bytes(cluster)), ROOM_NOTES_PERCENT));
+    return cluster_format(cluster, "etcd uses %s, and notes are written up to %s, %d %% of its quota",
+                          space_text(cluster, space_used_bytes(cluster)),
+                          space_text(cluster, space_limit_bytes(cluster)), ROOM_NOTES_PERCENT);
 }
 
 const char *space_shortage(struct cluster *cluster)
@@ -88,9 +87,8 @@ const char *space_shortage(struct cluster *cluster)
     const struct member *member = space_largest(cluster);
     if (space_has_room(cluster))
         return space_used_bytes(cluster) + SLACK_BYTES < space_limit_bytes(cluster) ? NULL : describe_use(cluster);
-    return cluster_keep(cluster, plugin_format(cluster->call, "the database of %s has %s, and the quota is %s",
-                                               member->name, space_text(cluster, member->db_size_bytes),
-                                               space_text(cluster, cluster->quota_bytes)));
+    return cluster_format(cluster, "the database of %s has %s, and the quota is %s", member->name,
+                          space_text(cluster, member->db_size_bytes), space_text(cluster, cluster->quota_bytes));
 }
 
 static bool has_few_data(const struct cluster *cluster, const struct member *member)
@@ -112,21 +110,19 @@ static uint64_t larger_quota_mib(const struct cluster *cluster)
     uint64_t bytes = 2 * cluster->quota_bytes;
     while (bytes / 100 * ROOM_EMBEDDINGS_PERCENT <= space_used_bytes(cluster) && bytes >> 20 < QUOTA_MAX_MIB)
         bytes *= 2;
-    return bytes >> 20 < QUOTA_MAX_MIB ? bytes >> 20 : QUOTA_MAX_MIB;
+    return MIN(bytes >> 20, QUOTA_MAX_MIB);
 }
 
 const char *space_growth_hint(struct cluster *cluster)
 {
     const char *id = cluster->deployment;
-    const char *deleting =
-        cluster_keep(cluster, plugin_format(cluster->call, "delete %s and run `memories defragment %s`",
-                                            space_has_notes(cluster) ? "notes" : "keys", id));
+    const char *deleting = cluster_format(cluster, "delete %s and run `memories defragment %s`",
+                                          space_has_notes(cluster) ? "notes" : "keys", id);
     if (cluster->quota_bytes >> 20 >= QUOTA_MAX_MIB)
         return deleting;
-    return cluster_keep(cluster, plugin_format(cluster->call,
-                                               "%s, or raise the quota with "
-                                               "`memories update %s --set consensus.quota_mib=%" PRIu64 "`",
-                                               deleting, id, larger_quota_mib(cluster)));
+    return cluster_format(cluster,
+                          "%s, or raise the quota with `memories update %s --set consensus.quota_mib=%" PRIu64 "`",
+                          deleting, id, larger_quota_mib(cluster));
 }
 
 /* What helps depends on what takes the room: free pages, old revisions, or the keys themselves. */
@@ -148,18 +144,15 @@ const char *space_warning(struct cluster *cluster)
 {
     uint64_t used_bytes = space_used_bytes(cluster), limit_bytes = space_limit_bytes(cluster);
     if (space_has_notes(cluster) && used_bytes * 100 >= limit_bytes * WARNING_PERCENT)
-        return cluster_keep(cluster, plugin_format(cluster->call, "the cluster is %s: %s; %s",
-                                                   used_bytes < limit_bytes ? "nearly full" : "full",
-                                                   describe_use(cluster), space_growth_hint(cluster)));
+        return cluster_format(cluster, "the cluster is %s: %s; %s", used_bytes < limit_bytes ? "nearly full" : "full",
+                              describe_use(cluster), space_growth_hint(cluster));
     const struct member *member = space_largest(cluster);
     uint64_t percent = member->db_size_bytes * 100 / cluster->quota_bytes;
     if (percent < WARNING_PERCENT)
         return NULL;
-    return cluster_keep(cluster, plugin_format(cluster->call,
-                                               "the database of %s has %s, %" PRIu64 " %% of the quota at which writes "
-                                               "end; %s",
-                                               member->name, space_text(cluster, member->db_size_bytes), percent,
-                                               cluster_keep(cluster, advise(cluster, member))));
+    return cluster_format(cluster, "the database of %s has %s, %" PRIu64 " %% of the quota at which writes end; %s",
+                          member->name, space_text(cluster, member->db_size_bytes), percent,
+                          cluster_keep(cluster, advise(cluster, member)));
 }
 
 /* ---- Alarms ---- */
@@ -183,8 +176,8 @@ const char *alarm_text(struct cluster *cluster, enum alarm alarm)
                             "its data differ from those of the others, and nothing can be read or "
                             "written; go back to a backup with `memories restore %s FILE`",
                             cluster->deployment);
-    return cluster_keep(cluster, plugin_format(cluster->call, "alarm %s of %s: %s", alarm_name(alarm),
-                                               cluster_keep(cluster, name), cluster_keep(cluster, meaning)));
+    return cluster_format(cluster, "alarm %s of %s: %s", alarm_name(alarm), cluster_keep(cluster, name),
+                          cluster_keep(cluster, meaning));
 }
 
 int32_t space_settle_alarm(struct cluster *cluster, bool *takes_writes)
@@ -214,8 +207,7 @@ int32_t space_check_disk(struct cluster *cluster, const struct member *member, u
         return code;
     uint64_t free_bytes = strtoull(result->output, NULL, 10);
     if (free_bytes < needed_bytes)
-        *problem = cluster_keep(cluster, plugin_format(cluster->call, "the disk of %s has %s free, and %s are needed",
-                                                       member->name, space_text(cluster, free_bytes),
-                                                       space_text(cluster, needed_bytes)));
+        *problem = cluster_format(cluster, "the disk of %s has %s free, and %s are needed", member->name,
+                                  space_text(cluster, free_bytes), space_text(cluster, needed_bytes));
     return MEMORIES_OK;
 }

@@ -19,12 +19,6 @@ static const char *role_of(const struct cluster *cluster, const struct member *m
     return member->learner ? "learner" : "follower";
 }
 
-/* Ids are written in hexadecimal, as in etcd's logs, metrics and tools. */
-static int set_id(json_object *object, const char *key, uint64_t id)
-{
-    return json_set_format(object, key, "%" PRIx64, id);
-}
-
 static int add_member(json_object *list, const struct cluster *cluster, const struct member *member)
 {
     json_object *entry = json_add_new_object(list);
@@ -36,28 +30,12 @@ static int add_member(json_object *list, const struct cluster *cluster, const st
     if (!member->answered)
         return failed;
     failed |= member->healthy ? 0 : json_set_bool(entry, "reached", true);
-    failed |= set_id(entry, "member_id", member->id);
+    failed |= json_set_format(entry, "member_id", "%" PRIx64, member->id); /* as in etcd's logs, metrics and tools */
     failed |=
         json_fill(entry, JSON_INT("term", (int64_t)member->term), JSON_INT("committed_index", (int64_t)member->index),
                   JSON_INT("applied_index", (int64_t)member->applied),
                   JSON_INT("db_size_bytes", (int64_t)member->db_size_bytes), JSON_TEXT("version", member->version));
     return failed;
-}
-
-static size_t voters(const struct cluster *cluster)
-{
-    size_t count = 0;
-    array_each(cluster->members, cluster->count, member)
-        count += !member->learner;
-    return count;
-}
-
-static size_t answering_voters(const struct cluster *cluster)
-{
-    size_t count = 0;
-    array_each(cluster->members, cluster->count, member)
-        count += member->answered && !member->learner;
-    return count;
 }
 
 struct judgement {
@@ -101,45 +79,45 @@ static struct judgement judge_split(struct cluster *cluster, const struct member
 
 static struct judgement judge(struct cluster *cluster)
 {
-    struct memories_call *call = cluster->call;
-    size_t needed = voters(cluster) / 2 + 1;
+    size_t voters = 0, answering = 0;
+    array_each(cluster->members, cluster->count, member) {
+        voters += !member->learner;
+        answering += member->answered && !member->learner;
+    }
+    size_t needed = voters / 2 + 1;
     const struct member *problem = cluster_find_sick(cluster);
-    const char *healthy =
-        cluster_keep(cluster, plugin_format(call, "%zu of %zu members are healthy", cluster->healthy, cluster->count));
+    const char *healthy = cluster_format(cluster, "%zu of %zu members are healthy", cluster->healthy, cluster->count);
     if (cluster_is_stopped(cluster))
         return (struct judgement){ "stopped", "all members are stopped" };
     if (data_find_outvoted(cluster))
         return judge_split(cluster, data_find_outvoted(cluster));
     const char *full = alarm_text(cluster, ALARM_NOSPACE);
     if (cluster->leader && !problem && full)
-        return (struct judgement){ "degraded", cluster_keep(cluster, plugin_format(call, "%s; %s", healthy, full)) };
+        return (struct judgement){ "degraded", cluster_format(cluster, "%s; %s", healthy, full) };
     if (cluster->leader && !problem && cluster_is_empty(cluster) && !data_are_lost(cluster))
-        return (struct judgement){ "running",
-                                   cluster_keep(cluster, plugin_format(call,
-                                                                       "%s; it is a new cluster without any key: if it "
-                                                                       "had some, bring them back with `memories restore "
-                                                                       "%s FILE`",
-                                                                       healthy, cluster->deployment)) };
+        return (struct judgement){ "running", cluster_format(cluster,
+                                                             "%s; it is a new cluster without any key: if it "
+                                                             "had some, bring them back with `memories restore "
+                                                             "%s FILE`",
+                                                             healthy, cluster->deployment) };
     if (cluster->leader && !problem)
         return (struct judgement){ "running", healthy };
     if (cluster->leader)
-        return (struct judgement){ "degraded", cluster_keep(cluster, plugin_format(call, "%s; %s: %s", healthy,
-                                                                                   problem->name, problem->problem)) };
+        return (struct judgement){ "degraded",
+                                   cluster_format(cluster, "%s; %s: %s", healthy, problem->name, problem->problem) };
     if (cluster->healthy >= needed && problem)
-        return (struct judgement){ "degraded", cluster_keep(cluster, plugin_format(call, "%s; %s: %s; no leader answers",
-                                                                                   healthy, problem->name,
-                                                                                   problem->problem)) };
+        return (struct judgement){ "degraded", cluster_format(cluster, "%s; %s: %s; no leader answers", healthy,
+                                                              problem->name, problem->problem) };
     if (cluster->healthy >= needed)
         return (struct judgement){ "degraded", "the members are electing a leader" };
     /* Without a leader no member is healthy. A majority that answers will soon elect one. */
-    size_t answering = answering_voters(cluster);
     if (answering >= needed)
-        return (struct judgement){ "unavailable",
-                                   cluster_keep(cluster, plugin_format(call, "%zu of %zu members answer, and are electing "
-                                                                             "a leader; that takes a few seconds",
-                                                                       answering, cluster->count)) };
-    const char *advice = plugin_format(call, "%s and %zu are needed: nothing can be read or written; %s", healthy,
-                                       needed, cluster_keep(cluster, advise_minority(cluster)));
+        return (struct judgement){ "unavailable", cluster_format(cluster,
+                                                                 "%zu of %zu members answer, and are electing "
+                                                                 "a leader; that takes a few seconds",
+                                                                 answering, cluster->count) };
+    const char *advice = plugin_format(cluster->call, "%s and %zu are needed: nothing can be read or written; %s",
+                                       healthy, needed, cluster_keep(cluster, advise_minority(cluster)));
     return (struct judgement){ "unavailable", cluster_keep(cluster, advice) };
 }
 
@@ -151,10 +129,9 @@ static int add_warnings(struct cluster *cluster, json_object *document)
                             : cluster_find_sick(cluster) ? full
                                                          : NULL,
                             cluster->is_denied ? cluster_denial_warning(cluster) : NULL };
-    json_object *warnings = texts[0] || texts[1] ? json_set_new_array(document, "warnings") : NULL;
     int failed = 0;
     for (size_t i = 0; i < ARRAY_COUNT(texts); i++)
-        failed |= texts[i] ? json_add_string(warnings, texts[i]) : 0;
+        failed |= texts[i] ? json_add_string(json_ensure_array(document, "warnings"), texts[i]) : 0;
     return failed;
 }
 
@@ -178,9 +155,8 @@ static int add_environment(struct cluster *cluster, json_object *document)
     const char *endpoints = "";
     array_each(cluster->members, cluster->count, member)
         if (member->url)
-            endpoints = cluster_keep(cluster, plugin_format(cluster->call, "%s%shttps://%%{%s}%s", endpoints,
-                                                            *endpoints ? "," : "", member->name,
-                                                            strrchr(member->base, ':')));
+            endpoints = cluster_format(cluster, "%s%shttps://%%{%s}%s", endpoints, *endpoints ? "," : "", member->name,
+                                       strrchr(member->base, ':'));
     return json_fill(document, JSON_OBJECT("environment", JSON_TEXT("ETCDCTL_API", "3"),
                                            JSON_TEXT("ETCDCTL_ENDPOINTS", endpoints),
                                            JSON_TEXT("ETCDCTL_CACERT", "secret:ca/certificate"),
@@ -224,7 +200,6 @@ int32_t consensus_status(struct memories_call *call, const char *request)
         return code;
     if (problem && !strcmp(judgement.status, "running"))
         failed |= json_fill(document, JSON_TEXT("status", "degraded"), JSON_BOOL("can_roll", true)) |
-                  json_set_string(document, "message",
-                                  cluster_keep(&cluster, plugin_format(call, "%s; %s", judgement.message, problem)));
+                  json_set_string(document, "message", cluster_format(&cluster, "%s; %s", judgement.message, problem));
     return plugin_result(call, failed || cluster.out_of_memory ? NULL : STEAL(document));
 }

@@ -140,8 +140,7 @@ void overlap_add(struct spec *spec, json_object *bootstrap)
         AUTO_FREE char *path = specifiers_escape(json_get_string(health, "path"));
         spec->failed |= !path || json_set_string(told, "check", path);
     }
-    if (json_get(health, "host"))
-        spec->failed |= json_set_string(told, "check_host", json_get_string(health, "host"));
+    spec->failed |= json_set_optional_string(told, "check_host", json_get_string(health, "host"));
     int port = (int)json_get_int(overlap, "port", 0);
     for (size_t i = 0; i < OVERLAP_SLOTS; i++) {
         spec_use_inner_port(spec, SLOT_PORT_FIRST + (int)i);

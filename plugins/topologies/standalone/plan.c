@@ -40,16 +40,6 @@ static int32_t add_port(struct wish *wish, int port)
     return MEMORIES_OK;
 }
 
-static int32_t read_ports(struct wish *wish)
-{
-    json_each(json_get_array(wish->workload, "ports"), port) {
-        int32_t code = add_port(wish, json_object_get_int(port));
-        if (code)
-            return code;
-    }
-    return MEMORIES_OK;
-}
-
 /* A name is read as that of a site. What only a Host can be, such as an address or a name with a port, stays as it is.
  */
 static int32_t read_health_host(struct wish *wish, const char *typed)
@@ -144,8 +134,10 @@ static int32_t read_wish(struct wish *wish, struct spec *spec)
                       forms_expand(spec, wish->workload), check_workload(wish), backup_expand(spec, wish->workload),
                       database_expand(spec, wish->workload), cache_expand(spec, wish->workload));
     used_add(spec, wish->workload, "environment");
+    json_each_while(json_get_array(wish->workload, "ports"), port, !code)
+        code = add_port(wish, json_object_get_int(port));
     if (!code)
-        code = FIRST_FAILURE(read_ports(wish), read_health(wish),
+        code = FIRST_FAILURE(read_health(wish),
                              overlap_choose(spec, wish->workload, wish->ports, wish->port_count, wish->health_port));
     wish->ships |= balancer_is_wanted(spec);
     return code || !wish->ships ? code : shipment_check(spec, wish->workload, wish->ports, wish->port_count);
@@ -176,8 +168,7 @@ static void add_service(struct wish *wish, json_object *services, json_object *f
     copy(wish, from, service, "start_delay_ms");
     copy(wish, json_get(from, "stop_signal") ? from : wish->workload, service, "stop_signal");
     copy(wish, json_get(from, "stop_timeout_ms") ? from : wish->workload, service, "stop_timeout_ms");
-    if (json_get(from, "directory_of_start"))
-        wish->spec->failed |= json_set_string(service, "directory", json_get_string(from, "directory_of_start"));
+    wish->spec->failed |= json_set_optional_string(service, "directory", json_get_string(from, "directory_of_start"));
     if (wish->ships)
         copy(wish, from, service, "takes_port");
     if (!build_dockerfile(wish->workload))
@@ -199,11 +190,8 @@ static void add_snapshot(struct spec *spec)
     };
 #undef RUN
     json_object *backup = json_set_new_object(spec->document, "backup");
-    for (size_t i = 0; i < ARRAY_COUNT(scripts); i++) {
-        json_object *command = json_set_new_array(backup, scripts[i][0]);
-        spec->failed |=
-            json_add_string(command, "sh") | json_add_string(command, "-c") | json_add_string(command, scripts[i][1]);
-    }
+    for (size_t i = 0; i < ARRAY_COUNT(scripts); i++)
+        SPEC_ADD_WORDS(spec, json_set_new_array(backup, scripts[i][0]), "sh", "-c", scripts[i][1]);
     spec->failed |= json_fill(backup, JSON_TEXT("service", "memories-server"), JSON_TEXT("left_out", "notes"),
                               JSON_INT("timeout_s", SNAPSHOT_TIMEOUT_S));
 }
@@ -324,9 +312,8 @@ int32_t standalone_plan(struct memories_call *call, const char *request)
         return code;
     add_health(&wish);
     code = jobs_plan(&spec, wish.workload, bootstrap);
-    if (code)
-        return code;
-    code = balancer_is_wanted(&spec) ? balancing_plan(&spec, bootstrap, !wish.workload) : MEMORIES_OK;
+    if (!code && balancer_is_wanted(&spec))
+        code = balancing_plan(&spec, bootstrap, !wish.workload);
     if (code)
         return code;
     copy(&wish, wish.workload, spec.document, "backup"); /* operations/backup/hooks.c runs them */

@@ -31,7 +31,7 @@ struct probe {
     json_object *request; /* owned */
     const char *name;
     const char *state;
-    json_object *outputs;
+    json_object *spec, *bootstrap, *outputs;
     const char *address; /* where people find the workload: a URL, "address:port", or an address */
     const char *problem; /* NULL: it works */
     int64_t elapsed_ms;
@@ -210,8 +210,7 @@ static int32_t probe_slots(struct probe *probe, json_object *spec, int port)
 /* There is no health check, but clients find the workload at its first port. */
 static int32_t name_first_port(struct probe *probe)
 {
-    json_object *node = json_at(json_get_array(json_get_object(probe->request, "spec"), "nodes"), 0);
-    json_object *port = json_at(json_get_array(json_get_object(node, "bootstrap"), "ports"), 0);
+    json_object *port = json_at(json_get_array(probe->bootstrap, "ports"), 0);
     if (!port || !probe->address)
         return MEMORIES_OK;
     probe->unasked_port = json_object_get_int(port);
@@ -221,7 +220,7 @@ static int32_t name_first_port(struct probe *probe)
 
 static int32_t probe_workload(struct probe *probe)
 {
-    json_object *spec = json_get_object(probe->request, "spec"), *health = json_get_object(spec, "health");
+    json_object *spec = probe->spec, *health = json_get_object(spec, "health");
     const char *address = json_get_string(probe->outputs, "address");
     int port = (int)json_get_int(health, "port", 0);
     probe->address = address;
@@ -249,10 +248,12 @@ static int32_t probe_node(struct probe *probe, struct memories_call *call, const
     probe->name = json_get_string(node, "name");
     probe->state = json_get_string(node, "state");
     probe->outputs = json_get_object(node, "outputs");
+    probe->spec = json_get_object(probe->request, "spec");
+    probe->bootstrap = json_get_object(json_at(json_get_array(probe->spec, "nodes"), 0), "bootstrap");
     probe->elapsed_ms = json_get_int(probe->request, "elapsed_ms", 0);
-    json_object *health = json_get_object(json_get_object(probe->request, "spec"), "health");
+    json_object *health = json_get_object(probe->spec, "health");
     probe->is_asked = json_get(health, "port");
-    probe->is_server = server_is_planned(json_get_object(probe->request, "spec"));
+    probe->is_server = server_is_planned(probe->spec);
     probe->start_period_s = json_get_int(health, "start_period_s", -1);
     probe->status_below = json_get_int(health, "status_below", STATUS_BELOW);
     probe->up_ms = json_get_int(node, "up_ms", -1);
@@ -270,7 +271,7 @@ static bool has_stand_in(const struct probe *probe)
 /* Behind a balancer, clients are given its address instead. */
 static int add_port_to_check(const struct probe *probe, json_object *document)
 {
-    if (!probe->unasked_port || json_get(json_get(probe->request, "spec"), "load_balancer"))
+    if (!probe->unasked_port || json_get(probe->spec, "load_balancer"))
         return 0;
     json_object *entry = json_add_new_object(json_set_new_array(document, "ports_to_check"));
     return json_set_int(entry, "port", probe->unasked_port) ||
@@ -285,9 +286,9 @@ static int add_port_to_check(const struct probe *probe, json_object *document)
  * that needs another program of the node. */
 static int add_watch(const struct probe *probe, int64_t period_s, json_object *document)
 {
-    json_object *node = json_at(json_get_array(json_get_object(probe->request, "spec"), "nodes"), 0);
-    json_object *bootstrap = json_get_object(node, "bootstrap"), *shipment = json_get_object(bootstrap, "shipment");
-    size_t programs = json_count(json_get_array(shipment ? shipment : bootstrap, "services")); /* not the receiver */
+    json_object *shipment = json_get_object(probe->bootstrap, "shipment");
+    size_t programs =
+        json_count(json_get_array(shipment ? shipment : probe->bootstrap, "services")); /* not the receiver */
     programs -= json_get_bool(shipment, "has_gateway", false);
     int64_t watch_ms = json_get_int(probe->request, "watch_ms", 0);
     if (!watch_ms)
@@ -312,7 +313,7 @@ static int add_deadline(const struct probe *probe, json_object *document)
 {
     if (probe->refuses_check && probe->start_period_s < 0)
         return json_set_int(document, "new_within_ms", START_PERIOD_S * 1000);
-    int64_t patience_s = balancing_patience_s(json_get(probe->request, "spec"));
+    int64_t patience_s = balancing_patience_s(probe->spec);
     bool is_up = json_get(json_get(probe->request, "shipped"), probe->name);
     return patience_s && is_up ? json_set_int(document, "new_within_ms", patience_s * 1000) : 0;
 }
@@ -342,8 +343,7 @@ static int add_awaited_service(json_object *spec, json_object *bootstrap, json_o
 /* The core finds out why a port takes no connection. */
 static int add_awaited(const struct probe *probe, json_object *document)
 {
-    json_object *spec = json_get(probe->request, "spec");
-    json_object *bootstrap = json_get_object(json_at(json_get_array(spec, "nodes"), 0), "bootstrap");
+    json_object *spec = probe->spec, *bootstrap = probe->bootstrap;
     int port = probe->problem ? probe->port : json_get(spec, "load_balancer") ? 0 : probe->unasked_port;
     if (!port || probe->has_answered || !bootstrap)
         return 0;
@@ -376,7 +376,7 @@ static int32_t wait_on(const struct probe *probe)
 static int32_t order_store(struct probe *probe)
 {
     struct memories_call *call = probe->call;
-    json_object *server = json_get(json_get(probe->request, "spec"), "memories_server");
+    json_object *server = json_get(probe->spec, "memories_server");
     const char *token = json_get_string(json_get(server, "order_token"), "content");
     const char *const headers[] = { plugin_format(call, "Authorization: Bearer %s", token ? token : ""), NULL };
     struct memories_http_request request =
@@ -404,8 +404,7 @@ static int32_t await_server(struct probe *probe)
  * from its port, so only a refusal counts, and not for ever. */
 static int32_t await_receiver(struct probe *probe)
 {
-    json_object *node = json_at(json_get(json_get(probe->request, "spec"), "nodes"), 0);
-    int port = (int)json_get_int(json_get(json_get(node, "bootstrap"), "shipment"), "port", 0);
+    int port = (int)json_get_int(json_get(probe->bootstrap, "shipment"), "port", 0);
     const char *problem = NULL;
     bool asks = port && json_get_string(probe->outputs, "address") && probe->elapsed_ms < RECEIVER_START_MS;
     int32_t code = asks ? try_tcp(probe, port, &problem) : MEMORIES_OK;
@@ -423,9 +422,9 @@ int32_t standalone_converge(struct memories_call *call, const char *request)
     int32_t code = probe_node(&probe, call, request);
     if (!code && probe.is_server)
         code = await_server(&probe);
+    if (!code && !probe.problem && !probe.is_asked)
+        code = await_receiver(&probe);
     if (code)
-        return code;
-    if (!probe.problem && !probe.is_asked && (code = await_receiver(&probe)))
         return code;
     if (probe.problem)
         return wait_on(&probe);
@@ -482,7 +481,7 @@ int32_t standalone_status(struct memories_call *call, const char *request)
                   JSON_TEXT("address", probe.address), JSON_TEXT("message", probe.problem));
     failed |= probe.problem && probe.has_answered ? json_set_bool(member, "reached", true) : 0;
     failed |= awaits_worker || !strcmp(judge(&probe), "starting") ? json_set_bool(member, "starting", true) : 0;
-    json_object *spec = json_get(probe.request, "spec"), *balanced = balancer_port_to(spec, SERVER_PORT);
+    json_object *spec = probe.spec, *balanced = balancer_port_to(spec, SERVER_PORT);
     const char *authority = balanced ? balancer_authority(call, probe.request, balanced) : probe.authority;
     if (probe.is_server)
         failed |= server_add_warning(call, probe.request, probe.name, &probe.server, document) |

@@ -78,6 +78,8 @@ struct cluster {
 
 /* Returns the text, or "" for NULL. NULL means that memory ran out: this is noted, and the slot fails at its end. */
 const char *cluster_keep(struct cluster *cluster, const char *text);
+/* plugin_format with the same rule. */
+#define cluster_format(cluster, ...) cluster_keep(cluster, plugin_format((cluster)->call, __VA_ARGS__))
 
 /* Members that start at the same moment find each other's listeners half open, and then wait a second. This gap between
  * their starts avoids that. */

@@ -33,8 +33,7 @@ static const char *said(struct cluster *cluster, const char *name, const char *d
                         const struct memories_http_response *response)
 {
     const char *problem = response->status == 200 ? NULL : http_problem(cluster->call, response);
-    return cluster_keep(
-        cluster, plugin_format(cluster->call, "%s %s%s%s", name, doing, problem ? ": " : "", problem ? problem : ""));
+    return cluster_format(cluster, "%s %s%s%s", name, doing, problem ? ": " : "", problem ? problem : "");
 }
 
 /* etcd answers 412 as long as the learner lacks data. */
@@ -58,8 +57,7 @@ static int32_t announce(struct cluster *cluster, const struct member *member, js
         return code;
     *waiting = said(cluster, member->name, "joins", response);
     if (response->status != 200 && fallen)
-        *waiting =
-            cluster_keep(cluster, plugin_format(cluster->call, "%s; %s: %s", *waiting, fallen->name, fallen->problem));
+        *waiting = cluster_format(cluster, "%s; %s: %s", *waiting, fallen->name, fallen->problem);
     return MEMORIES_OK;
 }
 
@@ -150,14 +148,12 @@ int32_t cluster_gather(struct cluster *cluster, bool may_join, const char **wait
     if (*waiting)
         return cluster->is_denied ? cluster_fail_denied(cluster) : MEMORIES_OK;
     if (sick)
-        *waiting =
-            cluster_keep(cluster, plugin_format(cluster->call, "%zu of %zu members are healthy; waiting for %s: %s",
-                                                cluster->healthy, cluster->count, sick->name, sick->problem));
+        *waiting = cluster_format(cluster, "%zu of %zu members are healthy; waiting for %s: %s", cluster->healthy,
+                                  cluster->count, sick->name, sick->problem);
     else if (!cluster->agreed)
         *waiting = "waiting for the members to agree on a leader";
     else if (!check.writable)
-        *waiting =
-            cluster_keep(cluster, plugin_format(cluster->call, "waiting for the first write: %s", check.problem));
+        *waiting = cluster_format(cluster, "waiting for the first write: %s", check.problem);
     return MEMORIES_OK;
 }
 

@@ -119,8 +119,7 @@ static void take_health(struct cluster *cluster, struct member *member, const st
     if (complaint)
         member->problem = complaint;
     else if (response->status)
-        member->problem = cluster_keep(
-            cluster, plugin_format(cluster->call, "its health check fails (HTTP status %d)", response->status));
+        member->problem = cluster_format(cluster, "its health check fails (HTTP status %d)", response->status);
     else
         member->problem = cluster_keep(cluster, http_problem(cluster->call, response));
 }
@@ -176,7 +175,7 @@ int32_t cluster_ask(struct cluster *cluster)
     array_each(cluster->members, cluster->count, member) {
         if (!can_ask(member)) {
             const char *state = member->connect ? member->state : "not there";
-            member->problem = cluster_keep(cluster, plugin_format(cluster->call, "the node is %s", state));
+            member->problem = cluster_format(cluster, "the node is %s", state);
             continue;
         }
         take_status(cluster, member, responses[asked++]);
@@ -273,11 +272,11 @@ const char *cluster_way_out(struct cluster *cluster)
     array_each(cluster->members, cluster->count, member)
         has_machines &= can_ask(member);
     const char *in_place = has_machines ? plugin_format(cluster->call, "`memories restore %s FILE` or ", id) : "";
-    return cluster_keep(cluster, plugin_format(cluster->call,
-                                               "save what is left with `memories backup %s FILE`, and make a new "
-                                               "cluster of that or of an earlier backup with %s`memories deploy --from "
-                                               "FILE --name NEW`",
-                                               id, cluster_keep(cluster, in_place)));
+    return cluster_format(cluster,
+                          "save what is left with `memories backup %s FILE`, and make a new "
+                          "cluster of that or of an earlier backup with %s`memories deploy --from "
+                          "FILE --name NEW`",
+                          id, cluster_keep(cluster, in_place));
 }
 
 static bool is_peer(const struct cluster *cluster, json_object *entry)
@@ -301,9 +300,8 @@ static void find_strangers(struct cluster *cluster, struct cluster_check *check)
         if (!has_name && json_get_bool(entry, "isLearner", false))
             check->unclaimed = entry;
         else
-            check->difference =
-                cluster_keep(cluster, plugin_format(cluster->call, "its member %s is not a node of the deployment",
-                                                    has_name ? name : "without name"));
+            check->difference = cluster_format(cluster, "its member %s is not a node of the deployment",
+                                               has_name ? name : "without name");
     }
 }
 

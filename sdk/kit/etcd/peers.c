@@ -59,8 +59,7 @@ static const char *received_from(struct cluster *cluster, const char *metrics, u
     const char *line = strstr(metrics, name);
     if (!line)
         return NULL;
-    return cluster_keep(cluster,
-                        plugin_format(cluster->call, "%.*s", (int)strcspn(line + length, "\n"), line + length));
+    return cluster_format(cluster, "%.*s", (int)strcspn(line + length, "\n"), line + length);
 }
 
 /* One witness is enough, since a member may take a peer for unconnected by mistake (cluster_reconfigure). */

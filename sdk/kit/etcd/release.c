@@ -108,7 +108,7 @@ static int32_t remove_member(struct release *release, const struct member *membe
     if (!code && response->status != 200 && response->status != 404)
         wait_on(release, member->name, response);
     else if (!code)
-        release->waiting = cluster_keep(cluster, plugin_format(cluster->call, "%s has left", member->name));
+        release->waiting = cluster_format(cluster, "%s has left", member->name);
     return code;
 }
 
@@ -154,8 +154,7 @@ int32_t cluster_hand_over(struct cluster *cluster, json_object *nodes, const cha
         if (!member->healthy || member->learner || json_has_string(nodes, member->name))
             continue;
         const struct memories_http_response *response;
-        *waiting = cluster_keep(
-            cluster, plugin_format(cluster->call, "%s hands over to %s", cluster->leader->name, member->name));
+        *waiting = cluster_format(cluster, "%s hands over to %s", cluster->leader->name, member->name);
         return cluster_move_leader(cluster, member, &response);
     }
     return MEMORIES_OK;

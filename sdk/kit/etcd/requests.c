@@ -91,9 +91,8 @@ static const char *grant_hint(struct cluster *cluster)
 
 const char *cluster_denial_warning(struct cluster *cluster)
 {
-    return cluster_keep(cluster,
-                        plugin_format(cluster->call, "%s, which backup, defragment and changes of the members need; %s",
-                                      denial, cluster_keep(cluster, grant_hint(cluster))));
+    return cluster_format(cluster, "%s, which backup, defragment and changes of the members need; %s", denial,
+                          cluster_keep(cluster, grant_hint(cluster)));
 }
 
 int32_t cluster_fail_denied(struct cluster *cluster)

@@ -64,14 +64,6 @@ static void add_command(struct spec *spec, json_object *service, const struct en
         SPEC_ADD_WORDS(spec, command, "--log-opt", "max-size=10m", "--log-opt", "max-file=3");
 }
 
-/* Where the node is not root it can't limit what its containers use, and dockerd must not try. Its launcher of rootless
- * daemons is not needed, for the node has a network already. */
-static void add_rootless(struct spec *spec, json_object *service)
-{
-    json_object *rootless = json_set_new_object(service, "rootless");
-    spec->failed |= json_add_string(json_set_new_array(rootless, "arguments"), "--rootless");
-}
-
 void plan_engine(struct spec *spec, json_object *bootstrap, const struct engine *engine)
 {
     bool is_revised = spec_revision(spec, REVISION_LATEST) >= REVISION_ENGINES;
@@ -81,7 +73,9 @@ void plan_engine(struct spec *spec, json_object *bootstrap, const struct engine 
     spec->failed |=
         json_fill(service, JSON_TEXT("restart", "always"), JSON_INT("restart_delay_ms", RESTART_DELAY_MS),
                   JSON_INT("stop_timeout_ms", is_revised ? STOP_TIMEOUT_MS : STOP_TIMEOUT_OF_REVISION_0_MS));
-    add_rootless(spec, service);
+    /* Where the node is not root it can't limit what its containers use, and dockerd must not try. Its launcher of
+     * rootless daemons is not needed, for the node has a network already. */
+    SPEC_ADD_WORDS(spec, json_set_new_array(json_set_new_object(service, "rootless"), "arguments"), "--rootless");
     if (!is_revised)
         return;
     spec->failed |= json_set_bool(service, "manages_children", true);

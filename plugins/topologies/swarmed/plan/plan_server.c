@@ -36,11 +36,9 @@ static int32_t check_neighbour(struct spec *spec, json_object *service, size_t i
 {
     const char *name = json_get_string(service, "name");
     json_object *ports = json_get_array(service, "ports"), *volumes = json_get_array(service, "volumes");
-    if (server_has_service(name)) {
-        const char *what = plugin_format(spec->call, "the name %s", name);
-        return what ? refuse_clash(spec, index, "name", "give the service another name, or leave server out", what)
-                    : plugin_no_memory(spec->call);
-    }
+    if (server_has_service(name))
+        return refuse_clash(spec, index, "name", "give the service another name, or leave server out",
+                            SHORT_TEXT(64, "the name %s", name));
     json_each(ports, port)
         if (json_get_int(port, "published", 0) == SERVER_PORT && !strcmp(json_get_string(port, "protocol"), "tcp"))
             return refuse_clash(spec, index, "ports", "publish another port, or leave server out", "port " PORT "/tcp");

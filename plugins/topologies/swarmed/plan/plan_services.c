@@ -14,6 +14,7 @@
 #define HEALTH_RETRIES 3
 
 struct services {
+    struct memories_call *call;
     struct spec *spec;
     json_object *list; /* spec.services */
     int managers;
@@ -21,19 +22,18 @@ struct services {
     int engine_port;
 };
 
-static const char *where(struct services *services, size_t index, const char *key)
-{
-    return plugin_format(services->spec->call, "config.services[%zu].%s", index, key);
-}
+/* Fails over a key of config.services[index], with a hint and a message. */
+#define REFUSE(services, index, key, ...)           \
+    plugin_fail((services)->call, MEMORIES_INVALID, \
+                plugin_format((services)->call, "config.services[%zu]." key, index), __VA_ARGS__)
 
 static int32_t check_name(struct services *services, json_object *asked, size_t index, json_object *names)
 {
     const char *name = json_get_string(asked, "name");
     json_object *earlier = json_get(names, name);
     if (earlier)
-        return plugin_fail(services->spec->call, MEMORIES_INVALID, where(services, index, "name"),
-                           "give each service a name of its own", "\"%s\" is the name of config.services[%d] too", name,
-                           json_object_get_int(earlier));
+        return REFUSE(services, index, "name", "give each service a name of its own",
+                      "\"%s\" is the name of config.services[%d] too", name, json_object_get_int(earlier));
     services->spec->failed |= json_set_int(names, name, (int64_t)index);
     return MEMORIES_OK;
 }
@@ -59,11 +59,11 @@ static int32_t check_constraints(struct services *services, json_object *asked, 
 {
     json_each_string(json_get_array(json_get_object(asked, "placement"), "constraints"), text)
         if (!placement_is_constraint(text))
-            return plugin_fail(services->spec->call, MEMORIES_INVALID, where(services, index, "placement.constraints"),
-                               "write KEY==VALUE or KEY!=VALUE, without quotes; the keys are node.id, node.hostname, "
-                               "node.ip, node.role, node.platform.os, node.platform.arch, node.labels.NAME and "
-                               "engine.labels.NAME",
-                               "\"%s\" is not a constraint that Docker knows", text);
+            return REFUSE(services, index, "placement.constraints",
+                          "write KEY==VALUE or KEY!=VALUE, without quotes; the keys are node.id, node.hostname, "
+                          "node.ip, node.role, node.platform.os, node.platform.arch, node.labels.NAME and "
+                          "engine.labels.NAME",
+                          "\"%s\" is not a constraint that Docker knows", text);
     return MEMORIES_OK;
 }
 
@@ -76,10 +76,9 @@ static int32_t check_volumes(struct services *services, json_object *asked, size
         for (size_t k = 0; k < i; k++)
             is_taken |= !strcmp(path, json_get_string(json_at(volumes, k), "path"));
         if (is_taken)
-            return plugin_fail(services->spec->call, MEMORIES_INVALID, where(services, index, "volumes"),
-                               "give each volume a directory of its own",
-                               "volume %s can't be at %s, where the image or another volume is",
-                               json_get_string(json_at(volumes, i), "name"), path);
+            return REFUSE(services, index, "volumes", "give each volume a directory of its own",
+                          "volume %s can't be at %s, where the image or another volume is",
+                          json_get_string(json_at(volumes, i), "name"), path);
     }
     return MEMORIES_OK;
 }
@@ -89,15 +88,13 @@ static int32_t check_placement(struct services *services, json_object *asked, si
     const char *node = json_get_string(json_get_object(asked, "placement"), "node");
     const char *role = json_get_string(json_get_object(asked, "placement"), "role");
     if (node && role && has_node(services, node) && strncmp(node, role, strlen(role)) != 0)
-        return plugin_fail(services->spec->call, MEMORIES_INVALID, where(services, index, "placement.role"),
-                           "leave role or node out", "service %s is bound to %s, which is not a %s", name_of(asked),
-                           node, role);
+        return REFUSE(services, index, "placement.role", "leave role or node out",
+                      "service %s is bound to %s, which is not a %s", name_of(asked), node, role);
     if (!node || has_node(services, node))
         return MEMORIES_OK;
-    return plugin_fail(services->spec->call, MEMORIES_INVALID, where(services, index, "placement.node"),
-                       "name a node that stays, or leave it out",
-                       "service %s is bound to %s, and the nodes are manager-1 to manager-%d and worker-1 to worker-%d",
-                       name_of(asked), node, services->managers, services->workers);
+    return REFUSE(services, index, "placement.node", "name a node that stays, or leave it out",
+                  "service %s is bound to %s, and the nodes are manager-1 to manager-%d and worker-1 to worker-%d",
+                  name_of(asked), node, services->managers, services->workers);
 }
 
 static bool takes_port_of_node(const struct services *services, json_object *asked)
@@ -120,11 +117,10 @@ static int32_t check_room(struct services *services, json_object *asked, size_t 
     int64_t replicas = json_get_int(asked, "replicas", 1);
     if (!takes_port_of_node(services, asked) || replicas <= room)
         return MEMORIES_OK;
-    return plugin_fail(services->spec->call, MEMORIES_INVALID, where(services, index, "replicas"),
-                       "add nodes, or lower replicas, or publish no port",
-                       "service %s publishes a port, so that each node can run only one of its tasks: expected at most "
-                       "%d replicas, found %lld",
-                       name_of(asked), room, (long long)replicas);
+    return REFUSE(services, index, "replicas", "add nodes, or lower replicas, or publish no port",
+                  "service %s publishes a port, so that each node can run only one of its tasks: expected at most "
+                  "%d replicas, found %lld",
+                  name_of(asked), room, (long long)replicas);
 }
 
 /* What the engines listen on, at all addresses of their nodes. */
@@ -141,16 +137,16 @@ static int32_t check_ports(struct services *services, json_object *asked, size_t
     for (size_t i = 0; i < json_count(ports); i++) {
         const char *protocol = json_get_string_or(json_at(ports, i), "protocol", "tcp");
         int64_t port = json_get_int(json_at(ports, i), "published", 0);
-        const char *key = plugin_format(services->spec->call, "%lld/%s", (long long)port, protocol);
-        const char *place = plugin_format(services->spec->call, "config.services[%zu].ports[%zu].published", index, i);
+        const char *key = plugin_format(services->call, "%lld/%s", (long long)port, protocol);
+        const char *place = plugin_format(services->call, "config.services[%zu].ports[%zu].published", index, i);
         if (!key || !place)
-            return plugin_no_memory(services->spec->call);
+            return plugin_no_memory(services->call);
         if (is_the_engines_own(services, port, protocol))
-            return plugin_fail(services->spec->call, MEMORIES_INVALID, place, "publish another port",
+            return plugin_fail(services->call, MEMORIES_INVALID, place, "publish another port",
                                "port %s is what the engines themselves listen on", key);
         const char *owner = json_get_string(owners, key);
         if (owner)
-            return plugin_fail(services->spec->call, MEMORIES_INVALID, place, "publish another port",
+            return plugin_fail(services->call, MEMORIES_INVALID, place, "publish another port",
                                "port %s is published by service %s already", key, owner);
         services->spec->failed |= json_set_string(owners, key, json_get_string(asked, "name"));
     }
@@ -187,9 +183,8 @@ static int32_t add_environment(struct services *services, json_object *service, 
     if (!variables)
         return MEMORIES_OK;
     if (json_get(asked, "env"))
-        return plugin_fail(services->spec->call, MEMORIES_INVALID, where(services, index, "environment"),
-                           "put all variables under one of them", "service %s has both env and environment",
-                           name_of(asked));
+        return REFUSE(services, index, "environment", "put all variables under one of them",
+                      "service %s has both env and environment", name_of(asked));
     services->spec->failed |= json_set(service, "env", json_ref(variables));
     return MEMORIES_OK;
 }
@@ -215,10 +210,9 @@ static int32_t check_mode(struct services *services, json_object *asked, size_t 
 {
     if (!json_says(asked, "mode", "global") || !json_get(asked, "replicas"))
         return MEMORIES_OK;
-    return plugin_fail(services->spec->call, MEMORIES_INVALID, where(services, index, "replicas"),
-                       "leave replicas out, or set mode to replicated",
-                       "service %s is global: it has one task on every node, and no number of replicas",
-                       json_get_string(asked, "name"));
+    return REFUSE(services, index, "replicas", "leave replicas out, or set mode to replicated",
+                  "service %s is global: it has one task on every node, and no number of replicas",
+                  json_get_string(asked, "name"));
 }
 
 static int32_t add_all_asked(struct services *services, json_object *asked)
@@ -226,7 +220,7 @@ static int32_t add_all_asked(struct services *services, json_object *asked)
     AUTO_JSON json_object *names = json_object_new_object();
     AUTO_JSON json_object *owners = json_object_new_object();
     if (!names || !owners)
-        return plugin_no_memory(services->spec->call);
+        return plugin_no_memory(services->call);
     for (size_t i = 0; i < json_count(asked); i++) {
         json_object *one = json_at(asked, i);
         used_add(services->spec, one, json_get(one, "env") ? "env" : "environment");
@@ -244,6 +238,7 @@ int32_t plan_services(struct spec *spec, int managers, int workers, int engine_p
 {
     json_object *asked = json_get_array(spec->config, "services");
     struct services services = {
+        .call = spec->call,
         .spec = spec,
         .list = json_set_new_array(spec->document, "services"),
         .managers = managers,

@@ -64,8 +64,6 @@ const struct container *copies_choose(const struct swarm *swarm, const struct ap
 
 /* server_notes.c: these need the swarm's lists. container->node stays NULL if memories-db does not run. */
 int32_t notes_find_database(struct swarm *swarm, struct container *container);
-/* Whether it does. */
-int32_t notes_are_served(struct swarm *swarm, bool *are_served);
 /* *count: -1 if it does not tell. */
 int32_t notes_count(struct swarm *swarm, int64_t *count);
 /* The snapshot is a copy of the notes in this directory of the volume. A server that finds nothing else adopts it. */

@@ -17,15 +17,6 @@
 
 /* ---- Asking ---- */
 
-static struct memories_http_request health_request(struct swarm *swarm, const struct swarm_node *node)
-{
-    const char *authority = http_authority(swarm->call, node->address, SERVER_PORT);
-    struct memories_http_request request = http_node_request(
-        authority ? plugin_format(swarm->call, "http://%s/healthz", authority) : NULL, authority, NULL);
-    request.timeout_ms = PORT_TIMEOUT_MS;
-    return request;
-}
-
 static int32_t ask_ports(struct swarm *swarm, const struct container *tasks, size_t count,
                          const struct memories_http_response **responses)
 {
@@ -38,8 +29,12 @@ static int32_t ask_ports(struct swarm *swarm, const struct container *tasks, siz
     struct memories_http_request *requests = plugin_allocate(swarm->call, count * sizeof *requests);
     if (!requests)
         return plugin_no_memory(swarm->call);
-    for (size_t i = 0; i < count; i++)
-        requests[i] = health_request(swarm, tasks[i].node);
+    for (size_t i = 0; i < count; i++) {
+        const char *authority = http_authority(swarm->call, tasks[i].node->address, SERVER_PORT);
+        requests[i] = http_node_request(authority ? plugin_format(swarm->call, "http://%s/healthz", authority) : NULL,
+                                        authority, NULL);
+        requests[i].timeout_ms = PORT_TIMEOUT_MS;
+    }
     return http_send_all(swarm->call, requests, count, responses);
 }
 

@@ -39,14 +39,6 @@ static int64_t number_of(const struct container_run *run)
     return number < 0 || errno || end == run->output || *end ? -1 : number;
 }
 
-int32_t notes_are_served(struct swarm *swarm, bool *are_served)
-{
-    struct container container;
-    int32_t code = notes_find_database(swarm, &container);
-    *are_served = container.node;
-    return code;
-}
-
 int32_t notes_count(struct swarm *swarm, int64_t *count)
 {
     struct container_run run;
@@ -71,9 +63,9 @@ int32_t notes_take_snapshot(struct swarm *swarm, int64_t *count)
 int32_t notes_drop_snapshot(struct swarm *swarm)
 {
     struct container_run run;
-    bool is_served;
-    int32_t code = notes_are_served(swarm, &is_served);
-    if (code || !is_served)
+    struct container database;
+    int32_t code = notes_find_database(swarm, &database);
+    if (code || !database.node)
         return code;
     code = ask(swarm, "--drop-snapshot", VOLUME_TIMEOUT_MS, &run);
     if (!code && run.problem)

@@ -65,30 +65,31 @@ struct execution {
     struct swarm *swarm;
     const struct container *containers;
     struct container_run *runs;
-    const char **ids; /* Docker's, of the execution in each container */
+    const char **ids; /* Docker's: of each container, and then of the execution in it */
     size_t count;
     uint32_t timeout_ms;
 };
 
-/* Sends requests[i] to the i-th container, unless that has had a problem; then responses[i] stays NULL. So it does if
+/* Asks for /KIND/ID/ACTION of each container, unless that has had a problem; then responses[i] is NULL. So it is if
  * the request is refused, which is the problem. */
-static int32_t send_round(const struct execution *execution, struct memories_http_request *requests,
+static int32_t send_round(const struct execution *execution, const char *kind, const char *action, const char *body,
                           const struct memories_http_response **responses)
 {
     struct swarm *swarm = execution->swarm;
-    const struct memories_http_response **answers = plugin_allocate(swarm->call, execution->count * sizeof *answers);
-    size_t sent = 0, taken = 0;
-    if (!answers)
-        return plugin_no_memory(swarm->call);
+    struct batch batch = { .swarm = swarm, .timeout_ms = execution->timeout_ms };
     for (size_t i = 0; i < execution->count; i++) {
-        requests[i].timeout_ms = execution->timeout_ms;
-        requests[i].max_response_bytes = OUTPUT_BYTES_MAX;
-        if (!execution->runs[i].problem)
-            requests[sent++] = requests[i];
+        if (execution->runs[i].problem)
+            continue;
+        const struct swarm_node *node = execution->containers[i].node;
+        const char *path = swarm_format(swarm, "/%s/%s/%s", kind, execution->ids[i], action);
+        struct memories_http_request request = swarm_request(swarm, node, body ? "POST" : "GET", path, body);
+        request.max_response_bytes = OUTPUT_BYTES_MAX;
+        batch_add(&batch, node, request);
     }
-    int32_t code = http_send_all(swarm->call, requests, sent, answers);
-    for (size_t i = 0; !code && i < execution->count; i++) {
-        const struct memories_http_response *answer = execution->runs[i].problem ? NULL : answers[taken++];
+
+    int32_t code = batch_send(&batch);
+    for (size_t i = 0, taken = 0; !code && i < execution->count; i++) {
+        const struct memories_http_response *answer = execution->runs[i].problem ? NULL : batch.responses[taken++];
         responses[i] = answer && swarm_accepted(answer) ? answer : NULL;
         if (answer && !responses[i])
             execution->runs[i].problem = swarm_keep(swarm, http_problem(swarm->call, answer));
@@ -139,40 +140,26 @@ static void judge(const struct execution *execution, size_t i, const struct memo
         execution->runs[i].problem = swarm_format(swarm, "exit %lld", (long long)exit_code);
 }
 
-static struct memories_http_request request_of(const struct execution *execution, size_t i, const char *kind,
-                                               const char *id, const char *action, const char *body)
-{
-    struct swarm *swarm = execution->swarm;
-    const char *path = swarm_format(swarm, "/%s/%s/%s", kind, id ? id : "", action);
-    return swarm_request(swarm, execution->containers[i].node, body ? "POST" : "GET", path, body);
-}
-
 static int32_t execute(const struct execution *execution, const char *definition)
 {
     struct memories_call *call = execution->swarm->call;
     size_t count = execution->count;
-    struct memories_http_request *requests = plugin_allocate(call, count * sizeof *requests);
     const struct memories_http_response **responses = plugin_allocate(call, count * sizeof *responses);
     const struct memories_http_response **printed = plugin_allocate(call, count * sizeof *printed);
-    if (!requests || !responses || !printed)
+    if (!responses || !printed)
         return plugin_no_memory(call);
 
     for (size_t i = 0; i < count; i++)
-        requests[i] = request_of(execution, i, "containers", execution->containers[i].id, "exec", definition);
-    int32_t code = send_round(execution, requests, responses);
+        execution->ids[i] = execution->containers[i].id;
+    int32_t code = send_round(execution, "containers", "exec", definition, responses);
     if (code)
         return code;
-    for (size_t i = 0; i < count; i++) {
+
+    for (size_t i = 0; i < count; i++)
         if (responses[i])
             take_id(execution, i, responses[i]);
-        requests[i] = request_of(execution, i, "exec", execution->ids[i], "start", "{}");
-    }
-    code = send_round(execution, requests, printed);
-    if (code)
-        return code;
-    for (size_t i = 0; i < count; i++)
-        requests[i] = request_of(execution, i, "exec", execution->ids[i], "json", NULL);
-    code = send_round(execution, requests, responses);
+    code = FIRST_FAILURE(send_round(execution, "exec", "start", "{}", printed),
+                         send_round(execution, "exec", "json", NULL, responses));
     for (size_t i = 0; !code && i < count; i++)
         if (responses[i])
             judge(execution, i, printed[i], responses[i]);

@@ -208,8 +208,7 @@ static int64_t next_body(void *user_data, char *bytes, size_t room)
         return (int64_t)count;
     }
     off_t left = part->end - part->at;
-    ssize_t got;
-    got = TEMP_FAILURE_RETRY(pread(part->file, bytes, left < (off_t)room ? (size_t)left : room, part->at));
+    ssize_t got = TEMP_FAILURE_RETRY(pread(part->file, bytes, left < (off_t)room ? (size_t)left : room, part->at));
     part->at += got > 0 ? got : 0;
     return got > 0 ? got : -1; /* it has become shorter */
 }
@@ -243,15 +242,6 @@ static int32_t fill_round(struct swarm *swarm, const struct restore *restore, in
     }
     *count = batch.count;
     return volume_send(&batch, "take the content of a volume", false);
-}
-
-static int32_t fill(struct swarm *swarm, const struct restore *restore, int file)
-{
-    int32_t code = MEMORIES_OK;
-    size_t count = 1;
-    for (size_t round = 0; !code && count; round++)
-        code = fill_round(swarm, restore, file, round, &count);
-    return code;
 }
 
 /* Groups the volumes by node. */
@@ -288,7 +278,9 @@ static int32_t put_back(struct swarm *swarm, const struct restore *restore, cons
     if (list)
         count = volume_access_pack(swarm, list);
     if (!code && count) {
-        code = FIRST_FAILURE(volume_access_open(swarm, list, count, true), fill(swarm, restore, file));
+        code = volume_access_open(swarm, list, count, true);
+        for (size_t round = 0, filled = 1; !code && filled; round++)
+            code = fill_round(swarm, restore, file, round, &filled);
         int32_t closed = volume_access_close(swarm, list, count);
         code = code ? code : closed;
     }

@@ -93,32 +93,27 @@ static struct memories_http_request step_request(struct swarm *swarm, enum step 
 {
     static const char nothing[TAR_END_BYTES] = { 0 };
     static const char *const tar[] = { "Content-Type: application/x-tar", NULL };
-    AUTO_JSON json_object *body = step == MAKE_CONTAINER ? container_of(swarm, access) : NULL;
-    struct memories_http_request request = { 0 };
-    switch (step) {
-    case MAKE_IMAGE:
-        request = swarm_request(swarm, access->node, "POST", "/images/create?fromSrc=-&repo=" VOLUME_CONTAINER "&tag=1",
-                                nothing);
-        request.body_bytes = sizeof nothing;
-        request.headers = tar;
-        break;
-    case MAKE_CONTAINER:
-        request = swarm_post(swarm, access->node, "/containers/create?name=" VOLUME_CONTAINER, body);
-        break;
-    case REMOVE_IMAGE:
-        request = swarm_request(swarm, access->node, "DELETE", "/images/" IMAGE "?force=1", NULL);
-        break;
-    default:
-        request = swarm_request(swarm, access->node, "DELETE", "/containers/" VOLUME_CONTAINER "?force=1", NULL);
+
+    if (step == MAKE_CONTAINER) {
+        AUTO_JSON json_object *body = container_of(swarm, access);
+        return swarm_post(swarm, access->node, "/containers/create?name=" VOLUME_CONTAINER, body);
     }
-    request.timeout_ms = VOLUME_TIMEOUT_MS;
+    if (step == REMOVE_CONTAINER)
+        return swarm_request(swarm, access->node, "DELETE", "/containers/" VOLUME_CONTAINER "?force=1", NULL);
+    if (step == REMOVE_IMAGE)
+        return swarm_request(swarm, access->node, "DELETE", "/images/" IMAGE "?force=1", NULL);
+
+    struct memories_http_request request =
+        swarm_request(swarm, access->node, "POST", "/images/create?fromSrc=-&repo=" VOLUME_CONTAINER "&tag=1", nothing);
+    request.body_bytes = sizeof nothing;
+    request.headers = tar;
     return request;
 }
 
 static int32_t take_step(struct swarm *swarm, enum step step, const char *what, const struct volume_access *list,
                          size_t count)
 {
-    struct batch batch = { .swarm = swarm };
+    struct batch batch = { .swarm = swarm, .timeout_ms = VOLUME_TIMEOUT_MS };
     for (size_t i = 0; i < count; i++)
         batch_add(&batch, list[i].node, step_request(swarm, step, &list[i]));
     return volume_send(&batch, what, step != MAKE_IMAGE && step != MAKE_CONTAINER);
@@ -142,7 +137,7 @@ int32_t volume_access_close(struct swarm *swarm, const struct volume_access *lis
 
 static int32_t sweep(struct swarm *swarm, enum step step)
 {
-    struct batch batch = { .swarm = swarm };
+    struct batch batch = { .swarm = swarm, .timeout_ms = VOLUME_TIMEOUT_MS };
     for (const struct swarm_node *node = swarm->nodes; node < swarm->nodes + swarm->count; node++)
         if (node->role && node->swarm_state)
             batch_add(&batch, node, step_request(swarm, step, &(struct volume_access){ .node = node }));

@@ -185,9 +185,8 @@ int32_t volumes_empty(struct swarm *swarm, const struct volume_access *list, siz
         volumes += find_places(&list[i], places + volumes);
     }
     int32_t code = finish_earlier(swarm, kept, count);
-    for (size_t i = 0; i < count; i++) {
+    for (size_t i = 0; i < count; i++)
         json_replace(&kept[i].volumes, json_object_new_object());
-    }
     if (!code)
         code = renew(swarm, kept, count, places, volumes);
     for (size_t i = 0; i < count; i++)

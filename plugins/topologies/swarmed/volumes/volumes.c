@@ -220,9 +220,10 @@ int32_t volumes_release(struct swarm *swarm)
     if (!code && json_get_bool(swarm->request, "for_backup", false)) {
         json_object *earlier = json_get_object(json_get(swarm->request, "progress"), "stopped");
         swarm->stopped = earlier ? json_ref(earlier) : json_object_new_object();
-        code = swarm->stopped ? notes_are_served(swarm, &spares_notes) : plugin_no_memory(swarm->call);
+        struct container database = { 0 };
+        code = swarm->stopped ? notes_find_database(swarm, &database) : plugin_no_memory(swarm->call);
         const struct swarm_node *home = swarm_find(swarm, SERVER_DATABASE_NODE);
-        spares_notes |= copies_are_told(swarm) && !(home && home->swarm_state);
+        spares_notes = database.node || (copies_are_told(swarm) && !(home && home->swarm_state));
     }
     if (spares_notes)
         json_object_object_del(places, SERVER_DATABASE);
