@@ -99,7 +99,7 @@ static bool raise_file(void)
 {
     bool is_raised = false;
     struct memories_call *call = fake_call_new();
-    int fd = open(path, O_WRONLY | O_TRUNC);
+    int fd = open(path, O_WRONLY); /* after O_TRUNC, ext4 would write each version to the disk */
     ck_assert_int_eq(write(fd, file, sizeof file), sizeof file);
     close(fd);
     ck_assert_int_eq(revision_raise(call, path, NOW_MS, &is_raised), 0);
