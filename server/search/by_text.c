@@ -95,15 +95,10 @@ uint32_t text_walk_next(struct text_walk *walk)
     return take_lowest(&walk->hits, 64 * walk->next_word);
 }
 
-static float bound_at(const struct text_bounds *bounds, uint32_t position)
-{
-    return bounds->slack + (float)text_level_at(bounds, position) * bounds->unit;
-}
-
 /* Levels grant a note all stop words of the query. If these are many, it pays to look at those that it has. */
 static float tight_bound_at(const struct text_ranking *ranking, uint32_t position)
 {
-    float bound = bound_at(&ranking->bounds, position);
+    float bound = ranking->bounds.slack + (float)text_level_at(&ranking->bounds, position) * ranking->bounds.unit;
     uint64_t asked = ranking->query.stop_words;
     if (count_bits(asked) <= STOP_WORDS_GRANTED)
         return bound;
@@ -120,8 +115,8 @@ static int level_to_beat(const struct text_ranking *ranking, const struct best *
 
 static float bound_with_bonus(const struct text_ranking *ranking, uint32_t position)
 {
-    return (ranking->bounds.ratings[position] ? tight_bound_at(ranking, position) : 0) +
-           phrases_bound(ranking->phrases, position);
+    return phrases_bound(ranking->phrases, position,
+                         ranking->bounds.ratings[position] ? tight_bound_at(ranking, position) : 0);
 }
 
 /* Their scores without a bonus need not be known below `floor`. */
@@ -131,7 +126,7 @@ static void offer_batch(struct text_ranking *ranking, const uint32_t *positions,
     float scores[SCORED_AT_ONCE];
     text_score_batch(&ranking->query, &ranking->ceiling, positions, count, floor, scores);
     while (count--) { /* the last first, so that a note with an equal score is mostly turned away at once */
-        struct scored note = { scores[count] + phrases_bound(ranking->phrases, positions[count]),
+        struct scored note = { phrases_bound(ranking->phrases, positions[count], scores[count]),
                                .position = positions[count] };
         if (note.score < best_threshold(best))
             continue;

@@ -13,16 +13,18 @@
 #define OCCURRENCES_MAX 256 /* of a phrase's letters are examined in one text */
 #define IDENTIFIER_BYTES_MIN 7
 #define LONE_WORD_BYTES_MIN 4
-#define COMPOUND_SHARE 0.1f /* of an identifier's bonus */
-#define SPACES " \t\r\n"
+#define PLAIN_GAIN 0.01f /* less than a question loses, or half a year of age */
 
-/* What a search reads at most for phrases that are not required. */
-#define UNQUOTED_NOTES_MAX 1000
-#define READ_TERMS_MAX 8000000
-#define TERMS_PER_READ 64 /* fetching a note takes as long as comparing so many */
+/* The punctuation of a sentence, which is no part of an identifier that it surrounds. */
+#define OPENERS "([{<*`"
+#define CLOSERS ")]}>*`.,;:!?"
+#define EDGE_SIGNS "#$%&+-./:@\\^_~" /* may begin or end an identifier */
 
-/* Any other gap is the last sign between two words, with GAP_SPACED if they stand apart. */
-enum { GAP_NONE, GAP_PART, GAP_SPACED = 0x80 };
+#define PLAIN_NOTES_MAX 1000 /* with more candidates, a plain phrase or an identifier of one word is ignored */
+#define COST_MAX 8000000     /* of a search, in terms that are compared with a phrase */
+#define COST_OF_FETCH 64
+
+enum gap { GAP_NONE, GAP_PART, GAP_SIGNS, GAP_SPACE };
 
 enum closeness {
     ABSENT,
@@ -37,9 +39,10 @@ static void transcript_clear(struct transcript *transcript)
 {
     buffer_clear(&transcript->letters);
     buffer_clear(&transcript->gaps);
+    buffer_clear(&transcript->literal);
 }
 
-static void add_letters(struct transcript *transcript, unsigned gap, struct key folded)
+static void add_letters(struct transcript *transcript, enum gap gap, struct key folded)
 {
     uint8_t *gaps = folded.length ? (uint8_t *)buffer_extend(&transcript->gaps, folded.length) : NULL;
     if (!gaps)
@@ -47,9 +50,10 @@ static void add_letters(struct transcript *transcript, unsigned gap, struct key 
     memset(gaps, GAP_NONE, folded.length);
     *gaps = (uint8_t)gap;
     buffer_add_bytes(&transcript->letters, folded.bytes, folded.length);
+    buffer_add_bytes(&transcript->literal, folded.bytes, folded.length);
 }
 
-static void add_folded(struct transcript *transcript, unsigned gap, struct key typed)
+static void add_folded(struct transcript *transcript, enum gap gap, struct key typed)
 {
     struct letters folded = { 0 }, plain = { 0 };
     fold_cases(typed, &folded);
@@ -57,15 +61,26 @@ static void add_folded(struct transcript *transcript, unsigned gap, struct key t
     add_letters(transcript, gap, letters_key(&plain));
 }
 
-static unsigned gap_between(const char *at, const char *end)
+static void add_signs(struct buffer *literal, const char *at, const char *end)
 {
-    unsigned sign = 0, spaced = at == end ? GAP_SPACED : 0;
     for (; at < end; at++)
-        if (*at != ' ' && ispunct((unsigned char)*at) && *at != '"' && *at != '\'')
-            sign = (unsigned char)*at;
-        else
-            spaced = GAP_SPACED;
-    return sign | spaced;
+        if (!isspace((unsigned char)at[0]) || !isspace((unsigned char)at[1]))
+            buffer_add_bytes(literal, isspace((unsigned char)*at) ? " " : at, 1);
+}
+
+/* Whether an identifier goes on with this byte. */
+static bool is_joining(char byte)
+{
+    return isgraph((unsigned char)byte) && byte != '"' && byte != '\'';
+}
+
+/* Between two words. Those of C++17 touch. */
+static enum gap gap_between(const char *at, const char *end)
+{
+    bool is_joined = at < end || at[-1] == '+';
+    while (is_joined && at < end)
+        is_joined = is_joining(*at++);
+    return is_joined ? GAP_SIGNS : GAP_SPACE;
 }
 
 /* In scripts without spaces, each character is a word. False if memory runs out. */
@@ -73,8 +88,11 @@ static bool transcribe(struct transcript *transcript, const char *text)
 {
     AUTO_BUFFER struct buffer copy = { 0 };
     const char *behind = text = fold_forms(text, &copy);
-    for (struct word word = { .end = text }; text && word_next(&word); behind = word.end) {
-        unsigned gap = gap_between(behind, word.begin) | (behind == text ? GAP_SPACED : 0);
+    if (!text)
+        return false;
+    for (struct word word = { .end = text }; word_next(&word); behind = word.end) {
+        enum gap gap = behind == text ? GAP_SPACE : gap_between(behind, word.begin);
+        add_signs(&transcript->literal, behind, word.begin);
         struct key parts[WORD_PARTS_MAX];
         size_t count = word_parts(&word, parts);
         for (size_t i = 0; i < count; i++)
@@ -82,39 +100,49 @@ static bool transcribe(struct transcript *transcript, const char *text)
         if (!count && !word.is_unspaced)
             (word.is_ascii ? add_letters : add_folded)(transcript, gap, letters_key(&word.letters));
         for (const char *at = word.begin; word.is_unspaced && at < word.end; at += utf8_announced_bytes(*at))
-            add_letters(transcript, GAP_SPACED, (struct key){ at, utf8_announced_bytes(*at) });
+            add_letters(transcript, GAP_SPACE, (struct key){ at, utf8_announced_bytes(*at) });
     }
-    buffer_add_bytes(&transcript->gaps, &(uint8_t){ GAP_SPACED }, 1);
-    return text && !transcript->letters.failed && !transcript->gaps.failed;
+    add_signs(&transcript->literal, behind, behind + strlen(behind));
+    buffer_add_bytes(&transcript->gaps, &(uint8_t){ GAP_SPACE }, 1);
+    return !transcript->letters.failed && !transcript->gaps.failed && !transcript->literal.failed;
 }
 
-/* Of the same letters, by their gaps. */
-static enum closeness compare_gaps(const uint8_t *wanted, const uint8_t *found, size_t length)
+/* A text may not run two words of a phrase together, nor have a space within one, except between digits. */
+static bool gap_fits(enum gap wanted, enum gap found, char letter)
 {
-    bool is_same = true;
-    for (size_t i = 1; i < length; i++) {
-        if (wanted[i] > GAP_PART && found[i] == GAP_NONE)
-            return ABSENT;
-        is_same &= MAX(wanted[i], GAP_PART) == MAX(found[i], GAP_PART);
-    }
-    int sign = wanted[0] & ~GAP_SPACED;
-    bool lacks_sign = sign && strchr("#$+-./@", sign) && found[0] != wanted[0];
-    return !is_same ? SAME_WORDS : found[0] & found[length] & GAP_SPACED && !lacks_sign ? VERBATIM : EMBEDDED;
+    return found == GAP_NONE ? wanted <= GAP_PART : wanted || found != GAP_SPACE || isdigit((unsigned char)letter);
 }
 
-static enum closeness find_in(const struct transcript *text, const struct transcript *phrase, enum closeness best)
+static bool has_words(const struct transcript *text, const struct transcript *phrase)
 {
-    const uint8_t *gaps = (const uint8_t *)text->gaps.data;
     size_t length = phrase->letters.length, left = OCCURRENCES_MAX;
-    const char *letters = text->letters.data, *wanted = phrase->letters.data;
-    for (size_t at = 0; at + length <= text->letters.length && left && best < VERBATIM; at++) {
+    const char *letters = text->letters.data, *gaps = text->gaps.data, *wanted = phrase->letters.data;
+    for (size_t at = 0; at + length <= text->letters.length && left; at++) {
         if (letters[at] != *wanted || !gaps[at] || !gaps[at + length] || memcmp(letters + at, wanted, length))
             continue;
-        enum closeness closeness = compare_gaps((const uint8_t *)phrase->gaps.data, gaps + at, length);
-        best = MAX(best, closeness);
+        for (size_t i = 0; gap_fits(phrase->gaps.data[i], gaps[at + i], wanted[i]);)
+            if (++i == length)
+                return true;
         left--;
     }
-    return best;
+    return false;
+}
+
+static enum closeness closeness_of(const struct transcript *text, const struct phrase *phrase)
+{
+    if (!has_words(text, &phrase->transcript))
+        return ABSENT;
+    size_t count = 0;
+    const char *first = text->literal.data, *wanted = phrase->transcript.literal.data;
+    for (const char *at = first; count < OCCURRENCES_MAX && (at = strstr(at, wanted)); at++, count++) {
+        const char *begin = at, *end = at + strlen(wanted);
+        while (begin > first && strchr(OPENERS, begin[-1]))
+            begin--;
+        if ((begin == first || !is_joining(begin[-1])) && !is_joining(end[strspn(end, CLOSERS)]))
+            return VERBATIM;
+    }
+    bool is_bare_word = phrase->kind == PHRASE_IDENTIFIER && phrase->words == 1; /* the a of -a */
+    return count ? EMBEDDED : is_bare_word ? ABSENT : SAME_WORDS;
 }
 
 /* ---- The phrases of a query ---- */
@@ -132,14 +160,23 @@ static bool has_any(struct key text, const char *characters)
     return *characters;
 }
 
-/* A lone word is left to BM25, unless notes may have it in pieces: 1250, getUserById. */
+static struct key trim(const char *begin, const char *end)
+{
+    while (begin < end && strchr(OPENERS " \t\r\n'\"", *begin))
+        begin++;
+    while (end > begin && strchr(CLOSERS " \t\r\n'\"", end[-1]))
+        end--;
+    return (struct key){ begin, (size_t)(end - begin) };
+}
+
+/* A lone word is left to BM25, unless it has signs, or notes may have it in pieces: .env, 1250, getUserById. */
 static bool is_worth_comparing(const struct phrase *phrase, struct key typed)
 {
-    if (phrase->words != 1 || phrase->kind == PHRASE_QUOTED)
+    const struct transcript *transcript = &phrase->transcript;
+    if (phrase->words != 1 || phrase->kind == PHRASE_QUOTED || transcript->literal.length > transcript->letters.length)
         return phrase->words;
-    return typed.length >= LONE_WORD_BYTES_MIN && phrase->kind == PHRASE_WHOLE_QUERY &&
-           (has_any(typed, "0123456789") ||
-            memchr(phrase->transcript.gaps.data, GAP_PART, phrase->transcript.gaps.length));
+    return typed.length >= LONE_WORD_BYTES_MIN && phrase->kind == PHRASE_SOLE &&
+           (has_any(typed, "0123456789") || memchr(transcript->gaps.data, GAP_PART, transcript->gaps.length));
 }
 
 static int add_phrase(struct phrases *phrases, enum phrase_kind kind, struct key typed, struct problem *problem)
@@ -157,13 +194,17 @@ static int add_phrase(struct phrases *phrases, enum phrase_kind kind, struct key
     AUTO_FREE char *text = strndup(typed.bytes, typed.length);
     if (!text || !transcribe(&phrase->transcript, text))
         return problem_no_memory(problem);
-    for (size_t i = 0; i < phrase->transcript.letters.length; i++)
-        phrase->words += (uint8_t)phrase->transcript.gaps.data[i] > GAP_PART;
+    for (size_t i = 0; i < phrase->transcript.letters.length; i++) {
+        phrase->words += phrase->transcript.gaps.data[i] > GAP_PART;
+        if (i && kind == PHRASE_SOLE && phrase->transcript.gaps.data[i] == GAP_SPACE)
+            phrase->kind = PHRASE_PLAIN;
+    }
     if (!is_worth_comparing(phrase, typed))
         drop_last(phrases);
     else if (!note_set_add_having(&phrase->candidates, phrases->view, phrases->splitter, text))
         return problem_no_memory(problem);
-    else if (kind == PHRASE_WHOLE_QUERY && has_any(typed, SPACES) && phrase->candidates.count > UNQUOTED_NOTES_MAX)
+    else if ((phrase->kind == PHRASE_PLAIN || (kind == PHRASE_IDENTIFIER && phrase->words == 1)) &&
+             phrase->candidates.count > PLAIN_NOTES_MAX)
         phrase->candidates.count = 0;
     return 0;
 }
@@ -171,24 +212,28 @@ static int add_phrase(struct phrases *phrases, enum phrase_kind kind, struct key
 static int add_quoted(struct phrases *phrases, const char *text, struct problem *problem)
 {
     for (const char *begin, *end; (begin = strchr(text, '"')) && (end = strchr(++begin, '"')); text = end + 1)
-        if (add_phrase(phrases, PHRASE_QUOTED, (struct key){ begin, (size_t)(end - begin) }, problem))
+        if (add_phrase(phrases, PHRASE_QUOTED, trim(begin, end), problem))
             return problem->status;
     return 0;
 }
 
-/* Words that only signs part. */
+/* Words with punctuation but no space between them, or with signs at their ends. */
 static int add_compounds(struct phrases *phrases, const char *text, struct problem *problem)
 {
     for (struct word word = { .end = text }; word_next(&word);) {
-        struct key typed = { word.begin, 0 };
-        for (struct word next = word; word_next(&next) && gap_between(word.end, next.begin) < GAP_SPACED; word = next)
-            typed.length = (size_t)(next.end - typed.bytes);
-        if (!typed.length)
+        const char *begin = word.begin;
+        for (struct word next = word; word_next(&next) && gap_between(word.end, next.begin) == GAP_SIGNS;)
+            word = next;
+        size_t bare_length = (size_t)(word.end - begin);
+        while (begin > text && strchr(EDGE_SIGNS, begin[-1]))
+            begin--;
+        struct key typed = trim(begin, word.end + strspn(word.end, EDGE_SIGNS));
+        if (typed.bytes == word.begin && typed.length == bare_length)
             continue;
-        bool is_identifier =
-            has_any(typed, "0123456789_@") || (typed.length >= IDENTIFIER_BYTES_MIN && has_any(typed, "./:\\"));
+        bool is_identifier = typed.length > bare_length || has_any(typed, "0123456789_@") ||
+                             (typed.length >= IDENTIFIER_BYTES_MIN && has_any(typed, "./:\\"));
         bool is_version = *typed.bytes == 'v' && isdigit((unsigned char)typed.bytes[1]); /* notes may omit the v */
-        if (add_phrase(phrases, is_identifier ? PHRASE_IDENTIFIER : PHRASE_COMPOUND, typed, problem) ||
+        if (add_phrase(phrases, is_identifier ? PHRASE_IDENTIFIER : PHRASE_PLAIN, typed, problem) ||
             (is_version &&
              add_phrase(phrases, PHRASE_IDENTIFIER, (struct key){ typed.bytes + 1, typed.length - 1 }, problem)))
             return problem->status;
@@ -196,13 +241,18 @@ static int add_compounds(struct phrases *phrases, const char *text, struct probl
     return 0;
 }
 
+static size_t cost_of(const struct phrases *phrases, size_t position)
+{
+    return COST_OF_FETCH + phrases->count * view_entry(phrases->view, position)->terms;
+}
+
 /* The last written ones stay, whatever the search's limit is. */
 static void limit_candidates(struct phrases *phrases)
 {
     size_t word = bits_words(phrases->view->count);
-    for (size_t terms = 0; word && terms < READ_TERMS_MAX; word--)
+    for (size_t cost = 0; word && cost < COST_MAX; word--)
         FOR_EACH_SLOT(bit, &phrases->candidates[word - 1], 64)
-            terms += TERMS_PER_READ + view_entry(phrases->view, 64 * (word - 1) + bit)->terms;
+            cost += cost_of(phrases, 64 * (word - 1) + bit);
     memset(phrases->candidates, 0, word * sizeof *phrases->candidates);
 }
 
@@ -234,8 +284,8 @@ int phrases_init(struct phrases *phrases, const struct view *view, struct splitt
         return problem_no_memory(problem);
     int status = add_quoted(phrases, text, problem);
     if (!status && !phrases->count)
-        status = add_phrase(phrases, phrases->are_required ? PHRASE_QUOTED : PHRASE_WHOLE_QUERY,
-                            (struct key){ text, strlen(text) }, problem);
+        status = add_phrase(phrases, phrases->are_required ? PHRASE_QUOTED : PHRASE_SOLE,
+                            trim(text, text + strlen(text)), problem);
     return FIRST_FAILURE(status, add_compounds(phrases, text, problem), gather_candidates(phrases, problem));
 }
 
@@ -249,9 +299,9 @@ void phrases_clear(struct phrases *phrases)
 bool phrases_quote(const struct phrases *phrases, const struct word *word)
 {
     __attribute__((cleanup(transcript_clear))) struct transcript alone = { 0 };
-    add_folded(&alone, GAP_SPACED, letters_key(&word->letters));
+    add_folded(&alone, GAP_SPACE, letters_key(&word->letters));
     array_each_while(phrases->items, phrases->count, phrase, alone.letters.length && alone.gaps.length)
-        if (phrase->kind == PHRASE_QUOTED && find_in(&phrase->transcript, &alone, ABSENT))
+        if (phrase->kind == PHRASE_QUOTED && has_words(&phrase->transcript, &alone))
             return true;
     return false;
 }
@@ -260,23 +310,24 @@ bool phrases_quote(const struct phrases *phrases, const struct word *word)
 
 void phrases_weigh(struct phrases *phrases, float rarest_word, float unreached)
 {
+    /* By the square, an identifier outweighs its parts however often a note repeats them. */
     array_each(phrases->items, phrases->count, phrase)
-        if (phrase->kind >= PHRASE_IDENTIFIER) {
-            phrase->bonus = rarest_word * (float)phrase->words * (phrase->kind == PHRASE_COMPOUND ? COMPOUND_SHARE : 1);
-            unreached += phrase->bonus;
-        }
+        if (phrase->kind == PHRASE_IDENTIFIER)
+            unreached += phrase->bonus = rarest_word * (float)(phrase->words * phrase->words);
+        else if (phrase->kind == PHRASE_PLAIN)
+            unreached *= 1 + (phrase->gain = PLAIN_GAIN);
     /* Each step of closeness outweighs all else. */
     array_each(phrases->items, phrases->count, phrase)
         if (phrase->kind < PHRASE_IDENTIFIER)
             phrase->bonus = VERBATIM * unreached;
 }
 
-float phrases_bound(const struct phrases *phrases, uint32_t position)
+float phrases_bound(const struct phrases *phrases, uint32_t position, float score)
 {
     float bonus = 0;
     array_each_while(phrases->items, phrases->count, phrase, phrases_concern(phrases, position))
-        bonus += note_set_has(&phrase->candidates, position) ? phrase->bonus : 0;
-    return bonus;
+        bonus += note_set_has(&phrase->candidates, position) ? phrase->bonus + phrase->gain * score : 0;
+    return score + bonus;
 }
 
 /* A phrase lies within the text, or within one value of a tag. */
@@ -292,21 +343,33 @@ static void compare_note(const struct phrases *phrases, uint32_t position, enum 
         if (!transcribe(&transcript, field ? note.tags[field - 1].value : note.text))
             database_fail(database, SQLITE_NOMEM);
         for (size_t i = 0; i < phrases->count && !database->failure; i++)
-            if (note_set_has(&phrases->items[i].candidates, position))
-                found[i] = find_in(&transcript, &phrases->items[i].transcript, found[i]);
+            if (note_set_has(&phrases->items[i].candidates, position)) {
+                enum closeness closeness = closeness_of(&transcript, &phrases->items[i]);
+                found[i] = MAX(found[i], closeness);
+            }
     }
 }
 
-float phrases_add_bonus(const struct phrases *phrases, uint32_t position, float score)
+float phrases_add_bonus(struct phrases *phrases, uint32_t position, float score)
 {
     enum closeness found[PHRASES_MAX] = { ABSENT };
-    if (phrases_concern(phrases, position))
+    if (phrases_concern(phrases, position) &&
+        (!phrases->are_required || (phrases->cost += cost_of(phrases, position)) <= COST_MAX))
         compare_note(phrases, position, found);
     float bonus = 0;
     for (size_t i = 0; i < phrases->count; i++) {
         if (!found[i] && phrases->are_required && phrases->items[i].kind == PHRASE_QUOTED)
             return 0;
-        bonus += phrases->items[i].bonus * ((float)found[i] / VERBATIM);
+        bonus += (phrases->items[i].bonus + phrases->items[i].gain * score) * ((float)found[i] / VERBATIM);
     }
     return score + bonus;
+}
+
+int phrases_problem(const struct phrases *phrases, struct problem *problem)
+{
+    if (phrases->cost <= COST_MAX)
+        return database_problem(&phrases->reader->database, problem);
+    return problem_invalid(problem, "query",
+                           "too many notes have all words of the required phrases to read them all; "
+                           "add a filter or a rarer word in quotes, or leave out require_phrases");
 }

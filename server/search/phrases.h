@@ -7,7 +7,7 @@
 #ifndef SERVER_SEARCH_PHRASES_H
 #define SERVER_SEARCH_PHRASES_H
 
-#include "server/search/variants.h"
+#include "server/search/matches.h"
 
 #define PHRASES_MAX 16
 
@@ -15,13 +15,14 @@
 struct transcript {
     struct buffer letters; /* of all words, folded, with nothing between them */
     struct buffer gaps;    /* what stands before each of these bytes, and behind the last */
+    struct buffer literal; /* the folded words with the signs around them, and single spaces */
 };
 
 enum phrase_kind {
     PHRASE_QUOTED,
-    PHRASE_WHOLE_QUERY,
-    PHRASE_IDENTIFIER, /* 1.2.3, ann.lee@example.org, /etc/hosts */
-    PHRASE_COMPOUND,   /* self-care, and/or */
+    PHRASE_SOLE,       /* joined words or an identifier that are the whole query */
+    PHRASE_IDENTIFIER, /* 1.2.3, ann.lee@example.org, --force */
+    PHRASE_PLAIN,      /* self-care, or the whole of any other query */
 };
 
 struct phrase {
@@ -29,7 +30,7 @@ struct phrase {
     struct transcript transcript;
     size_t words;
     struct note_set candidates;
-    float bonus; /* for a note with its very characters */
+    float bonus, gain; /* for a note with its very characters: a score, and a share of the note's own */
 };
 
 /* All zero has none. */
@@ -41,6 +42,7 @@ struct phrases {
     size_t count;
     bool are_required;    /* a note without all quoted ones is no hit */
     uint64_t *candidates; /* by position: the notes that may get a bonus; or NULL */
+    size_t cost;          /* of the notes that were read */
 };
 
 /* The phrases have to be cleared also after a failure. */
@@ -58,9 +60,11 @@ static inline bool phrases_concern(const struct phrases *phrases, uint32_t posit
     return phrases->candidates && bits_has(phrases->candidates, position);
 }
 
-/* At least the note's bonus. It is only looked up. */
-float phrases_bound(const struct phrases *phrases, uint32_t position);
+/* At least the score with the note's bonus. The note is not read. */
+float phrases_bound(const struct phrases *phrases, uint32_t position, float score);
 /* The score with the note's bonus; 0 if it lacks a required phrase. */
-float phrases_add_bonus(const struct phrases *phrases, uint32_t position, float score);
+float phrases_add_bonus(struct phrases *phrases, uint32_t position, float score);
+/* After ranking: fails if a note could not be read, or if required phrases needed too many notes. */
+int phrases_problem(const struct phrases *phrases, struct problem *problem);
 
 #endif

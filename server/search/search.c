@@ -11,8 +11,8 @@
 #include "server/search/context.h"
 
 /* For a brief query, single sentences with its words are equally good, so that their age decides. */
-#define SENTENCE_TERMS 24
-#define FRAGMENT_TERMS 10 /* for other queries */
+#define SENTENCE_TERMS 14
+#define FRAGMENT_TERMS 9 /* for other queries */
 #define MODELS_NAMED_MAX 4
 #define ATTEMPTS_MAX 3 /* each after the first has an index that was mended */
 
@@ -172,7 +172,7 @@ static int rank_with_text(const struct search *search, struct reader *reader, st
     array_each(best->notes, best->count, note)
         note->score /= highest;
     text_ranking_free(text);
-    return status ?: database_problem(&reader->database, problem);
+    return status ?: phrases_problem(&phrases, problem);
 }
 
 static int find(const struct search *search, const struct visit *visit, const struct query *query,

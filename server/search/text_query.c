@@ -1,13 +1,11 @@
-/* text_query.c - looks up and weighs what a text asks for, see text_query.h */
-#include "server/search/text_query.h"
+/* text_query.c - looks up and weighs what a text asks for, see text_score.h */
+#include "server/search/text_score.h"
 
 #include <math.h>
 
 #include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "server/index/text/inverted.h"
-#include "server/search/context.h"
-#include "server/search/text_kernels.h"
 
 #define OTHER_CAPITALS 0.8f    /* what a short name counts without its capitals */
 #define FOREIGN_STOP_WORD 0.3f /* its language is only a guess */
@@ -89,8 +87,10 @@ static void weigh(const struct view *view, enum role role, struct query_word *wo
     if (others)
         word->weights[false] = weight_of(rarity * (others < count ? OTHER_CAPITALS : 1), is_lent);
     /* A word is no rarer in tags than it is in texts. */
-    if (word->in_tags.count)
-        word->tag_rarity = word->in_tags.count > count ? rarity_of(view, word->in_tags.count) : rarity;
+    if (word->in_tags.count) {
+        word->tag_rarity = rarity_of(view, MAX(count, word->in_tags.count));
+        word->foreign_score_max = TAG_WORTH * word->tag_rarity;
+    }
 }
 
 /* The fewer notes have the word itself, the more variants are tried, so a filter never loses one. */
@@ -101,7 +101,7 @@ static bool add_variants(struct parsing *parsing, const struct term *term, struc
     parsing->words_to_vary--;
     const struct view *view = parsing->query->view;
     size_t count = MAX(word->in_texts.count, word->in_tags.count);
-    if (count < LIMIT_MAX && !phrases_quote(parsing->phrases, term->word) &&
+    if (count < MIN(LIMIT_MAX, view->count) && !phrases_quote(parsing->phrases, term->word) &&
         !note_set_add_variants(&word->variants, view, parsing->splitter, term, count <= parsing->typo_notes_max))
         return false;
     word->is_known = count;
@@ -117,7 +117,7 @@ static bool add_word(struct parsing *parsing, const struct term *term, bool may_
     if (!ARRAY_RESERVE(query->words, query->word_capacity, query->word_count + 1))
         return false;
     struct query_word *word = &query->words[query->word_count++];
-    *word = (struct query_word){ 0 };
+    *word = (struct query_word){ .foreign_score_max = INFINITY };
     bool is_new = dictionary_find(&parsing->text_stems, term->stems[0]) == NO_KEY;
     if (!find_once(parsing, SECTION_WORDS, term, &word->in_texts) ||
         (may_be_tag && !find_once(parsing, SECTION_TAG_WORDS, term, &word->in_tags)) ||
@@ -125,6 +125,7 @@ static bool add_word(struct parsing *parsing, const struct term *term, bool may_
         return false;
     if (word->in_tags.count == query->view->count) { /* it tells no notes apart */
         matches_clear(&word->in_tags);
+        word->foreign_score_max = 0;
         query->hits_all = true;
     }
     query->terms += word->in_texts.count > 0;
@@ -253,6 +254,8 @@ bool text_query_init(struct text_query *query, const struct view *view, struct s
     for (size_t i = 0; i < dates.count; i++)
         if (!add_date(query, dates.items[i]))
             return false;
+    if (query->word_count == 1 && !query->date_count) /* then the word itself comes first, in however long a note */
+        query->words->foreign_score_max = MIN(query->words->foreign_score_max, query->faint_score);
     return true;
 }
 

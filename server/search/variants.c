@@ -1,10 +1,12 @@
 /*
- * variants.c - prefix search and typo tolerance, see variants.h
+ * variants.c - prefix search and typo tolerance, see matches.h
  *
  * The index has only stems, and a typo can change where a stem ends. So all corrections of the query's word are written
  * out, stemmed and looked up.
  */
-#include "server/search/variants.h"
+#include "server/search/matches.h"
+
+#include <utf8proc.h>
 
 #include "common/base/cleanup.h"
 #include "common/base/utf8.h"
@@ -126,7 +128,7 @@ static void write_corrections(struct buffer *text, struct key word, bool is_shor
         bool may_be_wrong = at < word.length && !is_short;
         struct letters letters;
         for (int32_t letter = first; letter <= last; letter++) {
-            if (!is_word_character(letter))
+            if (!strstr("Ll Lo Mc Mn", utf8proc_category_string(letter))) /* capitals would fold to these */
                 continue;
             letters.length = 0;
             fold_case(letter, &letters);

@@ -44,11 +44,6 @@ static enum kind kind_beyond_ascii(int32_t character)
     return category[0] == 'N' || strcmp(category, "Co") == 0 ? SMALL : SEPARATOR;
 }
 
-bool is_word_character(int32_t character)
-{
-    return kind_beyond_ascii(character) >= MARK;
-}
-
 struct character {
     int32_t point;
     enum kind kind;

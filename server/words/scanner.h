@@ -55,7 +55,6 @@ struct word {
     struct letters letters; /* in folded case */
 };
 
-bool is_word_character(int32_t character);
 /* Goes on to the next word, if there is one. */
 bool word_next(struct word *word);
 /* Makes one of this word and the next, if people also write them so: Wi-Fi, Node.js, R&D, O'Brien. */

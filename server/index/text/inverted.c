@@ -169,10 +169,8 @@ void inverted_merge(const struct source *sources, size_t count, const struct seg
     struct grader grader;
     if (!open_grader(&grader, merged->count, merged->terms, sink))
         return;
-    postings_merge(sources, count, SECTION_WORDS, &grader, sink);
-    postings_merge(sources, count, SECTION_TAG_WORDS, &grader, sink);
-    postings_merge(sources, count, SECTION_TAGS, &grader, sink);
-    postings_merge(sources, count, SECTION_DAYS, &grader, sink);
+    for (enum section_kind kind = SECTION_WORDS; kind <= SECTION_DAYS; kind++)
+        postings_merge(sources, count, kind, &grader, sink);
     grader_clear(&grader);
 }
 

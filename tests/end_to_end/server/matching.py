@@ -55,6 +55,7 @@ class Examples(Case):
             ("max_pool_size", "pool_size_max", "maxPoolSize"), ("2024-05-03", "2024-03-05"), ("12:30", "30:12"),
             ("550e8400-e29b-41d4-a716-446655440000", "550e8400-41d4-e29b-a716-446655440000"),
             ("fe80::1:2", "fe80::2:1"), ("C:\\data\\old", "C:\\old\\data"), ("blue-green", "green-blue"),
+            ("C++17", "C++ 17"), ("fe80::1:2", "fe80:1::2"), (".NET", "NET"), ("--force", "-force", "force"),
         ]:
             self.store(*(f"The login fails with {name}." for name in (wanted, *others)))
             for query in wanted, f"Why does {wanted} fail?":
@@ -62,9 +63,11 @@ class Examples(Case):
                 self.assertEqual(len(self.find(query)), 1 + len(others), query)
         for query, *notes in [
             ("10.0.1.20", "http://10.0.1.20:80/", "10.1.0.20"), ("1.2.3", "v1.2.3", "3.2.1"), ("1250", "1250", "1,250"),
+            ("5€", "5€", "5"), (".env", "app/.env", "env"), ('".env"', "(.env)", "env"),
             ("v1.2.3", "1.2.3", "3.2.1"), ("#4711", "#4711", "4711"), ("getUserById", "getUserById", "get user by id"),
         ]:
             self.assertEqual(self.order(query, notes[0] + PADDING, notes[1]), [0, 1], query)
+        self.assertEqual(self.order("ls -a", "ls -a", "ls a", "a zebra"), [0, 1])
 
     def test_joined_and_parted_forms_find_each_other(self) -> None:
         for one, other in [
@@ -92,14 +95,16 @@ class Examples(Case):
         self.store(*({"text": text, "vector": [1, place]} for place, text in enumerate(
             ("Likes GREEN téa" + PADDING, "Green, tea", "Tea is green, says Ann", "evergreen tea", "zebra"))))
         for members in {}, {"vector": [0, 1]}:
-            for query in '"green tea"', "Ann “green tea”", "green tea":
+            for query in '"green tea"', "Ann “green tea”":
                 self.assertEqual(self.find(query, **members)[:4], [0, 1, 2, 3], query)
                 self.assertEqual(self.find(query, require_phrases=True, **members), [0, 1], query)
             self.assertEqual(self.find('"green tea" "likes"', require_phrases=True, **members), [0])
             self.assertEqual(self.find('"tea green"', require_phrases=True, **members), [])
+        self.assertEqual(self.find("green tea", require_phrases=True), [0, 1])
         self.assertEqual(self.hits('"green tea"')[0]["score"], 1)
         self.assertEqual(self.order('"to be" Hamlet', "To be or not", "Hamlet", "be kind to it"), [0, 1])
         self.assertEqual(self.order('"東京都"', "私は東京都に住む", "京都と東京", require_phrases=True), [0])
+        self.assertEqual(self.order('"notable"', "notable", "not able and notables", require_phrases=True), [0])
 
     def test_too_much_is_not_silently_left_unrequired(self) -> None:
         self.store("tea")
@@ -107,6 +112,16 @@ class Examples(Case):
             self.assertEqual(self.find(query), [0])
             answer = self.server.ask("POST", "/v1/search" + self.space, {"query": query, "require_phrases": True})
             self.assertEqual(answer.status, 400)
+
+    def test_a_required_phrase_reads_only_so_much(self) -> None:
+        self.store(*({"text": "x y " * 4000, "tags": {"half": str(place % 2)}} for place in range(80)))
+        query = '"y y" ' * 16
+        answer = self.server.ask("POST", "/v1/search" + self.space, {"query": query, "require_phrases": True})
+        self.assertEqual(answer.status, 400)
+        self.assertIn("add a filter", answer.json["error"]["message"])
+        self.assertEqual(self.find(query, require_phrases=True, tags={"half": "0"}), [])
+        self.assertEqual(self.find('"y x" ' * 16, require_phrases=True, limit=1), [79])
+        self.assertEqual(len(self.find(query)), 80)
 
     def test_prefixes_and_typos_come_behind_the_word(self) -> None:
         for query, word in [
@@ -191,7 +206,7 @@ class Properties(Case):
         for seed in range(20 * len(SEEDS)):
             chance = random.Random(seed)
             parts = chance.sample("7 20 456 ann lee org db x the e29b Müller logs".split(), chance.randint(2, 5))
-            joint, other_joint = chance.sample(".-_/:@, ", 2)
+            joint, other_joint = chance.sample(".-_/:@,", 2)
             query = joint.join(parts)
             others = [joint.join(chance.sample(parts, len(parts))) for _ in range(8)] + [other_joint.join(parts)]
             texts = [f"See {query} here" + PADDING * chance.randrange(3) for _ in range(2)]
@@ -200,6 +215,48 @@ class Properties(Case):
             hits = self.order(query, *(self.invent_note(chance, text) for text in texts))
             self.assertEqual([texts[hit].startswith("See") for hit in hits], [True] * 2 + [False] * (len(texts) - 2),
                              (seed, query))
+
+    def test_signs_count_at_the_ends_and_in_tags(self) -> None:
+        for seed in range(20 * len(SEEDS)):
+            chance = random.Random(seed)
+            parts = chance.sample("107 200 456 env init force Müller".split(), chance.randint(1, 4))
+            wanted = chance.choice(".{} --{} __{}__ @{} -{} {}% ::{} ${} {}/ ~/{}".split()).format(".".join(parts))
+            others = [".".join(parts), ".".join(reversed(parts))]
+            if len(parts) > 1 and seed % 2:
+                self.store({"text": "db", "tags": {"at": wanted}, "time": "2020"},
+                           *({"text": f"web {other}", "tags": {"at": other}} for other in others))
+            else:
+                text = chance.choice(["See {}.", "({})", "`{}`, too"]).format(wanted)
+                self.store({"text": text, "time": "2020"}, *others)
+            for query in wanted, f"Who has {wanted}?":
+                self.assertEqual(self.find(query)[0], 0, (seed, query))
+
+    def test_the_order_of_plain_words_only_breaks_ties(self) -> None:
+        for seed in range(5 * len(SEEDS)):
+            chance = random.Random(seed)
+            words = chance.sample("Ann lives garden green tea Häuser password".split(), chance.randint(2, 5))
+            query, other = " ".join(words), " ".join(reversed(words))
+            self.assertEqual(self.order(query, query, other), [0, 1], query)
+            self.assertGreater(self.hits(query)[1]["score"], 0.98, query)
+            self.store({"text": other, "time": "2026"}, {"text": query, "time": "2025"})
+            self.assertEqual(self.find(query), [0, 1], query)
+            self.assertEqual(self.order(f"Where does {query}?", other, f"Bob: Where does {query}?"), [0, 1], query)
+        self.assertEqual(self.order("東京都", "京都と東京", "東京都？"), [0, 1])
+
+    def test_a_similar_word_is_never_ahead_of_the_word(self) -> None:
+        pairs = [("Daniel", "Daniela"), ("Daniela", "Daniel"), ("Viena", "Vienna"), ("Vienna", "Viena"),
+                 ("Anna", "Annapurna"), ("Martin", "Martina"), ("Mario", "Maria"), ("Haus", "Häuser")]
+        for seed, (word, similar) in itertools.product(SEEDS, pairs):
+            chance = random.Random(f"{seed} {word}")
+            exact: list[Note] = [{"text": "Likes tea", "tags": {"user": word.lower()}}] * chance.choice([0, 1, 30])
+            exact += [self.invent_note(chance, word + PADDING * chance.randrange(9)) | {"tags": {}} for _ in range(2)]
+            others = [f"{similar} called " + f"{similar} " * chance.randint(1, 9) for _ in range(2)]
+            self.store(*exact, *others)
+            for fuzzy in True, False:
+                self.assertCountEqual(self.find(word, fuzzy=fuzzy)[:len(exact)], range(len(exact)), (seed, word))
+            self.assertEqual(self.order(f"{word} called", f"{word} called", *others)[0], 0, (seed, word))
+            self.store(*({"text": text, "tags": {"user": word}} for text in (*others, "Likes tea")))
+            self.assertEqual([hit["score"] for hit in self.hits(word)], [1, 1, 1], (seed, word))
 
 
 if __name__ == "__main__":

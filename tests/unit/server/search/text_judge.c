@@ -45,7 +45,7 @@ void judge_clear(struct judge *judge)
 struct finding {
     unsigned times;
     double worth, offer;
-    bool has_capitals, is_in_tag;
+    bool has_capitals;
 };
 
 struct tally {
@@ -53,7 +53,7 @@ struct tally {
     struct finding finding;
     double own, borrowed;
     unsigned terms;
-    bool has_named_tag;
+    bool is_in_tag, has_named_tag; /* the present term, and any */
 };
 
 struct scoring {
@@ -64,7 +64,8 @@ struct scoring {
     bool *is_counted[2]; /* by is_in_tag and stem */
     unsigned terms;
     uint64_t stop_words;
-    bool has_keyword, hits_all;
+    unsigned words; /* that tell notes apart */
+    bool has_keyword, hits_all, is_one_word;
 };
 
 #define FOR_EACH_TALLY(tally, scoring) \
@@ -120,6 +121,7 @@ static void find_in_texts(struct scoring *scoring, const struct term *term)
         FOR_EACH_TALLY(tally, scoring) {
             struct finding finding = find(scoring, tally, term, stem, false);
             finding.worth = i ? 0.8 : finding.worth;
+            finding.times = i ? finding.times > 0 : finding.times;
             if (!tally->finding.times && (finding.has_capitals || term->role != ROLE_STOP_NAME))
                 tally->finding = finding;
         }
@@ -140,7 +142,7 @@ static void lend(struct scoring *scoring, struct tally *lender, int step, int re
 }
 
 /* Returns how many have the term. */
-static unsigned count_in_texts(struct scoring *scoring, const struct term *term)
+static unsigned count_in_texts(struct scoring *scoring, const struct term *term, unsigned tags)
 {
     find_in_texts(scoring, term);
     unsigned count = 0, fitting = 0;
@@ -158,6 +160,10 @@ static unsigned count_in_texts(struct scoring *scoring, const struct term *term)
         double damping = 0.9 * (0.7 + 0.3 * fmax(tally->entry.terms, scoring->view->short_terms) /
                                           fmax(scoring->view->mean_terms, scoring->view->short_terms));
         double score = rarity * tally->finding.worth * times / (times + damping);
+        if (tally->finding.worth < 0.85 && tags)
+            score = tags == scoring->view->count ? 0 : fmin(score, 0.5 * rarity_of(scoring, fmax(count, tags)));
+        if (tally->finding.worth < 0.85 && scoring->is_one_word)
+            score = fmin(score, 1e-5 * rarity_of(scoring, scoring->view->count));
         tally->own += score;
         tally->terms++;
         for (int step = -1; is_lent && step <= 1; step += 2)
@@ -166,19 +172,25 @@ static unsigned count_in_texts(struct scoring *scoring, const struct term *term)
     FOR_EACH_TALLY(tally, scoring)
         tally->borrowed += tally->finding.times ? 0 : tally->finding.offer;
     scoring->terms += count > 0;
+    scoring->words += count || (tags && tags < scoring->view->count);
     return count;
 }
 
-static void count_in_tags(struct scoring *scoring, const struct term *term, unsigned texts)
+static unsigned find_in_tags(struct scoring *scoring, const struct term *term)
 {
     uint32_t stem = stem_once(scoring, term->stems[0], true), count = 0;
     FOR_EACH_TALLY(tally, scoring) {
-        tally->finding.is_in_tag = find(scoring, tally, term, stem, true).times;
-        count += tally->finding.is_in_tag;
+        tally->is_in_tag = find(scoring, tally, term, stem, true).times;
+        count += tally->is_in_tag;
     }
+    return count;
+}
+
+static void count_in_tags(struct scoring *scoring, unsigned count, unsigned texts)
+{
     scoring->hits_all |= count == scoring->view->count;
     FOR_EACH_TALLY(tally, scoring) {
-        if (!tally->finding.is_in_tag || count == scoring->view->count)
+        if (!tally->is_in_tag || count == scoring->view->count)
             continue;
         tally->own += tally->finding.times ? 0 : 0.5 * rarity_of(scoring, fmax(count, texts));
         tally->has_named_tag = true;
@@ -192,9 +204,10 @@ static bool take_keyword(const struct term *term, void *context)
     if (term->role == ROLE_STOP_WORD)
         return true;
     scoring->has_keyword |= term->role != ROLE_STOP_NAME;
-    unsigned texts = count_in_texts(scoring, term);
-    if (term->role != ROLE_FOREIGN_STOP_WORD)
-        count_in_tags(scoring, term, texts);
+    unsigned tags = term->role == ROLE_FOREIGN_STOP_WORD ? 0 : find_in_tags(scoring, term);
+    unsigned texts = count_in_texts(scoring, term, tags);
+    if (tags)
+        count_in_tags(scoring, tags, texts);
     return true;
 }
 
@@ -202,7 +215,7 @@ static bool take_any_word(const struct term *term, void *context)
 {
     struct term keyword = *term;
     keyword.role = ROLE_KEYWORD;
-    count_in_texts(context, &keyword);
+    count_in_texts(context, &keyword, 0);
     return true;
 }
 
@@ -269,24 +282,38 @@ static void finish(struct scoring *scoring, double *scores)
         scores[i] /= highest;
 }
 
-void judge_score(const struct judge *judge, const struct view *view, const struct judged_note *notes, const char *text,
-                 double *scores)
+/* Returns whether one word is all that counts of the text. */
+static bool score_as(bool is_one_word, const struct judge *judge, const struct view *view,
+                     const struct judged_note *notes, const char *text, double *scores)
 {
     AUTO_FREE struct tally *tallies = calloc(view->count + 1, sizeof *tallies);
     AUTO_FREE bool *is_counted = calloc(2 * judge->stems.count + 1, sizeof *is_counted);
     require(tallies && is_counted);
     for (size_t i = 0; i < view->count; i++)
         tallies[i].entry = *view_entry(view, i);
-    struct scoring scoring = { judge, view, notes, tallies,
-                               .is_counted = { is_counted, is_counted + judge->stems.count } };
+    struct scoring scoring = { judge,
+                               view,
+                               notes,
+                               tallies,
+                               .is_counted = { is_counted, is_counted + judge->stems.count },
+                               .is_one_word = is_one_word };
     require(splitter_split(judge->splitter, text, SPLIT_QUERY, take_keyword, &scoring));
     if (!scoring.has_keyword && !scoring.terms) {
         memset(is_counted, 0, judge->stems.count * sizeof *is_counted);
         require(splitter_split(judge->splitter, text, SPLIT_QUERY, take_any_word, &scoring));
     }
+    unsigned terms_of_words = scoring.terms;
     struct dates dates;
     require(dates_find(text, &dates));
     for (size_t i = 0; i < dates.count; i++)
         count_date(&scoring, dates.items[i]);
     finish(&scoring, scores);
+    return scoring.words == 1 && scoring.terms == terms_of_words;
+}
+
+void judge_score(const struct judge *judge, const struct view *view, const struct judged_note *notes, const char *text,
+                 double *scores)
+{
+    if (score_as(false, judge, view, notes, text, scores))
+        score_as(true, judge, view, notes, text, scores);
 }
