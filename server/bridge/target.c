@@ -3,12 +3,10 @@
 
 #include <arpa/inet.h>
 #include <ctype.h>
-#include <curl/curl.h>
 #include <string.h>
 
 #include <memories/memories.h>
 
-#include "common/base/buffer.h"
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 

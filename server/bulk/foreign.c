@@ -9,7 +9,6 @@
 #include "common/base/fnv.h"
 #include "common/service/json/json_value.h"
 #include "server/bulk/draft.h"
-#include "server/notes/members.h"
 
 #define ENTITY_BYTES_MAX 1024
 

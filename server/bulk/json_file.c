@@ -12,7 +12,6 @@
 #include "common/service/json/json_value.h"
 #include "server/bulk/table.h"
 #include "server/notes/feature.h"
-#include "server/notes/members.h"
 #include "server/notes/place.h"
 
 #define RECORD_SEPARATOR '\x1E'

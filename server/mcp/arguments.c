@@ -5,7 +5,6 @@
 #include <string.h>
 
 #include "common/base/cleanup.h"
-#include "common/service/json/json_value.h"
 #include "server/notes/note.h"
 
 #define ARGUMENTS_MAX 32  /* no tool takes as many */

@@ -6,7 +6,6 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/utf8.h"
-#include "common/service/json/json_value.h"
 #include "server/notes/place.h"
 
 #define MEMBER_SHARE 6    /* where not all fits, place, time and tags may each take this fraction */

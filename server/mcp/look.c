@@ -7,7 +7,6 @@
 #include <sys/param.h>
 
 #include "common/base/clock.h"
-#include "common/service/json/json_value.h"
 #include "server/mcp/look_finding.h"
 
 #define RESULT_BYTES ((size_t)48 << 10) /* all of it goes into a model's context */

@@ -7,7 +7,6 @@
 
 #include "common/service/json/json_value.h"
 #include "server/notes/members.h"
-#include "server/notes/place.h"
 
 #define BOX_NUMBERS 4
 #define BOX_NUMBERS_WITH_HEIGHTS 6

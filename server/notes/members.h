@@ -65,5 +65,7 @@ void vector_write_numbers(struct buffer *buffer, const float *vector, size_t dim
 void vector_write_base64(struct buffer *buffer, const float *vector, size_t dimensions);
 /* What that adds, with the quotes. */
 size_t vector_base64_bytes(size_t dimensions);
+/* From little-endian to the machine's order, or back. */
+void vector_swap_bytes(void *floats, size_t count);
 
 #endif

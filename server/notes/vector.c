@@ -30,15 +30,13 @@ static int read_numbers(struct json_reader *reader, float *numbers, size_t *coun
     return 0;
 }
 
-/* From little-endian to the machine's order, or back. */
-static void copy_swapped(void *to, const void *from, size_t count)
+void vector_swap_bytes(void *floats, size_t count)
 {
-    memcpy(to, from, count * sizeof(float));
     for (size_t at = 0; BYTE_ORDER != LITTLE_ENDIAN && at < count * sizeof(float); at += sizeof(float)) {
         uint32_t bits;
-        memcpy(&bits, (char *)to + at, sizeof bits);
+        memcpy(&bits, (char *)floats + at, sizeof bits);
         bits = le32toh(bits);
-        memcpy((char *)to + at, &bits, sizeof bits);
+        memcpy((char *)floats + at, &bits, sizeof bits);
     }
 }
 
@@ -55,7 +53,7 @@ static int read_base64(struct json_span string, float *numbers, size_t *count, s
     if (bytes > NOTE_DIMENSIONS_MAX * sizeof(float))
         return too_long(problem);
     *count = bytes / sizeof(float);
-    copy_swapped(numbers, decoded, *count);
+    vector_swap_bytes(memcpy(numbers, decoded, bytes), *count);
     return 0;
 }
 
@@ -106,7 +104,7 @@ void vector_write_base64(struct buffer *buffer, const float *vector, size_t dime
     buffer_add(buffer, "\"");
     for (size_t at = 0; at < dimensions; at += CHUNK_FLOATS) {
         size_t count = dimensions - at < CHUNK_FLOATS ? dimensions - at : CHUNK_FLOATS;
-        copy_swapped(bytes, vector + at, count);
+        vector_swap_bytes(memcpy(bytes, vector + at, count * sizeof(float)), count);
         base64_encode(buffer, bytes, count * sizeof(float), 0);
     }
     buffer_add(buffer, "\"");

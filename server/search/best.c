@@ -1,7 +1,7 @@
 /* best.c - keeps the best few of many notes, see best.h */
 #include "server/search/best.h"
 
-#include <stdlib.h>
+#include "common/base/array.h"
 
 static bool is_worse(const struct scored *a, const struct scored *b)
 {
@@ -51,6 +51,5 @@ static int compare_scored(const void *a, const void *b)
 
 void scored_sort(struct scored *notes, size_t count)
 {
-    if (count)
-        qsort(notes, count, sizeof *notes, compare_scored);
+    array_sort(notes, count, sizeof *notes, compare_scored);
 }

@@ -12,7 +12,6 @@
 #include <float.h>
 
 #include "common/base/cleanup.h"
-#include "server/search/by_vector.h"
 #include "server/search/context.h"
 #include "server/search/shortlist.h"
 

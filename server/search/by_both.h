@@ -4,7 +4,6 @@
 
 #include "server/search/by_text.h"
 #include "server/search/by_vector.h"
-#include "server/search/comparison.h"
 
 /* `text` and `best` are those of rank_by_text; the notes in `best` are replaced. A note without a vector to compare
  * keeps its text score. Afterwards the comparison only tells whether it was approximate. */

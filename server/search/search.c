@@ -103,7 +103,7 @@ static int check_model(const struct visit *visit, const struct query *query, str
     AUTO_VIEW struct view whole = { 0 };
     AUTO_FREE struct known_model *models = NULL;
     size_t count = 0, distinct = 0;
-    if (view_init(&whole, visit->snapshot, NULL, &(struct filter){ 0 }, problem) ||
+    if (view_init(&whole, visit->snapshot, NULL, &(struct filter){ 0 }, false, problem) ||
         !list_models(&whole, &models, &count))
         return problem_no_memory(problem);
     const struct known_model asked = { query->model, query->dimensions };
@@ -181,8 +181,7 @@ static int find(const struct search *search, const struct visit *visit, const st
     struct best *best = &findings->best;
     AUTO_VIEW struct view view = { 0 };
     bool has_text = query->text && *query->text, may_defer = query->may_approximate && query->vector && !has_text;
-    int status =
-        (may_defer ? view_init_deferring : view_init)(&view, visit->snapshot, visit->reader, &query->filter, problem);
+    int status = view_init(&view, visit->snapshot, visit->reader, &query->filter, may_defer, problem);
     if (status)
         return status;
     reader_use_mapping(visit->reader);

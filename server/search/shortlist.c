@@ -75,8 +75,7 @@ int shortlist_check(struct shortlist *shortlist, const struct comparison *compar
     for (size_t i = 0; i < shortlist->count; i++)
         if (candidates[i].highest >= shortlist_threshold(shortlist))
             candidates[count++] = candidates[i];
-    if (count)
-        qsort(candidates, count, sizeof *candidates, compare_candidates);
+    array_sort(candidates, count, sizeof *candidates, compare_candidates);
     if (comparison->is_approximate && count > CHECKS_PER_HIT_MAX * shortlist->certain.limit)
         count = CHECKS_PER_HIT_MAX * shortlist->certain.limit;
 

@@ -225,32 +225,21 @@ static int add_part(struct view *view, const struct part *part, const struct sie
     return 0;
 }
 
-static int assemble(struct view *view, struct snapshot *snapshot, struct sieve sieve, struct problem *problem)
+int view_init(struct view *view, struct snapshot *snapshot, struct reader *reader, const struct filter *filter,
+              bool may_defer, struct problem *problem)
 {
-    bool is_filtered = filter_conditions(sieve.filter);
+    bool is_filtered = filter_conditions(filter);
     *view = (struct view){ .snapshot = snapshot, .memo = is_filtered ? NULL : &snapshot->memo };
     view->parts = arena_take(&view->arena, snapshot->count, sizeof *view->parts);
     view->layers = arena_take(&view->arena, snapshot->count * LAYERS_MAX, sizeof *view->layers);
     if (!view->parts || !view->layers)
         return problem_no_memory(problem);
     AUTO_SELECTION struct selection few = { 0 };
-    sieve.few = is_filtered && select_few(snapshot, sieve.reader, sieve.filter, &few) ? &few : NULL;
-    int status = sieve.reader ? database_problem(&sieve.reader->database, problem) : 0;
+    const struct sieve sieve = { reader, filter, select_few(snapshot, reader, filter, &few) ? &few : NULL, may_defer };
+    int status = reader ? database_problem(&reader->database, problem) : 0;
     for (size_t i = 0; !status && i < snapshot->count; i++)
         status = add_part(view, &snapshot->parts[i], is_filtered ? &sieve : NULL, problem);
     return status;
-}
-
-int view_init(struct view *view, struct snapshot *snapshot, struct reader *reader, const struct filter *filter,
-              struct problem *problem)
-{
-    return assemble(view, snapshot, (struct sieve){ reader, filter, .may_defer = false }, problem);
-}
-
-int view_init_deferring(struct view *view, struct snapshot *snapshot, struct reader *reader,
-                        const struct filter *filter, struct problem *problem)
-{
-    return assemble(view, snapshot, (struct sieve){ reader, filter, .may_defer = true }, problem);
 }
 
 void view_clear(struct view *view)

@@ -26,7 +26,7 @@ struct view_part {
     const uint64_t *passing;           /* by slot; NULL: all */
     const uint32_t *ranks;             /* for each word of `passing`, how many pass before it */
     uint32_t first, count;             /* of their positions */
-    const struct facet_test *deferred; /* or NULL: see view_init_deferring */
+    const struct facet_test *deferred; /* or NULL: see view_init */
 };
 
 /* Vectors of a part's notes, by the part's slots: those of its own segment, or of a patch with later embeddings. No
@@ -55,13 +55,11 @@ struct view {
     struct arena arena;
 };
 
-/* The view has to be cleared also after a failure. Without a box in the filter, the reader may be NULL. */
+/* The view has to be cleared also after a failure. Without a box in the filter, the reader may be NULL.
+ * A search that looks at few notes, and needs no statistics of the others, may defer a box and a period that many notes
+ * pass. A note of the view is then a hit only if view_admits it. */
 int view_init(struct view *view, struct snapshot *snapshot, struct reader *reader, const struct filter *filter,
-              struct problem *problem);
-/* For a search that looks at few notes, and needs no statistics of the others. Where many notes pass the filter's box
- * and period, these are not applied: a note of the view is a hit only if view_admits it. */
-int view_init_deferring(struct view *view, struct snapshot *snapshot, struct reader *reader,
-                        const struct filter *filter, struct problem *problem);
+              bool may_defer, struct problem *problem);
 /* A failure is recorded in the reader's database. */
 bool view_admits(const struct view_part *part, struct reader *reader, uint32_t slot);
 void view_clear(struct view *view);

@@ -2,8 +2,6 @@
  */
 #include "server/store/database.h"
 
-#include <stdbool.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
 

@@ -1,7 +1,7 @@
 /* grid.c - keys for boxes and periods, see select.h */
 #include "server/store/select.h"
 
-#include <stdlib.h>
+#include "common/base/array.h"
 
 #define AXIS_BITS 28 /* a step is 15 cm at the equator */
 #define AXIS_STEPS (UINT32_C(1) << AXIS_BITS)
@@ -71,15 +71,9 @@ static uint64_t count_squares(const struct steps *steps, int shift)
            ((steps->north >> shift) - (steps->south >> shift) + 1);
 }
 
-static int compare_ranges(const void *left, const void *right)
-{
-    const struct cell_range *a = left, *b = right;
-    return (a->first > b->first) - (a->first < b->first);
-}
-
 static size_t join_ranges(struct cell_range *ranges, size_t count)
 {
-    qsort(ranges, count, sizeof *ranges, compare_ranges);
+    qsort(ranges, count, sizeof *ranges, compare_int64); /* by `first` */
     size_t joined = 0;
     for (size_t i = 0; i < count; i++) {
         if (joined && ranges[joined - 1].last + 1 == ranges[i].first)

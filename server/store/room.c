@@ -8,7 +8,6 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
-#include "server/store/files.h"
 
 #define RESERVE_BYTES_MAX ((int64_t)32 << 20)
 #define RESERVE_SHARE 8 /* of a small disk it takes an eighth */

@@ -1,7 +1,6 @@
 /* rows.c - notes, deletions and the state as rows of the tables, see rows.h */
 #include "server/store/rows.h"
 
-#include <endian.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -65,19 +64,6 @@ size_t rows_note_bytes(const struct note *note)
     for (size_t i = 0; i < note->tag_count; i++)
         bytes += strlen(note->tags[i].name) + strlen(note->tags[i].value);
     return bytes + note->dimensions * sizeof(float);
-}
-
-/* Turns the processor's order of bytes into that of the file, or back. */
-static void order_floats(void *floats, size_t count)
-{
-    if (BYTE_ORDER == LITTLE_ENDIAN)
-        return;
-    for (char *at = floats; count--; at += sizeof(uint32_t)) {
-        uint32_t bits;
-        memcpy(&bits, at, sizeof bits);
-        bits = htole32(bits);
-        memcpy(at, &bits, sizeof bits);
-    }
 }
 
 /* ---- Reading ---- */
@@ -153,7 +139,7 @@ void rows_read_vector(struct database *database, int64_t number, struct arena *a
     if (vector) {
         note->vector = vector;
         note->dimensions = (size_t)sqlite3_column_bytes(row, 0) / sizeof *vector;
-        order_floats(vector, note->dimensions);
+        vector_swap_bytes(vector, note->dimensions);
     }
     sqlite3_reset(row);
 }
@@ -229,7 +215,7 @@ void rows_add_vector(struct database *database, int64_t number, const struct not
         database_fail(database, SQLITE_NOMEM);
         return;
     }
-    order_floats(floats, note->dimensions);
+    vector_swap_bytes(floats, note->dimensions);
     database_run(database, "INSERT INTO vector VALUES(?, ?)", "ib", number, floats, bytes);
 }
 

@@ -8,7 +8,6 @@
 #include <utf8proc.h>
 
 #include "common/base/utf8.h"
-#include "server/words/languages.h"
 
 #define CACHE_BITS 15
 #define CACHED_BYTES 22

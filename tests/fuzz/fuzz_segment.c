@@ -120,7 +120,7 @@ static void search(struct snapshot *snapshot, const struct filter *filter)
 {
     struct problem problem;
     AUTO_VIEW struct view view = { 0 };
-    require(!view_init(&view, snapshot, NULL, filter, &problem));
+    require(!view_init(&view, snapshot, NULL, filter, false, &problem));
     view.mean_terms = view_mean_terms(&view);
     context_measure(&view);
     struct best best = { .limit = 5 };

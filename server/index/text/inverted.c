@@ -11,7 +11,6 @@
 
 #include "server/index/segment/bits.h"
 #include "server/index/text/grades.h"
-#include "server/notes/filter.h"
 
 #define MINUTE_US ((int64_t)60 * 1000 * 1000)
 #define DAY_US (24 * 60 * MINUTE_US)

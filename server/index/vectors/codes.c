@@ -2,6 +2,7 @@
 #include "server/index/vectors/codes.h"
 
 #include <math.h>
+#include <string.h>
 #include <sys/param.h>
 
 #include "server/notes/note.h"

@@ -12,8 +12,6 @@
 #ifndef SERVER_INDEX_CODES_H
 #define SERVER_INDEX_CODES_H
 
-#include <string.h>
-
 #include "server/index/vectors/kernels.h"
 
 /* Covers the rounding of `residue`, which is below 1, and of the few operations on floats here: each is below 2^-23. */
@@ -27,13 +25,6 @@ struct coding {
 static inline size_t codes_bytes(size_t dimensions)
 {
     return (dimensions + CODE_STEP_BYTES - 1) / CODE_STEP_BYTES * CODE_STEP_BYTES;
-}
-
-static inline int32_t bits_of_float(float number)
-{
-    int32_t bits;
-    memcpy(&bits, &number, sizeof bits);
-    return bits;
 }
 
 /* Of a multiple of CODE_STEP_BYTES numbers. */

@@ -171,7 +171,9 @@ ALSO_WITH_AVX2 uint32_t best_lane(const float *cosines)
 {
     int32_t best = INT32_MIN;
     for (int32_t i = 0; i < LOOKUP_LANES; i++) {
-        int32_t key = (bits_of_float(cosines[i] + 2) & -LOOKUP_LANES) | i;
+        int32_t key;
+        memcpy(&key, &(float){ cosines[i] + 2 }, sizeof key);
+        key = (key & -LOOKUP_LANES) | i;
         best = key > best ? key : best;
     }
     return (uint32_t)best % LOOKUP_LANES;

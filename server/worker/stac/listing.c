@@ -1,7 +1,6 @@
 /* listing.c - the routes items and items/ID: scenes in short, as GeoJSON features */
 #include "server/worker/stac/assets.h"
 #include "server/worker/stac/findings.h"
-#include "server/worker/stac/item.h"
 #include "server/worker/stac/spans.h"
 
 #define GEOJSON_MEDIA_TYPE "application/geo+json"

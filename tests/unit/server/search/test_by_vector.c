@@ -130,7 +130,7 @@ static void choose_view(const char *tag, float cohesion)
 {
     view_clear(&view);
     struct filter filter = { .tags = &(struct tag){ .name = tag, .value = "in" }, .tag_count = tag != NULL };
-    ck_assert_int_eq(view_init(&view, snapshot, NULL, &filter, &problem), 0);
+    ck_assert_int_eq(view_init(&view, snapshot, NULL, &filter, false, &problem), 0);
     view.mean_terms = view_mean_terms(&view);
     view.cohesion[false] = view.cohesion[true] = (struct cohesion){ cohesion, cohesion };
 }
