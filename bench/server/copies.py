@@ -41,5 +41,6 @@ def measure_recall(server: MemoriesServer, vectors: Array, queries: Array) -> fl
     found = 0
     for query, cosines in zip(queries, queries @ vectors.T):
         tenth = float(numpy.partition(cosines, -LIMIT)[-LIMIT])
-        found += sum(score >= tenth - TIE for _, score in server.search(Query(vector=as_numbers(query), is_exact=False)))
+        hits = server.search(Query(vector=as_numbers(query), is_exact=False))
+        found += sum(score >= tenth - TIE for _, score in hits)
     return found / (LIMIT * len(queries))

@@ -19,7 +19,7 @@
 #include "server/index/vectors/clusters.h"
 
 #define PROBED_NOTES_MIN 1024  /* of a layer: fewer are scanned sooner than its centres are compared */
-#define MARGIN_DEVIATIONS 2.5f /* of notes that only just reach the floor, their signs lose one in 160 */
+#define MARGIN_DEVIATIONS 2.7f /* of notes that only just reach the floor, their signs lose one in 300 */
 #define CODES_SLACK 0.002f     /* signs estimate what the codes would give, which may be too low itself */
 #define OVERSHOOT 1.5          /* times the clusters that were read when the floor last rose */
 #define CENTRES_AT_ONCE 16
@@ -32,10 +32,12 @@
 /* How far choose_aim moves the aim, in spreads, for each factor e by which a filter reduces the notes. */
 #define THINNING_SHIFT 0.015f
 #define EXCLUDING_SHIFT (-0.04f)
+#define SMALL_LAYER_SHIFT 0.07f /* of a layer's reaches, for each factor e by which it is below the mean size */
 
 struct probed_layer {
     const struct vector_layer *layer;
     struct clusters clusters;
+    float bonus;                /* on all its reaches */
     float reaches[CENTRES_MAX]; /* by the centres' signs; -INFINITY once their codes are compared */
 };
 
@@ -237,7 +239,7 @@ static void push_best_centre(struct probe *probe, struct probed_layer *probed, u
 {
     uint32_t best = first + best_lane(probed->reaches + first);
     if (probed->reaches[best] > -INFINITY)
-        push(&probe->centres, probed->reaches[best], (struct item){ probed, .number = best });
+        push(&probe->centres, probed->reaches[best] + probed->bonus, (struct item){ probed, .number = best });
 }
 
 static void compare_centres(struct probe *probe)
@@ -255,19 +257,23 @@ static void compare_centres(struct probe *probe)
     comparison_estimate(probe->comparison, centres, count, estimates);
     for (size_t i = 0; i < count; i++) {
         items[i].cosine = estimates[i].cosine;
-        push(&probe->clusters, cluster_reach(&items[i].probed->clusters.headers[items[i].number], items[i].cosine),
-             items[i]);
+        float reach = cluster_reach(&items[i].probed->clusters.headers[items[i].number], items[i].cosine);
+        push(&probe->clusters, reach + items[i].probed->bonus, items[i]);
     }
 }
 
-/* The cluster to which the query would belong is read whatever its reach. */
+/* The cluster to which the query would belong is read whatever its reach. A layer is calibrated with its own
+ * nearest notes. Beside larger layers only the very nearest count, which lie beyond a reach more often. */
 static void begin_layer(struct probe *probe, struct probed_layer *probed, float weight)
 {
     const struct view_layer *layer = probed->layer->of_view;
     float share = fminf(1, (float)layer->count / (float)probed->layer->set.count);
     probe->share += weight * share * (layer->part->deferred ? layer->part->deferred->share : 1);
     struct near_centre nearest = centres_nearest(&probed->clusters.centres, &probe->query, probed->reaches);
-    probe->spread += weight * probed->clusters.headers[nearest.number].spread;
+    float spread = probed->clusters.headers[nearest.number].spread;
+    probe->spread += weight * spread;
+    probed->bonus = SMALL_LAYER_SHIFT * spread *
+                    fmaxf(0, logf(weight * (float)probe->comparison->view->count / (float)layer->count));
     push(&probe->clusters, INFINITY, (struct item){ probed, nearest.number, nearest.cosine });
     for (uint32_t first = 0; first < probed->clusters.centres.count; first += LOOKUP_LANES) {
         clusters_reach(probed->clusters.headers + first, probed->reaches + first);

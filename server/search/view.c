@@ -79,15 +79,6 @@ static bool is_in_box(struct reader *reader, const struct segment *segment, cons
            note.place && place_meets(note.place, box);
 }
 
-static int keep_in_box(const struct sieve *sieve, const struct segment *segment, uint64_t *slots,
-                       struct problem *problem)
-{
-    FOR_EACH_SLOT(slot, slots, segment->summary.count)
-        if (!is_in_box(sieve->reader, segment, sieve->filter->box, slot))
-            bits_remove(slots, slot);
-    return database_problem(&sieve->reader->database, problem);
-}
-
 bool view_admits(const struct view_part *part, struct reader *reader, uint32_t slot)
 {
     const struct facet_test *test = part->deferred;
@@ -145,7 +136,12 @@ static int keep_passing(const struct sieve *sieve, const struct segment *segment
     for (size_t i = 0; i < sieve->filter->clause_count; i++)
         if (keep_by_clause(sieve->reader, &sieve->filter->clauses[i], segment, slots, problem))
             return problem->status;
-    return sieve->filter->box ? keep_in_box(sieve, segment, slots, problem) : 0;
+    if (!sieve->filter->box)
+        return 0;
+    FOR_EACH_SLOT(slot, slots, segment->summary.count)
+        if (!is_in_box(sieve->reader, segment, sieve->filter->box, slot))
+            bits_remove(slots, slot);
+    return database_problem(&sieve->reader->database, problem);
 }
 
 static int sift(const struct sieve *sieve, struct view_part *part, struct arena *arena, struct problem *problem)

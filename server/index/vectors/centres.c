@@ -78,11 +78,6 @@ struct training {
     uint32_t drawn;
 };
 
-static uint32_t draw_row(struct training *training)
-{
-    return scattered(training->drawn++, training->set->count);
-}
-
 /* Fills the partition with so many rows of the sample. */
 static bool assign(struct training *training, uint32_t count)
 {
@@ -125,7 +120,7 @@ static void move_centre(struct training *training, size_t cluster)
     for (uint32_t i = partition->firsts[cluster]; i < partition->firsts[cluster + 1]; i++)
         codes_add_to(sum, vector_at(set, partition->rows[i]), set->dimensions);
     if (partition->firsts[cluster] == partition->firsts[cluster + 1])
-        codes_add_to(sum, vector_at(set, draw_row(training)), set->dimensions);
+        codes_add_to(sum, vector_at(set, scattered(training->drawn++, set->count)), set->dimensions);
     set_centre(training, cluster, sum);
 }
 
@@ -154,7 +149,7 @@ static bool train(struct training *training)
         if (round == ROUNDS)
             return true;
         for (uint32_t i = 0; i < count * SAMPLES_PER_CENTRE; i++)
-            training->sample[i] = draw_row(training);
+            training->sample[i] = scattered(training->drawn++, training->set->count);
         if (!assign(training, count * SAMPLES_PER_CENTRE))
             return false;
     }

@@ -18,7 +18,7 @@
 #define TRIAL_NEIGHBOURS 10
 #define TRIAL_RECALL 0.995
 #define COPY_DISTANCE 0.25f
-#define COPIES_MARGIN 0.15f    /* on the share: neighbours that are copies make a small sample */
+#define COPIES_MARGIN 0.2f     /* on the share: neighbours that are copies make a small sample */
 #define CHANCE_DEVIATIONS 4.5f /* of the cosine of two random directions: the least share */
 
 struct set_header {

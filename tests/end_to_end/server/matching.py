@@ -73,7 +73,8 @@ class Examples(Case):
         for one, other in [
             ("De Longhi", "DeLonghi"), ("1250", "1,250.50"), ("1250000", "1.250.000"), ("INC0042", "INC-0042"),
             ("+436601234567", "+43 660 1234567"), ("5551234567", "+1 (555) 123-4567"), ("20240503", "2024-05-03"),
-            ("AT611904300234573201", "AT61 1904 3002 3457 3201"), ("get_user_by_id", "getUserById"), ("250mg", "250 mg"),
+            ("AT611904300234573201", "AT61 1904 3002 3457 3201"), ("get_user_by_id", "getUserById"),
+            ("250mg", "250 mg"),
         ]:
             self.assertEqual(self.order(one, other, "zebra"), [0], one)
             self.assertEqual(self.order(other, one, "zebra"), [0], other)
