@@ -51,7 +51,7 @@ json_object *json_find_having(json_object *array, const char *key)
 json_object *json_find_int(json_object *array, const char *key, int64_t number)
 {
     json_each(array, element)
-        if (json_get_int(element, key, 0) == number)
+        if (json_get(element, key) && json_get_int(element, key, 0) == number)
             return element;
     return NULL;
 }

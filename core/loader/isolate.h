@@ -42,22 +42,24 @@ void isolate_end_unused(const struct plugin *plugin);
  * detail.
  */
 enum isolate_service {
-    SERVICE_RETURN,           /* code, instance */
-    SERVICE_LOG,              /* level, text: 0 */
-    SERVICE_FAIL,             /* detail: code */
-    SERVICE_CANCELLED,        /* : whether */
-    SERVICE_SECRET,           /* reference: bytes */
-    SERVICE_HTTP,             /* count, requests: code, responses */
-    SERVICE_RESULT,           /* JSON: code */
-    SERVICE_STREAM,           /* node, bytes: whether to stop */
-    SERVICE_OPERATION_RESULT, /* index, state, outputs, poll_after_ms: code */
-    SERVICE_OPERATION_FAILED, /* index, detail: code */
-    SERVICE_PROGRESS,         /* index, text: 0 */
-    SERVICE_RUN,              /* count, commands: code, results */
+    SERVICE_RETURN, /* code, instance */
+    SERVICE_LOG,
+    SERVICE_FAIL,
+    SERVICE_CANCELLED,
+    SERVICE_SECRET, /* reference: bytes */
+    SERVICE_HTTP,   /* count, requests: code, responses */
+    SERVICE_RESULT,
+    SERVICE_STREAM,
+    SERVICE_OPERATION_RESULT,
+    SERVICE_OPERATION_FAILED,
+    SERVICE_PROGRESS,
+    SERVICE_RUN, /* count, commands: code, results */
 };
 
 /* The descriptor that follows this number is the first socket of the process. */
 #define ISOLATE_DESCRIPTOR 3
+/* The process's second argument: a program may outlast an upgrade. Raise it when a message or loader_slots changes. */
+#define ISOLATE_PROTOCOL "2"
 
 /* ---- isolate_process.c: starts and ends the process of an isolated plugin (isolate.h). The caller has to
  * lock. ---- */

@@ -23,7 +23,7 @@
 static int spawn(const char *program, const char *path, int socket, pid_t *pid)
 {
     extern char **environ;
-    char *const arguments[] = { (char *)program, (char *)path, NULL };
+    char *const arguments[] = { (char *)program, (char *)path, (char *)ISOLATE_PROTOCOL, NULL };
     posix_spawn_file_actions_t actions;
     posix_spawnattr_t attributes;
     sigset_t none, defaults;

@@ -319,13 +319,16 @@ static void put_plugin(struct message *hello)
         message_put_number(hello, slot_is_filled(plugin, &loader_slots[i]));
 }
 
-static int say_hello(const char *path)
+static int say_hello(const char *path, const char *protocol)
 {
     AUTO_ERROR memories_error *error = NULL;
     AUTO_MESSAGE struct message hello = { 0 };
-    enum load_failure failure = LOAD_OK;
-    plugin = (plugin_is_program(path) ? executable_map : loader_map_file)(path, &failure, &error);
-    message_put_number(&hello, failure);
+    enum load_failure failure = LOAD_LINK;
+    if (text_equals(protocol, ISOLATE_PROTOCOL))
+        plugin = (plugin_is_program(path) ? executable_map : loader_map_file)(path, &failure, &error);
+    else
+        error_set(&error, MEMORIES_FAILED, "memories was upgraded while this program ran; start the program again");
+    message_put_number(&hello, plugin ? LOAD_OK : failure);
     if (plugin)
         put_plugin(&hello);
     else {
@@ -338,7 +341,7 @@ static int say_hello(const char *path)
 
 int main(int argc, char **argv)
 {
-    if (argc != 2) {
+    if (argc < 2) {
         fprintf(stderr, "memories-plugin-host is started by memories, for plugins that it isolates\n");
         return 2;
     }
@@ -350,7 +353,7 @@ int main(int argc, char **argv)
     forward_host.release = call_host()->release;
     forward_host.now_ms = call_host()->now_ms;
     forward_host.monotonic_ms = call_host()->monotonic_ms;
-    if (say_hello(argv[1]) || !plugin)
+    if (say_hello(argv[1], argv[2]) || !plugin)
         return 1;
     pthread_t thread;
     for (int fd; (fd = channel_receive_descriptor(ISOLATE_DESCRIPTOR)) >= 0;)

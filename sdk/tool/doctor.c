@@ -307,8 +307,9 @@ static void explain_absence(struct diagnosis *diagnosis)
     const char *names[ARRAY_COUNT(files)];
     size_t count = 0;
     json_each_string(paths, path) {
-        if (*path == '/')
-            look_for_misnamed(diagnosis, path);
+        if (*path != '/')
+            continue;
+        look_for_misnamed(diagnosis, path);
         if (count < ARRAY_COUNT(files) && plugin_file_name_parse(path, &files[count]) &&
             files[count].kind == wanted->kind) {
             names[count] = files[count].name;

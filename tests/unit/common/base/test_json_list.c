@@ -34,6 +34,7 @@ START_TEST(elements_are_found)
     AUTO_JSON json_object *routes = json_tokener_parse("[{\"port\":80,\"to\":443},{\"port\":443}]");
     ck_assert_ptr_eq(json_find_int(routes, "port", 443), json_at(routes, 1));
     ck_assert_ptr_null(json_find_int(routes, "to", 80));
+    ck_assert_ptr_null(json_find_int(routes, "lun", 0));
 }
 END_TEST
 
