@@ -40,7 +40,7 @@ class Approximate(unittest.TestCase):
         answer = self.server.ask("POST", "/v1/memories", "\n".join(map(json.dumps, notes)).encode(),
                                  headers={"Content-Type": "application/x-ndjson"})
         self.assertLess(answer.status, 300, answer)
-        wait_until(lambda: "exact" in self.search({"vector": self.vector(), "exact": False})
+        wait_until(lambda: "exact" in self.search({"vector": [1] * 384, "exact": False})
                    and b"\nmemories_index_pending_tasks 0" in self.server.ask("GET", "/metrics").body, "the clusters")
 
     def search(self, query):
