@@ -17,6 +17,9 @@ dist_doc_DATA += docs/concepts.md docs/glossary.md docs/install.md docs/troubles
 dist_doc_DATA += docs/domains.md docs/network.md docs/production.md
 dist_doc_DATA += docs/agent.md docs/archive.md docs/backup.md docs/compose.md docs/disk-space.md docs/gateway.md docs/gateway-certificates.md docs/load-balancer.md docs/performance.md docs/server.md docs/shipping.md docs/store.md docs/upgrading.md docs/your-application.md
 dist_doc_DATA += docs/agent-page.md docs/cloud.md docs/data-loss.md docs/formats.md docs/team.md docs/trial-report.md
+guide_docdir = $(docdir)/guide
+dist_guide_doc_DATA = docs/guide/README.md docs/guide/install.md docs/guide/first-site.md docs/guide/new-versions.md \
+	docs/guide/database.md docs/guide/backups.md docs/guide/team.md docs/guide/cloud.md docs/guide/server.md docs/guide/trouble.md
 server_docdir = $(docdir)/server
 dist_server_doc_DATA = docs/server/api.md docs/server/deploying.md docs/server/gateway.md docs/server/maps.md docs/server/mcp.md docs/server/page.md \
 	docs/server/forgetting.md docs/server/search.md docs/server/storage.md

@@ -21,6 +21,9 @@ nobase_dist_django_example_DATA = examples/django/.memoriesignore examples/djang
 	examples/django/shop/migrations/__init__.py examples/django/shop/migrations/0001_initial.py
 # The trial deploys a copy of its own, because a system may leave documentation out.
 nobase_pkgdata_DATA = $(nobase_dist_django_example_DATA)
+shop_exampledir = $(docdir)
+nobase_dist_shop_example_DATA = examples/shop/.env.example examples/shop/migrate.js examples/shop/migrations/001-orders.sql \
+	examples/shop/package.json examples/shop/server.js
 plugins_exampledir = $(exampledir)/plugins
 dist_plugins_example_SCRIPTS = examples/plugins/provider-sheet.exec
 dist_plugins_example_DATA = examples/plugins/provider-paper.c examples/plugins/topology-pair.c

@@ -7,6 +7,7 @@ from pathlib import Path
 TOP = Path(__file__).resolve().parent.parent
 DOCS = TOP / "docs"
 PRODUCT = ["agent", "cli", "common", "core", "node", "operations", "plugins", "sdk", "server"]
+GUIDE_MAX_WORDS = 12_000
 
 # What a reader searches for, and a page that has it in a heading or in the first sentence below one.
 WORDS = {
@@ -92,6 +93,11 @@ class Manual(unittest.TestCase):
     def test_links_and_anchors_resolve(self):
         self.assertEqual([f"{page.relative_to(TOP)}: {link}" for page in pages() for link, file, anchor in links(page)
                           if not file.exists() or anchor and anchor not in anchors(file)], [])
+
+    def test_the_guide_is_short_and_leaves_internals_to_the_reference(self):
+        text = "".join(page.read_text(encoding="utf-8") for page in (DOCS / "guide").glob("*.md"))
+        self.assertIn(len(text.split()), range(1, GUIDE_MAX_WORDS + 1))
+        self.assertEqual(re.findall(r"%p|\b843\d\b|earlier release|\bsed\b|\beval\b", text), [])
 
     def test_the_fields_words_are_in_headings_or_first_sentences(self):
         self.assertEqual([f"{page}: {word}" for word, page in WORDS.items()
