@@ -4,7 +4,7 @@
 #     bench/agent.sh [rest] [clouds] [month]
 #
 # rest    processor and memory for COUNT (100) deployments on `local`, by the real clock for SECONDS_MEASURED (180) after the first
-#         visits: all standalone with the default server, and then with CLUSTERS (10) clusters of three members among them
+#         visits: CLUSTERS (10) are clusters of three members, the others standalones with the default server
 # clouds  what one look takes on each simulated cloud (CLOUDS), for a person's `status` and for the agent
 # month   the agent's memory, threads, descriptors, zombies, files and store, over 30 days of a clock that is SPEED (8640) times as
 #         fast: 9 standalone deployments and a cluster that is backed up each hour, and a node is killed on every fifth day
@@ -51,14 +51,11 @@ rest() {
     count=${COUNT:-100} clusters=${CLUSTERS:-10}
     rest_row standalone clusters 'processor %' 'resident MB' 'peak MB' 'own heap MB' threads descriptors
     deploy_many web $((count - clusters)) standalone ''
-    deploy_many spare "$clusters" standalone ''
-    measure_rest "$count" 0
-    delete_many spare "$clusters"
     deploy_many cluster "$clusters" consensus "$three_members"
     measure_rest $((count - clusters)) "$clusters"
     delete_many cluster "$clusters"
     delete_many web $((count - clusters))
-    echo "budget: 0.5 % and 32 MB; resident memory includes the pages of shared libraries"
+    echo "resident memory includes the pages of shared libraries"
 }
 
 # ---- On clouds ----

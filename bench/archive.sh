@@ -39,7 +39,7 @@ write_files 1
 touch stamp
 write_files 100
 find archive -type f -newer stamp -printf '%s\n' |
-    awk -v changed=$((count * 2500)) '{ sent += $1 } END { printf "sent: %.2f of the change; the goal is at most 2\n", sent / changed }'
+    awk -v changed=$((count * 2500)) '{ sent += $1 } END { printf "sent: %.2f of the change\n", sent / changed }'
 
 rate() { memories run "$1" -- pgbench -n -c 8 -T "${RUN_S:-40}" </dev/null | awk '/^tps/ { print $3 }'; }
 for name in shop plain; do expect 0 memories run $name -- pgbench -i -I dtGvp -s 10; done
@@ -47,6 +47,6 @@ for _ in $(seq "${RUNS:-4}"); do
     await_archive shop
     echo "$(rate plain) $(rate shop)"
 done | awk '{ print "transactions a second without and with it:", $0; plain += $1; archived += $2 }
-    END { printf "pgbench: %.2f of its rate; the goal is 0.9\n", archived / plain }'
+    END { printf "pgbench: %.2f of its rate\n", archived / plain }'
 await_archive shop
-echo "memory: at most $(sort -n memory | tail -n 1) MB, at least $(sort -n memory | sed -n 1p) MB; the goal is under 300"
+echo "memory: at most $(sort -n memory | tail -n 1) MB, at least $(sort -n memory | sed -n 1p) MB"

@@ -44,6 +44,38 @@ backend target
     http-reuse always
     server target 127.0.0.1:{target}
 """
+NGINX = """
+daemon off;
+pid nginx.pid;
+worker_processes auto;
+events {{}}
+http {{
+    access_log access.log combined buffer=64k;
+    client_body_temp_path body;
+    proxy_temp_path proxy;
+    fastcgi_temp_path fastcgi;
+    scgi_temp_path scgi;
+    uwsgi_temp_path uwsgi;
+    keepalive_requests 1000000;
+    upstream target {{
+        server 127.0.0.1:{target};
+        keepalive 64;
+        keepalive_requests 1000000;
+    }}
+    server {{
+        listen 127.0.0.1:{port} ssl http2;
+        ssl_protocols TLSv1.3;
+        ssl_certificate {pair};
+        ssl_certificate_key {pair};
+        location / {{
+            proxy_pass http://target;
+            proxy_http_version 1.1;
+            proxy_set_header Connection "";
+            proxy_set_header X-Forwarded-For $remote_addr;
+        }}
+    }}
+}}
+"""
 CADDY = """{{
     admin off
     auto_https off
@@ -57,7 +89,12 @@ https://:{port} {{
     log {{
         output stdout
     }}
-    reverse_proxy 127.0.0.1:{target}
+    reverse_proxy 127.0.0.1:{target} {{
+        transport http {{
+            compression off
+            keepalive_idle_conns_per_host 64
+        }}
+    }}
 }}
 """
 CLIENTS_BY_KIND = {"GET by HTTP/1.1": "--h1", "GET by HTTP/2": "-m1", "POST by HTTP/2": "-m1 -d /etc/debian_version"}
@@ -131,17 +168,19 @@ def start_contenders(stack: contextlib.ExitStack, program: str, target: int) -> 
     directory = stack.enter_context(tempfile.TemporaryDirectory(dir="/tmp"))
     pair = Path(directory, "pair.pem")
     pair.write_bytes(subprocess.check_output(MAKE_PAIR.split(), stderr=subprocess.DEVNULL))
-    own, bare, caddy = free_port(), free_port(), free_port()
+    own, bare, nginx, caddy = free_port(), free_port(), free_port(), free_port()
     route = {"names": [HOST], "targets": [f"127.0.0.1:{target}"], "certificate": str(pair)}
     sites = {"http_port": free_port(), "https_port": own, "default_certificate": str(pair), "routes": [route]}
     Path(directory, "routes.json").write_text(json.dumps({"routes": [], "sites": sites}))
     Path(directory, "bare.cfg").write_text(BARE.format(port=bare, pair=pair, target=target))
+    Path(directory, "nginx.conf").write_text(NGINX.format(port=nginx, pair=pair, target=target))
     Path(directory, "Caddyfile").write_text(CADDY.format(port=caddy, pair=pair, target=target))
     contenders = {}
     for name, port, command in (
             ("the gateway", own, [program, "--ingress", "routes.json", "--port", "0"]),
-            ("HAProxy that reuses connections", bare, ["haproxy", "-db", "-f", "bare.cfg"]),
-            ("Caddy", caddy, ["caddy", "run", "--config", "Caddyfile", "--adapter", "caddyfile"])):
+            ("HAProxy", bare, ["haproxy", "-db", "-f", "bare.cfg"]),
+            ("nginx", nginx, ["nginx", "-p", directory, "-c", "nginx.conf", "-e", "stderr"]),
+            ("Caddy", caddy, ["env", "GOGC=400", "caddy", "run", "--config", "Caddyfile", "--adapter", "caddyfile"])):
         pid = stack.enter_context(running(command, directory, port, "https"))
         contenders[name] = port, [pid, *children(pid)]
     return contenders
@@ -157,7 +196,7 @@ def compare_peers(program: str, target: int, seconds: int) -> None:
             for i, name in enumerate(contenders):
                 rate, cost = map(statistics.median, zip(*(results[i] for results in rounds)))
                 ratio = statistics.median(results[0][1] / results[i][1] for results in rounds)
-                print(f"{kind:15} {name:32} {rate:6.0f} requests/s {cost:6.1f} µs each; "
+                print(f"{kind:15} {name:12} {rate:6.0f} requests/s {cost:6.1f} µs each; "
                       f"the gateway: {ratio:.2f} times that", flush=True)
 
 

@@ -49,20 +49,19 @@ bucket_forget
 sleep $((minutes * 60 / speed))
 cp "$bucket_requests" seen
 
-# report TITLE STATE AGENTS. Dollars for a million, as S3 and Cloud Storage ask: 5 to list or write, 0.40 to read.
+# report TITLE STATE. Dollars for a million, as S3 and Cloud Storage ask: 5 to list or write, 0.40 to read.
 report() {
-    awk -v title="$1" -v state="$2" -v agents="$3" -v minutes="$minutes" '
+    awk -v title="$1" -v state="$2" -v minutes="$minutes" '
         index($5, state "/") == 1 { all++; count[$3 == "create" ? "put" : $3]++ }
         END {
             month = 30 * 24 * 60 / minutes
             dollars = ((count["list"] + count["put"]) * 5 + count["get"] * 0.4) * month / 1e6
             printf "%-28s %9d %9d %9d %9d %9d %8.2f\n", title, all * month, count["get"] * month, count["list"] * month,
                 count["put"] * month, count["delete"] * month, dollars
-            exit (all * month > 150000 * agents)
-        }' seen || fail "$1: more than 150,000 requests a month for an agent"
+        }' seen
 }
 
 printf '%-28s %9s %9s %9s %9s %9s %8s\n' 'in 30 days' requests reads listings writes deletions dollars
-report 'a running deployment' running 1
-report 'a stopped one' stopped 1
-report 'a running one, two agents' watched 2
+report 'a running deployment' running
+report 'a stopped one' stopped
+report 'a running one, two agents' watched

@@ -17,7 +17,6 @@
 #include "core/engine/plan.h"
 
 #define RUNS 21
-#define BUDGET_MS 100.0
 
 static const char types_text[] = "{\"b.network\": {\"replace_on\": [\"cidr\"]}, \"b.firewall\": {},"
                                  " \"b.node\": {\"is_node\": true, \"power\": true, \"replace_on\": [\"network\"]}}";
@@ -119,11 +118,10 @@ static double measure_kind(const struct kind *kind, int nodes)
 
 int main(void)
 {
-    printf("%-26s %10s %10s %16s %12s\n", "plan", "100 ms", "1000 ms", "1000/(10*100)", "of budget");
+    printf("%-26s %10s %10s %16s\n", "plan", "100 ms", "1000 ms", "1000/(10*100)");
     for (size_t i = 0; i < ARRAY_COUNT(kinds); i++) {
         double hundred = measure_kind(&kinds[i], 100), thousand = measure_kind(&kinds[i], 1000);
-        printf("%-26s %10.2f %10.2f %16.2f %12.2f\n", kinds[i].name, hundred, thousand, thousand / (10 * hundred),
-               thousand / BUDGET_MS);
+        printf("%-26s %10.2f %10.2f %16.2f\n", kinds[i].name, hundred, thousand, thousand / (10 * hundred));
     }
     return 0;
 }

@@ -1,5 +1,5 @@
 #!/bin/sh
-# plan.sh - the plan for 1,000 nodes: milliseconds, growth from 100 nodes (1 is linear), share of the budget of 100 ms
+# plan.sh - the plan for 1,000 nodes: milliseconds, and growth from 100 nodes (1 is linear)
 #
 #     cd build && ../bench/plan.sh
 srcdir=${srcdir:-$(dirname "$0")/..}

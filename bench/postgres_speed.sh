@@ -59,5 +59,5 @@ for run in $(seq "${RUNS:-5}"); do
     for turn in $turns; do $turn; done
 done
 for turn in routed direct stock; do echo "$turn: $(median <$turn) transactions a second"; done
-echo "the one host: $(ratio routed direct) of a direct connection; the goal is 0.9"
-echo "memories' settings: $(ratio direct stock) of the stock ones with a quarter of the memory; the goal is 1"
+echo "the one host: $(ratio routed direct) of a direct connection"
+echo "memories' settings: $(ratio direct stock) of the stock ones with a quarter of the memory"

@@ -1,5 +1,5 @@
 #!/bin/sh
-# search.sh - the Memories Server's search beside hnswlib, FAISS and Xapian, and against its goals
+# search.sh - the Memories Server's search beside hnswlib, FAISS, Xapian and pgvector
 #
 #     cd build && ../bench/search.sh [--notes 1000000] [--cache DIRECTORY] [--help]
 #

@@ -1,6 +1,6 @@
 #!/bin/sh
-# ssh.sh - a first deployment and an update on a host 50 ms away, beside a shell script over one ssh connection; few hosts
-# beside many
+# ssh.sh - a first deployment and an update on a host 50 ms away, beside one shell script that is piped to ssh, and rsync;
+# few hosts beside many
 #
 # Packages are installed beforehand. The best of RUNS counts. HOSTS is the size of the cluster, which is a swarm
 # above 7; with 1 there is none. Each measurement begins without a connection.
@@ -64,14 +64,16 @@ shared="-o ControlMaster=auto -o ControlPersist=60 -o ControlPath=$test_dir/sock
 # shellcheck disable=SC2086,SC2029 # words
 remote() { ssh $shared host1 "$@"; }
 by_hand() {
-    remote 'cat /etc/os-release /etc/machine-id; date; ss -ltun; dpkg-query -W python3 nftables'
-    remote 'useradd --system app && install -d -o app /var/lib/app'
-    remote nft -f - <<'END'
-table inet app { chain input { type filter hook input priority 0; tcp dport 8437 drop; }; }
+    remote sh -e <<'END'
+cat /etc/os-release /etc/machine-id; date; ss -ltun; dpkg-query -W python3 nftables
+useradd --system app
+install -d -o app /var/lib/app
+echo 'table inet app { chain input { type filter hook input priority 0; tcp dport 8437 drop; }; }' | nft -f -
+printf '%s\n' '[Service]' User=app WorkingDirectory=/var/lib/app 'ExecStart=python3 -m http.server 8000' \
+    '[Install]' WantedBy=multi-user.target >/etc/systemd/system/app.service
+sync -f /etc
+systemctl enable --now app
 END
-    printf '%s\n' '[Service]' User=app WorkingDirectory=/var/lib/app 'ExecStart=python3 -m http.server 8000' \
-        '[Install]' WantedBy=multi-user.target | remote 'cat >/etc/systemd/system/app.service && sync -f /etc'
-    remote systemctl enable --now app
     wait_until 30 curl -sf --noproxy '*' http://10.0.0.11:8000/
 }
 update_by_hand() { rsync -a -e "ssh $shared" site/ host1:/var/lib/app/ && remote systemctl restart app && await_version; }

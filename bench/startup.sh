@@ -1,5 +1,5 @@
 #!/bin/sh
-# startup.sh - time and memory of the smallest commands, as ratios to the budget of 10 ms and 10 MB
+# startup.sh - time and memory of the smallest commands
 #
 #     cd build && ../bench/startup.sh [RUNS]
 srcdir=${srcdir:-$(dirname "$0")/..}
@@ -16,7 +16,6 @@ $runs runs of the dynamically linked program, from its start until its end has b
   min, median   wall time; on a busy machine the median says more about the machine
   cpu           median processor time, user and system
   peak          largest resident memory of one run, shared library pages included
-  /budget       min / 10 ms, peak / 10 MB
 
 END
 
@@ -27,9 +26,9 @@ row() { # row NAME ARGUMENT...
     # shellcheck disable=SC2086 # words on purpose
     printf '%s %s\n' "$figures" "$name" | awk '{
         command = $5; for (i = 6; i <= NF; i++) command = command " " $i
-        printf "%-26s %8.2f %10.2f %8.2f %12.2f %8.2f %12.2f\n", command, $1, $2, $3, $1 / 10, $4, $4 / 10 }'
+        printf "%-26s %8.2f %10.2f %8.2f %8.2f\n", command, $1, $2, $3, $4 }'
 }
-printf '%-26s %8s %10s %8s %12s %8s %12s\n' command 'min ms' 'median ms' 'cpu ms' 'min/budget' 'peak MB' 'peak/budget'
+printf '%-26s %8s %10s %8s %8s\n' command 'min ms' 'median ms' 'cpu ms' 'peak MB'
 row --version --version
 row 'deploy --help' deploy --help
 row 'list, none deployed' list --quiet

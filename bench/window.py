@@ -1,12 +1,12 @@
-"""Measures NDVI over boxes of a generated scene: by the worker, and by GDAL's programs. Prints a table in Markdown."""
+"""Measures NDVI over boxes of a generated scene: by the worker, and by GDAL with NumPy. Prints a table in Markdown."""
 import argparse
 import http.client
 import http.server
+import importlib
 import json
 import os
 import random
 import re
-import resource
 import statistics
 import subprocess
 import tempfile
@@ -113,11 +113,6 @@ def run(*command: object, given: str = "") -> str:
     return subprocess.check_output([str(word) for word in command], input=given, text=True)
 
 
-def children_s() -> float:
-    usage = resource.getrusage(resource.RUSAGE_CHILDREN)
-    return usage.ru_utime + usage.ru_stime
-
-
 def write_scene(directory: Path) -> None:
     """Bands with 10 bits of noise, which pack about as well as real ones; and classes that are all clear."""
     for name, coarseness in COARSENESS.items():
@@ -142,18 +137,15 @@ def box_around(middle: int, side: int) -> str:
     return ",".join(run("gdaltransform", "-s_srs", SYSTEM, "-t_srs", "OGC:CRS84", "-output_xy", given=corners).split())
 
 
-def cut_with_gdal(site: Site, item: str, window: dict[str, int]) -> None:
+def ndvi_by_gdal(site: Site, item: str, window: dict[str, int]) -> float:
+    """Within this process, so that no program has to start."""
+    gdal, bands = importlib.import_module("osgeo.gdal"), {}
     for name, coarseness in COARSENESS.items():
         numbers = [max(window[key] // coarseness, 1) for key in ("column", "row", "width", "height")]
-        run("gdal_translate", "-q", "-srcwin", *numbers, f"/vsicurl/{site.url}/{item}/{name}.tif",
-            site.directory / "cut.tif")
-        run("gdalinfo", "-stats", site.directory / "cut.tif")
-
-
-def start_gdal() -> None:
-    for _ in COARSENESS:
-        run("gdal_translate", "--version")
-        run("gdalinfo", "--version")
+        file = gdal.Open(f"/vsicurl/{site.url}/{item}/{name}.tif")
+        bands[name] = file.ReadAsArray(*numbers, buf_xsize=window["width"], buf_ysize=window["height"])
+    nir, red = (bands[name][bands["scl"] >= 4].astype("f4") for name in ("nir", "red"))
+    return float(((nir - red) / (nir + red)).mean())
 
 
 def measure(site: Site, rounds: int, clock: Callable[[], float],
@@ -175,11 +167,10 @@ def compare(site: Site, worker: Worker, rounds: int) -> None:
             box, item = box_around(middle, side), f"{layout}-{side}"
             window = worker.window(item, box)
             ours = measure(site, rounds, worker.processor_s, lambda index: worker.window(f"{item}-{index}", box))
-            theirs = measure(site, rounds, children_s, lambda _: cut_with_gdal(site, item, window))
+            theirs = measure(site, rounds, time.thread_time,
+                             lambda index: ndvi_by_gdal(site, f"{item}-{index}", window))
             print(f"| {title} | {window['width']:,} × {window['height']:,} | {ours[0]} | {theirs[0]} | {ours[1]:,} "
                   f"| {theirs[1]:,} | {ours[2]:,.0f} ms | {theirs[2]:,.0f} ms |", flush=True)
-    start_ms = measure(site, rounds, children_s, lambda _: start_gdal())[2]
-    print(f"\nTo start GDAL's six processes takes {start_ms:.0f} ms.")
 
 
 def main() -> None:

@@ -1,5 +1,5 @@
 #!/bin/sh
-# window.sh - the worker's value of a box beside gdal_translate and gdalinfo -stats, on the same files and range server
+# window.sh - the worker's value of a box beside GDAL's library with NumPy, on the same files and range server
 #
 #     cd build && ../bench/window.sh [--rounds 5]
 srcdir=${srcdir:-$(dirname "$0")/..}

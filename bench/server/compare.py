@@ -1,7 +1,6 @@
-"""Measures the Memories Server beside PostgreSQL, and prints a table. Times are processor time of the servers."""
+"""Measures the Memories Server's exact search beside PostgreSQL's. Times are processor time of the servers."""
 import argparse
 import contextlib
-import dataclasses
 import os
 import tempfile
 from collections.abc import Iterator
@@ -10,7 +9,6 @@ from pathlib import Path
 from contender import Contender, Hits
 from memories_server import MemoriesServer
 from postgres import Postgres
-from trials import Trial, interleave, recall, tune_ef
 from workload import DIMENSIONS, Query, Workload
 
 COSINE_TOLERANCE = 2e-6  # pgvector adds in 32 bits
@@ -44,10 +42,11 @@ def load_s(server: Contender, workload: Workload, is_binary: bool) -> float:
 
 
 def search_ms(server: Contender, queries: list[Query]) -> tuple[float, list[Hits]]:
-    """The first query only warms the caches."""
-    server.search(queries[0])
+    """A first pass warms the caches."""
+    for query in queries:
+        server.search(query)
     before = server.processor_s()
-    answers = [server.search(query) for query in queries[1:]]
+    answers = [server.search(query) for query in queries]
     return (server.processor_s() - before) * 1000 / len(answers), answers
 
 
@@ -71,16 +70,16 @@ def compare_searches(ours: Contender, theirs: Contender, workload: Workload, cou
     """Returns how many answers were checked."""
     checked = 0
     for name, generated in {
-        "nearest ten": workload.queries(count + 1, vector=True),
-        "in a box of 10 %": workload.queries(count + 1, vector=True, box=0.1),
-        "in a box of 1 %": workload.queries(count + 1, vector=True, box=0.01),
-        "with a tag of 10 %": workload.queries(count + 1, vector=True, tag="kind"),
-        "in a period of 50 %": workload.queries(count + 1, vector=True, period=0.5),
-        "in a period of 1 %": workload.queries(count + 1, vector=True, period=0.01),
-        "in a period of 0.1 %": workload.queries(count + 1, vector=True, period=0.001),
-        "box, tag and period of 10 % each": workload.queries(count + 1, vector=True, box=0.1, tag="kind", period=0.1),
-        "text": workload.queries(count + 1, text=True),
-        "text in a box of 1 %": workload.queries(count + 1, text=True, box=0.01),
+        "nearest ten": workload.queries(count, vector=True),
+        "in a box of 10 %": workload.queries(count, vector=True, box=0.1),
+        "in a box of 1 %": workload.queries(count, vector=True, box=0.01),
+        "with a tag of 10 %": workload.queries(count, vector=True, tag="kind"),
+        "in a period of 50 %": workload.queries(count, vector=True, period=0.5),
+        "in a period of 1 %": workload.queries(count, vector=True, period=0.01),
+        "in a period of 0.1 %": workload.queries(count, vector=True, period=0.001),
+        "box, tag and period of 10 % each": workload.queries(count, vector=True, box=0.1, tag="kind", period=0.1),
+        "text": workload.queries(count, text=True),
+        "text in a box of 1 %": workload.queries(count, text=True, box=0.01),
     }.items():
         queries = list(generated)
         (our_ms, our_answers), (their_ms, their_answers) = search_ms(ours, queries), search_ms(theirs, queries)
@@ -88,24 +87,8 @@ def compare_searches(ours: Contender, theirs: Contender, workload: Workload, cou
             check_nearest(our_hits, their_hits)
             checked += 1
         row(name, "ms", our_ms, their_ms)
-    row("text and vector", "ms", search_ms(ours, list(workload.queries(count + 1, text=True, vector=True)))[0], None)
+    row("text and vector", "ms", search_ms(ours, list(workload.queries(count, text=True, vector=True)))[0], None)
     return checked
-
-
-def compare_approximate(ours: Contender, theirs: Postgres, workload: Workload, count: int) -> None:
-    """The truth is our exact answer. pgvector's `ef` is chosen once, without a filter."""
-    before_s = theirs.processor_s()
-    theirs.build_hnsw()
-    print(f"| building the HNSW index | in the load | {theirs.processor_s() - before_s:.0f} s | |")
-    ef = 0
-    for name, box in {"nearest ten": 0, "in a box of 10 %": 0.1, "in a box of 1 %": 0.01}.items():
-        queries = list(workload.queries(count, vector=True, box=box, is_exact=False))
-        truth = [ours.prepare(dataclasses.replace(query, is_exact=True))() for query in queries]
-        trials = [Trial(list(map(server.prepare, queries)), server.processor_s) for server in (ours, theirs)]
-        ef = ef or tune_ef(theirs.set_ef, trials[1].calls, truth)
-        interleave(trials, 1)
-        recalls = " and ".join(f"{recall(trial.answers, truth):.3f}" for trial in trials)
-        row(f"approximate, {name} (ef {ef}; recall {recalls})", "ms", trials[0].cpu_ms(), trials[1].cpu_ms())
 
 
 def main() -> None:
@@ -114,7 +97,6 @@ def main() -> None:
     parser.add_argument("--notes", type=int, default=100000)
     parser.add_argument("--queries", type=int, default=50, help="of each kind")
     parser.add_argument("--binary-only", action="store_true", help="don't load vectors as decimal numbers too")
-    parser.add_argument("--exact-only", action="store_true", help="without pgvector's HNSW, which is slow to build")
     parser.add_argument("--locomo", type=Path, help="for real texts: has *.notes.jsonl and *.questions.jsonl")
     options = parser.parse_args()
     workload = Workload(options.notes, options.locomo)
@@ -130,9 +112,6 @@ def main() -> None:
         row("memory, full", "MB", ours.memory_mb(), theirs.memory_mb())
         row("start and one search, full", "ms", start_ms(ours, query), start_ms(theirs, query))
         row("disk", "MB", ours.disk_mb(), theirs.disk_mb())
-        if not options.exact_only:
-            ours.settle()
-            compare_approximate(ours, theirs, workload, options.queries)
     if not options.binary_only:
         with new_servers(options.program) as (ours, theirs):
             row("load, vectors as numbers", "s", load_s(ours, workload, False), load_s(theirs, workload, False))

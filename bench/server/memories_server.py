@@ -82,7 +82,6 @@ class MemoriesServer(Contender):
         return answer
 
     def gauge(self, name: str) -> int:
-        """0 if this release has none of the name."""
         return sum(map(int, re.findall(rf"^{name} (\d+)$", self.request("/metrics").decode(), re.MULTILINE)))
 
     def settle(self) -> None:

@@ -1,4 +1,5 @@
 """PostgreSQL with pgvector and PostGIS as a contender: in one session, by a socket in its own directory."""
+import dataclasses
 import json
 import os
 import shutil
@@ -7,13 +8,16 @@ import subprocess
 from collections.abc import Iterator
 from pathlib import Path
 
-from contender import LIMIT, Contender, Hits, rfc3339
+from contender import LIMIT, Call, Contender, Hits, rfc3339
+from trials import PEER_RECALL, Answers, recall, tune_ef
 from workload import DIMENSIONS, Note, Query, as_numbers, skip
 
 EPOCH_S = 946684800  # of its timestamps
-SETTINGS = ["listen_addresses=", "shared_buffers=512MB", "maintenance_work_mem=512MB", "max_wal_size=16GB", "jit=off",
+TIMED_CALLS = 10  # to choose between two plans
+SETTINGS = ["listen_addresses=", "shared_buffers=1GB", "maintenance_work_mem=512MB", "max_wal_size=16GB", "jit=off",
             "checkpoint_timeout=1d", "autovacuum=off", "max_parallel_workers_per_gather=0",
-            "max_parallel_maintenance_workers=0", "lc_messages=C"]
+            "max_parallel_maintenance_workers=0", "lc_messages=C", "work_mem=64MB", "random_page_cost=1.1",
+            "wal_level=minimal", "max_wal_senders=0"]
 
 # Rows are kept whole and uncompressed, and indexes are built after the load: both are faster than the default.
 TABLE = f"""
@@ -25,6 +29,7 @@ INDEXES = """
     ALTER TABLE note ADD PRIMARY KEY (id); CREATE INDEX ON note USING gin(words);
     CREATE INDEX ON note USING gist(place); CREATE INDEX ON note(time);
     CREATE INDEX ON note USING gin(tags jsonb_path_ops); ANALYZE note;"""
+HALVES = f"vector::halfvec({DIMENSIONS})"
 VERSIONS = """SELECT 'PostgreSQL ' || split_part(version(), ' ', 2) UNION ALL
     SELECT extname || ' ' || extversion FROM pg_extension WHERE extname <> 'plpgsql';"""
 
@@ -53,6 +58,8 @@ class Postgres(Contender):
             skip("PostgreSQL is not in PATH; set POSTGRES_BIN to the directory of its initdb")
         super().__init__(directory)
         self.session: subprocess.Popen[str] | None = None
+        self.ef = 0
+        self.parsed_texts: dict[str, str] = {}
         self.user = "nobody" if os.geteuid() == 0 else None  # it refuses to run as root
         if self.user:
             shutil.chown(directory, self.user)
@@ -101,15 +108,27 @@ class Postgres(Contender):
             file.write(b"\xff\xff" if is_binary else b"")
 
     def load(self, is_binary: bool) -> None:
-        self.run(f"\\copy note FROM {quote(str(self.input))} (FORMAT {'binary' if is_binary else 'text'})\n{INDEXES}")
+        """A table that is truncated in the same transaction is filled without the write-ahead log."""
+        copy = f"\\copy note FROM {quote(str(self.input))} (FREEZE, FORMAT {'binary' if is_binary else 'text'})"
+        self.run(f"BEGIN; TRUNCATE note;\n{copy}\n{INDEXES} COMMIT;")
 
     def build_hnsw(self) -> None:
         """Without an iterative scan, a filter would leave few of the hits."""
-        self.run("""SET maintenance_work_mem = '4GB'; SET hnsw.iterative_scan = relaxed_order;
-            CREATE INDEX IF NOT EXISTS graph ON note USING hnsw(vector vector_cosine_ops); CHECKPOINT;""")
+        self.run(f"""SET maintenance_work_mem = '4GB'; SET hnsw.iterative_scan = relaxed_order;
+            CREATE INDEX IF NOT EXISTS graph ON note USING hnsw(({HALVES}) halfvec_ip_ops)
+                WITH (m = 32, ef_construction = 100); CHECKPOINT;""")
 
     def set_ef(self, ef: int) -> None:
-        self.run(f"SET hnsw.ef_search = {ef};")
+        """Makes the planner take the HNSW index; 0 is for exact searches."""
+        if ef != self.ef:
+            self.run(f"SET hnsw.ef_search = {ef}; SET enable_sort = off;" if ef else "RESET enable_sort;")
+        self.ef = ef
+
+    def any_word_of(self, text: str) -> str:
+        if text not in self.parsed_texts:
+            words = self.run(f"SELECT replace(plainto_tsquery('english', {quote(text)})::text, '&', '|');")[0]
+            self.parsed_texts[text] = f"{quote(words)}::tsquery"
+        return self.parsed_texts[text]
 
     def search(self, query: Query) -> Hits:
         conditions = ["true"]
@@ -119,13 +138,47 @@ class Postgres(Contender):
             conditions.append("time BETWEEN '{}' AND '{}'".format(*map(rfc3339, query.period_s)))
         if query.tag:
             conditions.append(f"tags @> '{json.dumps(dict([query.tag]))}'")
-        if query.text:  # any of the words, as the other server takes them
-            words = self.run(f"SELECT replace(plainto_tsquery('english', {quote(query.text)})::text, '&', '|');")[0]
-            conditions.append(f"words @@ {quote(words)}::tsquery")
-            score = f"ts_rank(words, {quote(words)}::tsquery)"
-        else:
-            score = f"1 - (vector <=> '{query.vector}')"
-        order = "score DESC" if query.is_exact else f"vector <=> '{query.vector}'"  # only this form uses the index
-        rows = self.run(f"SELECT id, {score} AS score, to_json(text), time, tags FROM note"
-                        f" WHERE {' AND '.join(conditions)} ORDER BY {order} LIMIT {LIMIT};")
+        if query.text:
+            words = self.any_word_of(query.text)
+            conditions.append(f"words @@ {words}")
+            distance = f"-ts_rank(words, {words})"
+        else:  # of unit vectors, the inner product is the cosine
+            distance = f"{'vector' if query.is_exact else HALVES} <#> '{query.vector}'"
+        # The subquery keeps to_json from being computed for each row that is ranked.
+        rows = self.run(f"""SELECT id, -distance, to_json(text), time, tags FROM (
+            SELECT id, {distance} AS distance, text, time, tags FROM note
+            WHERE {' AND '.join(conditions)} ORDER BY distance LIMIT {LIMIT}) AS hit;""")
         return [(row.split("|")[0], float(row.split("|")[1])) for row in rows]
+
+
+class Pgvector:
+    """One kind of search by vector, with the settings that are best for its filter."""
+
+    def __init__(self, postgres: Postgres) -> None:
+        self.postgres, self.ef = postgres, 0
+
+    def set_ef(self, ef: int) -> None:
+        self.ef = ef
+
+    def cost_s(self, ef: int, calls: list[Call]) -> float:
+        self.ef, before_s = ef, self.postgres.processor_s()
+        for call in calls[:TIMED_CALLS]:
+            call()
+        return self.postgres.processor_s() - before_s
+
+    def tune(self, calls: list[Call], truth: Answers) -> str:
+        """Chooses the HNSW index if it reaches the recall faster than an exact search, and names the choice."""
+        exact_s, least_s = (min(self.cost_s(ef, calls) for _ in range(2)) for ef in (0, LIMIT))
+        if least_s < exact_s:
+            ef = tune_ef(self.set_ef, calls, truth)
+            if recall([call() for call in calls], truth) >= PEER_RECALL and self.cost_s(ef, calls) < exact_s:
+                return f"ef {ef}"
+        self.ef = 0
+        return "exact"
+
+    def prepare(self, query: Query) -> Call:
+        def call() -> list[str]:
+            self.postgres.set_ef(self.ef)
+            return [note for note, _ in self.postgres.search(dataclasses.replace(query, is_exact=not self.ef))]
+
+        return call

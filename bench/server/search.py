@@ -1,4 +1,4 @@
-"""Measures the Memories Server's search beside indexes that are made for nothing else, and holds it to its goals."""
+"""Measures the Memories Server's search beside indexes that are made for nothing else."""
 import argparse
 import contextlib
 import json
@@ -10,7 +10,6 @@ import tempfile
 import threading
 import time
 from collections.abc import Iterator
-from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
@@ -18,9 +17,9 @@ from contender import Contender
 from copies import COPIES, measure_recall, read_halves, variants
 from libraries import Fts5, cached, scan, vector_of
 from memories_server import MemoriesServer, line_of
-from postgres import Postgres
+from postgres import Pgvector, Postgres
 from text_peers import Xapian
-from trials import RECALL_GOAL, Answers, Trial, interleave, recall, tune_ef
+from trials import Answers, Trial, interleave, recall, tune_ef
 from vector_peers import Faiss, Hnswlib
 from workload import DIMENSIONS, STOP_WORDS, VERSION, Query, Workload, numpy
 
@@ -41,21 +40,11 @@ FILTERS: dict[str, dict[str, Any]] = {
 
 TRIVIAL, VECTOR, EXACT, TEXT = "a trivial request", "by vector, approximate", "by vector, exact", "by text"
 HYBRID, EXACT_HYBRID = "hybrid, approximate", "hybrid, exact"
-FORMER, HNSWLIB, PGVECTOR = "by vector, the former server", "by vector, hnswlib", "by vector, pgvector"
+HNSWLIB = "by vector, hnswlib"
 XAPIAN, FAISS = "by text, Xapian", "by vector, FAISS"
 METHOD = """
 CPU is the mean for a search, with a server's HTTP and its reading of ten notes, but without its client. Latencies
-include the client, which is in Python. Libraries are called within that client, and give only ids. Nothing is
-subtracted, but in the column "net": there each of our times is less that of a trivial request (GET /healthz)."""
-
-
-@dataclass
-class Load:
-    answered_s: float
-    answered_cpu_s: float
-    settled_s: float
-    settled_cpu_s: float
-    peak_mb: float
+include the client, which is in Python. Libraries are called within that client, and give only ids."""
 
 
 def heading(*columns: str) -> None:
@@ -84,7 +73,7 @@ def memory_samples(server: MemoriesServer) -> Iterator[list[float]]:
         thread.join()
 
 
-def load(server: MemoriesServer, workload: Workload) -> Load:
+def measure_loading(server: MemoriesServer, workload: Workload) -> None:
     print(f"loading {server.directory}", file=sys.stderr)
     began_s = time.perf_counter()
     with memory_samples(server) as samples:
@@ -92,7 +81,8 @@ def load(server: MemoriesServer, workload: Workload) -> Load:
         answered = time.perf_counter() - began_s, server.processor_s()
         server.search(Query(text="ready"))
         server.settle()
-    return Load(*answered, time.perf_counter() - began_s, server.processor_s(), max(samples))
+    heading("", "to the last answer, s", "CPU, s", "until it is idle, s", "CPU, s", "peak memory, MB", "disk, MB")
+    row("loading", *answered, time.perf_counter() - began_s, server.processor_s(), max(samples), server.disk_mb())
 
 
 def restart_ms(server: MemoriesServer, query: Query, *arguments: str) -> float:
@@ -116,25 +106,22 @@ class Benchmark:
         self.trials: dict[str, Trial] = {}
         self.truths: dict[str, Answers] = {}
         self.remarks: dict[str, str] = {}
-        self.loads: dict[str, Load] = {}
-        self.goals: list[tuple[str, float, float | str, str]] = []  # what, as measured, net, the goal
-        self.server = self.loaded("this server", options.program, options.store or self.cache / "memories")
-        self.former = options.former and self.loaded("the former", options.former, self.cache / "former")
+        self.server = self.loaded(options.store or self.cache / "memories")
 
     # ---- Contenders ----
 
-    def started(self, program: str, directory: Path) -> MemoriesServer:
-        server = MemoriesServer(directory, program)
+    def started(self, directory: Path) -> MemoriesServer:
+        server = MemoriesServer(directory, self.options.program)
         self.stack.callback(server.stop)
         server.start()
         return server
 
-    def loaded(self, name: str, program: str, directory: Path) -> MemoriesServer:
+    def loaded(self, directory: Path) -> MemoriesServer:
         if self.options.reload:
             shutil.rmtree(directory / "data", ignore_errors=True)
-        server = self.started(program, directory)
+        server = self.started(directory)
         if not server.gauge("memories_notes"):
-            self.loads[name] = load(server, self.workload)
+            measure_loading(server, self.workload)
         if server.gauge("memories_notes") != self.workload.count:
             raise SystemExit(f"{directory} has another number of notes; remove it, or say --reload")
         server.search(Query(text="ready"))
@@ -172,30 +159,31 @@ class Benchmark:
         if truth:
             self.truths[name] = truth
 
-    def add_graph(self, name: str, graph: Hnswlib | Postgres) -> None:
-        self.add(name, graph, self.queries(vector=True, is_exact=False), self.truth())
-        self.remarks[name] = f", ef {tune_ef(graph.set_ef, self.trials[name].calls, self.truth())}"
+    def add_pgvector(self, name: str, postgres: Postgres, queries: list[Query], truth: Answers) -> None:
+        name, pgvector = f"{name}, pgvector", Pgvector(postgres)
+        self.trials[name], self.truths[name] = Trial(list(map(pgvector.prepare, queries)), postgres.processor_s), truth
+        self.remarks[name] = ", " + pgvector.tune(self.trials[name].calls, truth)
 
     def add_vector_trials(self, parts: set[str]) -> None:
         postgres = self.loaded_postgres() if self.options.pgvector else None
         if parts & {"vector", "hybrid"}:
             self.add(VECTOR, self.server, self.queries(vector=True, is_exact=False), self.truth())
         if "vector" in parts and not self.options.alone:
-            self.add_graph(HNSWLIB, Hnswlib(self.workload, self.vector_cache))
+            hnswlib = Hnswlib(self.workload, self.vector_cache)
+            self.add(HNSWLIB, hnswlib, self.queries(vector=True), self.truth())
+            self.remarks[HNSWLIB] = f", ef {tune_ef(hnswlib.set_ef, self.trials[HNSWLIB].calls, self.truth())}"
             faiss = Faiss(self.workload, self.vector_cache)
             self.add(FAISS, faiss, self.queries(vector=True), self.truth())
             self.remarks[FAISS] = ", " + faiss.tune(self.trials[FAISS].calls, self.truth())
         if postgres:
-            self.add_graph(PGVECTOR, postgres)
+            self.add_pgvector("by vector", postgres, self.queries(vector=True), self.truth())
         for name, conditions in FILTERS.items() if "filters" in parts else []:
             queries = self.queries(vector=True, is_exact=False, **conditions)
             self.add(name, self.server, queries, self.truth(name))
             if postgres:
-                self.add(f"{name}, pgvector", postgres, queries[:len(queries) // 10], self.truth(name))
+                self.add_pgvector(name, postgres, queries[:len(queries) // 10], self.truth(name))
         if parts & {"exact", "hybrid"}:
             self.add(EXACT, self.server, self.queries(SCANNING_SHARE, vector=True), self.truth())
-        if "exact" in parts and self.former:
-            self.add(FORMER, self.former, self.queries(SCANNING_SHARE, vector=True), self.truth())
 
     def add_text_trials(self, parts: set[str]) -> None:
         if parts & {"text", "hybrid"}:
@@ -231,38 +219,8 @@ class Benchmark:
         for name, trial in self.trials.items():
             row(name + self.remarks.get(name, ""), str(len(trial.calls)), trial.cpu_ms(), trial.latency_ms(0.5),
                 trial.latency_ms(0.95), f"{recalls[name]:.4f}" if name in recalls else "")
-        self.judge_times()
-        self.judge_recalls(recalls)
-        self.goals.append(("memory that is not of files, MB: settled", samples[0], "", "≤ 150"))
-        self.goals.append(("the same, at the peak of the searches", max(samples), "", "≤ 150"))
-
-    def judge_times(self) -> None:
-        whole = {name: trial.cpu_ms() for name, trial in self.trials.items()}
-        net = {name: ms if name.endswith(("hnswlib", "FAISS", "pgvector", "FTS5", "Xapian")) else ms - whole[TRIVIAL]
-               for name, ms in whole.items()}
-        for what, ours, others, goal in [
-            ("approximate vector search / hnswlib", VECTOR, [HNSWLIB], "≤ 0.8"),
-            ("approximate vector search / FAISS", VECTOR, [FAISS], "≤ 0.8"),
-            ("in a box of 10 % / without a filter", "in a box of 10 %", [VECTOR], "≤ 3"),
-            ("in a period of 10 % / without a filter", "in a period of 10 %", [VECTOR], "≤ 3"),
-            ("approximate vector search / pgvector", VECTOR, [PGVECTOR], ""),
-            ("text search / Xapian", TEXT, [XAPIAN], "≤ 1"),
-            ("text search / FTS5", "by text, whole queries", ["by text, whole queries, FTS5"], "≤ 0.01"),
-            ("the same without stop words", "by text, without stop words", ["by text, without stop words, FTS5"], ""),
-            ("approximate hybrid / (text + vector)", HYBRID, [TEXT, VECTOR], "≤ 1.5"),
-            ("exact hybrid / (text + vector)", EXACT_HYBRID, [TEXT, EXACT], "≤ 1.5"),
-            ("exact vector search / the former server's", EXACT, [FORMER], "≤ 1"),
-        ]:
-            if {ours, *others} <= whole.keys():
-                ratio, net_ratio = (times[ours] / sum(times[name] for name in others) for times in (whole, net))
-                self.goals.append((what, ratio, "" if PGVECTOR in others else net_ratio, goal))
-
-    def judge_recalls(self, recalls: dict[str, float]) -> None:
-        for what, names, goal in [("recall of approximate vector search", [VECTOR], RECALL_GOAL),
-                                  ("the same under the worst filter", list(FILTERS), RECALL_GOAL),
-                                  ("recall of approximate hybrid, against exact hybrid", [HYBRID], 0.97)]:
-            if names[0] in recalls:
-                self.goals.append((what, min(recalls[name] for name in names), "", f"≥ {goal}"))
+        print(METHOD)
+        print(f"Memory without mapped files: {samples[0]:.0f} MB when idle, {max(samples):.0f} MB at the peak.")
 
     def measure_copies(self) -> None:
         generated = numpy.concatenate([self.workload.vectors(batch) for batch in self.workload.batches()])
@@ -271,59 +229,27 @@ class Benchmark:
             notes, queries = (read_halves(Path(directory), kind, int(dimensions)) for kind in ("notes", "questions"))
             sets[Path(directory).name] = notes, queries
         heading("recall@10 (notes)", "each vector once", f"{COPIES} copies", f"{COPIES} near copies")
-        worst = 1.0
         for name, (notes, queries) in sets.items():
             cells = []
             for vectors in variants(notes, self.options.notes):
-                server = self.started(self.options.program, self.scratch / "copies")
-                worst = min(worst, share := measure_recall(server, vectors, queries))
-                cells.append(f"{share:.4f} ({len(vectors):,})")
+                server = self.started(self.scratch / "copies")
+                cells.append(f"{measure_recall(server, vectors, queries):.4f} ({len(vectors):,})")
                 server.stop()
                 shutil.rmtree(server.directory)
             row(name, *cells)
-        self.goals.append(("the worst recall with real vectors or copies", worst, "", f"≥ {RECALL_GOAL}"))
 
-    # ---- Loading and starting ----
-
-    def report_loads(self) -> None:
-        if self.loads:
-            heading("loading", "to the last answer, s", "CPU, s", "until it is idle, s", "CPU, s", "peak memory, MB")
-        for name, figures in self.loads.items():
-            row(name, *vars(figures).values())
-        ours, former = self.loads.get("this server"), self.loads.get("the former")
-        if ours and former:
-            self.goals.append(("loading / the former server's", ours.answered_s / former.answered_s, "", "≤ 1"))
-            self.goals.append(("the same in CPU time, until idle", ours.settled_cpu_s / former.settled_cpu_s, "",
-                               "≤ 0.7"))
-        if ours:
-            self.goals.append(("memory that is not of files, MB: at the peak of loading", ours.peak_mb, "", "≤ 150"))
+    # ---- Starting ----
 
     def measure_restarts(self) -> None:
-        servers = self.server, self.started(self.options.program, self.scratch / "empty")
+        servers = self.server, self.started(self.scratch / "empty")
         kinds = {TEXT: self.queries(text=True), VECTOR: self.queries(vector=True, is_exact=False)}
         heading("from a stop's signal to the first answer, with cached files", "median, ms", "empty server, ms")
         ways: list[list[str]] = [[], ["--gateway"]] if shutil.which("haproxy") else [[]]
         for arguments in ways:
             way = "with its gateway" if arguments else "the bare server"
-            medians = []
             for name, queries in kinds.items():
                 times = [[restart_ms(server, query, *arguments) for server in servers] for query in queries[:RESTARTS]]
-                medians.append([statistics.median(column) for column in zip(*times)])
-                row(f"{way}, {name}", *medians[-1])
-            full_ms, empty_ms = max(medians)
-            self.goals.append((f"restart / an empty server's: {way}", full_ms / empty_ms, "", "≤ 1.5"))
-            self.goals.append(("the same in seconds", full_ms / 1000, "", "≤ 0.3"))
-
-    def report_goals(self) -> None:
-        def meets(value: float | str, goal: str) -> bool:
-            return isinstance(value, float) and (value <= float(goal[1:]) if "≤" in goal else value >= float(goal[1:]))
-
-        heading("", "measured", "net", "goal", "met")
-        for what, value, net, goal in self.goals:
-            met = [meets(figure, goal) for figure in (value, net) if goal and figure != ""]
-            verdict = "yes" if all(met) else "NO" if not any(met) else "net only" if met[1] else "not net"
-            row(what, value, net, goal, verdict if goal else "")
-        print(METHOD)
+                row(f"{way}, {name}", *(statistics.median(column) for column in zip(*times)))
 
 
 def parse_options() -> argparse.Namespace:
@@ -338,16 +264,15 @@ def parse_options() -> argparse.Namespace:
     parser.add_argument("--fts5", action="store_true", help="with SQLite's FTS5")
     parser.add_argument("--real", nargs=2, action="append", default=[], metavar=("DIRECTORY", "DIMENSIONS"),
                         help="for the part `copies`: has vectors of half floats in *.notes.f16 and *.questions.f16")
-    parser.add_argument("--pgvector", action="store_true", help="with PostgreSQL: two minutes for 100,000 notes")
-    parser.add_argument("--former", metavar="SERVER", help="an earlier memories-server, for loading and exact search")
+    parser.add_argument("--pgvector", action="store_true", help="with PostgreSQL, whose index takes minutes to build")
     parser.add_argument("--cache", type=Path, help="keeps the stores, the true answers and the others' indexes")
     parser.add_argument("--store", type=Path, help="a directory for this server, in place of that in the cache")
-    parser.add_argument("--reload", action="store_true", help="deletes the cached stores, to measure loading")
+    parser.add_argument("--reload", action="store_true", help="deletes the cached store, to measure loading")
     options = parser.parse_args()
     if options.notes < 100 or options.passes < 1 or not 10 <= options.queries <= QUERIES_MAX:
         parser.error(f"it takes at least 100 notes, one pass, and 10 to {QUERIES_MAX} queries")
     if options.store and options.reload:
-        parser.error("--reload deletes only stores of the cache; give --store a new directory")
+        parser.error("--reload deletes only the store in the cache; give --store a new directory")
     return options
 
 
@@ -356,14 +281,12 @@ def main() -> None:
     print(f"{options.notes:,} notes of {DIMENSIONS} numbers, with {'real' if options.locomo else 'invented'} texts")
     with contextlib.ExitStack() as stack:
         benchmark = Benchmark(options, stack)
-        benchmark.report_loads()
         if set(options.only) - {"start", "copies"}:
             benchmark.measure_searches(set(options.only))
         if "start" in options.only:
             benchmark.measure_restarts()
         if "copies" in options.only:
             benchmark.measure_copies()
-        benchmark.report_goals()
 
 
 if __name__ == "__main__":

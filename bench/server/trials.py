@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 from contender import Call
 
 TURNS = 10  # of each trial, in one pass through its calls
-RECALL_GOAL = 0.99
+PEER_RECALL = 0.99  # which the other indexes are tuned to reach
 EF_MAX = 1000  # pgvector's limit
 
 Answers = list[list[str]]
@@ -24,7 +24,7 @@ def tune_ef(set_ef: Callable[[int], None], calls: list[Call], truth: Answers) ->
     low, high = 1, EF_MAX
     while high > low * 1.04 + 1:
         set_ef(middle := round((low * high) ** 0.5))
-        low, high = (low, middle) if recall([call() for call in calls], truth) >= RECALL_GOAL else (middle, high)
+        low, high = (low, middle) if recall([call() for call in calls], truth) >= PEER_RECALL else (middle, high)
     set_ef(high)
     return high
 

@@ -11,7 +11,7 @@ from typing import Any
 
 from contender import LIMIT, Call
 from libraries import cached, vector_of
-from trials import RECALL_GOAL, Answers, recall, tune_ef
+from trials import PEER_RECALL, Answers, recall, tune_ef
 from workload import DIMENSIONS, Query, Workload, note_id, numpy, require, skip
 
 HNSW_M, HNSW_EF_CONSTRUCTION = 32, 100
@@ -100,11 +100,11 @@ class Faiss:
                 began_s = time.thread_time()
                 answers = [call() for call in calls]
                 cpu_ms = (time.thread_time() - began_s) * 1000 / len(calls)
-                if recall(answers, truth) >= RECALL_GOAL:
+                if recall(answers, truth) >= PEER_RECALL:
                     print(f"{description}, k_factor {reranked}, nprobe {probes}: {cpu_ms:.2f} ms", file=sys.stderr)
                     choices.append((cpu_ms, description, reranked, probes))
         if not choices:
-            raise SystemExit(f"none of FAISS's indexes reaches a recall of {RECALL_GOAL}")
+            raise SystemExit(f"none of FAISS's indexes reaches a recall of {PEER_RECALL}")
         _, description, reranked, probes = min(choices)
         self.use(self.built(description), reranked)
         self.set_probes(probes)
