@@ -4,6 +4,11 @@
 # Whatever faults come, the agent destroys no write that has outlived them, and tells each outage (sequences/oracle.py).
 # With p: whatever else is wrong, a person's command makes no outage (sequences/person.py).
 # With a: a site with an archive loses at most a minute (../archive/lost_host.sh). These boot hosts: give --jobs 1.
+#
+# A sequence has one subject and two to four faults, with writes and backups between them. With p, one command is cut off
+# at a random step, and then resumed, repeated or followed by another.
+# Two losses are left out, because memories can't notice them: a workload's files or a volume go back to an older state,
+# and an older copy takes so many writes before the next reconcile pass that its revision is no lower.
 . "${srcdir:-.}/tests/env.sh"
 . "$srcdir/tests/end_to_end/lib/machine.sh"
 . "$srcdir/tests/end_to_end/lib/swarm.sh"
