@@ -4,12 +4,13 @@
 # They are npm's packages in tests/end_to_end/server/clients/package-lock.json, promtool, SeaweedFS, Azurite and a newer
 # PostgreSQL. What can't be installed is no failure: the tests that need it are skipped. They look in
 # $MEMORIES_CLIENTS_DIR, or else in clients/ beside their build. --all adds llama-server and node-postgres; and gcloud and moto_server
-# unless they are installed, in DIRECTORY/bin, which belongs in PATH.
+# unless they are installed, in DIRECTORY/bin, which belongs in PATH. For root, it also runs fetch-story.sh.
 set -eu
 all=
 if [ "${1:-}" = --all ]; then all=yes && shift; fi
 [ $# -eq 1 ] || { echo "usage: $0 [--all] DIRECTORY" >&2; exit 2; }
-tests=$(cd "$(dirname "$0")/../tests/end_to_end" && pwd)
+scripts=$(cd "$(dirname "$0")" && pwd)
+tests=$scripts/../tests/end_to_end
 mkdir -p "$1"
 cd "$1"
 trap 'rm -rf download' EXIT
@@ -75,6 +76,8 @@ install_postgresql() (
 install_npm_packages server/clients >npm.log 2>&1 ||
     echo "The MCP SDKs, OpenAI's client and the OpenAPI validator are not installed; they need Node.js 20 and npm. See $PWD/npm.log"
 install_promtool >promtool.log 2>&1 || echo "promtool is not installed; apt-get update may help. See $PWD/promtool.log"
+[ -z "$all" ] || [ "$(id -u)" -ne 0 ] || "$scripts/fetch-story.sh" story >story.log 2>&1 ||
+    echo "The hosts and the project of examples/story.sh are missing; they need debootstrap, npm and micromamba. See $PWD/story.log"
 wait
 [ -z "$all" ] || { install_program gcloud google-cloud-sdk=588.0.0 && install_program moto_server moto=5.1.22 flask flask-cors; } \
     >clouds.log 2>&1 || echo "gcloud or moto_server is not installed; they need micromamba. See $PWD/clouds.log"

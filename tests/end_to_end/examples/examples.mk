@@ -3,3 +3,4 @@ sanitized_tests += %D%/configurations.sh %D%/embedding.sh
 plain_tests += %D%/languages.sh %D%/plugins_doc.sh %D%/readme.sh
 system_tests += %D%/first_site.sh %D%/production.sh %D%/next_release.sh
 EXTRA_DIST += %D%/embedding_dlopen.c %D%/production_setup.sh
+EXTRA_DIST += %D%/story/stage.sh %D%/story/mirror.py %D%/story/project

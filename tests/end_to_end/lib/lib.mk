@@ -15,6 +15,6 @@ EXTRA_DIST += %D%/hosts.sh %D%/with-hosts %D%/watchdog
 EXTRA_DIST += %D%/postgres.sh %D%/postgres_newer.sh
 EXTRA_DIST += %D%/acme.sh %D%/acme_gateways.sh %D%/sites.sh
 EXTRA_DIST += %D%/cloud_django.sh %D%/django.sh %D%/django_site.sh %D%/next_release.sh %D%/root.sh %D%/router.sh
-EXTRA_DIST += %D%/acme.sh
+EXTRA_DIST += %D%/packages.sh
 EXTRA_DIST += %D%/other_release.sh %D%/team_walk.py
 EXTRA_DIST += %D%/redis.sh
