@@ -22,7 +22,7 @@ ci_packages='clang abigail-tools doxygen libjansson-dev xz-utils systemd-contain
     python3-psycopg2 python3-venv patroni python3-etcd nginx podman pgbackrest restic'
 all_packages='python3-azure python3-botocore awscli qemu-user-static chromium chromium-driver chromium-headless-shell libnss3-tools
     debhelper cloud-guest-utils fdisk xfsprogs postgresql-postgis postgresql-postgis-scripts python3-psycopg python3-sqlalchemy
-    python3-asyncpg ruby-activerecord ruby-pg default-jdk-headless libpostgresql-jdbc-java'
+    python3-asyncpg ruby-activerecord ruby-pg default-jdk-headless libpostgresql-jdbc-java zstd'
 
 results=$build/results.txt # as scripts/pool.py writes it
 record_durations() {

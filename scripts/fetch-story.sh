@@ -45,6 +45,7 @@ fetch_conda() {
     CONDA_PKGS_DIRS=$PWD/cache micromamba create --no-rc --yes --quiet --download-only --root-prefix "$PWD/mamba" \
         --name node --override-channels --channel conda-forge $runtime
     python3 "$story/mirror.py" conda
+    find served -name repodata.json -exec zstd -q {} +
     rm -rf cache mamba
 }
 

@@ -78,7 +78,7 @@ backend mirrors
 listen cdn
     bind $cdn:80
     bind $cdn:443 ssl crt $stage/services.pem
-    http-request redirect scheme https unless { ssl_fc }
+    http-request redirect location https://$domain%[pathq] unless { ssl_fc }
     http-request set-header X-Forwarded-Proto https
     option forwardfor
     server origin $(host_address 1):443 source $cdn ssl verify none sni str($domain)
