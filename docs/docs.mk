@@ -14,8 +14,8 @@ dist_man_MANS += docs/man/memories.1 docs/man/memories.3 docs/man/memories.yaml.
 
 # The pages for users, in the same folders as here, so that their links hold. tests/installed.sh follows them.
 dist_doc_DATA += docs/concepts.md docs/glossary.md docs/install.md docs/troubleshooting.md
-dist_doc_DATA += docs/domains.md docs/network.md docs/production.md
-dist_doc_DATA += docs/agent.md docs/archive.md docs/backup.md docs/compose.md docs/disk-space.md docs/gateway.md docs/gateway-certificates.md docs/load-balancer.md docs/performance.md docs/server.md docs/shipping.md docs/store.md docs/upgrading.md docs/your-application.md
+dist_doc_DATA += docs/domains.md docs/network.md
+dist_doc_DATA += docs/agent.md docs/archive.md docs/backup.md docs/compose.md docs/disk-space.md docs/gateway.md docs/gateway-certificates.md docs/load-balancer.md docs/performance.md docs/server.md docs/shipping.md docs/store.md docs/upgrading.md
 dist_doc_DATA += docs/agent-page.md docs/cloud.md docs/data-loss.md docs/formats.md docs/team.md docs/trial-report.md
 guide_docdir = $(docdir)/guide
 dist_guide_doc_DATA = docs/guide/README.md docs/guide/install.md docs/guide/first-site.md docs/guide/new-versions.md \
@@ -36,7 +36,7 @@ dist_application_doc_DATA += docs/application/runtimes.md docs/application/stati
 dist_application_doc_DATA += docs/application/updates.md docs/application/uses.md
 postgres_docdir = $(docdir)/postgres
 dist_postgres_doc_DATA = docs/postgres/backup.md
-dist_postgres_doc_DATA += docs/postgres/balancer.md
+dist_postgres_doc_DATA += docs/postgres/balancer.md docs/postgres/moving.md
 dist_postgres_doc_DATA += docs/postgres/applications.md docs/postgres/import.md docs/postgres/settings.md docs/postgres/upgrade.md
 team_docdir = $(docdir)/team
 dist_team_doc_DATA = docs/team/places.md
@@ -47,7 +47,7 @@ providers_docdir = $(docdir)/providers
 dist_providers_doc_DATA = docs/providers/clouds.md docs/providers/local.md docs/providers/local-node.md \
 	docs/providers/aws.md docs/providers/aws-policy.json docs/providers/aws-bucket-policy.json \
 	docs/providers/gcp.md docs/providers/gcp-role.json \
-	docs/providers/azure.md docs/providers/azure-role.json docs/providers/ssh.md
+	docs/providers/azure.md docs/providers/azure-role.json docs/providers/ssh.md docs/providers/ssh-upgrade.md
 
 # The index is installed without its last section, whose pages are not.
 EXTRA_DIST += docs/README.md

@@ -1,5 +1,5 @@
 #!/bin/sh
-# guide.sh - docs/cloud.md does what it says on the simulator of AWS, and the state directory moves as in docs/team.md
+# guide.sh - the configuration in docs/cloud.md works on the simulator of AWS, and the state directory moves as in docs/team.md
 . "${srcdir:-.}/tests/env.sh"
 . "$srcdir/tests/end_to_end/lib/aws.sh"
 . "$srcdir/tests/end_to_end/lib/guide.sh"
@@ -8,9 +8,9 @@ aws_machines
 refuse_logins # these machines have no sshd
 start_aws
 mkdir "$test_dir/work"
-follow_guide docs/cloud.md 5
-aws_is state '{}'
-
+follow_guide docs/cloud.md 0
+equal "$(memories validate notes.yaml)" "notes.yaml: valid (standalone on aws)"
+expect 0 memories plan notes.yaml
 expect 0 memories deploy notes.yaml
 tar -C "$MEMORIES_STATE_DIR" -cf state.tar .
 rm -r "$MEMORIES_STATE_DIR"

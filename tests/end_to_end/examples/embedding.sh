@@ -1,17 +1,19 @@
 #!/bin/sh
-# embedding.sh - the programs in docs/embedding.md and memories(3) are complete: they compile as they stand, and do what is said;
+# embedding.sh - the programs in docs/first-program.md and memories(3) are complete: they compile as they stand, and do what is said;
 # and a program that loads the library while it runs stays as it was
 . "${srcdir:-.}/tests/env.sh"
+. "$srcdir/tests/end_to_end/lib/guide.sh"
 
-# build NAME: NAME.c as a program against the headers and the library
-build() {
+# The page's compiler is this build's, and is strict.
+cc() {
     # shellcheck disable=SC2086 # words on purpose
-    ${CC:-cc} ${SANITIZE:-} -std=c17 -Wall -Wextra -Wpedantic -Werror -I"$srcdir/include" -I"$builddir/include" \
-        "$test_dir/$1.c" -L"$builddir/core/.libs" -lmemories-core -Wl,-rpath,"$builddir/core/.libs" -o "$test_dir/$1"
+    command ${CC:-cc} ${SANITIZE:-} -std=c17 -Wall -Wextra -Wpedantic -Werror "$@" -Wl,-rpath,"$builddir/core/.libs"
 }
+export PKG_CONFIG_PATH="$builddir/core${PKG_CONFIG_PATH:+:$PKG_CONFIG_PATH}"
 
-sed -n '/^```c site\.c$/,/^```$/p' "$srcdir/docs/embedding.md" | sed '/^```/d' >"$test_dir/site.c"
-build site
+cd "$test_dir"
+follow_page docs/first-program.md 2
+contains "$out" '90 %'
 expect 2 "$test_dir/site"
 expect 1 "$test_dir/site" nothing.yaml
 contains "$err" "not-found: can't open nothing.yaml"
@@ -19,15 +21,10 @@ printf 'topology: standalone\nconfig: {regoin: a, zoen: b}\n' >"$test_dir/wrong.
 expect 1 "$test_dir/site" "$test_dir/wrong.yaml"
 contains "$err" config.regoin
 contains "$err" config.zoen
-printf 'topology: standalone\nprovider: local\nconfig: {}\n' >"$test_dir/site.yaml"
-expect 0 "$test_dir/site" "$test_dir/site.yaml"
-contains "$out" 'is running
-endpoint http://'
-contains "$out" 'is deleted'
-contains "$err" '90 %'
 
 sed -n '/^\.EX$/,/^\.EE$/p' "$srcdir/docs/man/memories.3" | sed -e '/^\.E/d' -e 's/\\e/\\/g' >"$test_dir/list.c"
-build list
+# shellcheck disable=SC2046 # words on purpose
+cc list.c $(pkg-config --cflags --libs memories-core) -o list
 expect 0 "$test_dir/list"
 equal "$out" ''
 memories deploy "$test_dir/site.yaml" --name one --quiet >/dev/null
@@ -36,7 +33,7 @@ contains "$out" ' is running'
 
 # Not linked with the library.
 # shellcheck disable=SC2086 # words on purpose
-${CC:-cc} ${SANITIZE:-} -std=gnu17 -Wall -Wextra -Werror -I"$srcdir/include" -I"$builddir/include" \
+command ${CC:-cc} ${SANITIZE:-} -std=gnu17 -Wall -Wextra -Werror -I"$srcdir/include" -I"$builddir/include" \
     "$srcdir/tests/end_to_end/examples/embedding_dlopen.c" -ldl -o "$test_dir/embedding_dlopen"
 expect 0 "$test_dir/embedding_dlopen" "$builddir/core/.libs/libmemories-core.so" "$test_dir/site.yaml"
 

@@ -1,5 +1,5 @@
 #!/bin/sh
-# next_release.sh - a site with a database goes from Debian 12 to 13 in place, by the commands of docs/production.md
+# next_release.sh - a site with a database goes from Debian 12 to 13 in place, by the commands of docs/providers/ssh-upgrade.md
 . "${srcdir:-.}/tests/env.sh"
 . "$srcdir/tests/end_to_end/lib/django_site.sh"
 . "$srcdir/tests/end_to_end/lib/guide.sh"
@@ -32,8 +32,7 @@ expect 0 memories run shop -- psql -c 'CREATE INDEX ON shop_order (item)' -c 'CR
 saved=$(orders)
 
 echo "the upgrade"
-open_guide docs/production.md
-skip_to before.backup
+open_guide docs/providers/ssh-upgrade.md
 follow_to dist-upgrade >"$test_dir/upgrade.log"
 equal "$(on_host 1 cut -d . -f 1 /etc/debian_version)" 13
 stand_in_for_pypi 1 /var/lib/mirror/trixie
@@ -56,7 +55,7 @@ follow_to status
 echo "$out" | lacks 'debian 12'
 
 echo "the move to PostgreSQL 17"
-follow_to 'remove postgresql-15'
+finish_guide
 equal "$(orders)" "$saved"
 visit /orders -o /dev/null -d 'on PostgreSQL 17'
 expect 0 memories backup shop ~/after.backup

@@ -1,5 +1,5 @@
 #!/bin/sh
-# production.sh - types the commands of docs/production.md and prints their seconds; between them, the world does its part
+# production.sh - a Django site with shared state and an archive moves to a database with failover, by docs/postgres/moving.md
 #
 # With MEMORIES_TEST_PACKAGES=DIRECTORY, memories is that of the Debian packages there.
 . "${srcdir:-.}/tests/env.sh"
@@ -13,81 +13,52 @@
 prepare_world
 start_archive_bucket 10.0.0.1
 unset MEMORIES_PASSPHRASE
-open_guide docs/production.md
-passphrase="what only Ann and Bob know"
 
+echo "the site"
+export HOME="$test_dir/home"
+mkdir -p ~/shop
+cd ~/shop
 # The servers' keys are not those of the state.
-copy_secrets() {
-    sed 's/AKIASIMULATOR/AKIANODES/; s/simulated secret/secret of nodes/' "$test_dir/keys" >~/archive-keys
-    cp "$test_dir/passphrase" ~/archive-passphrase
-}
-
-echo "Ann deploys"
-become ann 2
-copy_secrets
+sed 's/AKIASIMULATOR/AKIANODES/; s/simulated secret/secret of nodes/' "$test_dir/keys" >~/archive-keys
+cp "$test_dir/passphrase" ~/archive-passphrase
 start_project
-export MEMORIES_STATE_PASSPHRASE="$passphrase" # in place of a terminal
-follow_to 'state init'
-unset MEMORIES_STATE_PASSPHRASE
-follow_to 'memories init'
+ssh admin@web1.example.org true
+expect 0 env MEMORIES_STATE_PASSPHRASE="what only the team knows" memories state init s3://bucket/state
+expect 0 memories init --provider ssh --set 'hosts=[admin@web1.example.org]' --set network.domain=shop.example.org \
+    --set 'backup={archive: {to: "s3://bucket/shop", keep: 14d}}'
 use_test_authority
-follow_to deploy
+expect 0 memories deploy memories.yaml --secret "archive-keys=$HOME/archive-keys" --secret "archive-passphrase=$HOME/archive-passphrase"
 wait_until 30 visit /orders
-follow_to status
 visit /static/admin/css/base.css | finds body
 token=$(visit /admin/login/ -c ~/cookies | sed -n 's/.*"csrfmiddlewaretoken" value="\([^"]*\)".*/\1/p')
 visit /admin/login/ -b ~/cookies -e https://shop.example.org/ -d "csrfmiddlewaretoken=$token&username=a&password=b" |
     finds 'Please enter the correct username'
-
-echo "Bob ships a migration, under load"
-become bob 3
-copy_secrets
-cp -R "$test_dir/ann/shop/." .
-add_column
 begin_orders tea
-follow_to update
-nothing_lost "a version with a migration"
-has_orders tea
-equal "$(memories run shop -- psql -Atc 'SELECT count(note) FROM shop_order')" 0
-secret=$(memories show shop --reveal SECRET_KEY)
-
-echo "Ann's machine and the server are lost"
-saved=$(orders)
-await_archive shop
-rm -r "$test_dir/ann"
-host_cut_power 1
-follow_to --forget
-point_at 2
-follow_to --from
-wait_until 30 visit /orders -o /dev/null
-equal "$(orders)" "$saved"
-equal "$(memories show shop --reveal SECRET_KEY)" "$secret"
-equal "$(acme_certificates)" 2
+nothing_lost "before the move"
 
 echo "the database moves, under load"
+open_guide docs/postgres/moving.md
 follow_to db.yaml
 begin_orders milk
 follow_to workload.database=null
 end_load "the move, in which writes fail"
 memories status shop | lacks 'restart is due'
-workers=$(on_host 2 'pgrep gunicorn')
+workers=$(on_host 1 'pgrep gunicorn')
 expect 0 memories backup shop ~/moved.backup
-equal "$(on_host 2 'pgrep gunicorn')" "$workers"
+equal "$(on_host 1 'pgrep gunicorn')" "$workers"
 
 echo "the primary loses its power, under load"
 primary=$(memories status db --json | jq -r .leader)
-primary=$((${primary#node} + 2))
+primary=$((${primary#node} + 1))
 begin_orders sugar
 wait_until 30 eval 'orders | finds "^sugar [0-9][0-9]"'
 host_cut_power $primary
 wait_until 40 visit /orders -o /dev/null -d 'after the failover'
-follow_to status
+finish_guide
 end_load "the failover"
 for word in tea milk sugar; do has_orders $word; done
 host_boot $primary
 
 echo "nothing is left"
-skip_to 'memories delete' # next_release.sh upgrades a server
-follow_to delete
-close_guide
-for number in 2 3 4 5; do is_as_before $number; done
+expect 0 memories delete shop db
+for number in 1 2 3 4; do is_as_before $number; done

@@ -1,5 +1,6 @@
 #!/bin/sh
-# readme.sh - the configuration in README.md gives what is said there, and is valid for the clouds too
+# readme.sh - the configuration in README.md gives what is said there, and is valid for the clouds too; so does the guide's
+# chapter on the server
 . "${srcdir:-.}/tests/env.sh"
 . "$srcdir/tests/end_to_end/lib/guide.sh"
 for program in curl etcd haproxy; do command -v $program >/dev/null || skip "$program is not installed"; done
@@ -12,6 +13,9 @@ expect 0 curl -sS --fail --noproxy '*' --cacert "$MEMORIES_CA_CERTIFICATE" -H "A
     -X PUT --json '{"text": "Hail"}' "$MEMORIES_SERVER_URL/v1/memories/hail"
 contains "$out" '"id":"hail"'
 expect 0 memories delete notes
+
+export HOME="$test_dir" no_proxy='*'
+follow_page docs/guide/server.md 9
 
 for provider in aws gcp azure; do expect 0 memories validate notes.yaml --provider $provider; done
 

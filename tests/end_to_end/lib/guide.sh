@@ -1,7 +1,8 @@
 # shellcheck shell=sh disable=SC2154 # what tests/env.sh defines
 # guide.sh - does what a page of the documentation says: writes its files, types its commands, compares their output; sourced
 #
-#     ```LANGUAGE FILE     a file; a later block of the same name goes on with it
+#     ```LANGUAGE FILE     text to append to a file, which is relative to the working directory or to ~
+#     ```diff FILE         a change of it: lines that begin with "-" go, those with "+" come, the others stay
 #     ```console           after "$ " a command (after "> " more of it), then what it prints, where … is anything
 #     ```console fails     the same; the last command fails
 #     ```console needs X   the same as the first, if the program X is installed
@@ -28,7 +29,18 @@ $out" ;;
     esac
 }
 
-# read_guide PAGE: writes it to $test_dir/script, as "cat >>FILE <<…" and "shown LINE works|fails COMMAND EXPECTED"
+# edited FILE: applies the diff on standard input, whose former lines have to be there exactly once
+edited() {
+    python3 -c 'import pathlib, sys
+file, lines = pathlib.Path(sys.argv[1]), sys.stdin.readlines()
+before, after = ("\n" + "".join(line[1:] for line in lines if line[0] != other) for other in "+-")
+text = "\n" + file.read_text()
+if text.count(before) != 1:
+    sys.exit(f"{file} has these lines {text.count(before)} times:{before}")
+file.write_text(text.replace(before, after)[1:])' "$1"
+}
+
+# read_guide PAGE: writes it to $test_dir/script, as "cat >>FILE <<…", "edited FILE <<…" and "shown LINE works|fails COMMAND EXPECTED"
 read_guide() {
     guide=$1
     awk '
@@ -42,11 +54,9 @@ function flush() { if (command != "") print "shown " at " works " quoted(command
     next
 }
 /^```$/ && name { print "END_OF_BLOCK"; name = ""; next }
-/^```[a-z]+ [a-z.-]+$/ {
+/^```[a-z]+ [a-z0-9.~\/-]+$/ {
     name = $2
-    print "cat >>\"$test_dir/work/" name "\" <<\x27END_OF_BLOCK\x27"
-    if (written[name]++)
-        print ""
+    print (/^```diff/ ? "edited " : "cat >>") name " <<\x27END_OF_BLOCK\x27"
     next
 }
 console && /^\$ / { flush(); command = substr($0, 3); at = NR; next }
@@ -56,13 +66,18 @@ name { print }
 ' "$srcdir/$guide" >"$test_dir/script"
 }
 
-# follow_guide PAGE COUNT: in $test_dir/work. The page must have at least so many commands.
-follow_guide() {
+# follow_page PAGE COUNT: in the working directory. The page must have at least so many commands.
+follow_page() {
     read_guide "$1"
-    [ "$(grep -c '^shown ' "$test_dir/script")" -ge "$2" ] || fail "few commands were found in $guide"
-    cd "$test_dir/work" || exit 1
+    [ "$(matching '^shown ' "$test_dir/script" | wc -l)" -ge "$2" ] || fail "few commands were found in $guide"
     # shellcheck disable=SC1091 # it was just written
     . "$test_dir/script"
+}
+
+# follow_guide PAGE COUNT: the same in $test_dir/work
+follow_guide() {
+    cd "$test_dir/work" || exit 1
+    follow_page "$@"
 }
 
 # ---- For a test that acts between the commands ----
@@ -71,31 +86,36 @@ follow_guide() {
 open_guide() {
     read_guide "$1"
     mkdir "$test_dir/steps"
-    csplit --quiet --elide-empty-files --prefix "$test_dir/steps/" "$test_dir/script" '/^shown \|^cat >>/' '{*}'
+    csplit --quiet --elide-empty-files --prefix "$test_dir/steps/" "$test_dir/script" '/^shown \|^cat >>\|^edited /' '{*}'
 }
 
-# follow_to PART: goes on up to and including the next command that has PART. Prints each with its seconds and its output.
+# instead PATTERN TEXT: for the rest of the page, as a reader puts in a name or a time of their own
+instead() { sed -i "s|$1|$2|g" "$test_dir"/steps/*; }
+
+# follow_step FILE: prints a command with its seconds and its output
+follow_step() {
+    typed='' began_ms=$(date +%s%3N)
+    # shellcheck disable=SC1090 # a part of the page
+    . "$1"
+    rm "$1"
+    [ -z "$typed" ] || printf '%6.1f s  $ %s\n' "$(($(date +%s%3N) - began_ms))e-3" "$typed"
+    [ -z "$typed" ] || sed 's/^/            /' "$test_dir/out"
+}
+
+# follow_to PART: goes on up to and including the next command that has PART
 follow_to() {
     for step in "$test_dir"/steps/*; do
         [ -e "$step" ] || break
-        typed='' began_ms=$(date +%s%3N)
-        # shellcheck disable=SC1090 # a part of the page
-        . "$step"
-        rm "$step"
-        [ -z "$typed" ] || printf '%6.1f s  $ %s\n' "$(($(date +%s%3N) - began_ms))e-3" "$typed"
-        [ -z "$typed" ] || sed 's/^/            /' "$test_dir/out"
+        follow_step "$step"
         case $typed in *"$1"*) return ;; esac
     done
     fail "$guide has no further command with: $1"
 }
 
-# skip_to PART: leaves out the commands before the next one that has PART
-skip_to() {
+# finish_guide: goes on to the end of the page
+finish_guide() {
     for step in "$test_dir"/steps/*; do
-        ! grep -qF -e "$1" "$step" || return 0
-        rm "$step"
+        [ ! -e "$step" ] || follow_step "$step"
     done
-    fail "$guide has no further command with: $1"
+    rmdir "$test_dir/steps"
 }
-
-close_guide() { prints_nothing ls "$test_dir/steps" || fail "$guide has further commands"; }
