@@ -7,7 +7,7 @@
 # The page's compiler is this build's, and is strict.
 cc() {
     # shellcheck disable=SC2086 # words on purpose
-    command ${CC:-cc} ${SANITIZE:-} -std=c17 -Wall -Wextra -Wpedantic -Werror "$@" -Wl,-rpath,"$builddir/core/.libs"
+    command ${CC:-cc} ${SANITIZE:-} -std=c17 -Wall -Wextra -Wpedantic -Werror "$@"
 }
 export PKG_CONFIG_PATH="$builddir/core${PKG_CONFIG_PATH:+:$PKG_CONFIG_PATH}"
 

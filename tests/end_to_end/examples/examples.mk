@@ -1,6 +1,7 @@
 # The examples, in examples/ and in the documentation, work as they stand.
 sanitized_tests += %D%/configurations.sh %D%/embedding.sh
 plain_tests += %D%/languages.sh %D%/plugins_doc.sh %D%/readme.sh
+system_tests += %D%/guide.sh %D%/guide_backups.sh
 system_tests += %D%/first_site.sh %D%/production.sh %D%/next_release.sh
-EXTRA_DIST += %D%/embedding_dlopen.c %D%/production_setup.sh
+EXTRA_DIST += %D%/embedding_dlopen.c %D%/guide_setup.sh %D%/production_setup.sh
 EXTRA_DIST += %D%/story/stage.sh %D%/story/mirror.py %D%/story/project
