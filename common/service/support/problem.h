@@ -11,8 +11,8 @@ struct problem {
     const char *code;  /* for programs: "not_found"; a literal */
     char where[160];   /* the parameter or member that is wrong: "memories[3].time"; or empty */
     char message[400]; /* what is wrong, and what to do; valid UTF-8 */
-    const char *
-        option; /* the parameter that would let the request succeed, for a client to ask its user; a literal, or NULL */
+    /* The parameter that would let the request succeed, for a client to ask its user: a literal, or NULL. */
+    const char *option;
 };
 
 /* Each returns the status. */

@@ -6,6 +6,7 @@
 #include "server/index/segment/facets.h"
 
 #include <math.h>
+#include <string.h>
 #include <sys/param.h>
 
 #include "server/index/segment/bits.h"
@@ -121,8 +122,7 @@ struct run {
 
 static void keep_none(const struct run *run)
 {
-    for (size_t word = 0; word < bits_words(run->count); word++)
-        run->slots[word] = 0;
+    memset(run->slots, 0, bits_words(run->count) * sizeof *run->slots);
 }
 
 /* Even a period with two open ends must not meet no_interval. */
@@ -188,7 +188,7 @@ static void keep_near(const struct run *run, const struct bounds parts[2], bool 
     KEEP_IF(run, i, (has_two_parts && bounds_meet(&own[i], &parts[1])) | bounds_meet(&own[i], &parts[0]));
 }
 
-struct facet_test facet_test_of(const struct segment *segment, const struct filter *filter)
+static struct facet_test unsampled_test(const struct segment *segment, const struct filter *filter)
 {
     struct facet_test test = { segment, filter, .parts = { no_bounds, no_bounds } };
     if (filter->period)
@@ -196,6 +196,12 @@ struct facet_test facet_test_of(const struct segment *segment, const struct filt
     struct box boxes[2];
     for (size_t i = 0, count = filter->box ? box_split(filter->box, boxes) : 0; i < count; i++)
         test.parts[i] = bounds_around(&boxes[i]);
+    return test;
+}
+
+struct facet_test facet_test_of(const struct segment *segment, const struct filter *filter)
+{
+    struct facet_test test = unsampled_test(segment, filter);
     uint32_t count = segment->summary.count, samples = MIN(count / NOTES_PER_SAMPLE, SAMPLES_MAX);
     for (uint32_t i = 0; i < samples && (filter->box || filter->period); i++)
         test.share += facet_test_passes(&test, scattered(i, count)) / (float)samples;
@@ -232,7 +238,7 @@ void facets_keep(const struct segment *segment, const struct filter *filter, uin
 {
     if (!filter->period && !filter->created && !filter->updated && !filter->box)
         return;
-    const struct facet_test test = facet_test_of(segment, filter);
+    const struct facet_test test = unsampled_test(segment, filter);
     uint32_t count = segment->summary.count;
     for (uint32_t first = 0; (first = bits_next(slots, first, count)) < count; first += EXTENT_SLOTS) {
         first -= first % EXTENT_SLOTS;
