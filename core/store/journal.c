@@ -10,43 +10,29 @@
 
 /* ---- Reading ---- */
 
-static json_object *resource_row(const struct store *store, sqlite3_stmt *statement)
+static int put_named_column(json_object *row, const char *name, sqlite3_stmt *statement, int column)
 {
-    AUTO_JSON json_object *resource = json_object_new_object();
-    if (put_column(resource, "key", statement, 0) || put_column(resource, "type", statement, 1) ||
-        put_column(resource, "node", statement, 2) || put_column(resource, "state", statement, 3) ||
-        put_column(resource, "generation", statement, 4) || put_column(resource, "token", statement, 5) ||
-        put_column_json(resource, "inputs", statement, 6) || put_column_json(resource, "outputs", statement, 7) ||
-        put_column_json(resource, "depends_on", statement, 8) || put_column(resource, "doubt", statement, 9))
-        return NULL;
-    return STEAL(resource);
+    static const char *const documents[] = { "inputs", "outputs", "depends_on", "detail", NULL };
+    if (text_equals(name, "at"))
+        return json_set_string(row, name, CLOCK_TEXT(sqlite3_column_int64(statement, column), true));
+    return (text_is_listed(name, documents) ? put_column_json : put_column)(row, name, statement, column);
 }
 
-/* The columns under their names. Outputs stay text, because they are only compared. */
-static json_object *plain_row(const struct store *store, sqlite3_stmt *statement)
+/* The columns under their names, which also tell what is a document or a time. */
+static json_object *read_row(const struct store *store, sqlite3_stmt *statement)
 {
     AUTO_JSON json_object *row = json_object_new_object();
     for (int i = 0; i < sqlite3_column_count(statement); i++) {
         const char *name = sqlite3_column_name(statement, i);
-        if (!name || put_column(row, name, statement, i))
+        if (!name || put_named_column(row, name, statement, i))
             return NULL;
     }
     return STEAL(row);
 }
 
-static json_object *audit_row(const struct store *store, sqlite3_stmt *statement)
-{
-    AUTO_JSON json_object *entry = json_build(JSON_TEXT("at", CLOCK_TEXT(sqlite3_column_int64(statement, 0), true)));
-    if (!entry || put_column(entry, "event", statement, 1) || put_column(entry, "actor", statement, 2) ||
-        put_column_json(entry, "detail", statement, 3) ||
-        (text_equals(sqlite3_column_name(statement, 4), "sequence") && put_column(entry, "sequence", statement, 4)))
-        return NULL;
-    return STEAL(entry);
-}
-
 /* The rows that `sql` finds for the deployment (?1), at most this many (?2). */
 static json_object *list_limited(struct store *store, const char *sql, const char *deployment, int64_t limit,
-                                 row_reader *read_row, memories_error **error)
+                                 memories_error **error)
 {
     LOCK_SCOPE(&store->lock);
     AUTO_RESET sqlite3_stmt *statement = database_prepare_kept(store, sql, error);
@@ -58,28 +44,26 @@ static json_object *list_limited(struct store *store, const char *sql, const cha
     return statement_rows(store, statement, read_row, "read the store", error);
 }
 
-static json_object *list_rows(struct store *store, const char *sql, const char *deployment, row_reader *read_row,
-                              memories_error **error)
+static json_object *list_rows(struct store *store, const char *sql, const char *deployment, memories_error **error)
 {
-    return list_limited(store, sql, deployment, STORE_ALL, read_row, error);
+    return list_limited(store, sql, deployment, STORE_ALL, error);
 }
 
 json_object *store_resource_list(struct store *store, const char *deployment, memories_error **error)
 {
     return list_rows(store,
-                     "SELECT key, type, node, state, generation, token, unseal(sealed_inputs), outputs, depends_on,"
-                     " doubt"
-                     " FROM resources WHERE deployment = ?1 ORDER BY position",
-                     deployment, resource_row, error);
+                     "SELECT key, type, node, state, generation, token, unseal(sealed_inputs) AS inputs, outputs,"
+                     " depends_on, doubt FROM resources WHERE deployment = ?1 ORDER BY position",
+                     deployment, error);
 }
 
 json_object *store_node_versions(struct store *store, const char *deployment, memories_error **error)
 {
     return list_rows(store,
-                     "SELECT key, state, token, outputs,"
+                     "SELECT key, state, token, outputs AS unparsed_outputs,"
                      " (SELECT generation FROM deployments WHERE id = ?1) AS generation"
                      " FROM resources WHERE deployment = ?1 AND node IS NOT NULL ORDER BY position",
-                     deployment, plain_row, error);
+                     deployment, error);
 }
 
 json_object *store_journal_list(struct store *store, const char *deployment, int64_t last, memories_error **error)
@@ -89,7 +73,7 @@ json_object *store_journal_list(struct store *store, const char *deployment, int
         "SELECT sequence, key, operation, token, generation, attempt, state, error, at_ms, finished_at_ms"
         " FROM (SELECT * FROM journal WHERE deployment = ?1 ORDER BY sequence DESC LIMIT ?2)"
         " ORDER BY sequence",
-        deployment, last, plain_row, error);
+        deployment, last, error);
 }
 
 json_object *store_journal_from(struct store *store, const char *deployment, int64_t sequence, memories_error **error)
@@ -98,7 +82,7 @@ json_object *store_journal_from(struct store *store, const char *deployment, int
         store,
         "SELECT sequence, key, operation, token, generation, attempt, state, error, at_ms, finished_at_ms"
         " FROM journal WHERE deployment = ?1 AND sequence >= ?2 ORDER BY sequence",
-        deployment, sequence, plain_row, error);
+        deployment, sequence, error);
 }
 
 json_object *store_doubt_list(struct store *store, const char *deployment, memories_error **error)
@@ -109,24 +93,24 @@ json_object *store_doubt_list(struct store *store, const char *deployment, memor
                      "  (SELECT token FROM journal WHERE deployment = ?1 AND token IS NOT NULL"
                      "   AND " JOURNAL_IS_ANSWERED ")"
                      " GROUP BY key, token ORDER BY min(sequence)",
-                     deployment, plain_row, error);
+                     deployment, error);
 }
 
 json_object *store_audit_list(struct store *store, const char *deployment, int64_t last, memories_error **error)
 {
     return list_limited(store,
-                        "SELECT at_ms, event, actor, detail"
+                        "SELECT at_ms AS at, event, actor, detail"
                         " FROM (SELECT * FROM audit WHERE deployment = ?1 ORDER BY sequence DESC LIMIT ?2)"
                         " ORDER BY sequence",
-                        deployment, last, audit_row, error);
+                        deployment, last, error);
 }
 
 json_object *store_audit_last_backup(struct store *store, const char *deployment, memories_error **error)
 {
     return list_rows(store,
-                     "SELECT at_ms, event, actor, detail, max(sequence) AS last FROM audit"
-                     " WHERE deployment = ?1 AND event = 'backup' GROUP BY detail LIKE '%://%' ORDER BY last DESC",
-                     deployment, audit_row, error);
+                     "SELECT at_ms AS at, event, actor, detail FROM (SELECT *, max(sequence) FROM audit WHERE"
+                     " deployment = ?1 AND event = 'backup' GROUP BY detail LIKE '%://%') ORDER BY sequence DESC",
+                     deployment, error);
 }
 
 /* [{"id"}] of the deployment with this name that was deleted last, or []. */
@@ -140,7 +124,7 @@ static json_object *deleted_by_name(struct store *store, const char *name, memor
     return list_rows(
         store,
         "SELECT deployment AS id FROM audit WHERE event = 'deleted' AND detail = ?1 ORDER BY sequence DESC LIMIT 1",
-        text, plain_row, error);
+        text, error);
 }
 
 char *store_audit_find_deleted(struct store *store, const char *name)
@@ -153,7 +137,7 @@ int store_audit_knows_deleted(struct store *store, const char *id_or_name, bool 
 {
     static const char by_id_sql[] =
         "SELECT deployment AS id FROM audit WHERE deployment = ?1 AND event = 'deleted' LIMIT 1";
-    AUTO_JSON json_object *by_id = list_rows(store, by_id_sql, id_or_name, plain_row, error);
+    AUTO_JSON json_object *by_id = list_rows(store, by_id_sql, id_or_name, error);
     AUTO_JSON json_object *by_name = by_id ? deleted_by_name(store, id_or_name, error) : NULL;
     *knows = json_count(by_id) || json_count(by_name);
     return by_name ? 0 : MEMORIES_FAILED;
@@ -162,9 +146,9 @@ int store_audit_knows_deleted(struct store *store, const char *id_or_name, bool 
 json_object *store_audit_after(struct store *store, const char *deployment, int64_t *after, memories_error **error)
 {
     json_object *trail = list_limited(store,
-                                      "SELECT at_ms, event, actor, detail, sequence FROM audit"
+                                      "SELECT at_ms AS at, event, actor, detail, sequence FROM audit"
                                       " WHERE deployment = ?1 AND sequence > ?2 ORDER BY sequence",
-                                      deployment, *after, audit_row, error);
+                                      deployment, *after, error);
     json_each(trail, entry) {
         *after = json_get_int(entry, "sequence", *after);
         json_object_object_del(entry, "sequence");
@@ -177,7 +161,7 @@ json_object *store_generation_map(struct store *store, const char *deployment, m
     AUTO_JSON json_object *rows = list_rows(store,
                                             "SELECT key, max(generation) AS generation FROM journal"
                                             " WHERE deployment = ?1 AND operation = 'create' GROUP BY key",
-                                            deployment, plain_row, error);
+                                            deployment, error);
     AUTO_JSON json_object *map = rows ? json_object_new_object() : NULL;
     json_each(rows, row)
         if (json_set_int(map, json_get_string(row, "key"), json_get_int(row, "generation", 0)))

@@ -186,8 +186,8 @@ static bool only_waits(json_object *program)
 static int blame_members(json_object *status, json_object *troubled)
 {
     AUTO_JSON json_object *by_node = json_object_new_object();
-    for (size_t i = json_count(troubled);
-         i-- > 0;) { /* from the end, so that the first program of each node is what remains */
+    /* From the end, so that the first program of each node is what remains. */
+    for (size_t i = json_count(troubled); i-- > 0;) {
         json_object *program = json_at(troubled, i);
         if (json_set(by_node, json_get_string(program, "node"), json_ref(program)))
             return MEMORIES_NO_MEMORY;
