@@ -3,6 +3,7 @@
 
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "operations/archiver/archiver.h"
 #include "operations/backup/restore_record.h"
 #include "operations/context/unwell.h"
 #include "operations/converge/run.h"
@@ -60,8 +61,9 @@ static int delete_or_stop(struct session *session, memories_error **error)
     int failed = session_require_open(session, false, error);
     if (failed)
         return failed;
-    failed = delete_resources(session, error);
-    if (failed)
+    if (session->topology->name && record_has_worked(session->record) && !forget_is_for_all(session))
+        archiver_drain(session);
+    if ((failed = delete_resources(session, error)))
         stop_left(session, *error);
     return failed;
 }

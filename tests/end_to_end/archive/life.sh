@@ -76,3 +76,10 @@ status_says shop 'degraded: .*was given up'
 equal "$(cksum "$archive/catalog/1")" "$before"
 expect 0 elsewhere memories restore shop --at "$moment" --yes
 equal "$(elsewhere sql_of shop 'SELECT count(item) FROM orders')" 1000
+
+# A deletion sends the last commits too, long before the next transfer is due.
+expect 0 elsewhere memories update shop --set backup.archive.every=10m --set update.watch_s=0
+elsewhere sql_of shop "INSERT INTO orders (item) VALUES ('very last')"
+expect 0 elsewhere memories delete shop --yes
+expect 0 elsewhere memories deploy --from "$archive"
+equal "$(elsewhere sql_of shop 'SELECT count(item) FROM orders')" 1001
