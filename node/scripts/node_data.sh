@@ -103,8 +103,16 @@ pause() {
     await_operator || :
 }
 
-services() { systemctl show --property=Id,ActiveState,Result,ExecMainStatus,NRestarts "$units*.service"; }
+services() { systemctl show --property=Id,ActiveState,ExecMainStatus,NRestarts "$units*.service"; }
 restarts() { printf '%s\n' "$1" | grep -e ^Id= -e ^NRestarts=; }
+
+# Names the services that don't run steadily, from two outputs of `services` in a row.
+ailing() {
+    awk -F = 'NF { unit[$1] = $2; next }
+        unit["Id"] in restarts && (unit["ActiveState"] ~ /^(failed|activating)/ || unit["NRestarts"] != restarts[unit["Id"]]) {
+            printf " %s (%s, exit status %d)", unit["Id"], unit["ActiveState"], unit["ExecMainStatus"] }
+        { restarts[unit["Id"]] = unit["NRestarts"] }'
+}
 
 # The restart of the bootstrap succeeds whatever becomes of the services. They work when for some seconds none has ended and none
 # waits for its start. One that has failed is not started again.
@@ -122,8 +130,7 @@ watch() {
         [ "$left" -gt 0 ] || break
         left=$((left - steady_s))
     done
-    echo "after their start these services have failed, or keep ending:" >&2
-    fail "$after"
+    fail "after their start these services have failed, or keep ending:$(printf '%s\n\n' "$before" "$after" | ailing)"
 }
 
 # ---- Data ----

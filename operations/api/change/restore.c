@@ -1,6 +1,5 @@
 /* restore.c - memories_restore: checks a backup, makes its data ready, and records that they are to be restored */
-#include <string.h>
-
+#include "operations/backup/restore.h"
 #include "core/base/argument.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
@@ -9,7 +8,6 @@
 #include "operations/archive/source.h"
 #include "operations/archiver/archiver.h"
 #include "operations/backup/backup_secrets.h"
-#include "operations/backup/restore.h"
 #include "operations/backup/restore_record.h"
 #include "operations/change/redesign.h"
 #include "operations/change/rollback.h"
@@ -19,6 +17,7 @@
 #include "operations/packing/packing.h"
 #include "operations/realize/realize.h"
 #include "operations/session/lineages.h"
+#include "operations/uses/uses.h"
 
 /* Refuses if a node is lost: it would get no data, and the other nodes might go on without it, or not work at all. */
 static int refuse_lost(struct session *session, memories_error **error)
@@ -26,7 +25,7 @@ static int refuse_lost(struct session *session, memories_error **error)
     AUTO_JSON json_object *resources = session_refresh(session, error);
     json_each(resources, resource) {
         const char *node = json_get_string(resource, "node"), *state = json_get_string(resource, "state");
-        if (!node || !state || !strcmp(state, "ready") || !strcmp(state, "stopped"))
+        if (!node || !state || text_equals(state, "ready") || text_equals(state, "stopped"))
             continue;
         error_set(error, MEMORIES_CONFLICT, "%s of %s is %s", node, session->id, state);
         error_hint(error,
@@ -106,15 +105,17 @@ static void take_release_back(struct session *session, memories_error **error)
 /* Says whose data come, and which are lost for them. */
 static void tell_origin(struct session *session, const struct backup_file *file, bool is_lost)
 {
-    const char *id = json_get_string(file->header, "deployment_id"), *name = json_get_string(file->header, "name");
-    const char *date = json_get_string(file->header, "created_at");
-    if (!id || strcmp(id, session->id) != 0)
+    const char *id = json_get_string_or(file->header, "deployment_id", "?");
+    if (!text_equals(id, session->id))
         session_printf(session, MEMORIES_EVENT_WARNING, "restore", "%s is a backup of another deployment: %s",
-                       file->name, id ? id : "?");
-    const char *origin = name ? name : id;
+                       file->name, id);
     session_printf(session, MEMORIES_EVENT_WARNING, is_lost ? "loss" : "restore",
-                   "all data of %s are replaced by the backup of %s of %s", session->id, origin ? origin : "?",
-                   date ? date : "?");
+                   "all data of %s are replaced by the backup of %s of %s", session->id,
+                   json_get_string_or(file->header, "name", id), json_get_string_or(file->header, "created_at", "?"));
+    AUTO_JSON json_object *users = uses_find_users(session);
+    json_each(users, user)
+        session_printf(session, MEMORIES_EVENT_WARNING, "restore", "that includes the data which %s keeps there",
+                       uses_name_of(user));
 }
 
 /* For a new deployment that was begun with a backup on another machine. It may have no nodes yet. */
