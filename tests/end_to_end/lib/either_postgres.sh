@@ -4,7 +4,7 @@
 # A test without an argument runs itself for both, with `node` and with `cluster`.
 . "$srcdir/tests/end_to_end/lib/uses.sh"
 if [ $# -eq 0 ]; then
-    for kind in node cluster; do sh "$0" $kind; done
+    for kind in node cluster; do sh "$0" $kind || exit; done # also with the code of a skip
     exit
 fi
 kind=$1

@@ -19,8 +19,9 @@ equal "$(sql "SELECT pg_size_bytes(current_setting('shared_buffers')) * 3 / 1048
 started=$(sql 'SELECT pg_postmaster_start_time()')
 sql 'CREATE TABLE orders AS SELECT 7; CREATE TABLE junk (line text)'
 expect 2 sql "DO \$\$ BEGIN LOOP INSERT INTO junk SELECT repeat('x', 1900) FROM generate_series(1, 5000); END LOOP; END \$\$"
-# The three nodes share this disk, so one's reserve would be room for the others.
-fallocate -l $(($(df --output=avail -B1 "$nodes" | tr -cd 0-9) - 90000000)) "$nodes/other"
+# The three nodes share this disk, so one's reserve would be room for the others. Standbys may still be writing.
+take_space() { fallocate -l $(($(df --output=avail -B1 "$nodes" | tr -cd 0-9) - 90000000)) "$nodes/other"; }
+wait_until 30 take_space
 is_told() { memories logs db | finds "the disk is full"; }
 wait_until 30 is_told
 if [ "$kind" = node ]; then

@@ -44,7 +44,7 @@ of_node() {
     sed -i 's/\^2.0.0/2.1.3/' app/package.json
     is_frozen "$part"
 }
-npx() { env -C app npx --yes "$@"; }
+npx() { env -C app -u CI -u GITHUB_ACTIONS npx --yes "$@"; } # in CI, Yarn would write no lock file
 kind_pnpm() { of_node "npm -s start" frozen-lockfile npx pnpm@10 install; }
 kind_yarn() { of_node "yarn -s start" "lockfile needs to be updated" npx yarn@1 install; }
 kind_berry() { of_node "yarn start" "lockfile would have been modified" npx -p @yarnpkg/cli-dist@4.9.2 yarn install; }
