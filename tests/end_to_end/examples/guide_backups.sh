@@ -36,6 +36,7 @@ follow_to Oolong
 await_archive shop
 follow_to 'delete old'
 lacks setval ~/orders.sql
+cmp ~/logo.png ~/old-logo.png
 secret=$(memories show shop --reveal ADMIN_TOKEN)
 await_archive shop
 host_cut_power 1
@@ -59,5 +60,7 @@ begin_load "https://$domain/orders" --authority "$acme_trusted" --pause 0.2 --bo
 follow_to update
 nothing_lost "a colleague's migration"
 equal "$(sql_of shop "SELECT count(*) FROM orders WHERE item LIKE 'tea %' AND note IS NULL")" "$(wc -l <"$test_dir/written")"
+follow_to chmod
+for file in archive-keys archive-passphrase; do cmp ~/$file "$stage/ann/$file"; done
 export MEMORIES_STATE_DIR="$test_dir/ci"
 finish_guide
