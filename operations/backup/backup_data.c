@@ -190,9 +190,7 @@ int backup_data_read_held(struct session *session, struct backup_output *output,
     if (!atomic_load(&session->lease_lost))
         context_hold_cancel(session->context);
     memories_error *problem = NULL;
-    int unended = hooks_end(session, way, &problem);
-    if (!unended)
-        unended = session_settle(session, status, &problem);
+    int unended = FIRST_FAILURE(hooks_end(session, way, &problem), session_settle(session, status, &problem));
     context_release_cancel(session->context);
     if (!failed)
         failed = backup_output_complete(output, error);

@@ -117,9 +117,8 @@ static void set_sum(struct catalog_lock *lock)
 static int make_lock(const char *passphrase, const struct key *key, struct catalog_lock *lock, memories_error **error)
 {
     AUTO_KEY struct key outer;
-    int code = random_fill(lock->salt, sizeof lock->salt, error);
-    if (!code)
-        code = key_of_passphrase(passphrase, lock->salt, sizeof lock->salt, LOCK_PASSES, &outer, error);
+    int code = FIRST_FAILURE(random_fill(lock->salt, sizeof lock->salt, error),
+                             key_of_passphrase(passphrase, lock->salt, sizeof lock->salt, LOCK_PASSES, &outer, error));
     if (code)
         return code;
     AUTO_BUFFER struct buffer wrapped = { 0 };

@@ -63,9 +63,8 @@ int log_record_prepare(const struct log *log, int64_t number, const char *suffix
     memcpy(trailer.follows, follows, LOG_HASH_BYTES);
     memcpy(trailer.payload_bytes, &(uint32_t){ htonl((uint32_t)payload.count) }, sizeof trailer.payload_bytes);
     AUTO_KEY struct key key;
-    int code = team_newest_key(log->team, &key, error);
-    if (!code)
-        code = random_fill(trailer.parts, sizeof trailer.parts, error);
+    int code =
+        FIRST_FAILURE(team_newest_key(log->team, &key, error), random_fill(trailer.parts, sizeof trailer.parts, error));
     for (size_t offset = LOG_PART_BYTES; !code && offset < payload.count;) {
         AUTO_BATCH struct object_batch parts = { 0 };
         for (; !code && offset < payload.count && parts.count < PARTS_AT_ONCE; offset += LOG_PART_BYTES)

@@ -398,9 +398,9 @@ static int ship_nodes(struct session *session, const struct shipping *shipping, 
     AUTO_JSON json_object *wanted = json_index(json_get_array(json_get_object(request, "spec"), "nodes"), "name");
     json_object *nodes = json_get_array(request, "nodes");
     bool is_whole = !shipping->only;
-    int failed = wanted ? secrets_make_shipper(session->secrets, &shipper, error) : error_no_memory(error);
-    if (!failed)
-        failed = own_programs_pack(&programs, session->context, session->record, error);
+    int failed =
+        FIRST_FAILURE(wanted ? secrets_make_shipper(session->secrets, &shipper, error) : error_no_memory(error),
+                      own_programs_pack(&programs, session->context, session->record, error));
     if (!failed && json_first_entry(programs.packed))
         failed = sharing_note_version(session, error);
     if (!failed && shipping->side_by_side)
@@ -536,9 +536,9 @@ int ship_late(struct session *session, memories_error **error)
     if (!shipment_stand_in(first_shipment(session->record)) || session->shipped)
         return 0;
     /* The record may not know of it: it was recovered, or the node went on when its sender was interrupted. */
-    int failed = json_get_bool(session->converged, "has_server", false) ? note_arrival(session, error) : 0;
-    if (!failed)
-        failed = replace_stand_ins(session, error);
+    int failed =
+        FIRST_FAILURE(json_get_bool(session->converged, "has_server", false) ? note_arrival(session, error) : 0,
+                      replace_stand_ins(session, error));
     return failed || !json_object_object_length(session->shipped) ? failed : session_converge(session, error);
 }
 

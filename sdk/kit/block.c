@@ -6,6 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/json.h"
+
 static uint32_t mask_of(unsigned prefix)
 {
     return prefix ? UINT32_MAX << (32 - prefix) : 0;
@@ -84,4 +86,14 @@ bool block_part(struct block block, unsigned prefix, uint32_t number, struct blo
         return false;
     *part = (struct block){ block.address + (uint32_t)((uint64_t)number << (32 - prefix)), prefix };
     return true;
+}
+
+bool subnets_overlap(json_object *subnets, struct block block)
+{
+    json_each(subnets, entry) {
+        struct block subnet;
+        if (block_parse(json_get_string(entry, "cidr"), &subnet) && block_overlaps(subnet, block))
+            return true;
+    }
+    return false;
 }

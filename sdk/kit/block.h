@@ -3,10 +3,13 @@
 #define SDK_KIT_BLOCK_H
 
 #include <memories/kit/block.h>
+#include <memories/kit/json.h>
 
 struct block block_join(struct block a, struct block b); /* the smallest that contains both */
 /* Part `number`, from 0, of those with a longer prefix that make up the block; false: there are not so many. */
 bool block_part(struct block block, unsigned prefix, uint32_t number, struct block *part);
+/* Whether the "cidr" of one of these subnets overlaps the block. */
+bool subnets_overlap(json_object *subnets, struct block block);
 
 static inline const char *block_text(struct block block, char text[BLOCK_TEXT_BYTES])
 {

@@ -67,9 +67,8 @@ static int go_on(struct session *session, struct way_back *way, const char *stat
     memories_error *problem = NULL;
     struct child_result result;
     bool has_started = is_paused && way_back_take(STEAL(way), 0, &result) && result.end == CHILD_WELL;
-    int failed = has_started ? restore_finish(session, &problem) : 0;
-    if (!failed)
-        failed = start_again(session, status, &problem);
+    int failed =
+        FIRST_FAILURE(has_started ? restore_finish(session, &problem) : 0, start_again(session, status, &problem));
     bool will_start = watchdog_close(session, way, !failed);
     const char *remedy = has_started  ? "was started again"
                          : will_start ? "is being started again in the background"

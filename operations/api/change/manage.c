@@ -55,12 +55,10 @@ static int carry_out(struct session *session, const struct change *change, uint3
 {
     session->reason = change->reason;
     bool deletes = change->goal ? change->reason == FOR_DELETE : record_has_goal(session->record, "deleted");
-    int failed = deletes ? 0 : session_require_open(session, true, error);
-    if (!failed)
-        failed = FIRST_FAILURE(require_power(session, change, error),
-                               deletes || change->reason == FOR_STOP ? session_lock(session, error)
-                                                                     : session_enter(session, error),
-                               change->goal && !deletes ? session_refuse_deleted(session, error) : 0);
+    int failed = FIRST_FAILURE(
+        deletes ? 0 : session_require_open(session, true, error), require_power(session, change, error),
+        deletes || change->reason == FOR_STOP ? session_lock(session, error) : session_enter(session, error),
+        change->goal && !deletes ? session_refuse_deleted(session, error) : 0);
     if (!failed && change->reason == FOR_DELETE && !(flags & MEMORIES_ALLOW_DATA_LOSS))
         failed = uses_refuse_deletion(session, error);
     if (!failed && change->reason == FOR_STOP)

@@ -43,7 +43,7 @@ struct address_block {
 struct chooser {
     struct preparation *preparation;
     struct problem *problem; /* the preparation's */
-    struct block network; /* with namespaces */
+    struct block network;    /* with namespaces */
     struct address_block *blocks;
     size_t block_count;
     struct local_names claims;
@@ -60,16 +60,6 @@ static int32_t bad_cidr(struct chooser *chooser, const char *what, const char *t
     return problem_hint(chooser->problem, "such as 10.0.0.0/16; no bits may be set behind the prefix");
 }
 
-static bool overlaps_chosen(json_object *subnets, struct block block)
-{
-    json_each(subnets, subnet) {
-        struct block other;
-        if (block_parse(json_get_string(subnet, "cidr"), &other) && block_overlaps(block, other))
-            return true;
-    }
-    return false;
-}
-
 /* Finds the first free part of the network that is large enough for all nodes. */
 static bool carve(struct chooser *chooser, json_object *subnets, struct block *block)
 {
@@ -82,7 +72,7 @@ static bool carve(struct chooser *chooser, json_object *subnets, struct block *b
     uint64_t end = (uint64_t)chooser->network.address + block_size(chooser->network);
     for (uint64_t at = chooser->network.address; at < end; at += (uint64_t)1 << (32 - prefix)) {
         *block = (struct block){ (uint32_t)at, prefix };
-        if (!overlaps_chosen(subnets, *block))
+        if (!subnets_overlap(subnets, *block))
             return true;
     }
     return false;
@@ -91,7 +81,7 @@ static bool carve(struct chooser *chooser, json_object *subnets, struct block *b
 static int32_t add_subnet(struct chooser *chooser, json_object *subnets, const char *name, struct block block)
 {
     const char *text = BLOCK_TEXT(block);
-    if (overlaps_chosen(subnets, block) || !block_contains(chooser->network, block.address) ||
+    if (subnets_overlap(subnets, block) || !block_contains(chooser->network, block.address) ||
         block.prefix < chooser->network.prefix) {
         problem_set(chooser->problem, MEMORIES_INVALID, "subnet %s: %s is not within %s, or overlaps another subnet",
                     name, text, BLOCK_TEXT(chooser->network));
@@ -227,7 +217,8 @@ static int keep_private_address(struct chooser *chooser, struct subnet_cursor *c
     uint32_t parsed;
     if (!block_address_parse(address, &parsed) || !block_contains(cursor->block, parsed))
         return 0;
-    return set_private_address(json_get_object(json_get_object(chooser->preparation->choices, "nodes"), name), cursor, address);
+    return set_private_address(json_get_object(json_get_object(chooser->preparation->choices, "nodes"), name), cursor,
+                               address);
 }
 
 static int32_t give_private_address(struct chooser *chooser, struct subnet_cursor *cursor, json_object *node)

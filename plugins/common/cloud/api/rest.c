@@ -188,3 +188,9 @@ bool rest_reply_may_have_effect(const struct rest_reply *reply)
         return reply->status >= 500 && reply->error.code == MEMORIES_TRANSIENT;
     return reply->was_sent;
 }
+
+const char *rest_name(const char *link)
+{
+    const char *slash = link ? strrchr(link, '/') : NULL;
+    return slash ? slash + 1 : link;
+}

@@ -88,6 +88,9 @@ static inline void rest_reply_clear(struct rest_reply *reply)
 }
 #define AUTO_REPLY __attribute__((cleanup(rest_reply_clear)))
 
+/* The name of an object: the last part of its id or link, which may be NULL. Borrowed. */
+const char *rest_name(const char *link);
+
 /* An error of a request that this side has. how: "was not sent". */
 struct memories_error_detail rest_error(struct memories_call *call, const struct rest_request *request, int32_t code,
                                         const char *how);

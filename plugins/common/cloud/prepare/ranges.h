@@ -78,7 +78,4 @@ json_object *balancers_choose(struct preparation *preparation, int64_t drain_s);
 int32_t balancers_choose_address(struct preparation *preparation, json_object *taken, const char *name,
                                  json_object *choice);
 
-/* Whether the "cidr" of one of these subnets overlaps the block. */
-bool subnets_overlap(json_object *subnets, struct block block);
-
 #endif

@@ -40,16 +40,6 @@ static void take_earlier(struct preparation *preparation, const struct ranges *r
     }
 }
 
-bool subnets_overlap(json_object *subnets, struct block block)
-{
-    json_each(subnets, entry) {
-        struct block subnet;
-        if (block_parse(json_get_string(entry, "cidr"), &subnet) && block_overlaps(subnet, block))
-            return true;
-    }
-    return false;
-}
-
 /* The largest free part of a block with a prefix from `prefix` on that holds so many nodes. */
 static bool find_part(const struct preparation *preparation, struct block whole, unsigned prefix, size_t nodes,
                       struct block *part)

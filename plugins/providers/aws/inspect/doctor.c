@@ -116,10 +116,8 @@ static int32_t examine(struct doctor *doctor, void *instance)
                    plugin_format(doctor->call, "%s%s", files[i], access(files[i], F_OK) ? " is not there" : ""), NULL);
     const char *region = check_region(doctor, settings, aws->cloud.config);
     int32_t code = check_endpoints(doctor, settings, region), told = doctor_tell(doctor);
-    if (!code)
-        code = told ? told : check_credentials(doctor, aws, region ? region : ANY_REGION);
-    if (!code)
-        code = check_identity(doctor, aws, region ? region : ANY_REGION, &is_identified);
+    code = FIRST_FAILURE(code, told, check_credentials(doctor, aws, region ? region : ANY_REGION),
+                         check_identity(doctor, aws, region ? region : ANY_REGION, &is_identified));
     if (!code && is_identified && region)
         code = quotas_examine(doctor, aws, region);
     return code ? code : doctor_tell(doctor);

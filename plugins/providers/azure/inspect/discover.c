@@ -221,7 +221,8 @@ static int add_addresses(const struct discovery *discovery, const struct view *v
 static void add_place(struct discovery *discovery, const struct view *view, const char *name, json_object *placed,
                       json_object *interface, json_object *node)
 {
-    const char *subnet = id_name(json_get_string(json_get_object(interface_configuration(interface), "subnet"), "id"));
+    const char *subnet =
+        rest_name(json_get_string(json_get_object(interface_configuration(interface), "subnet"), "id"));
     json_object *subnets = json_get_array(discovery->choices, "subnets");
     if (!interface && json_count(subnets) == 1)
         subnet = json_get_string(json_at(subnets, 0), "name");
@@ -275,7 +276,7 @@ static void add_balancer(struct discovery *discovery, const struct view *view)
     json_object *frontend = balancer_frontend(view_find(view, &kind_balancer, id));
     json_object *own = json_get_object(frontend, "properties");
     json_object *choice = frontend ? json_set_new_object(discovery->choices, "load_balancer") : NULL;
-    const char *subnet = id_name(json_get_string(json_get_object(own, "subnet"), "id"));
+    const char *subnet = rest_name(json_get_string(json_get_object(own, "subnet"), "id"));
     if (!subnet)
         return;
     const char *key = subnet_key(discovery, subnet);

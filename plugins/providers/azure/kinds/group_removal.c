@@ -37,7 +37,7 @@ static size_t name_foreign(const char *deployment, json_object *items, struct bu
     size_t count = 0;
     json_each(items, item) {
         const char *owner = json_get_string(json_get_object(item, "tags"), TAG_DEPLOYMENT);
-        const char *name = json_get_string(item, "name"), *type = id_name(json_get_string(item, "type"));
+        const char *name = json_get_string(item, "name"), *type = rest_name(json_get_string(item, "type"));
         if (owner ? !strcmp(owner, deployment) : came_with_machine(deployment, item))
             continue;
         if (++count <= NAMED_MAX)
@@ -76,7 +76,7 @@ static int32_t keep(struct objects *objects, struct object *object, const char *
     plugin_log(objects->call, MEMORIES_LOG_WARNING,
                "the resource group %s stays, because it holds what is not of this deployment: %s; delete all of it "
                "with: az group delete --name %s",
-               id_name(id), names, id_name(id));
+               rest_name(id), names, rest_name(id));
     int32_t code = objects_exchange(objects, &request, 1, &reply);
     if (!code && reply.error.code)
         object_fail(objects, object, &reply.error);

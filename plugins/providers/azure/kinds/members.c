@@ -163,7 +163,7 @@ static int32_t take_step(struct objects *objects, const struct view *view, enum 
         if (object->answered || object->kind != &kind_member)
             continue;
         struct member member = { object, goal ? goal : goal_of_read(object),
-                                 resource_name(call, id_name(object->operation->key), NETWORK_NAME_MAX), NULL };
+                                 resource_name(call, rest_name(object->operation->key), NETWORK_NAME_MAX), NULL };
         if (!member.name)
             return plugin_no_memory(call);
         if (member.goal != GOAL_LEAVE)

@@ -106,7 +106,7 @@ static int32_t attach(struct objects *objects, struct object *object, json_objec
  * stays. */
 static bool differs_in_own(const struct object *object, json_object *interface, json_object *own)
 {
-    const char *attached = id_name(interface_public_address(interface)),
+    const char *attached = rest_name(interface_public_address(interface)),
                *name = json_get_string(object->inputs, "name");
     if (!interface || json_get(object->inputs, "interface") || object_is_new(object))
         return false;

@@ -102,7 +102,7 @@ int machine_fill(const struct objects *objects, const struct object *object, jso
 {
     json_object *inputs = object->inputs, *properties = json_set_new_object(body, "properties");
     const char *runs = user_data_fingerprint(objects->call, inputs);
-    const char *reserved = id_name(json_get_string(inputs, "public_address"));
+    const char *reserved = rest_name(json_get_string(inputs, "public_address"));
     json_object *diagnostics =
         json_set_new_object(json_set_new_object(properties, "diagnosticsProfile"), "bootDiagnostics");
     int failed = machine_add_identity(objects->call, inputs, body);

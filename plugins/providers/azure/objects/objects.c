@@ -51,12 +51,6 @@ const char *kind_path(struct memories_call *call, const struct kind *kind, const
     return path ? url_query(call, path, "api-version", kind->version, NULL) : NULL;
 }
 
-const char *id_name(const char *id)
-{
-    const char *slash = id ? strrchr(id, '/') : NULL;
-    return slash ? slash + 1 : id;
-}
-
 static json_object *home_of(const struct objects *objects, const struct object *object)
 {
     json_object *home = json_get_object(object->inputs, "home");

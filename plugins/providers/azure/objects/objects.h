@@ -105,8 +105,6 @@ const char *group_id(struct memories_call *call, json_object *home);
 const char *kind_id(struct memories_call *call, const struct kind *kind, json_object *home, const char *name);
 /* The path of a request, with the version of the kind's API. more: is added to the id ("/start"), or NULL. */
 const char *kind_path(struct memories_call *call, const struct kind *kind, const char *id, const char *more);
-/* The last part of an id. Borrowed. */
-const char *id_name(const char *id);
 
 /* ---- For kinds with ways of their own ---- */
 

@@ -59,7 +59,7 @@ static int32_t find_present(struct preparation *preparation, const struct demand
     }
     *disk = (struct present_disk){ id_find(own->disks, "name", name), false };
     json_each_while(own->disks, one, !disk->seen) {
-        if (is_same_id(id_name(json_get_string(one, "managedBy")), machine) &&
+        if (is_same_id(rest_name(json_get_string(one, "managedBy")), machine) &&
             !json_get(json_get_object(one, "properties"), "osType"))
             *disk = (struct present_disk){ one, true };
     }

@@ -86,9 +86,3 @@ const char *link_path(const char *link)
 {
     return link ? strstr(link, "projects/") : NULL;
 }
-
-const char *link_name(const char *link)
-{
-    const char *slash = link ? strrchr(link, '/') : NULL;
-    return slash ? slash + 1 : link;
-}

@@ -31,7 +31,5 @@ bool gcp_service_is_overridden(const struct gcp_settings *settings, enum gcp_ser
 
 /* "projects/P/global/networks/NAME" out of a link; NULL: it is none. Borrowed. */
 const char *link_path(const char *link);
-/* The last part of a link. Borrowed. */
-const char *link_name(const char *link);
 
 #endif

@@ -79,12 +79,12 @@ static void add_node_choice(struct discovery *discovery, json_object *subnets, j
 {
     json_object *node = json_set_new_object(json_get_object(discovery->choices, "nodes"), key + strlen(NODE_PREFIX));
     json_object *interface = json_at(json_get_array(seen, "networkInterfaces"), 0);
-    const char *subnet = link_name(json_get_string(interface, "subnetwork"));
+    const char *subnet = rest_name(json_get_string(interface, "subnetwork"));
     discovery->failed |=
         json_set_optional_string(node, "subnet", json_get_string(json_find(subnets, "name", subnet), "key"));
     discovery->failed |= json_set_string(node, "present", json_get_string(interface, "networkIP")) |
-                         json_set_string(node, "zone", link_name(json_get_string(seen, "zone"))) |
-                         json_set_string(node, "machine_type", link_name(json_get_string(seen, "machineType"))) |
+                         json_set_string(node, "zone", rest_name(json_get_string(seen, "zone"))) |
+                         json_set_string(node, "machine_type", rest_name(json_get_string(seen, "machineType"))) |
                          json_set_new(node, "disks", instance_disks(seen));
 }
 
@@ -100,7 +100,7 @@ static void add_disk_choices(struct discovery *discovery, const struct rest_list
         json_object *node = json_get(nodes, name) ? json_get(nodes, name) : json_set_new_object(nodes, name);
         json_object *own = json_get(node, "disks") ? json_get(node, "disks") : json_set_new_object(node, "disks");
         discovery->failed |= json_set_bool(node, "data_disk", true) | json_set_new(own, "data", disk_described(seen)) |
-                             json_set_string(node, "zone", link_name(json_get_string(seen, "zone")));
+                             json_set_string(node, "zone", rest_name(json_get_string(seen, "zone")));
     }
 }
 

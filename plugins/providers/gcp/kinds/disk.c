@@ -38,7 +38,7 @@ json_object *disk_described(json_object *seen)
     bool is_whole = json_get(seen, "sizeGb");
     int failed = json_set_int(disk, "size", number_of(seen, is_whole ? "sizeGb" : "diskSizeGb"));
     if (is_whole)
-        failed |= json_set_string(disk, "type", link_name(json_get_string(seen, "type")));
+        failed |= json_set_string(disk, "type", rest_name(json_get_string(seen, "type")));
     for (size_t i = 0; i < ARRAY_COUNT(speeds); i++)
         if (json_get(seen, speeds[i].member))
             failed |= json_set_int(disk, speeds[i].input, number_of(seen, speeds[i].member));
@@ -86,7 +86,7 @@ static int32_t set_speeds(struct objects *objects, struct object *object, const 
 {
     AUTO_JSON json_object *body = json_object_new_object();
     struct buffer url = plugin_buffer(objects->call);
-    int failed = json_set_string(body, "name", link_name(path));
+    int failed = json_set_string(body, "name", rest_name(path));
     char separator = '?';
     buffer_add(&url, path);
     for (size_t i = 0; i < ARRAY_COUNT(speeds); i++) {

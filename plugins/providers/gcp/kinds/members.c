@@ -19,7 +19,7 @@
 
 static const char *instance_of(const struct object *member)
 {
-    return link_name(object_text(member, "instance"));
+    return rest_name(object_text(member, "instance"));
 }
 
 /* The path of its group. */
@@ -56,7 +56,7 @@ static bool is_listed(const struct object *member, json_object *items)
 {
     json_each(items, item) {
         const char *instance = json_get_string(json_get_object(item, "networkEndpoint"), "instance");
-        if (text_equals(link_name(instance), instance_of(member)))
+        if (text_equals(rest_name(instance), instance_of(member)))
             return true;
     }
     return false;
@@ -174,7 +174,7 @@ static void take_health(struct objects *objects, struct object *member, const st
     member->error = reply->error; /* why its health is not known */
     json_each_while(json_get_array(reply->document, "healthStatus"), state, !member->answered) {
         bool is_healthy = text_equals(json_get_string(state, "healthState"), "HEALTHY");
-        if (text_equals(link_name(json_get_string(state, "instance")), instance_of(member)))
+        if (text_equals(rest_name(json_get_string(state, "instance")), instance_of(member)))
             answer_ready(objects, member, is_healthy ? "healthy" : "unhealthy", NULL);
     }
 }

@@ -43,7 +43,7 @@ static int32_t let_in(struct objects *objects, struct object *object, json_objec
 
 static bool has_type(json_object *seen, json_object *inputs)
 {
-    return text_equals(link_name(json_get_string(seen, "machineType")), json_get_string(inputs, "machine_type"));
+    return text_equals(rest_name(json_get_string(seen, "machineType")), json_get_string(inputs, "machine_type"));
 }
 
 /* An instance also shows the GPUs that are a part of its type. Only the series N1 has attached ones. */
@@ -52,12 +52,12 @@ static bool has_gpus(json_object *seen, json_object *inputs)
     json_object *present = json_at(json_get_array(seen, "guestAccelerators"), 0);
     json_object *wanted = json_at(json_get_array(inputs, "accelerators"), 0);
     if (wanted)
-        return text_equals(link_name(json_get_string(present, "acceleratorType")), json_get_string(wanted, "type")) &&
+        return text_equals(rest_name(json_get_string(present, "acceleratorType")), json_get_string(wanted, "type")) &&
                json_get_int(present, "acceleratorCount", 0) == json_get_int(wanted, "count", 1);
     if (!json_get_bool(inputs, "has_gpu", false))
         return !present;
     return json_says(json_get(seen, "scheduling"), "onHostMaintenance", "TERMINATE") &&
-           !text_begins_with(link_name(json_get_string(seen, "machineType")), "n1-");
+           !text_begins_with(rest_name(json_get_string(seen, "machineType")), "n1-");
 }
 
 /* Type, GPUs and maintenance have to fit each other at all times, so other GPUs take a request that changes them
@@ -66,7 +66,7 @@ static int32_t set_machine(struct objects *objects, struct object *object, json_
 {
     bool only_type = has_gpus(seen, object->inputs);
     AUTO_JSON json_object *body = only_type ? json_object_new_object() : json_copy(seen);
-    const char *zone = link_name(json_get_string(seen, "zone"));
+    const char *zone = rest_name(json_get_string(seen, "zone"));
     const char *type =
         instance_zonal_name(objects->call, zone, "machineTypes", json_get_string(object->inputs, "machine_type"));
     if (!type || json_set_string(body, "machineType", type))

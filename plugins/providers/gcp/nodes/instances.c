@@ -34,8 +34,8 @@ static int instance_tell(json_object *seen, json_object *outputs)
     return json_fill(outputs, JSON_TEXT("instance_id", json_get_string(seen, "id")),
                      JSON_TEXT("address", public_ip ? public_ip : private_address),
                      JSON_TEXT("private_address", private_address), JSON_TEXT("public_ip", public_ip),
-                     JSON_TEXT("zone", link_name(json_get_string(seen, "zone"))),
-                     JSON_TEXT("machine_type", link_name(json_get_string(seen, "machineType"))),
+                     JSON_TEXT("zone", rest_name(json_get_string(seen, "zone"))),
+                     JSON_TEXT("machine_type", rest_name(json_get_string(seen, "machineType"))),
                      JSON_TEXT("runs", metadata_of(seen, RUNS_KEY)),
                      JSON_BOOL("holds_secrets", text_equals(metadata_of(seen, USER_DATA_MARK), USER_DATA_HELD)));
 }
@@ -74,7 +74,7 @@ static void instance_judge(json_object *seen, struct observed *observed)
 static int instance_compare(const struct object *object, json_object *seen, json_object *names)
 {
     bool same =
-        text_equals(link_name(json_get_string(seen, "machineType")), json_get_string(object->inputs, "machine_type"));
+        text_equals(rest_name(json_get_string(seen, "machineType")), json_get_string(object->inputs, "machine_type"));
     const char *account = json_get_string(object->inputs, "service_account");
     return (same ? 0 : json_add_string(names, "machine_type")) |
            (!account || instance_has_account(seen, account) ? 0 : json_add_string(names, "service_account")) |

@@ -27,7 +27,7 @@ static const char *name_of(json_object *type)
 
 static const char *zone_of(json_object *type)
 {
-    const char *zone = link_name(json_get_string(type, "zone"));
+    const char *zone = rest_name(json_get_string(type, "zone"));
     return zone ? zone : "";
 }
 
@@ -170,7 +170,7 @@ static int32_t ask_custom(struct preparation *preparation, const char *type)
     for (size_t i = 0; i < count; i++) {
         questions[i].action = "machineTypes.get";
         questions[i].path = plugin_format(preparation->call, "projects/%s/zones/%s/machineTypes/%s", own->project,
-                                          link_name(json_string_at(zones, i)), type);
+                                          rest_name(json_string_at(zones, i)), type);
     }
     int32_t code = preparation_ask(preparation, questions, count);
     for (size_t i = 0; !code && i < count; i++) {
@@ -194,7 +194,7 @@ static int32_t ask(struct preparation *preparation, bool with_named, const char 
     size_t count = with_named ? machines_ask_ahead(preparation, questions) : 0;
     json_each_string_while(zones, zone, processors) {
         const char *path =
-            plugin_format(preparation->call, "projects/%s/zones/%s/machineTypes", own->project, link_name(zone));
+            plugin_format(preparation->call, "projects/%s/zones/%s/machineTypes", own->project, rest_name(zone));
         questions[count++] = (struct question){ .action = "machineTypes.list",
                                                 .path = url_query(preparation->call, path, "filter", processors,
                                                                   "maxResults", "500", NULL),
@@ -234,7 +234,7 @@ static const char *zones_with(struct preparation *preparation, const char *type,
     struct buffer text = plugin_buffer(preparation->call);
     json_object *zones = json_get_array(gcp_preparing(preparation)->region, "zones");
     for (size_t i = 0; i < json_count(zones); i++) {
-        const char *name = link_name(json_string_at(zones, i));
+        const char *name = rest_name(json_string_at(zones, i));
         if ((!zone || !strcmp(zone, name)) && is_sold(preparation, type, hardware, name))
             buffer_printf(&text, "%s%s", text.length ? ", " : "", name);
     }

@@ -128,7 +128,7 @@ static int32_t take_existing(struct preparation *preparation, const char *path)
     if (code)
         return code;
     json_object *seen = gcp_preparing(preparation)->subnetwork;
-    const char *region = link_name(json_get_string(seen, "region"));
+    const char *region = rest_name(json_get_string(seen, "region"));
     if (region && strcmp(region, preparation->region) != 0)
         return plugin_fail(preparation->call, MEMORIES_INVALID, "config.subnetwork",
                            plugin_format(preparation->call, "say `region: %s`, or choose another subnet", region),
@@ -267,7 +267,7 @@ static void set_zone(struct preparation *preparation, const struct demand *deman
     }
     json_object *list = json_set_new_array(choice, "zones"), *excluded = json_set_new_array(choice, "excluded_zones");
     for (size_t i = 0; i < json_count(zones); i++) {
-        const char *zone = link_name(json_string_at(zones, i));
+        const char *zone = rest_name(json_string_at(zones, i));
         bool fits = machine_is_offered(preparation, demand, zone) &&
                     !place_is_refused(preparation->cloud, zone, demand->chosen_type);
         preparation->failed |= json_add_string(fits ? list : excluded, zone);

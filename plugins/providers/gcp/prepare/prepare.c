@@ -73,7 +73,7 @@ static const struct preparation_terms terms = {
 bool prepare_has_zone(const struct preparation *preparation, const char *zone)
 {
     json_each_string_while(json_get_array(gcp_preparing(preparation)->region, "zones"), text, zone)
-        if (!strcmp(link_name(text), zone))
+        if (!strcmp(rest_name(text), zone))
             return true;
     return false;
 }
@@ -163,7 +163,7 @@ static int32_t choose_zones(struct preparation *preparation)
     if (!names)
         return plugin_no_memory(preparation->call);
     for (size_t i = 0; i < json_count(zones); i++)
-        names[i] = link_name(json_string_at(zones, i));
+        names[i] = rest_name(json_string_at(zones, i));
     return preparation_choose_zones(preparation, names, json_count(zones));
 }
 
