@@ -299,6 +299,11 @@ static bool is_of_user(json_object *program)
     return !text_begins_with(json_get_string(program, "name"), "memories-");
 }
 
+static bool has_failed_before(json_object *program)
+{
+    return json_get_int(program, "restarts", 0) && !json_says(program, "exit", "exit 0");
+}
+
 void programs_explain(struct session *session, memories_error **error)
 {
     int code = memories_error_code(*error);
@@ -309,6 +314,8 @@ void programs_explain(struct session *session, memories_error **error)
     if (!programs && resources)
         programs = programs_ask(session, resources, 0, NULL);
     AUTO_JSON json_object *shown = find_all(programs, program_is_in_trouble);
+    if (!json_count(shown) && code == MEMORIES_FAILED && (*error)->is_from_converge) /* it may fail late in each run */
+        json_replace(&shown, find_all(programs, has_failed_before));
     /* all programs run, and yet the topology waited too long: the last lines of a few may still help */
     bool are_few = json_count(programs) <= SHOWN_MAX;
     if (shown && !json_count(shown) && code == MEMORIES_TIMEOUT && (are_few || are_on_one_node(programs)))

@@ -19,7 +19,7 @@ serve='python3 -m http.server --bind'
 begin loopback "{services: {web: '$serve 127.0.0.1 \$PORT'}}"
 begin elsewhere "{command: [python3, -m, http.server, --bind, '%a', '8128'], ports: [8127], health: {path: /}}"
 begin unchecked "{command: [python3, -m, http.server, --bind, 127.0.0.1, '18132'], ports: [18132]}"
-begin late "{services: {web: 'sleep 11; exit 1'}}"
+begin late "{services: {web: 'sleep 11; echo no database; exit 1'}}"
 # Meanwhile it has a port of the configuration open, and a helper that ends again and again.
 begin slow "{services: {web: '$serve %a 8130 & sleep 35; exec $serve %a \$PORT', tick: 'sleep 11'}, ports: [8129, 8130]}"
 wait
@@ -30,4 +30,5 @@ ended elsewhere 1 ":8128, but not on port 8127"
 ended elsewhere 1 "memories: workload on node1 listens on "
 ended unchecked 0 "workload on node1 listens on 127.0.0.1:18132 only"
 ended late 1 "memories: web on node1 keeps ending (exit 1, started "
+ended late 1 "  no database"
 ended slow 0 "Status: running"
