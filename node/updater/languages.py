@@ -27,6 +27,7 @@ class Tool:
     other_names: list[str] = field(default_factory=list)
     aliases: dict[str, str] = field(default_factory=dict)
     environment: dict[str, str] = field(default_factory=dict)
+    build_environment: dict[str, str] = field(default_factory=dict)
     probe: list[str] = field(default_factory=list)
     afterwards: str = ""
     place: str = "bin"

@@ -28,7 +28,7 @@ class PlannedFile:
     service: str = ""
 
 
-def build_variables(build: Build, top: str, own: dict[str, str]) -> dict[str, str]:
+def build_variables(build: Build, top: str, own: dict[str, str], builds: bool = False) -> dict[str, str]:
     """Adds what the tools need, and a PATH with these and the programs that a build has made in `top` first."""
     places, tools = [*LANGUAGES[build.language].places] if build.language else [], tools_in(top)
     for output in (os.path.normpath(path) for path in build.outputs or []):
@@ -37,8 +37,8 @@ def build_variables(build: Build, top: str, own: dict[str, str]) -> dict[str, st
         places.append("bin")
     variables = dict.fromkeys(build.secrets or {}, "")  # Yarn fails if its settings name a variable that is not set.
     for name, directory in tools.items():
-        variables.update({variable: value.replace("%p", top).replace("%t", directory)
-                          for variable, value in TOOLS[name].environment.items()})
+        for variable, value in {**TOOLS[name].environment, **(TOOLS[name].build_environment if builds else {})}.items():
+            variables[variable] = value.replace("%p", top).replace("%t", directory)
     path = [*(f"{top}/{place}" for place in places), *(f"{tools[name]}/{TOOLS[name].place}" for name in tools)]
     return {**variables, **own, "PATH": ":".join([*path, {"PATH": os.defpath, **os.environ, **own}["PATH"]])}
 

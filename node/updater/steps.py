@@ -109,7 +109,7 @@ def run_step(node: Node, build: Build, step: Step, earlier: list[Step]) -> None:
     secrets = {name: layout.expand(value, directory) for name, value in (build.secrets or {}).items() if step.installs}
     try:
         run_confined(node, [layout.expand(word, directory) for word in step.command], directory,
-                     build_variables(build, directory, variables), build.timeout_s, step.what, secrets,
+                     build_variables(build, directory, variables, builds=True), build.timeout_s, step.what, secrets,
                      is_podman=bool(build.dockerfile))
     finally:
         if files_with(secrets, layout.builds + BUILD_HOME):  # Later steps could read it there.
