@@ -18,6 +18,7 @@ import sys
 from contextlib import suppress
 from itertools import chain
 from pathlib import Path
+from urllib.parse import urlsplit
 
 from .creation import ALTERED, FIRST_STATEMENTS, begin_data, is_outdated, load_dump, require_trust, seal_data
 from .creation import set_aside, upgrade_data
@@ -35,6 +36,7 @@ CONFIGURATION, MOVED = Path("postgresql.conf"), Path("moved")
 SINGLE = Server(Path("cluster"), 5432, os.getenv("PGHOST", ""), json.loads(os.getenv("MEMORIES_POSTGRES", "{}")))
 # Only the node's services can enter the socket's directory.
 ACCESS = "local all postgres peer map=superuser\nlocal all app trust\nlocal all all scram-sha-256\n"
+ACCESS_BY_TCP = "host all app 127.0.0.1/32 scram-sha-256\n"
 ACCESS_FOR_SCANS = "local replication postgres peer map=superuser\n"
 SETTINGS_OF_APP = """SELECT setting FROM pg_db_role_setting, unnest(setconfig) setting WHERE setting !~ 'read_only='
     AND setdatabase IN (0, (SELECT oid FROM pg_database WHERE datname = current_database()))
@@ -125,13 +127,25 @@ def take_home() -> int:
     return lock
 
 
+def prepare_tcp(guard: DiskGuard) -> list[str]:
+    """Returns the server's options. Restored data have another node's password, so each start sets it."""
+    url, access = urlsplit(SINGLE.settings.get("tcp_url", "")), SINGLE.data / "pg_hba.conf"
+    if not url.password:
+        return ["-h", ""]
+    put_file(access, ACCESS_BY_TCP + access.read_text().replace(ACCESS_BY_TCP, ""))
+    with SINGLE.running_alone(prepare_start(guard)) as alone:
+        alone.query(f"ALTER ROLE app PASSWORD {literal(url.password)}")
+    Path(SINGLE.host, f".s.PGSQL.{SINGLE.port}").symlink_to(f".s.PGSQL.{url.port}")  # the port names the socket too
+    return [f"-h{url.hostname}", f"-p{url.port}"]
+
+
 def run_server(lock: int) -> int:
     guard = DiskGuard(SINGLE)
     prepare_cluster(guard)
     for path in MOVED, SINGLE.data / "postmaster.pid", *Path(SINGLE.host).glob(".s.PGSQL.*"):
         path.unlink(missing_ok=True)
     server = subprocess.Popen(["setpriv", "--pdeathsig=INT", f"{SINGLE.programs()}/postgres", f"-D{SINGLE.data}",
-                               "-h", "", "-k", SINGLE.host, prepare_start(guard)], pass_fds=[lock])
+                               *prepare_tcp(guard), "-k", SINGLE.host, prepare_start(guard)], pass_fds=[lock])
     for number in signal.SIGINT, signal.SIGHUP:
         signal.signal(number, lambda number, _: server.send_signal(number))
     guard.start()

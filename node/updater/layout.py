@@ -11,7 +11,7 @@ from .base import digest_of, load, read, save
 GATEWAY = "memories-gateway"
 DATABASE = "memories-database"
 CACHE = "memories-cache"
-CACHE_PASSWORD = "memories-cache-password"  # stands for it in the settings
+CACHE_PASSWORD = "memories-cache-password"  # stands for it in the settings; a database with TCP has it too
 BUILDER = 65533  # Neither Debian nor systemd gives out this id, while `nobody` may be a service's.
 DATABASE_SOCKETS = "/.database/live"  # below the data directory
 

@@ -74,8 +74,9 @@ static const char *nested_ignore_lines(struct project *project)
 
 static json_object *of_workload(struct project *project)
 {
-    static const char *const order[] = { "directory",   "packages", "build",  "database", "cache", "keep",
-                                         "environment", "release",  "static", "services", "ports", NULL };
+    static const char *const order[] = { "directory", "packages", "build",       "database", "database_url",
+                                         "cache",     "keep",     "environment", "release",  "static",
+                                         "services",  "ports",    NULL };
     project_set(project, NULL, "directory", ".");
     guess_variables(project);
     const char *ignored = project_format(

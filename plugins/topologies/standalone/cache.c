@@ -9,8 +9,6 @@
 /* On this machine: above the ports of the versions that overlap, and those that the kernel hands out. */
 #define LOCAL_PORT_FIRST 61000
 #define LOCAL_PORT_COUNT 4000
-/* The updater puts the node's own password in its place. */
-#define PASSWORD "memories-cache-password"
 /* Redis reads its settings from a pipe, so that the password is in no file and no argument. It may take a quarter of
  * the memory, and then drops only keys that would expire: the others may be a queue's. */
 #define START                                                                                            \
@@ -33,7 +31,7 @@ int32_t cache_expand(struct spec *spec, json_object *workload)
                            SERVICE " is the service of workload.cache");
     json_object *variables = json_ensure_object(workload, "environment");
     const char *port = port_of(spec);
-    const char *url = port ? plugin_format(spec->call, "redis://default:" PASSWORD "@127.0.0.1:%s/0", port) : NULL;
+    const char *url = port ? plugin_format(spec->call, "redis://default:" NODE_PASSWORD "@127.0.0.1:%s/0", port) : NULL;
     if (json_get(variables, "REDIS_URL"))
         spec_warn(spec, "workload.environment has a REDIS_URL, which goes before that of workload.cache");
     else
@@ -53,7 +51,7 @@ void cache_add_service(struct spec *spec, json_object *workload, json_object *se
     json_object *service = json_add_new_object(services), *variables = json_set_new_object(service, "environment");
     spec->failed |= json_set_string(service, "name", SERVICE) || json_set_string(service, "restart", "always") ||
                     json_set_string(variables, "PORT", port_of(spec)) ||
-                    json_set_string(variables, "REDISCLI_AUTH", PASSWORD);
+                    json_set_string(variables, "REDISCLI_AUTH", NODE_PASSWORD);
     spec_set_user(spec, service, workload);
     SPEC_ADD_WORDS(spec, json_set_new_array(service, "command"), "sh", "-c", START);
 }

@@ -17,6 +17,7 @@
 #define LIVE ".database/live"
 #define SOCKETS "%d/" LIVE
 #define BARE_URL "postgresql:///app"
+#define TCP_URL "postgresql://app:" NODE_PASSWORD "@127.0.0.1:%d/app"
 /* A backup's commands have no specifiers, but get the variables of the service. */
 #define RUN "python3 -I -S \"$MEMORIES_DATABASE_PROGRAM\" "
 #define STOP_TIMEOUT_MS 90000
@@ -24,8 +25,9 @@
 
 #define RELAY "%c/uses/" GATEWAY_PROGRAM
 #define ROUTES "%c/uses/routes.json"
-#define RELAY_PORT 8440
-/* On this machine, where nodes may share a network: the ranges for the relay's port, and for that of its status. */
+#define SOCKET_PORT 5432 /* only a part of the socket's name */
+#define LOOPBACK_PORT 8440
+/* On this machine, where nodes may share a network: the ranges for the two results of loopback_port. */
 #define LOCAL_PORT_FIRST 26000
 #define LOCAL_PORT_COUNT 1000
 
@@ -44,13 +46,27 @@ static void add_file(struct spec *spec, json_object *workload, const char *path,
     set_escaped(spec, file, key, text);
 }
 
+/* which: 0 for the clients, 1 for the relay's status. */
+static int loopback_port(struct spec *spec, int which)
+{
+    return forms_choose_port(spec, LOOPBACK_PORT + which, LOCAL_PORT_FIRST + which * LOCAL_PORT_COUNT,
+                             LOCAL_PORT_COUNT);
+}
+
 /* ---- On the node ---- */
 
-/* The URL has no authority: parsers disagree on a path, or an empty host, in that place. */
+/* 0 if the database has only its socket. */
+static int tcp_port(struct spec *spec, json_object *workload)
+{
+    return json_says(workload, "database_url", "tcp") ? loopback_port(spec, 0) : 0;
+}
+
+/* The socket's URL has no authority: parsers disagree on a path, or an empty host, in that place. */
 static void add_variables(struct spec *spec, json_object *workload)
 {
-    static const char *const defaults[][2] = {
-        { "DATABASE_URL", BARE_URL "?host=" SOCKETS "&user=app" },
+    int port = tcp_port(spec, workload);
+    const char *const defaults[][2] = {
+        { "DATABASE_URL", port ? plugin_format(spec->call, TCP_URL, port) : BARE_URL "?host=" SOCKETS "&user=app" },
         { "PGHOST", SOCKETS },
         { "PGUSER", "app" },
         { "PGDATABASE", "app" },
@@ -61,7 +77,7 @@ static void add_variables(struct spec *spec, json_object *workload)
         spec_warn(spec, "workload.environment has a DATABASE_URL, which goes before that of workload.database");
     for (size_t i = 0; i < ARRAY_COUNT(defaults); i++)
         if (!json_get(variables, defaults[i][0]))
-            spec->failed |= json_set_string(variables, defaults[i][0], defaults[i][1]);
+            spec->failed |= !defaults[i][1] || json_set_string(variables, defaults[i][0], defaults[i][1]);
 }
 
 /* The dump is taken while the user's commands hold the other files still, so that both fit each other. */
@@ -72,7 +88,7 @@ static void add_backup(struct spec *spec, json_object *workload)
     backup_wrap(spec, backup, "after", "\"$@\"; code=$?; " RUN "tidy && exit $code");
     spec->failed |= json_set_string(backup, "service", SERVICE) || json_set_string(backup, "left_out", LIVE) ||
                     json_set_int(backup, "timeout_s", json_get_int(backup, "timeout_s", DUMP_TIMEOUT_S));
-    postgresql_plan_archive(spec, SERVICE, LIVE "/cluster", 5432);
+    postgresql_plan_archive(spec, SERVICE, LIVE "/cluster", tcp_port(spec, workload) ?: SOCKET_PORT);
 }
 
 /* ---- In a cluster ---- */
@@ -82,17 +98,11 @@ static json_object *route_of(const struct spec *spec)
     return json_get(json_get(spec->request, "used"), "route");
 }
 
-/* which: 0 for the clients, 1 for the relay's status. */
-static int relay_port(struct spec *spec, int which)
-{
-    return forms_choose_port(spec, RELAY_PORT + which, LOCAL_PORT_FIRST + which * LOCAL_PORT_COUNT, LOCAL_PORT_COUNT);
-}
-
 /* A node gateway on loopback follows the primary. The nodes' certificates have that address. */
 static void add_relay(struct spec *spec, json_object *workload)
 {
     AUTO_JSON json_object *settings = json_object_new_object(), *route = json_copy(route_of(spec));
-    spec->failed |= json_set_int(route, "port", relay_port(spec, 0)) ||
+    spec->failed |= json_set_int(route, "port", loopback_port(spec, 0)) ||
                     json_add(json_set_new_array(settings, "routes"), json_ref(route)) ||
                     packages_require(workload, "haproxy", "haproxy");
     json_object *file = json_add_new_object(json_ensure_array(workload, "files")); /* a check may refer to a secret */
@@ -100,7 +110,7 @@ static void add_relay(struct spec *spec, json_object *workload)
                     (json_get(route, "check_steps") && json_set_string(file, "mode", "0600")) ||
                     json_set_string(file, "content", plugin_json_text(spec->call, settings));
     add_file(spec, workload, RELAY, "program", GATEWAY_PROGRAM);
-    used_lead_to(spec, "127.0.0.1", relay_port(spec, 0));
+    used_lead_to(spec, "127.0.0.1", loopback_port(spec, 0));
 }
 
 /* The data of a former `database` move only into a database that is this deployment's own. */
@@ -109,10 +119,10 @@ static void start_relay(struct spec *spec, json_object *command, json_object *va
     json_object *used = json_get(spec->request, "used");
     AUTO_FREE char *targets = json_join(json_get(route_of(spec), "targets"), NULL, " ", SIZE_MAX);
     SPEC_ADD_WORDS(spec, command, "relay", RELAY, "--ingress", ROUTES, "--port",
-                   plugin_format(spec->call, "%d", relay_port(spec, 1)));
+                   plugin_format(spec->call, "%d", loopback_port(spec, 1)));
     spec->failed |= !targets || json_set_all(variables, json_get(used, "environment"));
     /* The updater waits for this port, whichever protocol it has. */
-    spec->failed |= json_set_format(variables, "PGPORT", "%d", relay_port(spec, 0));
+    spec->failed |= json_set_format(variables, "PGPORT", "%d", loopback_port(spec, 0));
     json_each_member(json_get(used, "accounts"), id, account) {
         if (json_get_bool(account, "is_own", false))
             spec->failed |= json_set_string(variables, "MEMORIES_MOVE_TO", targets);
@@ -169,8 +179,10 @@ void database_add_service(struct spec *spec, json_object *workload, json_object 
     }
     spec->failed |= json_add_string(command, "serve") ||
                     json_fill(variables, JSON_TEXT("PGHOST", SOCKETS), JSON_TEXT("MEMORIES_DATABASE_PROGRAM", PROGRAM));
-    set_escaped(spec, variables, "MEMORIES_POSTGRES",
-                plugin_json_text(spec->call, json_get(spec->document, "postgres")));
+    json_object *settings = json_get(spec->document, "postgres");
+    if (tcp_port(spec, workload))
+        spec->failed |= json_set_format(settings, "tcp_url", TCP_URL, tcp_port(spec, workload));
+    set_escaped(spec, variables, "MEMORIES_POSTGRES", plugin_json_text(spec->call, settings));
 }
 
 /* ---- The running database ---- */
