@@ -155,11 +155,12 @@ class Versions:
             elif time.monotonic() > reachable_at + LOOPBACK_S and not overlap.has_start_period:
                 why = f"can't be reached ({problem}; if it only does so later in its start, set health.start_period_s)"
             elif time.monotonic() > deadline:
-                why = f"did not work within {overlap.start_timeout_s} s ({problem})"
+                why = f"did not work within {overlap.start_timeout_s} s ({problem}; health.start_period_s allows more)"
             else:
                 time.sleep(0.1)
                 continue
-            raise Refusal(422, f"the new version of {overlap.service} {why}; the old one goes on serving",
+            data = ", and no migration is undone" if self.node.state.settings.release else ""
+            raise Refusal(422, f"the new version of {overlap.service} {why}; the old one goes on serving{data}",
                           last_lines(report.output, 20))
 
     def start_beside(self, settings: Settings, wanted: dict[str, Program], tell: Tell) -> bool:

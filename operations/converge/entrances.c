@@ -56,6 +56,9 @@ static int put_sites(struct session *session, json_object *sites, json_object *f
     if (records && record_has_worked(session->record)) {
         warn_of_records(session, "create", records, former);
         warn_of_records(session, "remove", former, records);
+    } else if (json_count(json_get(json_get(record_config(session->record), "network"), "trusted_proxies"))) {
+        session_say(session, MEMORIES_EVENT_PHASE, "balance",
+                    "behind a CDN, the DNS record's address is the CDN's origin: leave the name pointing at the CDN");
     }
     return json_add_missing(urls, json_get_array(result, "endpoints")) ||
            json_set_new(result, "endpoints", STEAL(urls)) || json_set_new(result, "dns_records", STEAL(records));

@@ -54,8 +54,9 @@ deploy_site() {
     ann 'ssh admin@web1.example.org sudo true'
     ann "memories init --name shop --provider ssh --set 'hosts=[admin@web1.example.org]' --set network.domain=$domain"
     sed -i -e '/^    domain:/a\    trusted_proxies: [198.51.100.0/24]' -e 's/# \(backup: .*\)BUCKET/\1bucket/' \
-        "$stage/ann/shop/memories.yaml"
+        -e '/^    release:/a\    health: {start_period_s: 300}' "$stage/ann/shop/memories.yaml" # slow to start on a busy machine
     ann "memories deploy memories.yaml $secrets"
+    contains "$err" "the CDN's origin"
     check_site 1
     ann 'memories status shop'
     echo "$out" | finds "^$domain  *valid"

@@ -13,6 +13,7 @@ echo sick >app/version
 expect 1 memories update shop shop.yaml
 contains "$err" "the new version of web did not work within 15 s"
 contains "$err" "HTTP status 500"
+contains "$err" "health.start_period_s allows more"
 contains "$err" "sick starts"
 expect 0 memories update shop --set network.load_balancer.hold_s=600
 echo local >app/version
