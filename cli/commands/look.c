@@ -346,7 +346,7 @@ static void print_archive(json_object *archive)
         text_format_line(stdout, "Archive: ", "%s; the last %s would be lost now", address,
                          moment_duration((int64_t)json_get_double(archive, "at_risk_s")).text);
     else if (address)
-        text_format_line(stdout, "Archive: ", "%s; all data might be lost now", address);
+        text_format_line(stdout, "Archive: ", "%s; `memories backups` tells whether and how far it reaches", address);
 }
 
 /* Prints nothing if the number is unknown. */

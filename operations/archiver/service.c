@@ -154,11 +154,8 @@ static json_object *ask_writer(struct session *session, json_object *resources, 
     const char *text =
         run_line(session, command, line, &problem) || !output.data ? NULL : strstr(output.data, "{\"now\"");
     json_object *told = text ? json_parse(text, "status.json", NULL) : NULL;
-    if (!told)
-        json_set_string(told = json_object_new_object(), "problem",
-                        problem ? memories_error_message(problem)
-                                : "the node lacks its settings: run `memories update`");
-    return told;
+    const char *why = problem ? memories_error_message(problem) : "the node lacks its settings: run `memories update`";
+    return told ? told : json_build(JSON_TEXT("problem", why));
 }
 
 static int64_t seconds_at(json_object *told, const char *key)
@@ -186,7 +183,8 @@ int archiver_report(struct session *session, json_object *resources, json_object
         return 0;
     AUTO_FREE char *text = !lags     ? text_format("the archive: %s", why)
                            : until_s ? text_format("the archive lags, and has nothing since %s: %s", until, why)
-                                     : text_format("the archive is not known to have these data: %s", why);
+                           : now_s   ? text_format("the archive is not known to have these data: %s", why)
+                                     : text_format("the archive: %s; after a loss, use `memories deploy --from`", why);
     return lags && json_says(status, "status", "running") ? verdict_lower(status, "degraded", text)
                                                           : verdict_warn(status, text);
 }

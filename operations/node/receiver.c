@@ -96,6 +96,8 @@ static int ask(const struct receiver *receiver, const char *path, struct memorie
     if (failed)
         return failed;
     const struct memories_http_response *response = responses.items;
+    if (!response->status && response->error && strstr(response->error, "Connection refused"))
+        return error_set(error, MEMORIES_TRANSIENT, "waiting for the receiver of %s to start", receiver->node);
     if (!response->status)
         return error_set(error, MEMORIES_TRANSIENT, "waiting for the receiver of %s at %s: %s", receiver->node, place,
                          response->error);

@@ -57,6 +57,7 @@ deploy_site() {
         -e '/^    release:/a\    health: {start_period_s: 300}' "$stage/ann/shop/memories.yaml" # slow to start on a busy machine
     ann "memories deploy memories.yaml $secrets"
     contains "$err" "the CDN's origin"
+    echo "$err" | lacks 'port 8437: Connection refused'
     check_site 1
     ann 'memories status shop'
     echo "$out" | finds "^$domain  *valid"
@@ -157,7 +158,9 @@ has_order() { finds -xF "$1" returned; }
 
 replace_host() {
     laptop_on bob
-    cp -p "$stage"/ann/archive-* "$stage/bob"
+    { on_laptop bob 'memories status shop' || :; } >status 2>&1
+    finds 'after a loss, use `memories deploy --from`' status
+    for name in archive-keys archive-passphrase; do bob "memories show shop --reveal $name >~/$name"; done
     bob "memories backups s3://bucket/shop $secrets"
     contains "$out" Restorable:
     bob 'memories delete shop --forget'
