@@ -285,10 +285,9 @@ int catalog_open(const struct place_request *object, const struct key *key, stru
 {
     AUTO_PLAIN struct buffer plain = { 0 };
     struct catalog_lock lock;
-    int number = catalog_read_lock(object, &lock);
-    if (!number)
-        number = envelope_open(key, object->name, object->found + LOCK_LINE_BYTES,
-                               object->found_bytes - LOCK_LINE_BYTES, &plain);
+    int number = FIRST_FAILURE(catalog_read_lock(object, &lock),
+                               envelope_open(key, object->name, object->found + LOCK_LINE_BYTES,
+                                             object->found_bytes - LOCK_LINE_BYTES, &plain));
     if (number)
         return number;
     AUTO_JSON json_object *json = plain.data ? json_tokener_parse(plain.data) : NULL;

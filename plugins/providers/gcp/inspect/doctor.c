@@ -80,8 +80,7 @@ static int32_t examine(struct doctor *doctor, void *instance)
     if (region)
         name_without_path(region);
     int32_t code = check_endpoints(doctor, settings), told = doctor_tell(doctor);
-    if (!code)
-        code = told ? told : check_identity(doctor, client, &principal);
+    code = FIRST_FAILURE(code, told, check_identity(doctor, client, &principal));
     const char *project = code ? NULL : gcp_project(client, doctor->call, &source);
     if (!project)
         return code ? code : MEMORIES_INVALID;
