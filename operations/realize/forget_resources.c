@@ -11,6 +11,7 @@
 #include "core/base/secret.h"
 #include "operations/config/care_keys.h"
 #include "operations/converge/run.h"
+#include "operations/record/care.h"
 #include "operations/record/find.h"
 
 /* ---- Who may ---- */
@@ -116,7 +117,7 @@ static void add_identity(struct buffer *text, json_object *resource)
     }
 }
 
-/* The names of all secrets but those that only the agent's keys refer to, which no node gets. New reference. */
+/* The names of all secrets but the agent's own, which only a node with an archive gets. New reference. */
 static json_object *secrets_of_nodes(const struct session *session)
 {
     json_object *topology = session->topology->description, *provider = session->provider->description;
@@ -128,7 +129,7 @@ static json_object *secrets_of_nodes(const struct session *session)
         AUTO_FREE char *whole = text_format("\"secret:%s\"", name), *part = text_format("secret:%s", name);
         if (!of_agent || !of_nodes || !whole || !part)
             return NULL;
-        bool stays_here = strstr(of_agent, whole) && !strstr(of_nodes, part);
+        bool stays_here = strstr(of_agent, whole) && !strstr(of_nodes, part) && !care_archive_key(care);
         if (secret_is_name(name) && !stays_here && json_add_string(names, name))
             return NULL;
     }
@@ -274,6 +275,10 @@ static int forget(struct forgetting *work, session_step *first, memories_error *
 
 int forget_all(struct session *session, session_step *deletion, memories_error **error)
 {
+    if (care_archive_key(record_config(session->record)))
+        session_say(session, MEMORIES_EVENT_WARNING, "delete",
+                    "the archive stays, but its passphrase and keys are deleted from the state. If you have no copy, "
+                    "press Ctrl-C now, and save them with: memories show ID --reveal NAME");
     return forget(&(struct forgetting){ .session = session }, deletion, error);
 }
 
