@@ -14,7 +14,7 @@ echo '{"name": "spy", "version": "1.0.0", "scripts": {"install": "echo installed
 tar -czf app/spy.tgz package
 cat >app/package.json <<'END'
 {"engines": {"node": "^22.10"}, "dependencies": {"spy": "file:spy.tgz"},
- "scripts": {"prepare": "test -d $npm_config_nodedir/include/node && cat version >prepared", "build": "echo $VITE_TITLE,$TOKEN,$PRIVATE >page"}}
+ "scripts": {"prepare": "echo $npm_config_nodedir >headers; cat version >prepared", "build": "echo $VITE_TITLE,$TOKEN,$PRIVATE >page"}}
 END
 printf '%s\n' offline=true foreground-scripts=true >app/.npmrc
 echo 1 >app/version
@@ -42,6 +42,7 @@ contains "$err" "can't read the channel file:///nonexistent"
 echo "the project's version; only the installation gets the secret, and only the script the public variable"
 expect 0 memories update a a.yaml --secret token=token
 node_is 22
+inside 'cat headers' | finds ^/
 inside env | lacks nodedir # npm would warn of it at each start
 equal "$(inside 'cat page node_modules/spy/length prepared' | xargs)" "one,, 10 1"
 logged 'installed with \*\*\*' 1
