@@ -79,7 +79,7 @@ act update --set 'network.load_balancer={ports: [80, {port: 10080, to: 80}]}'
 cloud_is rules "[('$address', '10080'), ('$address', '80')]"
 cloud_shows 'redirect 10080 20081' || fail "the node is not told of the exception"
 # At a later boot the gateway does not wait for the bootstrap's script, but only for cloud-init's bootcmd.
-cloud_is '{"redirect 10080 20081" in text.partition("\"write_files\":")[0] for text in look("shown") if "bootcmd" in text}' '{True}'
+contains "$(cloud_ask 'user_data(state["instances"][0])["bootcmd"][-1][2]')" 'redirect 10080 20081'
 
 act update --set 'network.load_balancer={internal: true}'
 cloud_is 'rules, members, [one["addressType"] for one in state["addresses"]]' "([('10.0.63.253', '80')], ['node1'], ['INTERNAL'])"
