@@ -31,15 +31,15 @@ static int64_t shown_number(json_object *seen, const char *member)
     return json_object_get_int64(json_get(seen, member)); /* which reads the text of a reply */
 }
 
-/* A volume that somebody has made larger stays so: none can shrink. */
+/* A volume that somebody has made larger stays so: none can shrink. Emulators leave a default speed out. */
 static bool satisfies(json_object *seen, const struct members *members, json_object *wanted)
 {
     int64_t iops = wanted_speed(wanted, "iops", GP3_IOPS);
     int64_t throughput = wanted_speed(wanted, "throughput", GP3_THROUGHPUT);
     return shown_number(seen, members->size) >= json_get_int(wanted, "size", 0) &&
            json_says(seen, members->type, json_get_string(wanted, "type")) &&
-           (!iops || iops == shown_number(seen, members->iops)) &&
-           (!throughput || throughput == shown_number(seen, members->throughput));
+           (!iops || iops == (shown_number(seen, members->iops) ?: GP3_IOPS)) &&
+           (!throughput || throughput == (shown_number(seen, members->throughput) ?: GP3_THROUGHPUT));
 }
 
 /* ---- Modifications ---- */
