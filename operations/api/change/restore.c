@@ -3,12 +3,14 @@
 #include "core/base/argument.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/base/secret.h"
 #include "operations/api/outcome.h"
 #include "operations/archive/backup_file.h"
 #include "operations/archive/source.h"
 #include "operations/archiver/archiver.h"
 #include "operations/backup/backup_secrets.h"
 #include "operations/backup/restore_record.h"
+#include "operations/blueprint/secret_values.h"
 #include "operations/change/redesign.h"
 #include "operations/change/rollback.h"
 #include "operations/change/way_back.h"
@@ -76,6 +78,9 @@ static int put_on_record_with_release(struct session *session, json_object *stat
     if (json_set(wanted, "workload", json_ref(json_get(json_get(whole, "config"), "workload"))) ||
         json_set_all(secrets, json_get(whole, "secrets")) || json_set_all(secrets, record_secrets(session->record)))
         return error_no_memory(error);
+    json_each_member(record_secrets(session->record), name, value) /* a former value's form for files must not stay */
+        if (secret_is_name(name) && secret_values_copy(secrets, record_secrets(session->record), name))
+            return error_no_memory(error);
     const memories_config config = { .file = source->name, .config = wanted, .backup_file = source };
     const struct update update = {
         .reason = FOR_UPDATE, .config = wanted, .former_secrets = secrets, .restoring = state

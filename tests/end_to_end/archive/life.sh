@@ -67,7 +67,7 @@ expect 0 memories stop shop
 elsewhere() (MEMORIES_STATE_DIR=$test_dir/elsewhere && "$@")
 delete_elsewhere() { elsewhere delete_deployments; }
 at_exit delete_elsewhere
-expect 0 elsewhere memories deploy --from "$archive"
+expect 0 elsewhere memories deploy --from "$archive" $secrets
 equal "$(elsewhere sql_of shop 'SELECT count(*) FROM orders')" 2
 elsewhere status_says shop running
 before=$(cksum "$archive/catalog/1")
@@ -75,6 +75,7 @@ expect 0 memories start shop
 status_says shop 'degraded: .*was given up'
 equal "$(cksum "$archive/catalog/1")" "$before"
 expect 0 elsewhere memories restore shop --at "$moment" --yes
+echo "$out$err" | lacks 'secret, changed'
 equal "$(elsewhere sql_of shop 'SELECT count(item) FROM orders')" 1000
 
 # A deletion sends the last commits too, long before the next transfer is due.
