@@ -372,11 +372,10 @@ static bool confirms_deleting(const memories_deployment_list *list, const char *
         return true;
     const char *id = found ? memories_deployment_id(found) : word;
     const char *name = found ? memories_deployment_name(found) : NULL;
-    bool is_whole = !strcmp(word, id) || (name && !strcmp(word, name));
-    if (is_whole && !confirm_was_typed())
+    if ((text_equals(word, id) || text_equals(word, name)) && !confirm_was_typed())
         return true;
-    return name ? confirm_ask("delete %s (%s) with all its data?", id, name)
-                : confirm_ask("delete %s with all its data?", id);
+    const char *lost = "all its data and secrets, including any passphrase that its backups need";
+    return name ? confirm_ask("delete %s (%s) with %s?", id, name, lost) : confirm_ask("delete %s with %s?", id, lost);
 }
 
 /* All questions come before the first deletion. */

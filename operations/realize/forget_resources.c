@@ -275,10 +275,6 @@ static int forget(struct forgetting *work, session_step *first, memories_error *
 
 int forget_all(struct session *session, session_step *deletion, memories_error **error)
 {
-    if (care_archive_key(record_config(session->record)))
-        session_say(session, MEMORIES_EVENT_WARNING, "delete",
-                    "the archive stays, but its passphrase and keys are deleted from the state. If you have no copy, "
-                    "press Ctrl-C now, and save them with: memories show ID --reveal NAME");
     return forget(&(struct forgetting){ .session = session }, deletion, error);
 }
 

@@ -255,6 +255,7 @@ def check_delete():
                                          ("größe", b"y\n", 0, "Deleted deployment")):
         text, code = run(["delete", word], 200, keys=[("[y/N]", typed)], shell=TYPED)
         assert code == expected and words in text and "delete consensus-local-20260225-123456 (gr" in text, (code, text)
+        assert "passphrase" in text, text
     text, code = run(["delete", "größe", "stand"], 200, keys=[("[y/N]", b"y\n"), ("[y/N]", b"n\n")], shell=TYPED)
     assert code == 1 and "Deleted" not in text, text
     for arguments, expected in ((["größe", "-y"], 0), (["größe", "--json"], 0), (["missing"], 4)):

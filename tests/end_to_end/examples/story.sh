@@ -164,7 +164,6 @@ replace_host() {
     bob "memories backups s3://bucket/shop $secrets"
     contains "$out" Restorable:
     bob 'memories delete shop --forget'
-    contains "$err" 'its passphrase and keys are deleted from the state'
     echo "$err" | finds 'the secrets that it may know: .*archive-keys'
     cdn_origin 2
     bob 'ssh admin@web2.example.org sudo true'
