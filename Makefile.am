@@ -29,7 +29,7 @@ check_PROGRAMS =
 EXTRA_PROGRAMS =
 check_LTLIBRARIES =
 check_DATA =
-EXTRA_DIST = README.md LICENSE scripts/compile-pic.sh
+EXTRA_DIST = README.md LICENSE scripts/compile-pic.sh scripts/release-check.sh
 CLEANFILES =
 BUILT_SOURCES =
 dist_man_MANS =
@@ -152,6 +152,7 @@ bench: all $(bench_needs)
 # Both scripts of README in Debian systems that have nothing but their minimum: before a release, as root.
 fresh:
 	$(srcdir)/scripts/fresh.sh
+	$(srcdir)/scripts/fresh.sh --user
 
 .PHONY: check-asan check-valgrind check-threads coverage bench fresh
 EXTRA_DIST += tests/installed_kit.sh tests/installed.sh tests/valgrind.supp tests/helgrind.supp .clang-format .editorconfig

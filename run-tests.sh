@@ -12,7 +12,7 @@
 # Each test runs once, in the build that build_for chooses by its list (tests/tests.mk). What failed is run once more, alone.
 # What passes then counts as passed and is named as unsteady: whether the test or the product is at fault has to be found out.
 #
-# For Debian 12, as root (everything) or as a user with sudo (what needs root is skipped, and says so).
+# For Debian 12 (the quick tier also for 13), as root (everything) or as a user with sudo (what needs root is skipped, and says so).
 . "$(dirname "$0")/scripts/common.sh"
 lint_packages='clang-format shellcheck shfmt flake8 mypy'
 # docker.io brings the engine of the swarmed topology; its tests run daemons of their own.

@@ -1,9 +1,11 @@
 #!/bin/sh
-# fresh.sh [SUITE…] - quickstart.sh and run-tests.sh as a newcomer has them: in a Debian with nothing but its minimum
+# fresh.sh [--user] [SUITE…] - runs the README's two commands as a newcomer does: in a Debian with nothing but its minimum
 #
-# For root, before a release: `make fresh`. Without SUITE: bookworm and trixie (Debian 12 and 13). Each system is made with
-# debootstrap below build/, or below MEMORIES_FRESH_DIR, gets a copy of this checkout in /root/memories, and is removed
-# in the end. MEMORIES_FRESH_COMMANDS: what to run there instead of both scripts.
+# For root, before a release: `make fresh`. Without SUITE: bookworm and trixie (Debian 12 and 13). The commands run as that
+# system's root, or with --user as a user with sudo, in a copy of this checkout. MEMORIES_FRESH_COMMANDS replaces them.
+#
+# Each system is made with debootstrap below build/, or below MEMORIES_FRESH_DIR, and is removed in the end. With
+# MEMORIES_FRESH_KEEP=1 it stays, and the next run goes on in it.
 set -eu
 root=$(cd "$(dirname "$0")/.." && pwd)
 fail() { echo "fresh.sh: $*" >&2; exit 1; }
@@ -11,12 +13,16 @@ fail() { echo "fresh.sh: $*" >&2; exit 1; }
 command -v debootstrap >/dev/null || fail "debootstrap is not installed (apt-get install debootstrap)"
 directory=${MEMORIES_FRESH_DIR:-$root/build}
 mkdir -p "$directory"
+commands=${MEMORIES_FRESH_COMMANDS:-./quickstart.sh && ./run-tests.sh}
+account=root home=/root
+if [ "${1:-}" = --user ]; then account=ann home=/home/ann && shift; fi
 
 # The mirror that this machine's apt uses.
 mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Created-By: Packages' 'Component: main' | grep '/debian/*$' | head -n 1)
 
 # Runs in mount and process namespaces of its own, which end with all that is left in them. The tree becomes their root:
-# whoever enters a mount namespace, as `docker exec` does, would leave a chroot.
+# whoever enters a mount namespace, as `docker exec` does, would leave a chroot. The login gives a user Debian's PATH,
+# which lacks /usr/sbin. The shell stays as process 1, to reap orphans.
 enter='set -eu
 mount --bind "$1" "$1"
 mount -t proc proc "$1/proc"
@@ -27,25 +33,36 @@ mount -t tmpfs -o mode=0755 memories "$1/run"
 cd "$1"
 pivot_root . mnt
 umount --lazy /mnt
-exec /usr/bin/env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin HOME=/root LANG=C.UTF-8 http_proxy="${http_proxy:-}" \
-    sh -c "cd /root/memories && $2"'
+/usr/bin/env -i LANG=C.UTF-8 http_proxy="${http_proxy:-}" \
+    /usr/sbin/runuser --login --whitelist-environment=LANG,http_proxy "$2" -c "cd memories && $3" || exit'
 
-try() {
-    suite=$1
-    tree=$(mktemp -d "$directory/fresh-$suite.XXXXXX")
-    trap 'rm -rf --one-file-system "$tree"' EXIT
-    trap 'exit 130' INT
-    trap 'exit 143' TERM HUP
-    chmod 0755 "$tree"
-    debootstrap --variant=minbase "$suite" "$tree" "${mirror:-http://deb.debian.org/debian}" >"$tree.log" 2>&1 ||
+make_system() {
+    rm -rf --one-file-system "$tree"
+    [ $account = root ] || set -- --include=sudo
+    debootstrap --variant=minbase "$@" "$suite" "$tree" "${mirror:-http://deb.debian.org/debian}" >"$tree.log" 2>&1 ||
         fail "debootstrap failed: $(tail -n 5 "$tree.log")"
     rm "$tree.log"
+    echo force-unsafe-io >"$tree/etc/dpkg/dpkg.cfg.d/unsafe-io" # no fsync for each file
     cp /etc/resolv.conf "$tree/etc/resolv.conf"
-    mkdir "$tree/root/memories"
-    (cd "$root" && tar -cf - --exclude=./build --exclude=./autom4te.cache .) | tar -xf - -C "$tree/root/memories"
-    code=0
-    unshare --mount --pid --fork --kill-child sh -c "$enter" sh "$tree" "${MEMORIES_FRESH_COMMANDS:-./quickstart.sh && ./run-tests.sh && ./run-tests.sh --ci}" || code=$?
-    [ "$code" -eq 0 ] || fail "failed in a fresh $suite (exit code $code)"
+    printf '%s\n' '127.0.0.1 localhost' "127.0.1.1 $(uname -n)" >"$tree/etc/hosts" # as Debian's installer does
+    if [ $account != root ]; then
+        chroot "$tree" useradd --create-home --shell /bin/bash $account
+        printf '%s\n' 'Defaults env_keep += http_proxy' "$account ALL=(ALL) NOPASSWD: ALL" >"$tree/etc/sudoers.d/$account"
+    fi
+    install -d "$tree$home/memories"
+    chown --reference="$tree$home" "$tree$home/memories"
+}
+
+try() {
+    suite=$1 tree=$directory/fresh-$1-$account
+    [ -n "${MEMORIES_FRESH_KEEP:-}" ] || trap 'rm -rf --one-file-system "$tree"' EXIT
+    trap 'exit 130' INT
+    trap 'exit 143' TERM HUP
+    [ -n "${MEMORIES_FRESH_KEEP:-}" ] && [ -d "$tree$home/memories" ] || make_system
+    tar -C "$root" -cf - --exclude=./build --exclude=./autom4te.cache . |
+        chroot --userspec=$account:$account "$tree" tar -C $home/memories -xf -
+    unshare --mount --pid --fork --kill-child sh -c "$enter" sh "$tree" $account "$commands" ||
+        fail "failed as $account in a fresh $suite (exit code $?)"
 }
 
 [ $# -gt 0 ] || set -- bookworm trixie

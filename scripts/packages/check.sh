@@ -2,7 +2,8 @@
 # check.sh [SUITE…] - builds the Debian packages, and tries them on a machine that has nothing else
 #
 # For root, before a release: `make check-packages`. Without SUITE: bookworm and trixie (Debian 12 and 13). build.sh runs in
-# one system with nothing but Debian's minimum, and life.sh in another one, which boots and has no network.
+# one system with nothing but Debian's minimum, and life.sh in another one, which boots. Its only network is a link to a third
+# one, the host of a site.
 #
 # The packages are left in build/packages/SUITE/debs, or below MEMORIES_PACKAGES_DIR. With MEMORIES_PACKAGES_KEEP=1 the
 # systems and the last release's packages are kept there too, for the next run. CCACHE_DIR: a cache for the compiler.
@@ -13,7 +14,7 @@ root=$(cd "$(dirname "$0")/../.." && pwd)
 last_release=3d0748b0
 fail() { echo "check.sh: $*" >&2; exit 1; }
 [ "$(id -u)" -eq 0 ] || fail "only root can make a system to try this in"
-for program in git:git mmdebstrap:mmdebstrap systemd-nspawn:systemd-container; do
+for program in git:git ip:iproute2 mmdebstrap:mmdebstrap systemd-nspawn:systemd-container; do
     command -v "${program%:*}" >/dev/null || fail "${program%:*} is not installed (apt-get install ${program#*:})"
 done
 
@@ -33,20 +34,19 @@ own_cgroups() {
 
 # become_container TREE ARGUMENT… - replaces this shell
 become_container() {
-    tree=$1
+    tree=$1 name=${1##*/}
     shift
-    for cgroup in $cgroups; do mkdir -p "$cgroup" && echo 0 >"$cgroup/cgroup.procs"; done
+    for cgroup in $cgroups; do mkdir -p "$cgroup/$name" && echo 0 >"$cgroup/$name/cgroup.procs"; done
     SYSTEMD_NSPAWN_UNIFIED_HIERARCHY=1 exec systemd-nspawn --quiet --register=no ${cgroups:+--keep-unit} --directory="$tree" \
-        --machine="memories-packages-$$" --link-journal=no --timezone=off --console=pipe --setenv=LANG=C.UTF-8 \
+        --machine="memories-packages-$$-$name" --link-journal=no --timezone=off --console=pipe --setenv=LANG=C.UTF-8 \
         --setenv=DEBIAN_FRONTEND=noninteractive --setenv=http_proxy="${http_proxy:-}" \
         --bind-ro="$root/scripts/packages:/scripts" --bind="$work/debs:/debs" --bind="$work/release:/release" \
-        --bind="$work/archives:/var/cache/apt/archives" --bind-ro="$root/tests/end_to_end/lib/load.py:/load.py" \
-        "$@" </dev/null
+        --bind="$work/archives:/var/cache/apt/archives" --bind-ro="$root/tests/end_to_end/lib:/test-lib" "$@" </dev/null
 }
 
 # systemd-nspawn leaves its empty directory behind where /run is on a disk.
 remove_leftovers() {
-    rmdir "/run/systemd/nspawn/propagate/memories-packages-$$" 2>/dev/null || :
+    rmdir "/run/systemd/nspawn/propagate/memories-packages-$$"-* 2>/dev/null || :
     for cgroup in $cgroups; do [ ! -d "$cgroup" ] || find "$cgroup" -depth -type d -exec rmdir {} +; done
 }
 
@@ -55,20 +55,22 @@ run_in() {
     remove_leftovers
 }
 
-init_of_machine() { pgrep -P "$machine" -x systemd; }
-
+# boot TREE - sets $init to the process id of its systemd
 boot() {
-    become_container "$1" --boot --private-network >"$work/console" 2>&1 &
-    machine=$!
-    until init=$(init_of_machine) && [ -S "/proc/$init/root/run/dbus/system_bus_socket" ]; do
-        kill -0 "$machine" 2>/dev/null || fail "$1 does not boot: $(tail -n 5 "$work/console")"
+    become_container "$1" --boot --private-network >"$1.console" 2>&1 &
+    machine=$! machines="$machines $!"
+    until init=$(pgrep -P "$machine" -x systemd) && [ -S "/proc/$init/root/run/dbus/system_bus_socket" ]; do
+        kill -0 "$machine" 2>/dev/null || fail "$1 does not boot: $(tail -n 5 "$1.console")"
         sleep 0.2
     done
 }
 
+# plug_in INIT ADDRESS
+plug_in() { nsenter --net --target "$1" sh -c "ip address add $2/24 dev eth0 && ip link set eth0 up"; }
+
 shut_down() {
-    [ -z "$machine" ] || { kill "$machine" && wait "$machine"; } || :
-    machine=
+    for machine in $machines; do { kill "$machine" && wait "$machine"; } || :; done
+    machines=
 }
 
 # ---- The steps ----
@@ -104,10 +106,17 @@ step_release() {
 }
 
 step_life() {
-    rm -rf --one-file-system "$work/bare"
+    rm -rf --one-file-system "$work/bare" "$work/host"
     cp -a "$work/base" "$work/bare"
+    cp -a "$work/base" "$work/host"
     run_in "$work/bare" /scripts/life.sh download
+    run_in "$work/host" --bind="$work/bare/root:/operator" /scripts/life.sh host
+    boot "$work/host"
+    host_init=$init
     boot "$work/bare"
+    ip link add eth0 netns "$init" type veth peer name eth0 netns "$host_init"
+    plug_in "$init" 10.0.0.1
+    plug_in "$host_init" 10.0.0.2
     # By a unit, so that all is in the machine's cgroups, and has nothing of this environment.
     nsenter --all --target "$init" systemd-run --quiet --wait --pipe --setenv=HOME=/root /scripts/life.sh </dev/null 2>&1 | cat
     [ -e "$work/bare/root/passed" ] || fail "the packages have failed in $suite"
@@ -117,11 +126,11 @@ clean_up() {
     shut_down
     remove_leftovers
     [ -n "${MEMORIES_PACKAGES_KEEP:-}" ] ||
-        (cd "$work" && rm -rf --one-file-system archives bare base base.new builder console release)
+        (cd "$work" && rm -rf --one-file-system archives bare base base.new builder host release ./*.console)
 }
 
 try() {
-    suite=$1 machine=
+    suite=$1 machines=
     mkdir -p "${MEMORIES_PACKAGES_DIR:=$root/build/packages}/$suite"
     work=$(cd "$MEMORIES_PACKAGES_DIR/$suite" && pwd)
     mkdir -p "$work/archives" "$work/debs" "$work/release"

@@ -1,8 +1,9 @@
 #!/bin/sh
-# life.sh [download] - within a bare system of check.sh: installs, uses and purges the packages of /debs,
+# life.sh [download|host] - within a bare system of check.sh: installs, uses and purges the packages of /debs,
 # and upgrades those of /release to them
 #
-# `download` comes first, with a network. All else runs in the booted machine, which has none.
+# `download` comes first, with a network, and so does `host` in the system that will have the site. All else runs in the
+# booted machine, which reaches only that host.
 set -eu
 export DEBIAN_FRONTEND=noninteractive LANG=C.UTF-8
 cd /root
@@ -11,7 +12,8 @@ run() { echo "\$ $*"; "$@"; }
 fail() { echo "FAILED: $*"; exit 1; }
 packages=$(sed -n '/^Package: .*-dbgsym$/d; s/^Package: //p' /debs/Packages)
 images=/var/lib/memories/images
-deployments='single cluster shop' # those that live through the upgrade
+deployments='single cluster shop site' # those that live through the upgrade
+own_address=10.0.0.1 host_address=10.0.0.2 domain=shop.example.org
 
 # get ARGUMENT… - apt-get, of whose output only the sums and our own words are shown
 get() {
@@ -46,11 +48,11 @@ agents() {
     as_ann systemctl --user show --value --property=MainPID memories-agent
 }
 
-# Waits until root's agent has checked the three deployments, and found them running.
+# Waits until root's agent has checked the four deployments, and found them running.
 agent_finds_all_well() {
     for _ in $(seq 120); do
         curl -sS --oauth2-bearer "$(cat .local/state/memories/agent/metrics.token)" http://127.0.0.1:9470/metrics >metrics || :
-        [ "$(grep -c '^memories_deployment_up{.* 1$' metrics)" != 3 ] || return 0
+        [ "$(grep -c '^memories_deployment_up{.* 1$' metrics)" != 4 ] || return 0
         sleep 1
     done
     fail "the agent says: $(cat metrics)"
@@ -61,8 +63,8 @@ begin_load() {
     (
         eval "$(memories env "$1")"
         set -- --ready "$1.ready" --written "$1.written" --pause 0.25
-        [ -n "${MEMORIES_SERVER_URL:-}" ] || exec python3 /load.py "$@" --body '' "$MEMORIES_ENDPOINT"
-        LOAD_TOKEN=$MEMORIES_SERVER_TOKEN exec python3 /load.py "$@" --body '{"memories": [{"text": "SERIAL"}]}' \
+        [ -n "${MEMORIES_SERVER_URL:-}" ] || exec python3 /test-lib/load.py "$@" --body SERIAL "$MEMORIES_ENDPOINT"
+        LOAD_TOKEN=$MEMORIES_SERVER_TOKEN exec python3 /test-lib/load.py "$@" --body '{"memories": [{"text": "SERIAL"}]}' \
             --authority "$MEMORIES_CA_CERTIFICATE" "$MEMORIES_SERVER_URL/v1/memories?space=load"
     ) >"$1.load" &
     echo $! >"$1.pid"
@@ -91,12 +93,50 @@ visitors() (
     curl -fsS "$MEMORIES_ENDPOINT" | sed 's/.*visitor //'
 )
 
+orders() { curl -fsS "https://$domain/orders" | sort; }
+no_order_lost() { [ "$(orders)" = "$(echo tea | sort - site.written)" ] || fail "the site has not the orders that it has acknowledged"; }
+site_says() { [ "$(curl -fsS "https://$domain")" = "$1" ] || fail "the site does not say: $1"; }
+on_host() { ssh -n $host_address "$@"; }
+site_processes() { on_host "pgrep -x 'gunicorn|memories-server|memories-gatewa'; pgrep -ox postgres" | paste -sd ' '; }
+
+# Pebble stands in for Let's Encrypt, and this machine trusts the certificates that it issues.
+start_authority() {
+    openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=pebble \
+        -addext subjectAltName=IP:$own_address -keyout pebble.key -out pebble.pem 2>/dev/null
+    cat >pebble.json <<END
+{"pebble": {"listenAddress": "$own_address:14000", "managementListenAddress": "$own_address:15000",
+            "certificate": "pebble.pem", "privateKey": "pebble.key", "httpPort": 80, "tlsPort": 443}}
+END
+    pebble-challtestsrv -http01 '' -https01 '' -tlsalpn01 '' -defaultIPv4 $host_address -defaultIPv6 '' \
+        -dns01 $own_address:8053 -management 127.0.0.1:8055 >dns.log 2>&1 &
+    PEBBLE_VA_NOSLEEP=1 pebble -config pebble.json -dnsserver $own_address:8053 >pebble.log 2>&1 &
+    await --cacert pebble.pem -o /usr/local/share/ca-certificates/pebble.crt https://$own_address:15000/roots/0
+    update-ca-certificates >/dev/null
+    echo "$host_address $domain" >>/etc/hosts
+}
+
+# await ARGUMENT… - curl, until it succeeds
+await() { curl -fs --retry 120 --retry-delay 1 --retry-all-errors "$@" || fail "no answer to: curl $*"; }
+
+# The booted host reaches no mirror, so it gets now what the site would install. /operator is root's home on the other machine.
+prepare_host() {
+    echo 'create_main_cluster = false' | install -D -m 644 /dev/stdin /etc/postgresql-common/createcluster.d/none.conf
+    get update
+    get install --no-install-recommends ca-certificates gunicorn haproxy iproute2 lego logrotate nftables openssh-server \
+        postgresql python3-psycopg2
+    systemctl --quiet disable haproxy postgresql
+    install -d -m 700 .ssh /operator/.ssh
+    ssh-keygen -q -t ed25519 -N '' -f /operator/.ssh/id_ed25519
+    cp /operator/.ssh/id_ed25519.pub .ssh/authorized_keys
+    echo "$host_address $(cat /etc/ssh/ssh_host_ed25519_key.pub)" >/operator/.ssh/known_hosts
+}
+
 download() {
     echo 'deb [trusted=yes] file:/debs ./' >/etc/apt/sources.list.d/memories.list
     get update
     get install --download-only /release/*.deb
     # shellcheck disable=SC2086 # a list of words
-    get install --download-only --reinstall $packages curl libgomp1 libpcre2-8-0 redis-server
+    get install --download-only --reinstall $packages curl libgomp1 libpcre2-8-0 pebble redis-server
 }
 
 smallest_installation() {
@@ -194,13 +234,19 @@ last_release() {
     # shellcheck disable=SC2086 # a list of words
     get purge --autoremove $packages
     rm -rf .local/state/memories
-    get install /release/*.deb redis-server
+    get install /release/*.deb pebble redis-server
     echo '{topology: consensus, provider: local, config: {server: {}, network: {load_balancer: true}}}' >three.yaml
     cp -R /usr/share/doc/memories/examples/application shop
-    sed -i 's/^ThreadingHTTPServer/Handler.do_POST = Handler.do_GET\n&/' shop/app/server.py
+    sed -i 's/^ThreadingHTTPServer/Handler.do_POST = lambda self: (self.rfile.read(int(self.headers["Content-Length"])), self.do_GET())\n&/' \
+        shop/app/server.py
     run memories deploy one.yaml --name single
     run memories deploy three.yaml --name cluster
     run memories deploy shop/memories.yaml
+    start_authority
+    cp -R /scripts/site orders
+    run memories deploy orders/memories.yaml
+    await "https://$domain"
+    curl -fsS "https://$domain" -d tea
     store_note single
     store_note cluster
     for id in $deployments; do run memories backup "$id" "$id.old"; done
@@ -214,7 +260,7 @@ upgrade() {
     refused 'would break memories-' dpkg --unpack /debs/libmemories-core0_*.deb
 
     say "An upgrade loses no request, and restarts only the agents"
-    before=$(nodes)
+    before=$(nodes) site_before=$(site_processes)
     for id in $deployments; do begin_load "$id"; done
     get upgrade --with-new-pkgs
     for package in $packages; do
@@ -232,6 +278,24 @@ upgrade() {
     no_request_lost shop
 }
 
+site_after_the_upgrade() {
+    say "The site is planned, updated and backed up, and gets a new version, without a lost request"
+    run memories plan site >site.plan
+    cat site.plan
+    ! grep -q node/ site.plan || fail "the plan changes the node"
+    run memories update site
+    [ "$(site_processes)" = "$site_before" ] || fail "the site's processes were $site_before, and are $(site_processes)"
+    run memories backup site site.busy
+    sed -i 's/first version/second version/' orders/shop.py
+    run memories update site orders/memories.yaml
+    site_says 'second version'
+    run memories rollback site
+    site_says 'first version'
+    run memories status site --exit-code
+    no_request_lost site
+    no_order_lost
+}
+
 after_the_upgrade() {
     say "The nodes get the new programs; behind a balancer, that loses no request either"
     for id in $deployments; do
@@ -244,6 +308,9 @@ after_the_upgrade() {
     run memories stop cluster
     run memories start cluster
     ! programs | grep '(deleted)$' || fail "the last release still runs"
+    on_host pgrep -x memories-gatewa || fail "the site has not the new gateway"
+    [ "$(await -o /dev/null -w '%{http_version}' "https://$domain")" = 2 ] || fail "the site does not speak HTTP/2"
+    [ "$(grep -c 'Issued certificate' pebble.log)" = 1 ] || fail "the site has ordered another certificate"
 
     say "Backups of both releases can be restored"
     for id in $deployments; do
@@ -253,15 +320,18 @@ after_the_upgrade() {
     find_note single
     find_note cluster
     [ "$(visitors)" = 1 ] || fail "the shop has not the data of its old backup"
+    [ "$(orders)" = tea ] || fail "the site has not the data of its old backup"
     for id in $deployments; do run memories restore "$id" "$id.new"; done
     no_note_lost single
     no_note_lost cluster
+    no_order_lost
     [ "$(visitors)" -gt "$(wc -l <shop.written)" ] || fail "the shop has lost visitors"
 }
 
 removal() {
     say "Nothing is left"
     for id in $deployments; do run memories delete "$id"; done
+    ! on_host pgrep -a "'^(memories|gunicorn|haproxy|postgres)'" || fail "the site still runs"
     # As after an upgrade that was interrupted.
     run dpkg --unpack /debs/memories-worker_*.deb
     run dpkg --remove memories-worker
@@ -275,10 +345,10 @@ removal() {
     echo "find /etc /usr /var -iname '*memories*' finds nothing"
 }
 
-if [ "${1:-}" = download ]; then
-    download
-    exit
-fi
+case ${1:-} in
+download) download; exit ;;
+host) prepare_host; exit ;;
+esac
 systemctl is-system-running --wait >/dev/null || :
 grep PRETTY_NAME /etc/os-release
 smallest_installation
@@ -288,6 +358,7 @@ triggers
 from_usr_local
 last_release
 upgrade
+site_after_the_upgrade
 after_the_upgrade
 removal
 : >passed

@@ -1,0 +1,51 @@
+#!/bin/sh
+# release-check.sh [STEP…] - runs all that a release has to pass, in a clean clone of HEAD (HACKING.md, "Release")
+#
+# For root. Each step appends "COMMIT STEP passed|failed SECONDS" to results.txt in build/release, or in
+# MEMORIES_RELEASE_DIR. A step that has passed on this commit is not run again.
+set -eu
+root=$(cd "$(dirname "$0")/.." && pwd)
+steps='all-1 all-2 all-3 all-4 distcheck root-bookworm user-bookworm root-trixie user-trixie packages-bookworm packages-trixie'
+fail() { echo "release-check.sh: $*" >&2; exit 1; }
+
+# In a copy, since autoreconf writes into the sources and the other steps need them clean.
+distcheck() {
+    rm -rf ../distcheck && git clone --quiet . ../distcheck && cd ../distcheck &&
+        autoreconf -i && mkdir build && cd build && ../configure && make -j "$(nproc)" distcheck
+}
+
+run_step() (
+    cd "$work/memories" || exit
+    case $1 in
+    all-*) ./run-tests.sh --all --part "${1#*-}/4" ;;
+    distcheck) distcheck ;;
+    root-*) scripts/fresh.sh "${1#*-}" ;;
+    user-*) scripts/fresh.sh --user "${1#*-}" ;;
+    packages-*) scripts/packages/check.sh "${1#*-}" ;;
+    esac
+)
+
+# shellcheck disable=SC2086 # a list of words
+[ $# -gt 0 ] || set -- $steps
+for step; do
+    case " $steps " in *" $step "*) ;; *) fail "\"$step\" is not a step; these are: $steps" ;; esac
+done
+[ "$(id -u)" -eq 0 ] || fail "run this as root: the steps make systems and boot machines"
+
+commit=$(git -C "$root" rev-parse --short=12 HEAD)
+directory=$(realpath -m "${MEMORIES_RELEASE_DIR:-$root/build/release}")
+work=$directory/$commit results=$directory/results.txt
+export MEMORIES_SHARED_DIR="${MEMORIES_SHARED_DIR:-$(dirname "$root")/shared}"
+git -C "$root" diff --quiet HEAD || echo "Changes that are not committed are not checked."
+[ -d "$work/memories" ] || git clone --quiet --no-checkout "$root" "$work/memories"
+git -C "$work/memories" checkout --quiet --force --detach "$commit"
+
+failed=
+for step; do
+    if grep -s "^$commit $step passed " "$results"; then continue; fi
+    echo "Running $step; its output is in $work/$step.log"
+    began=$(date +%s) result=passed
+    run_step "$step" </dev/null >"$work/$step.log" 2>&1 || result=failed failed="$failed $step"
+    echo "$commit $step $result $(($(date +%s) - began))" | tee -a "$results"
+done
+[ -z "$failed" ] || fail "failed on $commit:$failed"

@@ -1,0 +1,42 @@
+#!/bin/sh
+# release_check.sh - scripts/release-check.sh runs only what is committed, records each step, and repeats only those that failed
+. "${srcdir:-.}/tests/assert.sh"
+command -v git >/dev/null || skip "git is not installed"
+[ "$(id -u)" -eq 0 ] || skip "not root"
+unset GIT_DIR GIT_INDEX_FILE GIT_WORK_TREE MEMORIES_RELEASE_DIR
+export GIT_CONFIG_GLOBAL=/dev/null GIT_CONFIG_NOSYSTEM=1
+
+commit() { git -c user.name=Ann -c user.email=ann@example.org commit -qam change; }
+calls() { paste -sd, "$test_dir/calls" && rm "$test_dir/calls"; }
+
+# Stand-ins for the steps note their arguments. That for --user fails until the file "mended" exists.
+install -D -t "$test_dir/checkout/scripts" "${srcdir:-.}/scripts/release-check.sh"
+cd "$test_dir/checkout" || exit 1
+for script in run-tests.sh scripts/fresh.sh scripts/packages/check.sh; do
+    install -D /dev/stdin $script <<END
+#!/bin/sh
+echo "${script##*/} \$*" >>"$test_dir/calls"
+[ "\$1" != --user ] || [ -e "$test_dir/mended" ]
+END
+done
+git init -q
+git add .
+commit
+first=$(git rev-parse --short=12 HEAD)
+echo 'exit 1' >>run-tests.sh
+
+expect 1 scripts/release-check.sh all-2 all-5
+contains "$err" '"all-5" is not a step'
+expect 1 scripts/release-check.sh all-2 user-trixie root-bookworm packages-trixie
+contains "$err" "failed on $first: user-trixie"
+equal "$(calls)" 'run-tests.sh --all --part 2/4,fresh.sh --user trixie,fresh.sh bookworm,check.sh trixie'
+
+touch "$test_dir/mended"
+expect 0 scripts/release-check.sh all-2 user-trixie
+equal "$(calls)" 'fresh.sh --user trixie'
+equal "$(sed -n "s/^$first \(.*\) [0-9][0-9]*$/\1/p" build/release/results.txt | paste -sd,)" \
+    'all-2 passed,user-trixie failed,root-bookworm passed,packages-trixie passed,user-trixie passed'
+
+commit
+expect 1 scripts/release-check.sh all-2
+equal "$(calls)" 'run-tests.sh --all --part 2/4'
