@@ -272,6 +272,8 @@ static SSL_CTX *make_tls(const struct http_server_tls *tls)
         X509_STORE_add_cert(SSL_CTX_get_cert_store(context), ca);
         X509_free(ca);
         SSL_CTX_set_verify(context, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, NULL);
+        /* Without it OpenSSL fails the handshake of a client that resumes a session, as later versions of curl do. */
+        SSL_CTX_set_session_id_context(context, (const unsigned char *)"test", 4);
     }
     return context;
 }
