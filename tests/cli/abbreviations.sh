@@ -12,7 +12,7 @@ awk '/^#/ { next }
         for (i = 2; i <= count; i++) {
             name = words[i]
             value = !sub(/=$/, "", name) ? "" : name == "for" ? " status=running" : name == "group" ? " worker=1" : \
-                name ~ /^(start|end|since|until)$/ ? " now" : " 1"
+                name ~ /^(at|start|end|since|until)$/ ? " now" : name == "secret" ? " archive-keys=1" : " 1"
             line = line " --" name value
             for (size = 1; size < length(name); size++) {
                 fits = 0
