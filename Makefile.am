@@ -85,6 +85,16 @@ uninstall-hook:
 	  test ! -d '$(DESTDIR)'"$$directory" || find '$(DESTDIR)'"$$directory" -type d -empty -delete || exit 1; \
 	done
 
+# automake puts the names of all files of the tarball into one command, which Linux limits to 128 KiB. So dist-hook copies
+# the sources, from a list in a file. The target stands in a variable, or automake would take the line for a replacement.
+copy_of_distfiles = distdir-am
+$(copy_of_distfiles): private DIST_SOURCES =
+dist-sources:
+	$(file >$@.list,$(sort $(DIST_SOURCES)))
+	xargs -a $@.list env -C '$(srcdir)' cp -pf --parents -t '$(abspath $(distdir))'
+	rm $@.list
+.PHONY: dist-sources
+
 # ---- Other ways to run the tests ----
 
 # A build of its own with AddressSanitizer and UBSan, in asan/.

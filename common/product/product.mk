@@ -26,7 +26,7 @@ print_commit = $(SHELL) $(srcdir)/scripts/commit.sh $(srcdir)
 	@commit=`$(print_commit)` && value=$${commit:+\"$$commit\"} && \
 	  text=`printf '#include "%D%/commit.h"\nconst char *const source_commit = %s;' "$${value:-0}"` && \
 	  { test "$$text" = "`cat $@ 2>/dev/null`" || { $(MKDIR_P) $(@D) && echo "$$text" >$@; }; }
-dist-hook:
+dist-hook: dist-sources
 	rm -f '$(distdir)/.commit' && $(print_commit) >'$(distdir)/.commit'
 .PHONY: ask-for-commit
 
