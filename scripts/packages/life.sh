@@ -331,7 +331,7 @@ after_the_upgrade() {
 removal() {
     say "Nothing is left"
     for id in $deployments; do run memories delete "$id"; done
-    ! on_host pgrep -a "'^(memories|gunicorn|haproxy|postgres)'" || fail "the site still runs"
+    ! on_host ps -eo comm | grep -E '^(memories|gunicorn|haproxy|postgres)' || fail "the site still runs"
     # As after an upgrade that was interrupted.
     run dpkg --unpack /debs/memories-worker_*.deb
     run dpkg --remove memories-worker
