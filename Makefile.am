@@ -90,9 +90,9 @@ uninstall-hook:
 copy_of_distfiles = distdir-am
 $(copy_of_distfiles): private DIST_SOURCES =
 dist-sources:
-	$(file >$@.list,$(sort $(DIST_SOURCES)))
-	xargs -a $@.list env -C '$(srcdir)' cp -pf --parents -t '$(abspath $(distdir))'
-	rm $@.list
+	$(file >$(distdir)/$@,$(sort $(DIST_SOURCES)))
+	xargs -a '$(distdir)/$@' env -C '$(srcdir)' cp -pf --parents -t '$(abspath $(distdir))'
+	rm '$(distdir)/$@'
 .PHONY: dist-sources
 
 # ---- Other ways to run the tests ----
