@@ -7,6 +7,8 @@
 
 cloud_alone
 start_azure
+# If a look fell between the ends of two disks of one template, their machines would not be created together.
+cloud_steer settings '{"operation_ms": 0}'
 config() { printf '{topology: %s, provider: azure, config: {region: westeurope, %s}}' "$2" "$3" >"$test_dir/$1.yaml"; }
 
 config standalone standalone ''
