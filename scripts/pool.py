@@ -13,9 +13,10 @@ words between commas, of which these count:
 Long tests wait for much of their time, and are busy in bursts. Short ones hardly wait, so they fill the gaps: the
 shortest begins whenever processors are idle, unless it is a system test.
 
-The tests that need room run first, one for each processor, and beside them only a few that fill gaps. Of the other
-long tests two for each processor always run. Of system tests, one more than there are processors run at most, and one
-more than twice as many when no others are left to begin. With --alone one test runs at a time.
+The tests that need room run first, one for each processor, and beside them only a few that fill gaps. When none of
+those is left, an idle processor gets a second long test. Of the other long tests two for each processor always run. Of
+system tests, one more than there are processors run at most, and one more than twice as many when no others are left to
+begin. With --alone one test runs at a time.
 
 A test that has not ended after MEMORIES_TEST_LIMIT_S seconds (default: 900) is ended, and has failed.
 """
@@ -193,7 +194,11 @@ def choose_filler(queue: list[Test], running: list[Test], processors: int) -> Te
 
 def choose(queue: list[Test], running: list[Test], processors: int, is_idle: bool) -> Test | None:
     """The test that is to begin now, if any."""
-    return choose_long(queue, running, processors) or (choose_filler(queue, running, processors) if is_idle else None)
+    test = choose_long(queue, running, processors)
+    if test or not is_idle:
+        return test
+    has_place = len(running) < PLACES_PER_PROCESSOR * processors
+    return choose_filler(queue, running, processors) or (queue[0] if queue and has_place else None)
 
 
 def run(queue: list[Test], alone: bool, results: TextIO) -> int:

@@ -89,7 +89,9 @@ equal "$(chosen abcdefgh)" "ab abhgf bhgfc"
 equal "$(chosen ABCDEfg)" "AB ABgfC BgfCD"
 # A test that needs room has a processor to itself. Only while that is idle, two short tests join it, and no system test.
 equal "$(chosen AbXcdeyF)" "X Xed edy"
-equal "$(chosen AXB)" "X X AB"
+# When no short ones are left, the longest joins it.
+equal "$(chosen AXB)" "X XA AB"
+equal "$(chosen XYZ)" "X XY Y"
 
 queue endless.sh never.sh
 python3 "$srcdir/scripts/pool.py" --alone "$test_dir/results" <"$test_dir/queue" &
