@@ -211,9 +211,10 @@ from_usr_local() {
     ldconfig
     hash -r
     rm -rf .local/state/memories
-    run env MEMORIES_LIBEXEC_DIR=/usr/local/libexec/memories MEMORIES_PLUGIN_PATH=/usr/local/lib/memories/plugins-1 \
-        /usr/local/bin/memories deploy one.yaml --name built
+    export MEMORIES_LIBEXEC_DIR=/usr/local/libexec/memories MEMORIES_PLUGIN_PATH=/usr/local/lib/memories/plugins-1
+    run /usr/local/bin/memories deploy one.yaml --name built
     store_note built
+    unset MEMORIES_LIBEXEC_DIR MEMORIES_PLUGIN_PATH
     programs | grep ^/usr/local/ || fail "nothing runs from /usr/local"
 
     get install --reinstall memories
