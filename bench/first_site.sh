@@ -60,8 +60,7 @@ print_steps() {
         function begin(next_step) {
             if (!seen[next_step]++) { printf "    %-48s %6.1f s\n", step, $1 - since; step = next_step; since = $1 }
         }
-        BEGIN { step = "preflight checks" }
-        /note: firewall:/ { begin("packages, accounts and units") }
+        BEGIN { step = "checks, packages, accounts and units" }
         /bringing node1 its files/ { begin("upload") }
         /running the build/ { begin("build: venv, pip, static files") }
         /running command/ { begin("commands") }
