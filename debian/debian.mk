@@ -62,7 +62,7 @@ EXTRA_DIST += scripts/packages/build.sh
 EXTRA_DIST += scripts/packages/check.sh
 EXTRA_DIST += scripts/packages/life.sh
 EXTRA_DIST += scripts/packages/site/memories.yaml
-EXTRA_DIST += scripts/packages/site/shop.py
+EXTRA_DIST += scripts/packages/site/orders.py
 
 # Builds them in Debian 12 and 13, and installs, upgrades and purges them there: before a release, as root.
 check-packages:

@@ -287,7 +287,7 @@ site_after_the_upgrade() {
     run memories update site
     [ "$(site_processes)" = "$site_before" ] || fail "the site's processes were $site_before, and are $(site_processes)"
     run memories backup site site.busy
-    sed -i 's/first version/second version/' orders/shop.py
+    sed -i 's/first version/second version/' orders/orders.py
     run memories update site orders/memories.yaml
     site_says 'second version'
     run memories rollback site

@@ -8,7 +8,7 @@ config:
     directory: .
     database: postgresql
     release: psql -c 'CREATE TABLE IF NOT EXISTS orders (item text)'
-    services: {web: gunicorn shop}
+    services: {web: gunicorn orders}
   network:
     domain: shop.example.org
     acme: {directory: "https://10.0.0.1:14000/dir", root: /root/pebble.pem, resolver: "10.0.0.1:8053"}
