@@ -225,8 +225,7 @@ static uint32_t state_of(const struct batch *batch, const struct task *task)
     return claim_state(&task->report);
 }
 
-/* Takes `outputs` over, and adds what the probe has printed. Each read sets `indirect`: a team's machines differ in it.
- */
+/* Takes `outputs` over, and adds the probe's output. Each read sets `indirect`: a team's machines differ in it. */
 static int32_t answer_with(struct batch *batch, const struct task *task, size_t index, uint32_t state,
                            json_object *outputs)
 {
@@ -249,12 +248,13 @@ static int32_t answer(struct batch *batch, const struct task *task, size_t index
     const struct linux_report *report = &task->report;
     if (report->state == LINUX_UNKNOWN)
         return task->action == LINUX_READ ? answer_unknown(batch, task, index) : answer_unfinished(batch, task, index);
+    if (task->ssh) /* a node without a record has no host */
+        provider_remember(batch->provider, "pause", task->ssh, NULL);
     /* Somebody else's node is in its place. The search at the end of a deletion must not find that. */
     if (report->state == LINUX_ABSENT && claim_origins_differ(report->claim, task->claim))
         provider_remember(batch->provider, "foreign", report->claim, "");
     if (report->state == LINUX_ABSENT)
         return plugin_operation_result(call, index, MEMORIES_STATE_ABSENT, NULL, POLL_MS);
-    provider_remember(batch->provider, "pause", task->ssh, NULL);
     uint32_t state = state_of(batch, task);
     if (has_failed(task) && is_awaited(task) && state == MEMORIES_STATE_READY)
         return plugin_operation_fail(call, index, MEMORIES_FAILED, task->operation->key, NULL,
