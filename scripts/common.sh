@@ -28,8 +28,8 @@ copy_sources() {
     (cd "$root" && tar -cf - --exclude=./.git --exclude=./build --exclude="./${build#"$root"/}" --exclude=./autom4te.cache \
         --exclude=./configure --exclude='Makefile.in' --exclude=./aclocal.m4 .) | tar -xf - -C "$build/source"
     sh "$root/scripts/commit.sh" "$root" >"$build/source/.commit"
-    # The copy of a source that has moved since would still be found, by an #include or by the tests of lists and style.
-    (cd "$build/source" && find . -path ./build-aux -prune -o \( -name '*.[ch]' -o -name '*.sh' -o -name '*.py' -o -name '*.mk' \) -print) |
+    # The copy of a source that has moved since would still be found, by an #include or by the tests of lists, style and the manual.
+    (cd "$build/source" && find . -path ./build-aux -prune -o \( -name '*.[ch]' -o -name '*.sh' -o -name '*.py' -o -name '*.m[dk]' \) -print) |
         while read -r file; do [ -e "$root/$file" ] || rm "$build/source/$file"; done
     if [ ! -x "$build/source/configure" ] || [ "$root/configure.ac" -nt "$build/source/configure" ]; then
         (cd "$build/source" && run autoreconf -i >"$build/autoreconf.log" 2>&1) || { cat "$build/autoreconf.log"; fail "autoreconf failed"; }
