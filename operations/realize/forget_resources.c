@@ -117,21 +117,20 @@ static void add_identity(struct buffer *text, json_object *resource)
     }
 }
 
-/* The names of all secrets but those that only the agent uses. New reference. */
+/* The names of all secrets but the agent's own. A node with an archive gets those too, with each release. New
+ * reference. */
 static json_object *secrets_of_nodes(const struct session *session)
 {
     json_object *topology = session->topology->description, *provider = session->provider->description;
     AUTO_JSON json_object *care = care_keys_of(record_config(session->record), topology, provider);
     AUTO_JSON json_object *others = care_keys_without(record_config(session->record), topology, provider);
-    if (care_archive_key(care) && json_set(others, "archive", json_ref(care_archive_key(care))))
-        return NULL;
     AUTO_FREE char *of_agent = care ? json_text(care) : NULL, *of_nodes = others ? json_text(others) : NULL;
     AUTO_JSON json_object *names = json_object_new_array();
     json_each_member(record_secrets(session->record), name, value) {
         AUTO_FREE char *whole = text_format("\"secret:%s\"", name), *part = text_format("secret:%s", name);
         if (!of_agent || !of_nodes || !whole || !part)
             return NULL;
-        bool stays_here = strstr(of_agent, whole) && !strstr(of_nodes, part);
+        bool stays_here = strstr(of_agent, whole) && !strstr(of_nodes, part) && !care_archive_key(care);
         if (secret_is_name(name) && !stays_here && json_add_string(names, name))
             return NULL;
     }

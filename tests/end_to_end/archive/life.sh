@@ -85,9 +85,9 @@ expect 0 elsewhere memories delete shop --yes
 expect 0 elsewhere memories deploy --from "$archive"
 equal "$(elsewhere sql_of shop 'SELECT count(item) FROM orders')" 1001
 
-# A node that can't be deleted knows the archive's secret, and none that only the agent uses.
+# Each release in the archive has all secrets, so a node that can't be deleted knows even those that only the agent uses.
 echo http://127.0.0.1:1/hook >hook
 expect 0 elsewhere memories update shop --set notify.webhook=secret:hook --secret hook=hook
 expect 0 elsewhere memories stop shop
 expect 0 elsewhere memories delete shop --yes --forget --fault local:destroy:1:failed
-contains "$err" 'the secrets that it may know: archive-passphrase. '
+contains "$err" 'the secrets that it may know: archive-passphrase, hook. '
