@@ -53,7 +53,7 @@ void old_keys_warn(struct session *session, json_object *nodes)
         has_valid = has_valid || leaves_valid_key(session, name);
     if (has_valid && certificates_are_used(record_resources(session->record)))
         session_printf(session, MEMORIES_EVENT_WARNING, "note",
-                       "whoever has a copy of a removed node's key can use it until: memories rotate %s --ca",
+                       "whoever has a copy of a former machine's key can use it until: memories rotate %s --ca",
                        session->id);
 }
 
