@@ -65,7 +65,6 @@ expect 1 memories heal db --node "$last"
 contains "$err" "$last has a sound copy of the data, and no two others would stay"
 expect 0 memories heal db
 case $err in *"restarting what hangs"*) fail "it was restarted in vain: $err" ;; esac
-rm tools/du
 is_whole
 
 echo "a standby without its own log"
@@ -85,6 +84,8 @@ contains "$err" "memories: $standby: PostgreSQL can't start: its control file"
 expect 1 memories restart db --node "$(postgres_node db sync-standby)" --timeout 300
 contains "$err" "$standby does not work: PostgreSQL can't start: its control file"
 expect 0 memories heal db --timeout 300
+# Only now: with space, a standby copies the data by itself as soon as the primary has removed its last segment.
+rm tools/du
 is_whole
 
 echo "--verify reads every page"
