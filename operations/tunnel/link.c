@@ -24,11 +24,6 @@
 
 /* ---- Starting and stopping ---- */
 
-static void stop_listening(struct link *link)
-{
-    cleanup_fd(&link->errors_fd);
-}
-
 void link_stop(struct link *link, const char *problem)
 {
     if (link->state != LINK_DOWN) {
@@ -38,7 +33,7 @@ void link_stop(struct link *link, const char *problem)
         close(link->fd);
     }
     if (link->state == LINK_STARTING)
-        stop_listening(link);
+        cleanup_fd(&link->errors_fd);
     link->failures = problem && link->state != LINK_UP ? link->failures + 1 : 0;
     link->state = LINK_DOWN;
     link->since_ms = clock_monotonic_ms();
@@ -141,7 +136,7 @@ static void look_for_relay(struct link *link)
         return;
     }
     buffer_drop(&link->in, (size_t)(mark - link->in.data) + strlen(READY));
-    stop_listening(link);
+    cleanup_fd(&link->errors_fd);
     buffer_clear(&link->messages);
     free(STEAL(link->problem));
     link->state = LINK_UP;
@@ -175,7 +170,7 @@ void link_receive(struct link *link, bool (*on_frame)(const struct frame *frame,
     bool goes_on = read_into(&link->in, link->fd);
     if (link->state == LINK_STARTING) {
         if (link->errors_fd >= 0 && !read_into(&link->messages, link->errors_fd))
-            stop_listening(link);
+            cleanup_fd(&link->errors_fd);
         keep_last(&link->messages, MESSAGES_BYTES_MAX);
         look_for_relay(link);
     }

@@ -154,13 +154,14 @@ struct ssh_login login_way(struct memories_call *call, struct provider *provider
 
 /* ---- Running ---- */
 
+/* `MaxSessions 2` leaves one session beside the relay, so reads take turns; not if one may wait for a silent host. */
 static int32_t run_together(struct memories_call *call, struct provider *provider, struct login *logins, size_t count)
 {
     struct memories_command *commands = plugin_allocate(call, (count + 1) * sizeof *commands);
     const struct memories_command_result **results = plugin_allocate(call, (count + 1) * sizeof *results);
     if (!commands || !results)
         return plugin_no_memory(call);
-    size_t used = 0;
+    size_t used = 0, open_reads = 0;
     for (size_t i = 0; i < count; i++) {
         if (!logins[i].ssh)
             continue;
@@ -171,8 +172,14 @@ static int32_t run_together(struct memories_call *call, struct provider *provide
         commands[used] = plugin_command(NULL, words, logins[i].script);
         commands[used].max_output_bytes = logins[i].max_output_bytes;
         commands[used++].timeout_ms = logins[i].timeout_ms ? logins[i].timeout_ms : TIMEOUT_MS;
+        open_reads += !logins[i].timeout_ms && way.control_path && !access(way.control_path, F_OK);
     }
+    bool takes_turn = used && open_reads == used;
+    if (takes_turn)
+        pthread_mutex_lock(&provider->turn);
     int32_t code = plugin_run(call, commands, used, results);
+    if (takes_turn)
+        pthread_mutex_unlock(&provider->turn);
     for (size_t i = 0; !code && i < count; i++)
         logins[i].result = logins[i].ssh ? *results++ : NULL;
     return code;

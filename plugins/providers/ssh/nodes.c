@@ -253,9 +253,7 @@ static int32_t answer(struct batch *batch, const struct task *task, size_t index
     /* Somebody else's node is in its place. The search at the end of a deletion must not find that. */
     if (report->state == LINUX_ABSENT && claim_origins_differ(report->claim, task->claim))
         provider_remember(batch->provider, "foreign", report->claim, "");
-    if (report->state == LINUX_ABSENT)
-        return plugin_operation_result(call, index, MEMORIES_STATE_ABSENT, NULL, POLL_MS);
-    uint32_t state = state_of(batch, task);
+    uint32_t state = report->state == LINUX_ABSENT ? MEMORIES_STATE_ABSENT : state_of(batch, task);
     if (has_failed(task) && is_awaited(task) && state == MEMORIES_STATE_READY)
         return plugin_operation_fail(call, index, MEMORIES_FAILED, task->operation->key, NULL,
                                      "the node on %s is not set up: %s", task->ssh, report->reason);

@@ -5,8 +5,7 @@
 
 #include <memories/version.h>
 
-/* the text of ssh.json */
-extern const char *const ssh_description;
+extern const char *const ssh_description; /* the text of ssh.json */
 
 void provider_remember(struct provider *provider, const char *subject, const char *key, const char *text)
 {
@@ -51,6 +50,7 @@ static int32_t open_instance(struct memories_call *call, const char *text, void 
                                    .deployment = json_get_string(request, "deployment"),
                                    .hosts = json_get_array(json_get(request, "config"), "hosts"),
                                    .memory = json_ref(memory) };
+    pthread_mutex_init(&provider->turn, NULL);
     pthread_mutex_init(&provider->lock, NULL);
     *instance = provider;
     return MEMORIES_OK;
@@ -59,6 +59,7 @@ static int32_t open_instance(struct memories_call *call, const char *text, void 
 static void close_instance(void *instance)
 {
     struct provider *provider = instance;
+    pthread_mutex_destroy(&provider->turn);
     pthread_mutex_destroy(&provider->lock);
     json_object_put(provider->memory);
     json_object_put(provider->request);

@@ -12,6 +12,7 @@ struct provider {
     json_object *request;   /* of open */
     const char *deployment; /* NULL outside of one */
     json_object *hosts;     /* config.hosts */
+    pthread_mutex_t turn;   /* held by a short script that runs over open connections */
     pthread_mutex_t lock;   /* for `memory` */
     json_object *memory;    /* {subject: {key: text}} */
 };

@@ -35,6 +35,14 @@ for name in shop blog; do
     is_well $name
 done
 
+echo "a site's status needs no third session, for which ssh would log in again"
+refused_sessions() { on_host 1 'journalctl --sync && journalctl' | awk '/no more sessions/ { n++ } END { print n + 0 }'; }
+before=$(refused_sessions)
+for _ in $(seq 10); do expect 0 memories status blog; done
+refused=$(($(refused_sessions) - before))
+# A busy sshd may still count a session that has just ended.
+[ $refused -le 5 ] || fail "sshd has refused $refused sessions in 10 commands"
+
 echo "a life through the login"
 echo two >app/version
 expect 0 memories update shop shop.yaml
