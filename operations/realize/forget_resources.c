@@ -117,7 +117,7 @@ static void add_identity(struct buffer *text, json_object *resource)
     }
 }
 
-/* The names of all secrets but the agent's own; a node with an archive has those too, in releases. New reference. */
+/* The names of the secrets that a node may know: with an archive all, or else all but the agent's. New reference. */
 static json_object *secrets_of_nodes(const struct session *session)
 {
     json_object *topology = session->topology->description, *provider = session->provider->description;

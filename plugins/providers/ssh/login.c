@@ -6,6 +6,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#define TURN_WAIT_S 3 /* at most, so that a read which hangs does not hold up the others */
 #define TIMEOUT_MS 60000
 #define SSH_FAILED 255 /* the exit code for ssh's own failures */
 #define OPTIONS_MAX 10
@@ -154,7 +155,7 @@ struct ssh_login login_way(struct memories_call *call, struct provider *provider
 
 /* ---- Running ---- */
 
-/* `MaxSessions 2` leaves one session beside the relay, so reads take turns; not if one may wait for a silent host. */
+/* `MaxSessions 2` leaves one session beside the relay, so reads over open connections take turns. */
 static int32_t run_together(struct memories_call *call, struct provider *provider, struct login *logins, size_t count)
 {
     struct memories_command *commands = plugin_allocate(call, (count + 1) * sizeof *commands);
@@ -174,11 +175,10 @@ static int32_t run_together(struct memories_call *call, struct provider *provide
         commands[used++].timeout_ms = logins[i].timeout_ms ? logins[i].timeout_ms : TIMEOUT_MS;
         open_reads += !logins[i].timeout_ms && way.control_path && !access(way.control_path, F_OK);
     }
-    bool takes_turn = used && open_reads == used;
-    if (takes_turn)
-        pthread_mutex_lock(&provider->turn);
+    const struct timespec until = { .tv_sec = time(NULL) + TURN_WAIT_S };
+    bool has_turn = used && open_reads == used && !pthread_mutex_timedlock(&provider->turn, &until);
     int32_t code = plugin_run(call, commands, used, results);
-    if (takes_turn)
+    if (has_turn)
         pthread_mutex_unlock(&provider->turn);
     for (size_t i = 0; !code && i < count; i++)
         logins[i].result = logins[i].ssh ? *results++ : NULL;

@@ -37,6 +37,7 @@ done
 
 echo "a site's status needs no third session, for which ssh would log in again"
 refused_sessions() { on_host 1 'journalctl --sync && journalctl' | awk '/no more sessions/ { n++ } END { print n + 0 }'; }
+on_host 1 journalctl | finds 'Accepted publickey'
 before=$(refused_sessions)
 for _ in $(seq 10); do expect 0 memories status blog; done
 refused=$(($(refused_sessions) - before))
