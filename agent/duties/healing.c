@@ -201,23 +201,21 @@ static bool can_resume(const struct visit *visit, const struct triage *triage)
 }
 
 /* Somebody may have finished the replacement, or have begun something else that has failed. */
-static bool is_left_to_healing(const struct visit *visit, bool is_replacing)
+static bool is_left_to_healing(const struct visit *visit, const struct triage *triage)
 {
+    if (json_get_int(visit->state, "resumes_left", 0) <= 0 || triage->census.is_untried)
+        return false;
     bool has_failed = json_says(visit->record, "status", "failed");
-    return is_replacing ? has_failed && visit_follows_own_work(visit) : !has_failed;
+    return has_failed ? visit_follows_own_work(visit) : !json_get_bool(visit->state, "is_replacing", false);
 }
 
 static void resume(struct visit *visit, const struct triage *triage)
 {
     bool is_replacing = json_get_bool(visit->state, "is_replacing", false);
     int64_t left = json_get_int(visit->state, "resumes_left", 0);
-    if (left <= 0 || !is_left_to_healing(visit, is_replacing) || triage->census.is_untried) {
-        forget_unfinished(visit);
-        return;
-    }
-    if (!can_resume(visit, triage) || !act_begin(visit, "%s",
-                                                 is_replacing ? "going on with a replacement that has failed"
-                                                              : "completing the healing, since all nodes work again"))
+    const char *reason = is_replacing ? "going on with a replacement that has failed"
+                                      : "completing the healing, since all nodes work again";
+    if (!left || !can_resume(visit, triage) || !act_begin(visit, "%s", reason))
         return;
     memories_error *error = NULL;
     memories_deployment_free(memories_resume(visit->context, visit->id, 0, &error));
@@ -278,6 +276,8 @@ void healing_run(struct visit *visit)
     if (triage_make(&triage, visit->state, visit->status, visit->now_ms, after_ms)) {
         visit_again_within(visit, triage.due_in_ms);
         tell_refusals(visit, &triage);
+        if (!is_left_to_healing(visit, &triage)) /* now: after a remedy, the last work is always the agent's */
+            forget_unfinished(visit);
         if (!give_remedies(visit, &triage) && !start_others(visit, &triage, after_ms)) {
             resume(visit, &triage);
             rest(visit, &triage);

@@ -9,7 +9,7 @@ sanitized_tests += %D%/install.sh
 system_tests += %D%/install_booted.sh
 
 # Repairs
-sanitized_tests += %D%/healing.sh
+sanitized_tests += %D%/healing.sh %D%/killed_restart.sh
 system_tests += %D%/healing_cloud.sh %D%/healing_swarm.sh
 system_tests += %D%/path_booted.sh
 sanitized_tests += %D%/resume.sh %D%/start.sh
