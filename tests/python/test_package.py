@@ -649,6 +649,7 @@ except MemoriesError as error:
         self.assertEqual(deployment.resume()["status"], "running")
         self.assertEqual(deployment.update(HANGS, wait=False)["status"], "starting")
         # It keeps others out, and stop ends it.
+        wait_until(lambda: "holder" in deployment.get_details())
         other = subprocess.run(["memories", "stop", deployment.id], capture_output=True, text=True, check=False)
         self.assertEqual(other.returncode, 5, other.stderr)
         self.assertEqual(deployment.stop()["status"], "stopped")
