@@ -9,10 +9,9 @@ for program in curl haproxy python3; do
     command -v $program >/dev/null || skip "$program is not installed"
 done
 
-# Each of these takes a deployment's id and a node.
-directory() { echo "$MEMORIES_STATE_DIR/local/$1/nodes/$2"; }
-supervisor() { cut -d' ' -f1 "$(directory "$@")/lock"; }
 is_over() { ! kill -0 "$1" 2>/dev/null || grep -qs '^State:.Z' "/proc/$1/status"; }
+
+# Each of these takes a deployment's id and a node.
 switch_off() {
     process=$(supervisor "$@")
     kill "$process"
@@ -22,7 +21,6 @@ lose() {
     switch_off "$@"
     rm -rf "$(directory "$@")"
 }
-halt() { kill -STOP "$(pgrep -P "$(supervisor "$@")")"; }
 
 # deploy NAME TOPOLOGY KEYS - sets $id
 deploy() {
@@ -75,8 +73,8 @@ ended=$id
 deploy lost standalone "workload: {$workload}"
 lost=$id
 
-halt "$halted" node1
-halt "$unwanted" node1
+halt_node "$halted" node1
+halt_node "$unwanted" node1
 touch "$(directory "$crashing" node1)/data/crash"
 for one in "$crashing" "$ended"; do kill -KILL "$(pgrep -P "$(supervisor "$one" node1)")"; done
 lose "$lost" node1
@@ -131,7 +129,7 @@ await_healed three
 agent_stop
 before=$(member_id three node3)
 lose "$id" node3
-halt "$id" node2
+halt_node "$id" node2
 agent_start
 await_remark three "restarting node2, which has been halted for"
 await_remark three "replacing node3, which has been lost for"

@@ -7,12 +7,9 @@
 
 command -v etcd >/dev/null || skip "etcd is not installed (apt-get install etcd-server)"
 
-is_listed_as() { memories list --json | finds "\"status\":\"$1\""; }
-
 echo '{topology: consensus, provider: local, config: {isolation: process, healing: {after: 3m}}}' >"$test_dir/cluster.yaml"
 expect 0 memories deploy --name cluster "$test_dir/cluster.yaml"
-supervisor=$(cut -d' ' -f1 "$MEMORIES_STATE_DIR/local/$(id_of cluster)/nodes/node1/lock")
-kill -STOP "$(pgrep -P "$supervisor")"
+halt_node "$(id_of cluster)" node1
 
 # The agent waits for the shell that guards the restart. This one kills it, and runs the watchdog.
 mkdir "$test_dir/bin"
@@ -25,7 +22,7 @@ chmod +x "$test_dir/bin/sh"
 agent_clock 120
 agent_env=PATH=$test_dir/bin:$PATH
 agent_start
-wait_until 90 is_listed_as starting
+wait_until 90 is_listed cluster starting
 expect 137 wait "$agent_pid"
 
 agent_env=
@@ -33,6 +30,6 @@ agent_start
 wait_until 120 agent_has_logged "the agent has failed in resuming"
 wait_until 90 agent_has_logged "done: restarting node1"
 wait_until 60 agent_has_logged "done: completing the healing"
-is_listed_as running || fail "not running: $(memories list)"
+is_listed cluster running || fail "not running: $(memories list)"
 wait_until 30 events_say_over cluster "the agent has failed in resuming"
 agent_stop

@@ -48,6 +48,14 @@ agent_has_logged() { grep -qF -- "$1" "$agent_log"; }
 
 id_of() { memories list --json --name "$1" | cut -d '"' -f 4; }
 
+# is_listed NAME STATUS
+is_listed() { memories list --json | finds "\"name\":\"$1\",[^}]*\"status\":\"$2\""; }
+
+# Each of these takes a deployment's id and one of its nodes on `local`.
+directory() { echo "$MEMORIES_STATE_DIR/local/$1/nodes/$2"; }
+supervisor() { cut -d' ' -f1 "$(directory "$@")/lock"; }
+halt_node() { kill -STOP "$(pgrep -P "$(supervisor "$@")")"; }
+
 # events_have ID TEXT
 events_have() { memories events "$1" | finds -F -- "$2"; }
 # count_events ID TEXT

@@ -19,8 +19,5 @@ gated() {
 END
 }
 
-# is_listed NAME STATUS
-is_listed() { memories list --json | finds "\"name\":\"$1\",[^}]*\"status\":\"$2\""; }
-
 # switch_off NAME - as a shutdown does
-switch_off() { kill "$(cut -d ' ' -f 1 "$MEMORIES_STATE_DIR/local/$(id_of "$1")/nodes/node1/lock")"; }
+switch_off() { kill "$(supervisor "$(id_of "$1")" node1)"; }
