@@ -19,4 +19,9 @@ EXTRA_DIST += tests/abi/layout.c tests/abi/symbols.list \
 	tests/abi/1.3/memories/environments.h tests/abi/1.3/memories/logs.h tests/abi/1.3/memories/memories.h \
 	tests/abi/1.3/memories/plugin.h tests/abi/1.3/memories/run.h tests/abi/1.3/memories/state.h \
 	tests/abi/1.3/memories/version.h \
-	tests/abi/1.3/program.c tests/abi/1.3/provider-frozen.c tests/abi/1.3/topology-frozen.c
+	tests/abi/1.3/program.c tests/abi/1.3/provider-frozen.c tests/abi/1.3/topology-frozen.c \
+	tests/abi/1.4/memories/actions.h tests/abi/1.4/memories/backups.h tests/abi/1.4/memories/care.h \
+	tests/abi/1.4/memories/environments.h tests/abi/1.4/memories/init.h tests/abi/1.4/memories/logs.h \
+	tests/abi/1.4/memories/memories.h tests/abi/1.4/memories/plugin.h tests/abi/1.4/memories/run.h \
+	tests/abi/1.4/memories/state.h tests/abi/1.4/memories/version.h \
+	tests/abi/1.4/program.c tests/abi/1.4/provider-frozen.c tests/abi/1.4/topology-frozen.c

@@ -3,6 +3,7 @@
 # today's core
 . "$srcdir/tests/env.sh"
 
+built_plugins=$MEMORIES_PLUGIN_PATH # memories_init needs the topology standalone
 for release in "$srcdir"/tests/abi/[0-9]*; do
     work=$test_dir/$(basename "$release")
     mkdir -m 700 "$work"
@@ -12,7 +13,7 @@ for release in "$srcdir"/tests/abi/[0-9]*; do
         expect 0 memories-plugin dump --json "$work/$plugin.so"
         contains "$out" "\"abi\":\"$(basename "$release")\",\"needs\":\"$(basename "$release")\",\"fits\":true"
     done
-    MEMORIES_PLUGIN_PATH=$work
+    MEMORIES_PLUGIN_PATH=$work:$built_plugins
     printf 'topology: frozen\nprovider: frozen\nconfig: {words: first}\n' >"$work/config.yaml"
 
     expect 3 memories validate "$work/config.yaml" --set words=wrong

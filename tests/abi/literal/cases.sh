@@ -31,6 +31,15 @@ node1=198.51.100.11
 # need PROGRAM…
 need() { for program; do command -v "$program" >/dev/null || skip "$program is not installed"; done; }
 
+# distinct_abis - the released ones, with `today` in place of the one that has today's minor
+distinct_abis() {
+    minor=$(grep '^#define MEMORIES_ABI_MINOR ' "$srcdir/include/memories/plugin.h")
+    for released in "$srcdir"/tests/abi/[0-9]*; do
+        grep -qFx "$minor" "$released/memories/plugin.h" || echo "${released##*/}"
+    done
+    echo today
+}
+
 # compile [SED_SCRIPT] - the provider for $abi, which is that of a release, or `today`
 compile() {
     if [ "$abi" = today ]; then headers=$srcdir/include; else headers=$srcdir/tests/abi/$abi; fi

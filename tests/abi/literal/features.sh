@@ -3,6 +3,6 @@
 . "${srcdir:-.}/tests/env.sh"
 . "$srcdir/tests/abi/literal/cases.sh"
 
-for release in "$srcdir"/tests/abi/[0-9]* today; do
-    for name in build domain uses; do try "${release##*/}:$name"; done
+for release in $(distinct_abis); do
+    for name in build domain uses; do try "$release:$name"; done
 done

@@ -5,8 +5,8 @@
 
 restores_postgres=yes
 if [ $# = 0 ]; then
-    for release in "$srcdir"/tests/abi/[0-9]* today; do
-        for name in workload application site server consensus swarmed postgres; do set -- "$@" "${release##*/}:$name"; done
+    for release in $(distinct_abis); do
+        for name in workload application site server consensus swarmed postgres; do set -- "$@" "$release:$name"; done
     done
 fi
 try "$@"
