@@ -32,7 +32,7 @@ config:
         cat %c/key given/file && echo more >>sub/made && id -un >who && echo said >%l/own.log &&
         { [ ! -e greedy ] || touch /etc/mine; } && exec python3 -m http.server --bind %a 80
     ports: [80]
-    health: {path: /who}
+    health: {path: /who, start_period_s: 120} # well beyond the --timeout below, which has to end the wait
 CONFIG
 expect 0 memories deploy "$test_dir/web.yaml" --name web
 id=$(id_in "$out")
