@@ -294,10 +294,10 @@ static void catch_up(struct log_reader *reader, struct log *log)
         reader->has_times && log->fd >= 0 && log->times.fd < 0 ? text_format("%s/%s", log->directory, log->file) : NULL;
     if (path) /* the file with the times may exist by now */
         line_times_open(&log->times, path, log->fd);
-    if (log->fd >= 0)
-        log->offset = send_rest(reader, log, &log->times, log->fd, log->offset, INT64_MAX);
     struct line_times times = { .fd = -1 };
     int fd = open_log(log, 0, reader->has_times ? &times : NULL);
+    if (log->fd >= 0) /* after the open: the old file may grow until there is a new one */
+        log->offset = send_rest(reader, log, &log->times, log->fd, log->offset, INT64_MAX);
     if (fd < 0)
         return;
     if (log->fd >= 0 && !fstat(fd, &info) && info.st_ino == log->inode) {

@@ -4,11 +4,12 @@ check_LTLIBRARIES += %D%/libfixture.la
 %C%_libfixture_la_SOURCES = %D%/local_fixture.c %D%/local_fixture.h
 local_test_libs = %D%/libfixture.la plugins/providers/local/liblocal.la $(common_test_libs) $(unit_libs)
 
-check_PROGRAMS += %D%/test_balancer %D%/test_line_times %D%/test_namespaces %D%/test_nodes %D%/test_nspawn \
-	%D%/test_parts %D%/test_rootless
+check_PROGRAMS += %D%/test_balancer %D%/test_line_times %D%/test_log_reader %D%/test_namespaces %D%/test_nodes \
+	%D%/test_nspawn %D%/test_parts %D%/test_rootless
 %C%_test_balancer_SOURCES = %D%/test_balancer.c %D%/member.c %D%/member.h
 %C%_test_balancer_LDADD = $(local_test_libs) -lpthread
 %C%_test_line_times_LDADD = $(local_test_libs)
+%C%_test_log_reader_LDADD = $(local_test_libs)
 %C%_test_namespaces_LDADD = $(local_test_libs)
 %C%_test_nodes_LDADD = $(local_test_libs)
 %C%_test_nspawn_LDADD = $(local_test_libs)
