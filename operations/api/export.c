@@ -11,6 +11,7 @@
 #include "core/validator/schema.h"
 #include "core/validator/schema_node.h"
 #include "operations/packing/packing.h"
+#include "operations/record/defaults.h"
 #include "operations/record/find.h"
 #include "operations/record/pending.h"
 
@@ -212,7 +213,7 @@ json_object *export_settle(memories_context *context, const memories_config *con
     AUTO_CONFIG memories_config *settled = config_on_top(config, recorded, error);
     const char *topology = record_topology(record), *provider = record_provider(record);
     if (!settled || context_settle_typed(context, settled, topology, provider, error) ||
-        export_fill(context, settled, error) ||
+        export_fill(context, settled, error) || defaults_choose(context, settled, record, error) ||
         packing_replace_paths(context, settled, topology, provider, record, error))
         return NULL;
     json_object *wanted = settled->config ? json_ref(settled->config) : json_object_new_object();

@@ -4,6 +4,7 @@
 #include "common/base/clock.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "operations/record/defaults.h"
 #include "operations/record/names.h"
 #include "operations/record/pending.h"
 #include "operations/record/record.h"
@@ -78,6 +79,17 @@ static int put_resource(json_object *target, json_object *resource)
            (json_get_bool(resource, "unseen", false) && json_set_string(target, "state", "unknown"));
 }
 
+/* These fields are newer than some topologies, which keep a result of the same name. */
+static int put_versions(json_object *target, json_object *record)
+{
+    const char *defaults = defaults_text(defaults_of_record(record));
+    if (!json_get(target, "defaults") && json_set_string(target, "defaults", defaults))
+        return MEMORIES_NO_MEMORY;
+    if (json_get(target, "software"))
+        return 0;
+    return json_set_optional_ref(target, "software", pending_get(record, PENDING_SOFTWARE));
+}
+
 memories_deployment *outcome_details(json_object *record, const char *status, json_object *resources,
                                      memories_error **error)
 {
@@ -88,7 +100,8 @@ memories_deployment *outcome_details(json_object *record, const char *status, js
     json_each_while(resources, resource, !failed)
         failed = put_resource(json_add_new_object(list), resource);
     if (failed || json_set(json, "resources", STEAL(list)) ||
-        json_set(json, "service_names", names_of_services(record_spec(record))) || put_result(json, record))
+        json_set(json, "service_names", names_of_services(record_spec(record))) || put_result(json, record) ||
+        put_versions(json, record))
         return error_null(error);
     return deployment_new(STEAL(json), error);
 }

@@ -12,6 +12,7 @@
 #include "operations/archive/bundles.h"
 #include "operations/backup/backup_secrets.h"
 #include "operations/bootstrap/shipment.h"
+#include "operations/record/defaults.h"
 #include "operations/shared/shared.h"
 
 int backup_output_put_header(struct session *session, json_object *header, memories_error **error)
@@ -19,6 +20,7 @@ int backup_output_put_header(struct session *session, json_object *header, memor
     const char *host = json_get_string(json_get(record_spec(session->record), "health"), "host");
     if (json_fill(header, JSON_TEXT("deployment_id", session->id), JSON_TEXT("name", record_name(session->record)),
                   JSON_TEXT("topology", session->topology->name), JSON_TEXT("provider", session->provider->name),
+                  JSON_TEXT(DEFAULTS_KEY, defaults_text(defaults_of_record(session->record))),
                   JSON_OPTIONAL_TEXT("health_host", host)))
         return error_no_memory(error);
     return backup_secrets_put(session, header, error);

@@ -34,7 +34,9 @@
 #include "operations/pki/pki.h"
 #include "operations/pki/sites.h"
 #include "operations/pki/tokens.h"
+#include "operations/record/defaults.h"
 #include "operations/record/record.h"
+#include "operations/record/software.h"
 
 /* Moved ports stay below those that Linux gives to outgoing connections. */
 #define PORT_OFFSET_MAX 20000
@@ -127,6 +129,8 @@ static int ask_topology(const struct plugin *topology, const struct plugin *prov
     int failed =
         FIRST_FAILURE(call_document(topology, environment, "plan", blueprint->request, &blueprint->spec, error),
                       accept_spec(topology, blueprint->spec, error), require_gateways(topology, blueprint, error));
+    if (!failed && defaults_store(blueprint->spec, defaults_stored(blueprint->request)))
+        failed = error_no_memory(error);
     if (!failed && (legacy_translate(blueprint->spec) || uses_note(blueprint) || login_plan_complete(blueprint) ||
                     kept_note(blueprint->request, blueprint->spec)))
         failed = error_no_memory(error);
@@ -246,6 +250,21 @@ static int pin(const memories_context *context, const struct plugin *topology, c
     return failed ? failed : accept_spec(topology, blueprint->spec, error);
 }
 
+/* A release that comes back brings its defaults along, if they were stored with it. */
+static enum defaults defaults_for(const struct blueprint *blueprint, const memories_config *config)
+{
+    const enum defaults candidates[] = {
+        defaults_of_config(config->config, blueprint->topology, blueprint->provider),
+        config->defaults,
+        defaults_stored(blueprint->earlier),
+        defaults_stored(blueprint->present),
+    };
+    for (size_t i = 0; i < ARRAY_COUNT(candidates); i++)
+        if (candidates[i] != DEFAULTS_UNKNOWN)
+            return candidates[i];
+    return DEFAULTS_IMPLICIT;
+}
+
 int blueprint_plan(const memories_context *context, const struct plugin *topology, const struct plugin *provider,
                    const struct call_environment *environment, const memories_config *config, json_object *membership,
                    struct blueprint *blueprint, memories_error **error)
@@ -258,12 +277,14 @@ int blueprint_plan(const memories_context *context, const struct plugin *topolog
         return failed;
     blueprint->context = context;
     blueprint->topology = topology;
+    blueprint->provider = provider;
     blueprint->config = json_ref(config->config);
     blueprint->notes = json_object_new_array();
     bool revokes = blueprint->revokes || (environment->secrets && secrets_revocations_number(environment->secrets));
     blueprint->request =
         topology_request(environment->deployment, config->config, membership, blueprint->earlier, revokes);
     if (!blueprint->notes || !blueprint->request || (context && model_files_tell(context, blueprint->request)) ||
+        defaults_store(blueprint->request, defaults_for(blueprint, config)) ||
         keep_revision(blueprint->request, blueprint->is_new_config ? NULL : blueprint->earlier) ||
         login_plan_decide(provider, blueprint) || kept_tell(blueprint->request, blueprint->kept, blueprint->earlier))
         return error_no_memory(error);
@@ -491,6 +512,7 @@ int blueprint_recorded(json_object *record, struct blueprint *blueprint, memorie
     blueprint->choices = json_ref(record_choices(record));
     blueprint->resources = json_ref(record_resources(record));
     return !blueprint->request || keep_revision(blueprint->request, blueprint->spec) ||
+                   defaults_store(blueprint->request, defaults_of_record(record)) ||
                    kept_tell(blueprint->request, json_get(blueprint->spec, KEPT), blueprint->spec)
                ? error_no_memory(error)
                : 0;
@@ -531,7 +553,7 @@ json_object *blueprint_new_record(const struct blueprint *blueprint, const char 
         record_set_status(record, status) || record_set_goal(record, "running") ||
         record_set_created_at_ms(record, now) || record_set_updated_at_ms(record, now) ||
         record_set_generation(record, 1) || record_set_config(record, json_ref(config->config)) ||
-        blueprint_put(blueprint, record))
+        blueprint_put(blueprint, record) || software_put(record, record, blueprint->topology, blueprint->provider))
         return NULL;
     return STEAL(record);
 }

@@ -44,7 +44,7 @@ struct blueprint {
     json_object *kept; /* borrowed; the caller sets the addresses that it keeps (kept.h), or NULL */
     /* What blueprint_plan was given, to plan again with other ports. */
     const memories_context *context;
-    const struct plugin *topology;
+    const struct plugin *topology, *provider;
 };
 void blueprint_clear(struct blueprint *blueprint);
 

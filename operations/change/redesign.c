@@ -24,6 +24,7 @@
 #include "operations/preview/plan_details.h"
 #include "operations/realize/realize.h"
 #include "operations/realize/release.h"
+#include "operations/record/software.h"
 #include "operations/session/lineages.h"
 #include "operations/session/secrets.h"
 #include "operations/shared/shared.h"
@@ -308,11 +309,21 @@ static int add_pending(const struct redesign *redesign, json_object *changes)
            session_put_sources(redesign->session, changes);
 }
 
+/* Only a new configuration is designed by the installed versions. */
+static int add_software(const struct redesign *redesign, json_object *changes)
+{
+    const struct session *session = redesign->session;
+    json_object *record = session->record;
+    if (reasons[redesign->update.reason].has_new_config)
+        return software_put(changes, record, session->topology, session->provider);
+    return pending_put(changes, record, PENDING_SOFTWARE, json_ref(pending_get(record, PENDING_SOFTWARE)));
+}
+
 static int put_on_record(struct redesign *redesign, memories_error **error)
 {
     struct session *session = redesign->session;
     AUTO_JSON json_object *changes = changes_of(redesign);
-    if (!changes || add_pending(redesign, changes))
+    if (!changes || add_pending(redesign, changes) || add_software(redesign, changes))
         return error_no_memory(error);
     if (successors_put(session, redesign->update.rebuilt, changes, error))
         return MEMORIES_FAILED;

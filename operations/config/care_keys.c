@@ -19,9 +19,14 @@ static bool has_property(json_object *description, const char *key)
     return json_get(json_get(json_get(description, "schema"), "properties"), key);
 }
 
+bool config_key_is_taken(const char *key, json_object *topology, json_object *provider)
+{
+    return has_property(topology, key) || has_property(provider, key);
+}
+
 static bool is_care_key(const char *key, json_object *topology, json_object *provider)
 {
-    return text_is_among(key, keys, ARRAY_COUNT(keys)) && !has_property(topology, key) && !has_property(provider, key);
+    return text_is_among(key, keys, ARRAY_COUNT(keys)) && !config_key_is_taken(key, topology, provider);
 }
 
 void care_keys_give_way(json_object *properties, json_object *topology, json_object *provider)

@@ -9,6 +9,9 @@
 
 #include "operations/config/config.h"
 
+/* Whether one of the plugins has a key of this name. */
+bool config_key_is_taken(const char *key, json_object *topology, json_object *provider);
+
 /* Removes from the properties of the core's schema those that a plugin has. */
 void care_keys_give_way(json_object *properties, json_object *topology, json_object *provider);
 

@@ -78,6 +78,8 @@ json_object *config_schema_combine(json_object *topology_description, json_objec
     if (json_set_new(combined, "required", json_object_new_array()))
         return error_null(error);
     care_keys_give_way(json_get(combined, "properties"), topology_description, provider_description);
+    if (config_key_is_taken(DEFAULTS_KEY, topology_description, provider_description))
+        json_object_object_del(json_get(combined, "properties"), DEFAULTS_KEY);
     if (add_schema("the topology", combined, json_get(topology_description, "schema"), error) ||
         add_schema("the provider", combined, json_get(provider_description, "schema"), error))
         return NULL;

@@ -299,6 +299,7 @@ memories_config *config_copy(const memories_config *config, memories_error **err
     if (copy) {
         copy->backup_file = backup_source_ref(config->backup_file);
         copy->is_bare = config->is_bare;
+        copy->defaults = config->defaults;
     }
     if (copy && text_keep(&copy->file, config->file) && text_keep(&copy->topology, config->topology) &&
         text_keep(&copy->provider, config->provider) && text_keep(&copy->name, config->name) &&
@@ -330,7 +331,8 @@ const char *config_provider_for_all(void)
 memories_config *config_copy_to_deploy(const memories_config *config, memories_error **error)
 {
     if (config && config->assignments) {
-        error_set(error, MEMORIES_INVALID, "changes of a configuration that is on record say nothing of a new deployment");
+        error_set(error, MEMORIES_INVALID,
+                  "changes of a configuration that is on record say nothing of a new deployment");
         return NULL;
     }
     AUTO_CONFIG memories_config *copy = config_copy(config, error);

@@ -15,6 +15,7 @@
 #include <memories/memories.h>
 
 #include "common/base/cleanup.h"
+#include "operations/config/rules.h"
 
 struct plugin;
 struct schema;
@@ -36,6 +37,7 @@ struct memories_config {
     char *backup; /* a backup whose data a new deployment gets; or NULL */
     memories_backup_file *backup_file; /* that backup, if it is open already; or NULL */
     json_object *environments;         /* those of the file, until one is chosen; or NULL */
+    enum defaults defaults;            /* set by defaults_choose (operations/record/defaults.h) */
 };
 
 /* A copy for one call. Several threads may use one configuration at the same time, and json-c's counters of references

@@ -11,6 +11,7 @@ operations_sources += \
 	%D%/locate.c \
 	%D%/parse.c \
 	%D%/resolve.c \
+	%D%/rules.c %D%/rules.h \
 	%D%/scalar.c %D%/scalar.h \
 	%D%/secrets.c \
 	%D%/surrogates.c \

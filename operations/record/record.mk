@@ -1,9 +1,11 @@
 operations_sources += \
 	%D%/care.c %D%/care.h \
+	%D%/defaults.c %D%/defaults.h \
 	%D%/find.c %D%/find.h \
 	%D%/lineage.c %D%/lineage.h \
 	%D%/names.c %D%/names.h \
 	%D%/pending.c %D%/pending.h \
 	%D%/reason.c %D%/reason.h \
 	%D%/record.c %D%/record.h \
+	%D%/software.c %D%/software.h \
 	%D%/warnings.c %D%/warnings.h

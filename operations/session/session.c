@@ -14,6 +14,7 @@
 #include "operations/bootstrap/legacy.h"
 #include "operations/context/care_lock.h"
 #include "operations/packing/packing.h"
+#include "operations/record/defaults.h"
 #include "operations/record/find.h"
 #include "operations/session/login.h"
 #include "operations/session/topology_request.h"
@@ -234,6 +235,8 @@ int session_use_record(struct session *session, json_object *record, memories_er
     json_replace(&session->record, record);
     admission_learn(&session->admission, record);
     session->environment.admission = session->tunnels ? NULL : &session->admission;
+    if (defaults_complete(record))
+        return error_no_memory(error);
     return legacy_translate(record_spec(record)) || filter_learn(session, NULL) ? error_no_memory(error) : 0;
 }
 

@@ -37,6 +37,7 @@ struct session {
     struct engine engine;
     bool is_on_behalf;         /* the call was made for another deployment */
     bool may_lose_data;        /* the caller has allowed that for this change */
+    bool keeps_design;         /* no user has asked for this update: it only reads `uses` again */
     bool has_run_plans;        /* nodes may just have been started */
     struct way_back *watchdog; /* while the engine changes running nodes; or NULL */
     bool has_successors;       /* this command has created machines in the place of others */

@@ -19,6 +19,7 @@
 #include "operations/preview/plan_details.h"
 #include "operations/realize/deletion.h"
 #include "operations/realize/realize.h"
+#include "operations/record/defaults.h"
 #include "operations/shared/shared.h"
 #include "operations/status/report.h"
 #include "operations/team/sharing.h"
@@ -48,9 +49,12 @@ static int load_pair(memories_context *context, memories_config *config, const s
         return failed;
     *topology = context_topology(context, config->topology, config->config, error);
     *provider = *topology ? context_provider(context, config->provider, config->config, error) : NULL;
-    failed =
-        *provider ? context_settle_typed(context, config, config->topology, config->provider, error) : MEMORIES_FAILED;
-    return failed ? failed : packing_replace_paths(context, config, config->topology, config->provider, NULL, error);
+    if (!*provider)
+        return MEMORIES_FAILED;
+
+    return FIRST_FAILURE(context_settle_typed(context, config, config->topology, config->provider, error),
+                         defaults_choose(context, config, NULL, error),
+                         packing_replace_paths(context, config, config->topology, config->provider, NULL, error));
 }
 
 /* For the topology's plan, which needs no provider. */

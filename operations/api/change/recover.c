@@ -24,6 +24,7 @@
 #include "operations/config/config.h"
 #include "operations/packing/packing.h"
 #include "operations/pki/login_key.h"
+#include "operations/record/defaults.h"
 #include "operations/record/find.h"
 #include "operations/session/discover.h"
 #include "operations/shared/shared.h"
@@ -504,7 +505,7 @@ memories_deployment *memories_recover(memories_context *context, const char *id,
     if (argument_given(id, "id", error) || config_settle_pair(config, error) ||
         refuse_wrong(context, id, config, error) ||
         context_settle_typed(context, config, config->topology, config->provider, error) ||
-        export_fill(context, config, error) ||
+        export_fill(context, config, error) || defaults_choose(context, config, NULL, error) ||
         packing_replace_paths(context, config, config->topology, config->provider, NULL, error))
         return NULL;
     struct recovery recovery = { .config = config, .error = error, .blueprint.reason = "recover" };

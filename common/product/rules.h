@@ -1,0 +1,43 @@
+/*
+ * rules.h - the behaviours in which releases differ, selected by the configuration key `defaults` (docs/defaults.md)
+ *
+ * The core decides them from the table in operations/config/rules.c. A topology's `plan` finds the decisions in its
+ * request. All other code finds them in the spec.
+ */
+#ifndef COMMON_PRODUCT_RULES_H
+#define COMMON_PRODUCT_RULES_H
+
+#include "common/base/json.h"
+
+/* The field of a request or spec: {rule: whether it applies}, for the rules that differ from the defaults 1.1. */
+#define RULES_FIELD "memories_rules"
+
+#define RULE_WITHHOLD_PRIVATE_FILES "withhold_private_files"
+#define RULE_EXEC_AS_SERVICE "exec_as_service"
+#define RULE_CONFINE_JOBS "confine_jobs"
+#define RULE_ISOLATE_ROOT "isolate_root"
+#define RULE_BUILD_VARIABLES "build_variables"
+#define RULE_CLOSE_PORTS "close_ports"
+#define RULE_LOGIN_KEY "login_key"
+#define RULE_SITE_FEATURES "site_features"
+#define RULE_PROTECT_USED_DATABASE "protect_used_database"
+#define RULE_OWN_DATABASE "own_database"
+#define RULE_DATABASE_GATEWAY "database_gateway"
+#define RULE_DROP_UNNAMED_SLOTS "drop_unnamed_slots"
+#define RULE_SHIP_LAUNCHER "ship_launcher"
+#define RULE_IMPORT_KEEPS_BOTH "import_keeps_both"
+#define RULE_FORGET_NEEDS_COUNT "forget_needs_count"
+
+/* A document without decisions has the defaults 1.1. Use the first function for a rule of 1.1, and the second for a
+ * later rule. */
+static inline bool rule_applies(json_object *document, const char *rule)
+{
+    return json_get_bool(json_get(document, RULES_FIELD), rule, true);
+}
+
+static inline bool later_rule_applies(json_object *document, const char *rule)
+{
+    return json_get_bool(json_get(document, RULES_FIELD), rule, false);
+}
+
+#endif

@@ -1,0 +1,157 @@
+/* rules.c - all differences between the values of `defaults`, see rules.h */
+#include "operations/config/rules.h"
+
+#include "common/base/array.h"
+#include "common/base/cleanup.h"
+#include "common/base/text.h"
+
+/* tests/unit/operations/config/test_rules.c compares the table in docs/defaults.md with this one. */
+const struct rule default_rules[] = {
+    {
+        .name = RULE_WITHHOLD_PRIVATE_FILES,
+        .since = DEFAULTS_1_1,
+        .scope = SCOPE_DIRECTORY,
+        .is_protection = true,
+        .without = "`.env` and similar files are shipped to the nodes",
+        .with = "`.env` and similar files stay on this machine",
+    },
+    {
+        .name = RULE_EXEC_AS_SERVICE,
+        .since = DEFAULTS_1_1,
+        .scope = SCOPE_BUILD,
+        .is_protection = true,
+        .without = "`exec --service` runs as root",
+        .with = "`exec --service` uses the service's account if there is a `build`",
+    },
+    {
+        .name = RULE_CONFINE_JOBS,
+        .since = DEFAULTS_1_1,
+        .scope = SCOPE_WORKLOAD,
+        .is_protection = true,
+        .without = "jobs and `run` can use `/home`, the host's `/tmp` and `sudo`",
+        .with = "jobs and `run` are confined like their service",
+    },
+    {
+        .name = RULE_ISOLATE_ROOT,
+        .since = DEFAULTS_1_1,
+        .scope = SCOPE_WORKLOAD,
+        .is_protection = true,
+        .without = "root's Python imports modules from the data directory",
+        .with = "root's Python imports nothing from the data directory",
+    },
+    {
+        .name = RULE_BUILD_VARIABLES,
+        .since = DEFAULTS_1_1,
+        .scope = SCOPE_BUILD,
+        .without = "a build gets no variables from `environment`",
+        .with = "a build gets public variables such as `VITE_URL`",
+    },
+    {
+        .name = RULE_CLOSE_PORTS,
+        .since = DEFAULTS_1_1,
+        .scope = SCOPE_SHARED_HOST,
+        .is_protection = true,
+        .without = "management ports and undeclared ports are open",
+        .with = "management ports and undeclared ports are closed",
+    },
+    {
+        .name = RULE_LOGIN_KEY,
+        .since = DEFAULTS_1_1,
+        .scope = SCOPE_CLOUD,
+        .without = "logins to nodes need your own ssh key",
+        .with = "nodes get a login key, and port 22 opens to the operators",
+    },
+    {
+        .name = RULE_SITE_FEATURES,
+        .since = DEFAULTS_1_1,
+        .scope = SCOPE_GATEWAY,
+        .without = "gateways do not log requests, compress text or reuse connections",
+        .with = "gateways log requests, compress text and reuse connections",
+    },
+    {
+        .name = RULE_PROTECT_USED_DATABASE,
+        .since = DEFAULTS_1_1,
+        .scope = SCOPE_DATABASE,
+        .is_protection = true,
+        .without = "`delete` removes a cluster that applications use",
+        .with = "`delete` needs `--allow-data-loss` for a cluster that applications use",
+    },
+    {
+        .name = RULE_OWN_DATABASE,
+        .since = DEFAULTS_1_1,
+        .scope = SCOPE_DATABASE_USER,
+        .is_protection = true,
+        .without = "new applications share the role and database `app`",
+        .with = "each new application gets its own role and database",
+    },
+    {
+        .name = RULE_DATABASE_GATEWAY,
+        .since = DEFAULTS_1_1,
+        .scope = SCOPE_DATABASE_USER,
+        .without = "applications connect directly to the members of a cluster",
+        .with = "applications connect through a gateway, which needs port 8008 of the cluster",
+    },
+    {
+        .name = RULE_DROP_UNNAMED_SLOTS,
+        .since = DEFAULTS_1_1,
+        .scope = SCOPE_DATABASE,
+        .without = "logical slots stay",
+        .with = "logical slots that `postgres.slots` does not name are dropped",
+    },
+    {
+        .name = RULE_SHIP_LAUNCHER,
+        .since = DEFAULTS_1_1,
+        .scope = SCOPE_DATABASE,
+        .without = "operators need no access to port 8437 of a cluster on AWS",
+        .with = "operators must reach port 8437 of a cluster on AWS",
+    },
+    {
+        .name = RULE_IMPORT_KEEPS_BOTH,
+        .since = DEFAULTS_1_1,
+        .scope = SCOPE_SERVER,
+        .is_protection = true,
+        .without = "an imported row with a numeric id replaces the stored note",
+        .with = "an imported row with a numeric id is stored beside a different note",
+    },
+    {
+        .name = RULE_FORGET_NEEDS_COUNT,
+        .since = DEFAULTS_1_2,
+        .scope = SCOPE_SERVER,
+        .is_protection = true,
+        .without = "the tool `forget` deletes any number of notes if `max_count` is missing",
+        .with = "the tool `forget` needs `max_count` for more than 20 notes",
+    },
+};
+const size_t default_rule_count = ARRAY_COUNT(default_rules);
+
+static const char *const texts[DEFAULTS_COUNT] = {
+    [DEFAULTS_1_0] = "1.0",
+    [DEFAULTS_1_1] = "1.1",
+    [DEFAULTS_1_2] = "1.2",
+};
+
+static enum defaults effective(enum defaults defaults)
+{
+    return defaults == DEFAULTS_UNKNOWN ? DEFAULTS_IMPLICIT : defaults;
+}
+
+enum defaults defaults_parse(const char *text)
+{
+    for (enum defaults defaults = DEFAULTS_1_0; defaults < DEFAULTS_COUNT; defaults++)
+        if (text_equals(text, texts[defaults]))
+            return defaults;
+    return DEFAULTS_UNKNOWN;
+}
+
+const char *defaults_text(enum defaults defaults)
+{
+    return texts[effective(defaults)];
+}
+
+bool defaults_have(enum defaults defaults, const char *name)
+{
+    array_each(default_rules, default_rule_count, rule)
+        if (text_equals(rule->name, name))
+            return effective(defaults) >= rule->since;
+    return false;
+}
