@@ -21,6 +21,8 @@
 #include "operations/blueprint/joins.h"
 #include "operations/blueprint/kept.h"
 #include "operations/blueprint/login_plan.h"
+#include "operations/blueprint/merge.h"
+#include "operations/blueprint/preserve.h"
 #include "operations/blueprint/secret_values.h"
 #include "operations/blueprint/used.h"
 #include "operations/bootstrap/archive_service.h"
@@ -57,6 +59,8 @@ void blueprint_clear(struct blueprint *blueprint)
     json_object_put(blueprint->resources);
     json_object_put(blueprint->check);
     json_object_put(blueprint->machine);
+    json_object_put(blueprint->baseline);
+    json_object_put(blueprint->planned);
     *blueprint = (struct blueprint){ 0 };
 }
 
@@ -250,6 +254,64 @@ static int pin(const memories_context *context, const struct plugin *topology, c
     return failed ? failed : accept_spec(topology, blueprint->spec, error);
 }
 
+/* After a change of the request. */
+static int plan_again(const struct plugin *provider, const struct call_environment *environment,
+                      struct blueprint *blueprint, memories_error **error)
+{
+    json_object_put(STEAL(blueprint->spec));
+    return FIRST_FAILURE(ask_topology(blueprint->topology, provider, environment, blueprint, error),
+                         pin(blueprint->context, blueprint->topology, provider, environment, blueprint, NULL, error),
+                         preserve_outline(blueprint, error));
+}
+
+/* Plans the recorded request of a preserved design with the installed topology. counts: see preserve.h. */
+static int plan_recorded(const struct schema *schema, const struct call_environment *environment,
+                         struct blueprint *blueprint, json_object *counts, memories_error **error)
+{
+    json_object *record = blueprint->preserved, *spec = record_spec(record);
+    const memories_config config = { .config = record_config(record) };
+    AUTO_BLUEPRINT struct blueprint recorded = { .earlier = json_ref(spec),
+                                                 .context = blueprint->context,
+                                                 .topology = blueprint->topology };
+    int failed = FIRST_FAILURE(config_check(&config, schema, error), blueprint_recorded(record, &recorded, error));
+    if (failed)
+        return failed;
+    if (model_files_tell(blueprint->context, recorded.request))
+        return error_no_memory(error);
+
+    failed = plan_again(blueprint->provider, environment, &recorded, error);
+    if (!failed && !preserve_has_same_nodes(spec, recorded.spec)) {
+        if (preserve_find_counts(counts, spec, recorded.spec) || preserve_put_counts(recorded.request, counts))
+            return error_no_memory(error);
+        failed = plan_again(blueprint->provider, environment, &recorded, error);
+    }
+    blueprint->baseline = STEAL(recorded.spec);
+    return failed;
+}
+
+static int plan_baseline(const struct schema *schema, const struct call_environment *environment,
+                         struct blueprint *blueprint, json_object *counts, memories_error **error)
+{
+    if (blueprint->preserved && software_is_recorded(blueprint->preserved, blueprint->topology, blueprint->provider))
+        blueprint->preserved = NULL;
+    if (!blueprint->preserved)
+        return 0;
+
+    AUTO_ERROR memories_error *problem = NULL;
+    int failed = plan_recorded(schema, environment, blueprint, counts, &problem);
+    if (failed == MEMORIES_INVALID) {
+        AUTO_FREE char *cause = text_format("the recorded configuration is refused: %s: %s",
+                                            problem->where ? problem->where : "config", problem->message);
+        return preserve_refuse(blueprint, cause, error);
+    }
+    if (failed)
+        return error_move(error, STEAL(problem));
+
+    if (!preserve_has_same_nodes(record_spec(blueprint->preserved), blueprint->baseline))
+        return preserve_refuse(blueprint, "this version plans other nodes for the recorded configuration", error);
+    return 0;
+}
+
 /* A release that comes back brings its defaults along, if they were stored with it. */
 static enum defaults defaults_for(const struct blueprint *blueprint, const memories_config *config)
 {
@@ -272,12 +334,18 @@ int blueprint_plan(const memories_context *context, const struct plugin *topolog
     const struct schema *schema = config_schema(topology, provider, error);
     if (!schema)
         return MEMORIES_INTERNAL;
-    int failed = FIRST_FAILURE(config_check(config, schema, error), joins_check(provider, config, error));
-    if (failed)
-        return failed;
     blueprint->context = context;
     blueprint->topology = topology;
     blueprint->provider = provider;
+
+    AUTO_JSON json_object *counts = json_object_new_object();
+    if (!counts)
+        return error_no_memory(error);
+    int failed = FIRST_FAILURE(plan_baseline(schema, environment, blueprint, counts, error),
+                               config_check(config, schema, error), joins_check(provider, config, error));
+    if (failed)
+        return failed;
+
     blueprint->config = json_ref(config->config);
     blueprint->notes = json_object_new_array();
     bool revokes = blueprint->revokes || (environment->secrets && secrets_revocations_number(environment->secrets));
@@ -285,6 +353,7 @@ int blueprint_plan(const memories_context *context, const struct plugin *topolog
         topology_request(environment->deployment, config->config, membership, blueprint->earlier, revokes);
     if (!blueprint->notes || !blueprint->request || (context && model_files_tell(context, blueprint->request)) ||
         defaults_store(blueprint->request, defaults_for(blueprint, config)) ||
+        preserve_put_counts(blueprint->request, counts) ||
         keep_revision(blueprint->request, blueprint->is_new_config ? NULL : blueprint->earlier) ||
         login_plan_decide(provider, blueprint) || kept_tell(blueprint->request, blueprint->kept, blueprint->earlier))
         return error_no_memory(error);
@@ -299,7 +368,8 @@ int blueprint_plan(const memories_context *context, const struct plugin *topolog
         config_locate(config, error ? *error : NULL);
         return failed;
     }
-    failed = pin(context, topology, provider, environment, blueprint, blueprint->notes, error);
+    failed = FIRST_FAILURE(pin(context, topology, provider, environment, blueprint, blueprint->notes, error),
+                           preserve_outline(blueprint, error));
     if (failed)
         return failed;
     if (secret_values_check(blueprint->spec, blueprint->secrets, error) ||
@@ -351,15 +421,6 @@ int blueprint_prepare(const struct plugin *provider, void *instance, const struc
     if (!blueprint->choices)
         return error_set(error, MEMORIES_INTERNAL, "provider %s: prepare gave no choices", provider->name);
     return json_add_all(blueprint->notes, json_get_array(answer, "notes")) ? error_no_memory(error) : 0;
-}
-
-/* After a change of the request. */
-static int plan_again(const struct plugin *provider, const struct call_environment *environment,
-                      struct blueprint *blueprint, memories_error **error)
-{
-    json_object_put(STEAL(blueprint->spec));
-    return FIRST_FAILURE(ask_topology(blueprint->topology, provider, environment, blueprint, error),
-                         pin(blueprint->context, blueprint->topology, provider, environment, blueprint, NULL, error));
 }
 
 /* Plans again if the provider has chosen other ports than the spec has. */
@@ -419,10 +480,10 @@ int blueprint_lower_again(const struct plugin *provider, void *instance, const s
     return failed;
 }
 
-/* From spec and choices to resources. settled: a spec that already says under which accounts the services run and
- * which bootstraps are explicit, to copy that from; NULL: it is decided here. */
-static int lower(const struct plugin *provider, void *instance, const struct call_environment *environment,
-                 struct blueprint *blueprint, json_object *settled, memories_error **error)
+/* Completes the planned spec with the choices. settled: a spec that already says under which accounts the services run
+ * and which bootstraps are explicit, to copy that from; NULL: it is decided here. */
+static int finish_spec(const struct plugin *provider, struct blueprint *blueprint, json_object *settled,
+                       memories_error **error)
 {
     if (shipments_place_stand_ins(blueprint->spec, blueprint->choices) ||
         gateways_place(blueprint->spec, blueprint->choices) || archive_service_place(blueprint->spec) ||
@@ -444,7 +505,54 @@ static int lower(const struct plugin *provider, void *instance, const struct cal
         (settled ? explicit_copy(blueprint->spec, settled)
                  : explicit_decide(blueprint->spec, planned, blueprint->earlier, blueprint->replaced, provider)))
         return error_no_memory(error);
-    return blueprint_lower_again(provider, instance, environment, blueprint, error);
+    return 0;
+}
+
+static int finish_preserved_spec(const struct plugin *provider, struct blueprint *blueprint, memories_error **error)
+{
+    json_object *record = blueprint->preserved;
+    AUTO_BLUEPRINT struct blueprint baseline = { .spec = json_copy(blueprint->baseline),
+                                                 .earlier = json_ref(record_spec(record)),
+                                                 .choices = json_ref(record_choices(record)),
+                                                 .notes = json_object_new_array() };
+    if (!baseline.spec || !baseline.notes)
+        return error_no_memory(error);
+
+    json_replace(&blueprint->spec, STEAL(blueprint->planned));
+    return FIRST_FAILURE(finish_spec(provider, &baseline, NULL, error), finish_spec(provider, blueprint, NULL, error),
+                         preserve_spec(blueprint, baseline.spec, error));
+}
+
+/* The provider is asked twice as well. An input that has to change gets the installed provider's form. */
+static int lower_preserved(const struct plugin *provider, void *instance, const struct call_environment *environment,
+                           struct blueprint *blueprint, memories_error **error)
+{
+    json_object *record = blueprint->preserved;
+    AUTO_BLUEPRINT struct blueprint baseline = { 0 };
+    int failed = FIRST_FAILURE(finish_preserved_spec(provider, blueprint, error),
+                               blueprint_lower_again(provider, instance, environment, blueprint, error),
+                               blueprint_recorded(record, &baseline, error),
+                               blueprint_lower_again(provider, instance, environment, &baseline, error));
+    if (failed)
+        return failed;
+
+    json_replace(&blueprint->resources,
+                 merge_changes(record_resources(record), baseline.resources, blueprint->resources, NULL));
+    if (!blueprint->resources)
+        return error_no_memory(error);
+
+    bool renewed;
+    return certificates_date(provider, environment->secrets, blueprint->resources, &renewed, error);
+}
+
+/* From spec and choices to resources. settled: as for finish_spec. */
+static int lower(const struct plugin *provider, void *instance, const struct call_environment *environment,
+                 struct blueprint *blueprint, json_object *settled, memories_error **error)
+{
+    if (blueprint->preserved)
+        return lower_preserved(provider, instance, environment, blueprint, error);
+    return FIRST_FAILURE(finish_spec(provider, blueprint, settled, error),
+                         blueprint_lower_again(provider, instance, environment, blueprint, error));
 }
 
 /* A node that leaves adds the revocation list to the others' bootstraps. If those of the recorded revision are too
@@ -458,6 +566,7 @@ static int lower_any_revision(const struct plugin *provider, void *instance, con
         !json_get(blueprint->request, "revision"))
         return failed ? error_move(error, STEAL(problem)) : 0;
     json_object_object_del(blueprint->request, "revision");
+    blueprint->preserved = NULL;
     if (plan_again(provider, environment, blueprint, &ignored) ||
         lower(provider, instance, environment, blueprint, NULL, &ignored))
         return error_move(error, STEAL(problem));

@@ -42,6 +42,10 @@ struct blueprint {
     /* Borrowed, for `prepare`. The caller sets the configuration on record if this one takes its place; or NULL. */
     json_object *present_config;
     json_object *kept; /* borrowed; the caller sets the addresses that it keeps (kept.h), or NULL */
+    /* Borrowed. The caller sets the record whose design is to be kept (preserve.h), or NULL. blueprint_plan resets it
+     * if the installed versions made that design. */
+    json_object *preserved;
+    json_object *baseline, *planned; /* with it: the topology's answers to the recorded request, and to this one */
     /* What blueprint_plan was given, to plan again with other ports. */
     const memories_context *context;
     const struct plugin *topology, *provider;

@@ -7,7 +7,9 @@ operations_sources += \
 	%D%/joins.c %D%/joins.h \
 	%D%/kept.c %D%/kept.h \
 	%D%/login_plan.c %D%/login_plan.h \
+	%D%/merge.c %D%/merge.h \
 	%D%/needs.c \
+	%D%/preserve.c %D%/preserve.h \
 	%D%/secret_values.c %D%/secret_values.h \
 	%D%/text_check.c \
 	%D%/used.c %D%/used.h \

@@ -95,6 +95,12 @@ static bool is_asked_config(const struct update *update)
     return reasons[update->reason].has_new_config && !update->failure;
 }
 
+/* Whether the installed versions design the whole deployment, and not only what the command is about. */
+static bool is_new_design(const struct redesign *redesign)
+{
+    return reasons[redesign->update.reason].has_new_config && !redesign->session->keeps_design;
+}
+
 /* membership: what the topology is told of the nodes' past. */
 static int plan(const struct redesign *redesign, json_object *membership, struct blueprint *blueprint,
                 memories_error **error)
@@ -105,7 +111,8 @@ static int plan(const struct redesign *redesign, json_object *membership, struct
     blueprint->secrets = json_ref(update->former_secrets ? update->former_secrets : record_secrets(session->record));
     blueprint->reason = reasons[update->reason].word;
     /* A configuration that an earlier version has kept without its spec is designed like a new one. */
-    blueprint->is_new_config = reasons[update->reason].has_new_config && !update->former_spec;
+    blueprint->is_new_config = is_new_design(redesign) && !update->former_spec;
+    blueprint->preserved = is_new_design(redesign) ? NULL : session->record;
     if (blueprint->is_new_config || is_asked_config(update)) /* an old release has old passwords */
         uses_read_again(blueprint, session->context, session->name);
     blueprint->present = record_spec(session->record);
@@ -309,12 +316,11 @@ static int add_pending(const struct redesign *redesign, json_object *changes)
            session_put_sources(redesign->session, changes);
 }
 
-/* Only a new configuration is designed by the installed versions. */
 static int add_software(const struct redesign *redesign, json_object *changes)
 {
     const struct session *session = redesign->session;
     json_object *record = session->record;
-    if (reasons[redesign->update.reason].has_new_config)
+    if (is_new_design(redesign))
         return software_put(changes, record, session->topology, session->provider);
     return pending_put(changes, record, PENDING_SOFTWARE, json_ref(pending_get(record, PENDING_SOFTWARE)));
 }

@@ -41,7 +41,8 @@ static bool choose_elsewhere(struct session *session)
 {
     AUTO_ERROR memories_error *problem = NULL;
     AUTO_BLUEPRINT struct blueprint blueprint = { .secrets = json_ref(record_secrets(session->record)),
-                                                  .earlier = json_ref(record_spec(session->record)) };
+                                                  .earlier = json_ref(record_spec(session->record)),
+                                                  .preserved = session->record };
     json_object *choices = record_choices(session->record);
     memories_config config = { .config = record_config(session->record) };
     int failed = FIRST_FAILURE(
