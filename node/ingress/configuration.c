@@ -320,16 +320,19 @@ static void write_check(struct buffer *text, const struct ingress_route *route)
                   route->check_host);
 }
 
-/* Only attempts to connect are repeated here, so no request reaches a target twice. The client of "http-N" is
- * an entry, which closes only if its own has cancelled the request. */
-static void write_backend(struct buffer *text, const struct ingress_route *route, enum mode mode,
-                          const struct initial_servers *initial)
+/* Without retry_reads only attempts to connect are repeated here, so no request reaches a target twice. The client of
+ * "http-N" is an entry, which closes only if its own has cancelled the request. */
+static void write_backend(struct buffer *text, const struct settings *settings, const struct ingress_route *route,
+                          enum mode mode, const struct initial_servers *initial)
 {
     buffer_printf(text, "\nbackend " BACKEND_NAME "\n    mode %s\n", mode_name(mode), route->id, mode_name(mode));
     if (mode == MODE_HTTP) {
         buffer_add(text, "    option http-server-close\n    http-reuse never\n    option abortonclose\n");
         write_stream_rules(text);
     }
+    if (mode == MODE_HTTP && settings->retries_reads)
+        buffer_add(text, "    retry-on conn-failure empty-response\n"
+                         "    http-request disable-l7-retry unless { method GET HEAD OPTIONS }\n");
     if (route->compresses)
         site_policy_write_exemption(text);
     placeholder_write_rules(text);
@@ -392,7 +395,7 @@ void ingress_write_configuration(struct buffer *text, const struct haproxy_setup
             write_port_frontend(text, setup, &settings->routes[i]);
         for (enum mode mode = 0; mode < MODE_ENTRY; mode++)
             if (route_has_mode(&settings->routes[i], mode))
-                write_backend(text, &settings->routes[i], mode, initial ? &initial[i] : NULL);
+                write_backend(text, settings, &settings->routes[i], mode, initial ? &initial[i] : NULL);
         if (route_has_mode(&settings->routes[i], MODE_ENTRY))
             write_entry(text, setup, &settings->routes[i], initial ? &initial[i] : NULL);
     }

@@ -436,12 +436,13 @@ static int read_proxies(const struct json_member *member, struct settings *setti
 static int read_document(const char *text, struct settings *settings, struct problem *problem)
 {
     JSON_MEMBERS(members, hold_s, resolver, fallback_authority, routes, sites, acme, health, trusted_proxies,
-                 request_log, reuse_connections, http2);
+                 request_log, reuse_connections, retry_reads, http2);
     if (json_members_take((struct json_span){ text, strlen(text) }, members.all, NULL, problem) ||
         read_number(&members.hold_s, HOLD_MAX_S, &settings->hold_s, problem) ||
         read_proxies(&members.trusted_proxies, settings, problem) ||
         read_log_detail(&members.request_log, &settings->log_detail, problem) ||
         read_flag(&members.reuse_connections, &settings->reuses_connections, problem) ||
+        read_flag(&members.retry_reads, &settings->retries_reads, problem) ||
         read_flag(&members.http2, &settings->offers_http2, problem) ||
         acme_read_resolver(&members.resolver, &settings->arena, &settings->resolver, problem) ||
         read_named_file(&members.fallback_authority, settings, &settings->fallback_authority, problem) ||

@@ -86,7 +86,7 @@ struct settings {
     const char *fallback_authority; /* the text of its file, or NULL */
     const char *trusted_proxies;    /* a line for each address or block, or NULL */
     enum log_detail log_detail;
-    bool reuses_connections, offers_http2;
+    bool reuses_connections, retries_reads, offers_http2;
     struct ingress_route routes[INGRESS_ROUTES_MAX];
     size_t route_count;
     unsigned ports[INGRESS_PORTS_MAX]; /* on which the gateway listens */

@@ -1,6 +1,7 @@
 /* balancer_plan.c - turns config.network.load_balancer into ports, rules and the gateways' files, see balancer.h */
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
+#include "common/product/rules.h"
 #include "sdk/kit/balancer.h"
 #include "sdk/kit/sites.h"
 
@@ -489,8 +490,13 @@ static void add_http_keys(struct spec *spec, json_object *document, json_object 
 {
     static const char *const keys[] = { NETWORK_HTTP_KEYS, NULL };
     json_object *routes = json_get(settings, "routes"), *network = json_get(spec->config, "network");
-    if (sites_are_wanted(spec) || json_find(routes, "protocol", "http") || json_find(routes, "protocol", "auto"))
-        spec->failed |= json_take_members(document, network, keys) || json_take_members(settings, network, keys);
+    if (!sites_are_wanted(spec) && !json_find(routes, "protocol", "http") && !json_find(routes, "protocol", "auto"))
+        return;
+
+    if (!rule_applies(spec->request, RULE_SITE_FEATURES))
+        spec->failed |= json_fill(settings, JSON_TEXT("request_log", "off"), JSON_BOOL("http2", false),
+                                  JSON_BOOL("reuse_connections", false), JSON_BOOL("retry_reads", true));
+    spec->failed |= json_take_members(document, network, keys) || json_take_members(settings, network, keys);
 }
 
 int32_t balancer_plan(struct balancer_setup *plan, struct spec *spec, const struct balancer_options *options)

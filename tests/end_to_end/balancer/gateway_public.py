@@ -135,6 +135,18 @@ class Crashes(PublicCase):
             for method in "GET", "POST":
                 self.assert_dies_once(method, version)
 
+    def test_retry_reads_repeats_only_reads(self):
+        self.serve_site(self.a, top={"retry_reads": True, "reuse_connections": False})
+        self.assert_dies_once("POST", "--http1.1")
+
+        self.addCleanup(self.a.may_answer.set)
+        pending = Pending(self.connect(), path="/slow")
+        wait_until(lambda: ("GET", "/slow") in self.a.requests)
+        self.a.kill()
+        self.a.may_answer.set()
+        self.a.start()
+        self.assertEqual(pending.answer()["status"], 200)
+
     def test_also_on_a_kept_connection(self):
         self.serve_site(self.a)
         for version in VERSIONS:

@@ -19,12 +19,15 @@
 #define CLUSTER "server: {}, node_specs: [{id: x}, {id: y}, {id: z}], "
 #define MOVED(name, target, more) "{names: ['" name "'], redirect_to: '" target "', " more "}, "
 #define LIMITS "max_body_mb: 5000, max_requests_per_minute: 60, compress: false"
+#define OLD "defaults: '1.0', "
 #define BEHIND_CDN "trusted_proxies: [192.0.2.0/24, '2001:db8::1'], request_log: short"
 #define SIXTEEN "abcdefghijklmnop"
 
 static char *request_of(const char *config)
 {
-    AUTO_FREE char *yaml = text_format("{version: 1, deployment: d, config: {%s}}", config);
+    const char *rules = text_begins_with(config, OLD) ? "site_features: false" : "";
+    AUTO_FREE char *yaml =
+        text_format("{version: 1, deployment: d, memories_rules: {%s}, config: {%s}}", rules, config);
     AUTO_JSON json_object *request = config_parse_text(yaml, strlen(yaml), "request", NULL);
     ck_assert_msg(request, "%s", yaml);
     return json_text(request);
@@ -99,6 +102,17 @@ static const struct {
     { DOMAIN(""), "/settings/request_log", "null" },
     { DOMAIN("http2: false"), "/settings/http2", "false" },
     { DOMAIN("reuse_connections: false"), "/settings/reuse_connections", "false" },
+    { DOMAIN(""), "/settings/retry_reads", "null" },
+
+    { OLD DOMAIN(""), "/settings/request_log", "'off'" },
+    { OLD ON("8080") "network: {load_balancer: true}", "/settings/request_log", "'off'" },
+    { OLD DOMAIN(""), "/settings/http2", "false" },
+    { OLD DOMAIN(""), "/settings/reuse_connections", "false" },
+    { OLD DOMAIN(""), "/settings/retry_reads", "true" },
+    { OLD DOMAIN(""), ROUTE "/compress", "false" },
+    { OLD DOMAIN("http2: true"), "/settings/http2", "true" },
+    { OLD DOMAIN(BEHIND_CDN), "/settings/request_log", "short" },
+    { OLD SITES("{names: [a.example], compress: true}"), ROUTE "/compress", "true" },
 
     { CHECKED("") SITES("{names: [www.a.example, a.example], redirect_to: A.example.}"), ROUTE,
       "{names: [a.example, www.a.example], redirect_to: a.example, targets: ['%a:8080'], check: /up, "
