@@ -8,6 +8,7 @@
  */
 #include "operations/converge/admit.h"
 
+#include "common/product/rules.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/blueprint/used.h"
@@ -268,7 +269,9 @@ int session_admit_nodes(struct session *session, bool *is_changed, memories_erro
 static json_object *ask_with_machine(struct session *session, memories_error **error)
 {
     json_object *spec = record_spec(session->record), *earlier = record_choices(session->record);
-    if (!store_is_shared(session->store) || !json_get(earlier, "operators") || !session->instance || session->tunnels ||
+    if (session->tunnels && rule_applies(spec, RULE_CLOSE_PORTS))
+        return NULL;
+    if (!store_is_shared(session->store) || !json_get(earlier, "operators") || !session->instance ||
         json_get(json_get(spec, "operators"), "source_ranges") || record_has_goal(session->record, "deleted"))
         return NULL;
     AUTO_BLUEPRINT struct blueprint blueprint = { .reason = "admit",

@@ -10,6 +10,7 @@
  *     candidate PACKAGE VERSION                what apt would install for a missing one
  *     bridge NAME                              it has several ports, and forwarding is off
  *     late_forwarding                          forwarding is on, but not by sysctl.d
+ *     connection CLIENT PORT SERVER PORT       the login's SSH_CONNECTION
  *     address ADDRESS                          for each of its own
  *     public 4|6 ADDRESS                       its own in that family, if the internet can reach it
  *     port PROTOCOL PORT UNIT PROGRAM          for each that is in use; UNIT may be "-"

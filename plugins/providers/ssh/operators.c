@@ -3,6 +3,8 @@
 
 #include <string.h>
 
+#include "firewall.h"
+
 /* Nobody but the hosts. The list is not empty, since a spec's rule without chosen operators is open to everybody. */
 #define NO_OPERATORS "127.0.0.1/32"
 
@@ -28,12 +30,13 @@ static int add_access(const struct preflight *preflight, json_object *spec, json
     }
     const char *option = NULL,
                *ssh = ports ? login_destination(preflight->call, json_get_string(place, "ssh"), &option) : NULL;
-    return ports && json_set_string(choices, "access",
-                                    plugin_format(preflight->call,
-                                                  "only the hosts reach port %s. Run `ssh -N%s %s%s%s` and connect to "
-                                                  "127.0.0.1, run the client by `memories exec`, or list this machine "
-                                                  "in network.operators",
-                                                  ports, forwards, option ? option : "", option ? " " : "", ssh));
+    return ports &&
+           json_set_string(choices, "access",
+                           plugin_format(preflight->call,
+                                         "only the hosts reach port %s; `memories env` forwards it. Or run `ssh -N%s "
+                                         "%s%s%s` and connect to 127.0.0.1, run the client by `memories exec`, or list "
+                                         "this machine in network.operators (with defaults: \"1.0\" it is admitted)",
+                                         ports, forwards, option ? option : "", option ? " " : "", ssh));
 }
 
 static int tell_closing(struct memories_call *call, json_object *earlier, json_object *result)
@@ -41,24 +44,87 @@ static int tell_closing(struct memories_call *call, json_object *earlier, json_o
     const char *text = plugin_format(call,
                                      "the management ports, which were open to %s%s, now face only the hosts: memories "
                                      "goes through the login. To keep direct access for etcdctl, psql or docker, list "
-                                     "your addresses in config.network.operators",
+                                     "your addresses in config.network.operators, or set defaults: \"1.0\"",
                                      json_string_at(earlier, 0), json_count(earlier) > 1 ? " and others" : "");
     return !text || preflight_note(result, "firewall", text, false);
 }
 
+static int tell_opening(struct memories_call *call, json_object *chosen, json_object *result)
+{
+    if (json_has_string(chosen, EVERYBODY))
+        return preflight_note(result, "firewall",
+                              "the logins don't show this machine's IPv4 address, so the ports for management are open "
+                              "to everybody with a certificate of the deployment. Name who may reach them in "
+                              "config.network.operators, or close them with defaults: \"1.1\"",
+                              true);
+
+    struct buffer text = plugin_buffer(call);
+    buffer_add(&text, "the ports for management are open only to ");
+    for (size_t i = 0; i < json_count(chosen); i++)
+        buffer_printf(&text, "%s%s", i ? ", " : "", json_string_at(chosen, i));
+    buffer_add(&text, ". If your address changes, run memories update; config.network.operators lets others in");
+    return preflight_note(result, "firewall", buffer_text(&text), false);
+}
+
+static bool chooses_again(json_object *request)
+{
+    return json_says(request, "reason", "update") || json_says(request, "reason", "recover");
+}
+
+/* previous: the operators so far; NULL: there were none. */
+static int admit_nobody(const struct preflight *preflight, json_object *previous, json_object *result)
+{
+    json_object *choices = json_get(result, "choices");
+    if (previous && !chooses_again(preflight->request))
+        return json_set(choices, "operators", json_ref(previous));
+
+    if (json_add_string(json_set_new_array(choices, "operators"), NO_OPERATORS) ||
+        add_access(preflight, json_get(preflight->request, "spec"), choices))
+        return MEMORIES_NO_MEMORY;
+    return previous ? tell_closing(preflight->call, previous, result) : 0;
+}
+
+static int admit_this_machine(const struct preflight *preflight, json_object *previous, json_object *result)
+{
+    json_object *request = preflight->request, *choices = json_get(result, "choices");
+    json_object *chosen = json_set_new_array(choices, "operators");
+    bool keeps = previous && !chooses_again(request) && !json_says(request, "reason", "admit");
+    if (!chosen || (keeps && json_add_all(chosen, previous)))
+        return MEMORIES_NO_MEMORY;
+
+    for (size_t i = 0; i < preflight->hosts->count; i++) {
+        const struct host *host = &preflight->hosts->list[i];
+        if (!host->node || !host->guests || (keeps && !host->is_new))
+            continue;
+        if (own_address_add(preflight, host, chosen))
+            return MEMORIES_NO_MEMORY;
+    }
+    if (plugin_admit_team(request, keeps || !json_count(chosen) ? NULL : chosen, choices))
+        return MEMORIES_NO_MEMORY;
+
+    if (!json_count(chosen)) /* no host has answered by IPv4 */
+        return previous ? json_add_all(chosen, previous) : json_add_string(chosen, NO_OPERATORS);
+    return json_equal(chosen, previous) ? 0 : tell_opening(preflight->call, chosen, result);
+}
+
 int32_t ssh_operators_choose(const struct preflight *preflight, json_object *result)
 {
-    json_object *request = preflight->request, *spec = json_get(request, "spec"),
-                *choices = json_get(result, "choices");
+    json_object *spec = json_get(preflight->request, "spec");
     if (!json_count(json_get_array(json_get(spec, "operators"), "rules")))
         return MEMORIES_OK;
+
     json_object *asked = json_get_array(json_get(spec, "operators"), "source_ranges");
-    json_object *earlier = json_get_array(json_get(request, "choices"), "operators");
-    bool were_open = json_count(earlier) && !json_has_string(earlier, NO_OPERATORS);
-    bool keeps = were_open && !json_says(request, "reason", "update") && !json_says(request, "reason", "recover");
-    int failed = asked || keeps ? json_set(choices, "operators", json_ref(asked ? asked : earlier))
-                                : json_add_string(json_set_new_array(choices, "operators"), NO_OPERATORS) ||
-                                      add_access(preflight, spec, choices) ||
-                                      (were_open && tell_closing(preflight->call, earlier, result));
+    json_object *previous = json_get_array(json_get(preflight->request, "choices"), "operators");
+    bool was_closed = json_count(previous) == 1 && json_has_string(previous, NO_OPERATORS);
+    if (was_closed || !json_count(previous))
+        previous = NULL;
+
+    int failed;
+    if (asked)
+        failed = json_set(json_get(result, "choices"), "operators", json_ref(asked));
+    else if (rules_close_ports(spec))
+        failed = admit_nobody(preflight, previous, result);
+    else
+        failed = admit_this_machine(preflight, previous, result);
     return failed ? plugin_no_memory(preflight->call) : MEMORIES_OK;
 }

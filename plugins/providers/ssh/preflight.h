@@ -75,10 +75,18 @@ int32_t placement_record(struct memories_call *call, json_object *request, const
 int32_t reach_judge(const struct preflight *preflight, json_object *choices);
 int32_t reach_try(const struct preflight *preflight, json_object *choices);
 
+/* ---- own_address.c: the addresses from which this machine's connections reach a host ---- */
+
+#define EVERYBODY "0.0.0.0/0"
+
+/* Adds this machine's IPv4 address as a visited host sees it, or else the ranges that may contain it. A host that is
+ * reached by IPv6 adds nothing. Non-zero: no memory. */
+int own_address_add(const struct preflight *preflight, const struct host *host, json_object *ranges);
+
 /* ---- operators.c: who reaches the management ports without a login ---- */
 
-/* Sets `operators` in the result's choices, once these have the nodes: those of the configuration, or else nobody. Only
- * an update and a recovery shut out those who were let in before. */
+/* Sets `operators` in the result's choices, once these have the nodes: those of the configuration, or else nobody, or
+ * without the rule close_ports this machine. Only an update and a recovery remove previous operators. */
 int32_t ssh_operators_choose(const struct preflight *preflight, json_object *result);
 
 #endif

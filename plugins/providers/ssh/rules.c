@@ -15,6 +15,11 @@ static const char exceptions[] = "        fib daddr type unicast accept\n"
                                  "        ct direction reply accept\n"
                                  "        iifname { \"lo\", \"docker0\", \"docker_gwbridge\" } accept\n";
 
+bool rules_close_ports(json_object *spec)
+{
+    return json_get_bool(json_get(spec, "memories_rules"), "close_ports", true);
+}
+
 json_object *rules_listeners(json_object *spec)
 {
     if (json_get_array(spec, "listeners"))
@@ -121,7 +126,7 @@ static int32_t add_rule(struct memories_call *call, struct admissions *lines, js
     json_object *operators = json_get_array(choices, "operators");
     bool is_for_operators = operators && name && json_has_string(json_get(json_get(spec, "operators"), "rules"), name);
     /* These lead to an application past its gateway, without TLS, and with any client's address. */
-    bool is_bypass = !json_get(spec, "memories_server") &&
+    bool is_bypass = rules_close_ports(spec) && !json_get(spec, "memories_server") &&
                      (text_begins_with(name, "memories-bypass") || text_begins_with(name, "memories-direct"));
     json_object *sources = is_bypass ? NULL : is_for_operators ? operators : json_get_array(rule, "source_ranges");
     bool is_valid = is_for_operators || is_bypass ? add_source(call, lines, rule, "network")
@@ -239,7 +244,9 @@ int32_t rules_write(struct memories_call *call, json_object *spec, json_object *
                       "    chain incoming {\n        type filter hook prerouting priority mangle; policy accept;\n");
     add_filtered(&text, spec, listeners, "tcp");
     add_filtered(&text, spec, listeners, "udp");
-    buffer_add(&text, "        ct state new jump services\n    }\n");
+    if (rules_close_ports(spec))
+        buffer_add(&text, "        ct state new jump services\n");
+    buffer_add(&text, "    }\n");
     add_inner(&text, spec, listeners);
     add_redirects(&text, json_get_array(spec, "redirects"));
     buffer_add(&text, "}\n");

@@ -22,6 +22,7 @@ ssh_sources += %D%/object_task.c
 ssh_sources += %D%/object_task.h
 ssh_sources += %D%/objects.c
 ssh_sources += %D%/operators.c
+ssh_sources += %D%/own_address.c
 ssh_sources += %D%/placement.c
 ssh_sources += %D%/ports.c
 ssh_sources += %D%/prepare.c

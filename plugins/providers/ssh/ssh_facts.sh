@@ -16,6 +16,15 @@ unit_of() {
     printf %s "${unit:--}"
 }
 
+# sudo drops the variable, but has it in its own environment.
+connection() {
+    pid=$$
+    for _ in 1 2 3 4; do
+        tr '\0' '\n' <"/proc/$pid/environ" | sed -n 's/^SSH_CONNECTION=//p' | grep . && return
+        pid=$(sed -n 's/^PPid:\t//p' "/proc/$pid/status")
+    done
+}
+
 system() {
     fact clock "$(date +%s)"
     # shellcheck disable=SC1091
@@ -106,6 +115,7 @@ public_addresses() {
 }
 
 network() {
+    connection | facts connection
     ! has nft || nft list tables >/dev/null || fact nftables refused
     ! grep -qx ENABLED=yes /etc/ufw/ufw.conf || fact ufw yes
     addresses | facts address

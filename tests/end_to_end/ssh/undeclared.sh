@@ -78,6 +78,27 @@ start_owners
 expect 0 memories deploy app.yaml
 only_declared_are_open
 
+echo "defaults 1.0 filter only declared ports, and don't affect another deployment on the host"
+cat >old.yaml <<'END'
+topology: standalone
+provider: ssh
+name: old
+config:
+  defaults: "1.0"
+  hosts: [admin@host1]
+  update: {watch_s: 0}
+  workload: {command: [python3, /opt/echo.py, "7006"]}
+END
+connect_to_old() { timeout 2 bash -c ": </dev/tcp/$host/7006"; }
+expect 0 memories deploy old.yaml
+wait_until 30 connect_to_old
+only_declared_are_open
+expect 0 memories update old --set 'defaults="1.1"'
+expect 124 connect_to_old
+expect 0 memories update old old.yaml
+wait_until 30 connect_to_old
+expect 0 memories delete old --yes
+
 echo "the services' own connections get their answers"
 python3 echo.py 7100 &
 own=$!

@@ -308,6 +308,33 @@ START_TEST(the_advised_login_is_one_that_ssh_takes)
 }
 END_TEST
 
+static const struct {
+    const char *reason, *previous, *access, *chosen;
+} operators[] = { { "update", "127.0.0.1/32", "10.0.0.1", "192.0.2.7/32" },
+                  { "update", "192.0.2.8/32", "10.0.0.1", "192.0.2.7/32" },
+                  { "heal", "192.0.2.8/32", "10.0.0.1", "192.0.2.8/32" },
+                  { "update", "127.0.0.1/32", "fd00::1", "127.0.0.1/32" } };
+
+START_TEST(without_close_ports_an_update_admits_this_machine)
+{
+    AUTO_JSON json_object *memory = json_object_new_object();
+    struct provider provider = { .lock = PTHREAD_MUTEX_INITIALIZER, .memory = memory };
+    json_set(request, "spec",
+             json_tokener_parse("{'operators': {'rules': ['a']}, 'memories_rules': {'close_ports': false}}"));
+    json_set_string(request, "reason", operators[_i].reason);
+    json_add_string(json_set_new_array(json_set_new_object(request, "choices"), "operators"), operators[_i].previous);
+    json_object *choices = json_set_new_object(result, "choices");
+    list[0].is_new = false;
+    list[0].access_address = operators[_i].access;
+    print(0, "connection 192.0.2.7 40000 10.0.0.1 22");
+
+    const struct preflight preflight = { call, &provider, &(struct hosts){ .list = list, .count = 1 }, request, "own" };
+    ck_assert_int_eq(ssh_operators_choose(&preflight, result), 0);
+    ck_assert_uint_eq(json_count(json_get(choices, "operators")), 1);
+    ck_assert_str_eq(json_string_at(json_get(choices, "operators"), 0), operators[_i].chosen);
+}
+END_TEST
+
 int main(void)
 {
     Suite *suite = suite_create("preflight");
@@ -325,6 +352,7 @@ int main(void)
     tcase_add_loop_test(tests, a_login_is_direct_if_its_name_leads_to_the_access_address, 0,
                         (int)ARRAY_COUNT(logins_at));
     tcase_add_test(tests, the_advised_login_is_one_that_ssh_takes);
+    tcase_add_loop_test(tests, without_close_ports_an_update_admits_this_machine, 0, (int)ARRAY_COUNT(operators));
     suite_add_tcase(suite, tests);
     SRunner *runner = srunner_create(suite);
     srunner_run_all(runner, CK_ENV);

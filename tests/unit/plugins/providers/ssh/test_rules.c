@@ -85,6 +85,17 @@ START_TEST(only_listeners_are_filtered_and_never_ssh)
 }
 END_TEST
 
+START_TEST(without_close_ports_plain_and_undeclared_ports_stay_open)
+{
+    const char *table =
+        table_of("{'name': 'memories-bypass', 'protocol': 'tcp', 'ports': ['9'], 'source_ranges': ['192.0.2.0/24']}",
+                 ", 'memories_rules': {'close_ports': false}");
+    ck_assert_ptr_nonnull(table);
+    assert_has(table, "ip saddr 192.0.2.0/24 tcp dport 9 accept\n        drop\n");
+    ck_assert_ptr_null(strstr(table, "jump services"));
+}
+END_TEST
+
 START_TEST(without_listeners_the_bootstraps_tell_the_ports)
 {
     const char *table = table_of("", "");
@@ -148,6 +159,7 @@ int main(void)
     tcase_add_checked_fixture(tests, set_up, tear_down);
     tcase_add_loop_test(tests, a_rule_is_the_only_way_in, 0, (int)ARRAY_COUNT(rules));
     tcase_add_test(tests, only_listeners_are_filtered_and_never_ssh);
+    tcase_add_test(tests, without_close_ports_plain_and_undeclared_ports_stay_open);
     tcase_add_test(tests, without_listeners_the_bootstraps_tell_the_ports);
     tcase_add_loop_test(tests, the_rules_of_sites_are_in_their_claim, 0, (int)ARRAY_COUNT(claims));
     tcase_add_test(tests, a_node_does_not_grow_with_the_others);
