@@ -1,6 +1,7 @@
 /* login_plan.c - a deployment's own login key in its spec, see login_plan.h */
 #include "operations/blueprint/login_plan.h"
 
+#include "common/product/rules.h"
 #include "core/base/json.h"
 #include "operations/pki/login_key.h"
 
@@ -26,7 +27,9 @@ static bool is_wanted(const struct plugin *provider, const struct blueprint *blu
         return false;
     if (blueprint->earlier && !blueprint->is_new_config)
         return has_it;
-    return json_get_bool(blueprint->config, LOGIN_KEY, has_it || !login_is_named(provider, blueprint->config));
+
+    bool is_default = rule_applies(blueprint->request, RULE_LOGIN_KEY) && !login_is_named(provider, blueprint->config);
+    return json_get_bool(blueprint->config, LOGIN_KEY, has_it || is_default);
 }
 
 int login_plan_decide(const struct plugin *provider, struct blueprint *blueprint)

@@ -102,6 +102,16 @@ start_aws
 has_own_key
 gets_it_by_update
 
+echo "with defaults 1.0 a deployment gets a key only on request, and then keeps it"
+deployed 'defaults: "1.0"'
+equal "$(ssh_sources "$test_dir/one.yaml")" "[]"
+expect 0 memories update "$id"
+refused "the configuration has no key_name" " --set login_key=true"
+expect 0 memories update "$id" --set login_key=true
+expect 0 memories update "$id" "$test_dir/one.yaml"
+node_has "$(public_half)"
+gone "$id"
+
 echo "a key that the user names is used, unless the deployment is to have one too"
 deployed 'key_name: mine'
 contains "$(told_ssh)" "-l ubuntu --"
