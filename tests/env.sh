@@ -81,6 +81,7 @@ export MEMORIES_WORKER_PROGRAM="$builddir/server/worker/memories-worker"
 link_program "$builddir/agent/.libs/memories-agent" "$libexec/memories-agent"
 link_program "$srcdir/tests/end_to_end/lib/watchdog" "$libexec/memories-watchdog"
 export MEMORIES_TEST_WATCHDOG="$builddir/cli/watchdog/.libs/memories-watchdog"
+link_program "$builddir/operations/tunnel/memories-forwarder" "$libexec/memories-forwarder"
 link_program "$builddir/agent/courier/memories-courier" "$libexec/memories-courier"
 link_program "$srcdir/plugins/providers/local/machine/memories-machine-root" "$libexec/memories-machine-root"
 

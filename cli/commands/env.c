@@ -45,6 +45,9 @@ static void advise(const struct program *program, json_object *document)
     const char *status = json_get_string(document, "status"), *id = json_get_string(document, "deployment_id");
     if (status && (!strcmp(status, "stopped") || !strcmp(status, "unavailable")))
         report_advice(program, "%s is %s: \"memories status %s\" says more.", id, status, id);
+    if (json_get(document, "forwarded"))
+        report_advice(program, "The loopback addresses are forwarded through the login, and work only on this machine. "
+                               "MEMORIES_FORWARD=0 prints the nodes' own addresses.");
     if (json_get_string(document, "access"))
         report_advice(program, "Access: %s.", json_get_string(document, "access"));
     if (!json_object_object_get_ex(document, "hosts", &hosts))

@@ -367,6 +367,9 @@ MEMORIES_API char *memories_plan_update(memories_context *context, const char *i
  * node with the only copy of data needs MEMORIES_ALLOW_DATA_LOSS too. The flag is recorded, for memories_resume. Calls
  * with a purpose (care.h) never give anything up. Since 1.3. */
 #define MEMORIES_FORGET 32u
+/* update: continue even if this library or a plugin is older than the version that designed the deployment. Without
+ * the flag, an older version refuses changes with MEMORIES_UNSUPPORTED. Releases up to 1.1.0 refuse this flag. */
+#define MEMORIES_ALLOW_DOWNGRADE 256u
 
 /* Deploys, and waits until the topology says that the deployment works. If this fails, everything that was created is
  * deleted again, unless MEMORIES_KEEP_ON_FAILURE is set. If the deletion fails too, the error says what is left. */
@@ -723,7 +726,7 @@ MEMORIES_API const char *memories_deployment_name(const memories_deployment *dep
 MEMORIES_API const char *memories_deployment_type(const memories_deployment *deployment); /* the topology */
 MEMORIES_API const char *memories_deployment_provider(const memories_deployment *deployment);
 /* One of: deploying, running, degraded, updating, scaling, healing, restoring, rotating, resuming, stopping, stopped,
- * starting, deleting, deleted, failed, interrupted */
+ * starting, deleting, deleted, failed, interrupted; or unknown, in place of running, if a plugin is missing */
 MEMORIES_API const char *memories_deployment_status(const memories_deployment *deployment);
 /* RFC 3339, UTC: 2026-02-25T12:34:56Z */
 MEMORIES_API const char *memories_deployment_created_at(const memories_deployment *deployment);
@@ -795,7 +798,10 @@ MEMORIES_API char *memories_secret(memories_context *context, const char *id, co
  * "variables" are for the environment of other programs: MEMORIES_ENDPOINT and others, ETCDCTL_… for consensus,
  * DOCKER_… for a swarm. A variable that is null must not be set. "hosts": {node: address} is there only if "variables"
  * contain names of nodes, because their certificates do; then this machine has to resolve these names. The caller frees
- * it with memories_free. Since 1.2. */
+ * it with memories_free. Since 1.2.
+ *
+ * If only a login reaches a client's port, this call starts background processes that forward it, "variables" have
+ * their loopback addresses, and "forwarded" is {the node's ADDRESS:PORT: the local one}. See memories-env(1). */
 MEMORIES_API char *memories_environment(memories_context *context, const char *id, memories_error **error);
 
 #define MEMORIES_EXEC_INPUT 1u    /* the program gets this process's standard input */

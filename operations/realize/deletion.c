@@ -12,6 +12,7 @@
 #include "operations/realize/orphans.h"
 #include "operations/realize/power.h"
 #include "operations/record/warnings.h"
+#include "operations/tunnel/forwarder.h"
 
 #define KEYS_NAMED_MAX 20
 
@@ -79,6 +80,7 @@ int deletion_remove_record(struct session *session, memories_error **error)
     if (failed)
         return failed;
     restore_forget(session);
+    forwarders_stop(session->context->state_dir, session->id);
     unwell_note(session->context->state_dir, session->id, false);
     warnings_write(session->context->state_dir, session->id, NULL, NULL);
     AUTO_FREE char *measured = text_format("%s" WARNINGS_SPACE, session->id);

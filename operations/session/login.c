@@ -3,6 +3,7 @@
 
 #include "common/base/child.h"
 #include "common/base/clock.h"
+#include "common/product/rules.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/loader/schemas.h"
@@ -10,6 +11,7 @@
 #include "operations/bootstrap/explicit.h"
 #include "operations/bootstrap/shipment.h"
 #include "operations/pki/login_key.h"
+#include "operations/tunnel/tunnels.h"
 
 /* For so long after its creation a machine counts as new. */
 #define NEW_FOR_MS (15 * 60 * 1000)
@@ -52,11 +54,21 @@ static int require_key(const struct session *session, memories_error **error)
     if (!json_get(session->provider->description, LOGIN_KEY) || login_has_own_key(session) ||
         login_is_named(session->provider, config))
         return 0;
-    error_set(error, MEMORIES_UNSUPPORTED, "nobody can log in to the nodes: %s",
-              login_is_planned(record_spec(session->record)) ? "the login key is lost"
-                                                             : "the deployment has no login key");
-    error_hint(error, "`memories update %s%s` gives them one, with a restart that keeps their data", session->id,
-               json_get_bool(config, LOGIN_KEY, true) ? "" : " --set " LOGIN_KEY "=true");
+
+    json_object *spec = record_spec(session->record);
+    const char *users_key =
+        json_get_string_or(json_get(session->provider->description, LOGIN_KEY), "instead_of", "key");
+    if (login_is_planned(spec))
+        error_set(error, MEMORIES_UNSUPPORTED, "nobody can log in to the nodes: the login key is lost");
+    else
+        error_set(error, MEMORIES_UNSUPPORTED,
+                  "nobody can log in to the nodes: the deployment has no login key, and the configuration has no %s",
+                  users_key);
+
+    bool is_default = login_is_planned(spec) || rule_applies(spec, RULE_LOGIN_KEY);
+    error_hint(error, "`memories update %s%s` gives them one, with a restart that keeps their data%s", session->id,
+               json_get_bool(config, LOGIN_KEY, is_default) ? "" : " --set " LOGIN_KEY "=true",
+               is_default ? "" : " (with defaults: \"1.1\" a deployment gets one by default)");
     return MEMORIES_UNSUPPORTED;
 }
 
@@ -158,4 +170,20 @@ json_object *login_for_tunnel(json_object *node, json_object *words, void *user_
     if (ask_slot(session, "tunnel", request, &asked, &answer, error))
         return NULL;
     return STEAL(answer);
+}
+
+json_object *login_for_forwarder(struct session *session, json_object *node, memories_error **error)
+{
+    const struct login_request asked = { node, .is_unattended = true };
+    AUTO_JSON json_object *words = tunnels_relay_words(), *answer = NULL;
+    AUTO_JSON json_object *request = json_build(JSON_REF("command", words), JSON_BOOL("background", true));
+    if (!words || !request)
+        return error_null(error);
+    if (ask_slot(session, "tunnel", request, &asked, &answer, error))
+        return NULL;
+
+    if (json_count(json_get(answer, "command")))
+        return json_ref(json_get(answer, "command"));
+    error_set(error, MEMORIES_UNSUPPORTED, "the provider has no tunnel to %s", json_get_string(node, "name"));
+    return NULL;
 }

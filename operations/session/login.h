@@ -26,4 +26,7 @@ int login_add_words(json_object *words, bool is_shipped, const char *const *comm
 /* Whether this session works on the deployment, and the node is so new that its host key can't be known yet. */
 bool login_is_new_machine(const struct session *session, json_object *node);
 
+/* The command with which a forwarder runs the relay on a node. New reference. */
+json_object *login_for_forwarder(struct session *session, json_object *node, memories_error **error);
+
 #endif

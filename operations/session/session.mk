@@ -3,6 +3,7 @@ operations_sources += \
 	%D%/discover.c %D%/discover.h \
 	%D%/environment.c \
 	%D%/filter.c \
+	%D%/forwarding.c %D%/forwarding.h \
 	%D%/kept_advice.c \
 	%D%/lease.c \
 	%D%/lease_renewer.c %D%/lease_renewer.h \

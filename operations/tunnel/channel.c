@@ -63,6 +63,19 @@ void channel_open(struct channel *channel, struct link *link, enum http_manner m
         answer_request(channel, SOCKS_GRANTED);
 }
 
+void channel_open_raw(struct channel *channel, struct link *link, int port, const char *addresses)
+{
+    channel_open(channel, link, HTTP_EAGER, port, addresses);
+    buffer_clear(&channel->out); /* the SOCKS answer */
+    channel->passed = SOCKS_HEAD_BYTES;
+}
+
+void channel_mute(struct channel *channel)
+{
+    channel->state = CHANNEL_ENDED;
+    channel->link = NULL;
+}
+
 void channel_end(struct channel *channel)
 {
     if (channel->state != CHANNEL_OPEN)

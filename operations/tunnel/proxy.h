@@ -44,6 +44,10 @@ void channel_work(struct channel *channel, short events);
 const char *channel_user(const struct channel *channel);
 /* addresses: as in FRAME_OPEN. */
 void channel_open(struct channel *channel, struct link *link, enum http_manner manner, int port, const char *addresses);
+/* For a new channel whose client speaks no SOCKS. If the link is down, the channel is muted. */
+void channel_open_raw(struct channel *channel, struct link *link, int port, const char *addresses);
+/* Like channel_end, but the client is not notified. */
+void channel_mute(struct channel *channel);
 /* false if the frame breaks the rules. */
 bool channel_take(struct channel *channel, const struct frame *frame);
 /* The node's side is over. The client still gets what has come. */

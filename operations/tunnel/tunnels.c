@@ -27,17 +27,23 @@ static struct tunnel *find_tunnel(const struct tunnels *tunnels, const char *add
     return index < 0 ? NULL : tunnels->list[index];
 }
 
+json_object *tunnels_relay_words(void)
+{
+    static const char *const relay[] = { "python3", "-I", "-S", "-c", script_relay };
+    AUTO_JSON json_object *words = json_object_new_array();
+    for (size_t i = 0; i < ARRAY_COUNT(relay); i++)
+        if (json_add_string(words, relay[i]))
+            return NULL;
+    return STEAL(words);
+}
+
 /* ---- The router ---- */
 
 /* The lock is given up meanwhile, since the provider may take its time. */
 static int ask_for_command(struct tunnels *tunnels, struct tunnel *tunnel, memories_error **error)
 {
-    static const char *const relay[] = { "python3", "-I", "-S", "-c", script_relay };
-    AUTO_JSON json_object *node = json_tokener_parse(tunnel->node), *words = json_object_new_array();
-    int failed = !node;
-    for (size_t i = 0; i < ARRAY_COUNT(relay); i++)
-        failed |= json_add_string(words, relay[i]);
-    if (failed)
+    AUTO_JSON json_object *node = json_tokener_parse(tunnel->node), *words = tunnels_relay_words();
+    if (!node || !words)
         return error_no_memory(error);
     pthread_mutex_unlock(&tunnels->lock);
     json_object *way = tunnels->command_of(node, words, tunnels->user_data, error);

@@ -16,6 +16,9 @@ struct tunnels;
 /* Gives the result of the slot for a node and the relay's words, as a new reference. */
 typedef json_object *tunnel_command_fn(json_object *node, json_object *words, void *user_data, memories_error **error);
 
+/* The words that run the relay. New reference; NULL: no memory. */
+json_object *tunnels_relay_words(void);
+
 /* NULL: no memory. */
 struct tunnels *tunnels_new(tunnel_command_fn *command_of, void *user_data);
 /* Ends the links. */

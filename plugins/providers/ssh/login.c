@@ -123,7 +123,7 @@ static const char *users_socket(struct memories_call *call, const char *settings
 }
 
 /* An idle connection ends by itself and removes its socket, also if this process was killed. */
-struct ssh_login login_way(struct memories_call *call, struct provider *provider, const char *ssh)
+struct ssh_login login_way(struct memories_call *call, struct provider *provider, const char *ssh, bool is_background)
 {
     const char **option = plugin_allocate(call, (OPTIONS_MAX + 1) * sizeof *option);
     struct ssh_login way = { .destination = ssh, .options = option, .is_preexisting = true, .may_be_root = true };
@@ -145,7 +145,9 @@ struct ssh_login login_way(struct memories_call *call, struct provider *provider
     if (!setting_in(call, settings, "connecttimeout"))
         *option++ = "-oConnectTimeout=10";
     way.control_path = users_socket(call, settings);
-    if (!way.control_path && (way.control_path = socket_path(call, provider, ssh, settings))) {
+    if (!way.control_path && is_background) {
+        *option++ = "-oControlPath=none";
+    } else if (!way.control_path && (way.control_path = socket_path(call, provider, ssh, settings))) {
         *option++ = plugin_format(call, "-oControlPath=%s", way.control_path);
         *option++ = "-oControlMaster=auto";
         *option++ = "-oControlPersist=15";
@@ -166,7 +168,7 @@ static int32_t run_together(struct memories_call *call, struct provider *provide
     for (size_t i = 0; i < count; i++) {
         if (!logins[i].ssh)
             continue;
-        const struct ssh_login way = login_way(call, provider, logins[i].ssh);
+        const struct ssh_login way = login_way(call, provider, logins[i].ssh, false);
         const char *const *words = ssh_root_shell(call, &way);
         if (!words)
             return plugin_no_memory(call);

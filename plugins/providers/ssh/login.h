@@ -29,8 +29,8 @@ int32_t login_configure(struct memories_call *call, struct provider *provider, c
 const char *login_setting(struct memories_call *call, struct provider *provider, const char *ssh, const char *name);
 /* After that: whether ssh connects by itself, without a jump host or a command. */
 bool login_is_direct(struct memories_call *call, struct provider *provider, const char *ssh);
-/* After that: the way in, for the kit. */
-struct ssh_login login_way(struct memories_call *call, struct provider *provider, const char *ssh);
+/* After that: the way in, for the kit. A background login takes no session of the connection that commands share. */
+struct ssh_login login_way(struct memories_call *call, struct provider *provider, const char *ssh, bool is_background);
 
 /* ssh takes no IPv6 address in a URI: ssh://USER@[ADDRESS]:PORT becomes USER@ADDRESS, and an option or NULL. */
 const char *login_destination(struct memories_call *call, const char *ssh, const char **port_option);

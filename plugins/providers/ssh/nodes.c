@@ -381,7 +381,7 @@ static int32_t give_login(void *instance, struct memories_call *call, const char
         return code;
     if (!login.ssh)
         return plugin_fail(call, MEMORIES_CONFLICT, NULL, NULL, "the node is on no host yet");
-    struct ssh_login way = login_way(call, instance, login.ssh);
+    struct ssh_login way = login_way(call, instance, login.ssh, json_get_bool(request, "background", false));
     way.layout = json_get_string(outputs, "layout");
     return give(call, request, &way);
 }

@@ -72,7 +72,7 @@ static const char *const *ssh_words(const struct work *work)
 {
     const char *const first[] = { "ssh", "-T", "-oBatchMode=yes" };
     const char *const last[] = { "--", work->ssh, REMOTE_COMMAND, NULL };
-    const char *const *options = login_way(work->call, work->provider, work->ssh).options;
+    const char *const *options = login_way(work->call, work->provider, work->ssh, false).options;
     size_t bytes = 0;
     for (const char *const *option = options; option && *option; option++)
         bytes += sizeof *option;

@@ -4,7 +4,7 @@
 
 tells() { for part; do contains "$(printf %s "$out$err" | tr -s ' \n' ' ')" "$part"; done; }
 
-# try_cluster TOPOLOGY KEYS CLIENT_PORT OPEN_PORTS
+# try_cluster TOPOLOGY KEYS CLIENT_PORT OPEN_PORTS - the script defines try_client, which gets the variables of `env`
 try_cluster() {
     topology=$1 keys=$2 port=$3 open=$4
     # shellcheck disable=SC2119 # these tests have no arguments
@@ -21,6 +21,7 @@ try_cluster() {
         expect 0 memories $command cluster
         tells "-L $port:10.0.0.11:$port"
     done
+    (eval "$(memories env cluster)" && wait_until 60 try_client)
     equal "$(memories status cluster --json | jq -r .status)" running
     expect 0 memories backup cluster "$topology.backup"
     expect 0 memories restore cluster "$topology.backup"

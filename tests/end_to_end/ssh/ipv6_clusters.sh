@@ -38,7 +38,7 @@ connect consensus
 remember hail 'Hail on the maize'
 expect 0 memories heal consensus --node node3
 recalls maize hail
-contains "$(memories env consensus)" "https://[fd00::11]:2379"
+contains "$(MEMORIES_FORWARD=0 memories env consensus)" "https://[fd00::11]:2379"
 expect 0 memories delete consensus
 
 echo "PostgreSQL, and an application that uses it"

@@ -2,6 +2,8 @@
 system_tests += %D%/cross.sh
 EXTRA_DIST += %D%/other_cpu.c
 system_tests += %D%/firewall.sh
+system_tests += %D%/forwarders.sh
+system_tests += %D%/forwarders_postgres.sh
 system_tests += %D%/host_changes.sh
 system_tests += %D%/ipv6_clusters.sh
 system_tests += %D%/ipv6_only.sh
