@@ -175,7 +175,8 @@ const struct command commands[] = {
             "Without FILE, --set and --secret change the configuration on record. Nodes that the change does not "
             "concern go on undisturbed. A deployment that does not become healthy goes back to its former "
             "configuration.",
-        .options = { CONFIG_OPTIONS, CHANGE_OPTIONS, OPTION(ROLLBACK), OPTION(NO_ROLLBACK), OPTION(REVEAL_VALUES) },
+        .options = { CONFIG_OPTIONS, CHANGE_OPTIONS, OPTION(ALLOW_DOWNGRADE), OPTION(ROLLBACK), OPTION(NO_ROLLBACK),
+                     OPTION(REVEAL_VALUES) },
         .words = { WORDS_DEPLOYMENT, WORDS_FILE },
         .reads_config = true,
         .run = run_update,

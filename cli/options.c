@@ -23,6 +23,8 @@ const struct option_description option_descriptions[OPTION_COUNT] = {
                                  WORDS_NONE, 'k' },
     [OPTION_ALLOW_DATA_LOSS] = { "allow-data-loss", NULL, "go on although data are lost, as of nodes that are replaced",
                                  WORDS_NONE, 0 },
+    [OPTION_ALLOW_DOWNGRADE] = { "allow-downgrade", NULL, "continue with an older version of memories or of a plugin",
+                                 WORDS_NONE, 0 },
     [OPTION_FORGET] = { "forget", NULL, "give up what can't be deleted, and name what may be left of it", WORDS_NONE,
                         0 },
     [OPTION_FROM_CACHE] = { "from-cache", NULL, "go by this machine's cache if the shared state can't be used",
@@ -145,7 +147,8 @@ const struct option_description option_descriptions[OPTION_COUNT] = {
 #define COMMON_OPTIONS BASIC_OPTIONS, OPTION(JSON), OPTION(QUIET), OPTION(VERBOSE), AUTHOR_OPTIONS
 const struct option_set author_options = { AUTHOR_OPTIONS };
 const struct option_set program_options = { COMMON_OPTIONS, OPTION(VERSION) };
-const struct option_set added_options[] = { { OPTION(AT), OPTION(ARCHIVE_SECRET) },
+const struct option_set added_options[] = { { OPTION(ALLOW_DOWNGRADE) },
+                                            { OPTION(AT), OPTION(ARCHIVE_SECRET) },
                                             { OPTION(FROM_CACHE), OPTION(PASSWORDS), OPTION(CUT_OFF) },
                                             { OPTION(STAGE), OPTION(HEARTBEAT_FILE), OPTION(FORGET), OPTION(VERIFY),
                                               OPTION(CONSOLE), OPTION(ENV) },

@@ -30,6 +30,7 @@ uint32_t work_flags(const struct program *program)
     return (program_has(program, OPTION_NO_WAIT) ? MEMORIES_NO_WAIT : 0) |
            (program_has(program, OPTION_KEEP_ON_FAILURE) ? MEMORIES_KEEP_ON_FAILURE : 0) |
            (program_has(program, OPTION_ALLOW_DATA_LOSS) ? MEMORIES_ALLOW_DATA_LOSS : 0) |
+           (program_has(program, OPTION_ALLOW_DOWNGRADE) ? MEMORIES_ALLOW_DOWNGRADE : 0) |
            (program_has(program, OPTION_FORGET) ? MEMORIES_FORGET : 0) |
            (program_has(program, OPTION_FROM_CACHE) ? MEMORIES_FROM_CACHE : 0);
 }

@@ -108,6 +108,12 @@ static void print_holder(json_object *json)
                          json_get_string(holder, "user"), json_get_string(holder, "host"), since);
 }
 
+/* kind: "topology" or "provider". */
+static void print_plugin_version(json_object *json, const char *label, const char *kind)
+{
+    print_field(label, json_get_string(json_get(json_get(json, "software"), kind), "version"));
+}
+
 static int print_details(const struct program *program, const memories_deployment *deployment)
 {
     size_t count = memories_deployment_resource_count(deployment);
@@ -128,6 +134,9 @@ static int print_details(const struct program *program, const memories_deploymen
         print_field("Gateway", gateway);
     print_dns_records(json);
     print_field("Access", json_get_string(json, "access"));
+    print_field("Defaults", json_get_string(json, "defaults"));
+    print_plugin_version(json, "Topology Version", "topology");
+    print_plugin_version(json, "Provider Version", "provider");
     printf("Resources: %zu resource%s\n", count, count == 1 ? "" : "s");
     if (!count)
         return EXIT_OK;

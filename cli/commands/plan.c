@@ -14,15 +14,17 @@
 #include "common/base/text.h"
 #include "common/product/wrap.h"
 
+/* The beginning of a line on standard error. kind: "note" or "warning". */
+#define NOTE_LEAD(kind) \
+    SHORT_TEXT(64, "memories: %s%s:%s ", screen_colour(stderr, COLOUR_YELLOW), kind, screen_colour(stderr, COLOUR_NONE))
+
 /* Prints the notes of a document to standard error. */
 static void print_notes(json_object *document)
 {
     json_each(json_get_array(document, "notes"), note) {
         const char *where = json_get_string(note, "where"), *text = json_get_string(note, "text");
         const char *location = json_get_string(note, "location");
-        const char *lead =
-            SHORT_TEXT(64, "memories: %s%s:%s ", screen_colour(stderr, COLOUR_YELLOW),
-                       json_get_bool(note, "warning", false) ? "warning" : "note", screen_colour(stderr, COLOUR_NONE));
+        const char *lead = NOTE_LEAD(json_get_bool(note, "warning", false) ? "warning" : "note");
         text_format_line(stderr, lead, "%s%s%s%s%s", location ? location : "", location ? ": " : "", where ? where : "",
                          where ? ": " : "", text ? text : "");
     }
@@ -207,6 +209,27 @@ static void print_keys(json_object *plan)
         puts("ship the version on record, which the nodes do not run yet");
 }
 
+static void print_missing_protections(json_object *defaults)
+{
+    json_each(json_get_array(defaults, "missing_protections"), rule)
+        text_format_line(stderr, NOTE_LEAD("note"), "with defaults: \"%s\", %s; \"%s\" prevents that",
+                         json_get_string(defaults, "value"), json_get_string(rule, "text"),
+                         json_get_string(rule, "since"));
+}
+
+static void print_software_changes(json_object *plan)
+{
+    json_each(json_get_array(plan, "software_changes"), change) {
+        const char *name = json_get_string(change, "name");
+        const char *from = json_get_string_or(change, "from", "?"), *to = json_get_string_or(change, "to", "?");
+        if (text_equals(from, to))
+            text_format_line(stderr, NOTE_LEAD("note"), "%s changes to another build of %s", name, to);
+        else
+            text_format_line(stderr, NOTE_LEAD("note"), "%s changes from %s to %s%s", name, from, to,
+                             is_true(change, "is_downgrade") ? ", which needs --allow-downgrade" : "");
+    }
+}
+
 /* Operations are those on resources. A change of services or keys needs none, and "0 operations" would deny it. */
 static void print_heading(json_object *plan, size_t operations)
 {
@@ -232,6 +255,7 @@ int print_plan(struct program *program, json_object *plan)
         code = report_no_memory(program);
     free(tree.nodes);
     print_keys(plan);
+    print_changes(json_get_array(json_get(plan, "defaults"), "changes"), "change defaults: ", "");
     print_changes(json_get_array(plan, "settings"), "change ", "");
     print_services(plan);
     struct wrap wrap;
@@ -241,6 +265,8 @@ int print_plan(struct program *program, json_object *plan)
     print_losses(out, json_get_array(plan, "deleted_data"), "data will be deleted");
     wrap_end(&wrap);
     print_notes(plan);
+    print_software_changes(plan);
+    print_missing_protections(json_get(plan, "defaults"));
     return code;
 }
 

@@ -174,7 +174,7 @@ int run_update(struct program *program)
     if (settings->argument_count < 2 && program_has(program, OPTION_ENV))
         return report_usage(program, "--env chooses from a file: memories update ID FILE --env NAME");
     if (settings->argument_count < 2 && !program_has(program, OPTION_SET) && !program_has(program, OPTION_SECRET) &&
-        program_has(program, OPTION_ROLLBACK))
+        !program_has(program, OPTION_ALLOW_DOWNGRADE) && program_has(program, OPTION_ROLLBACK))
         return change(program, memories_roll_back, NULL);
     int code = settings->argument_count < 2 ? configuration_recorded(program, &config)
                                             : configuration_open(program, settings->arguments[1], &config);

@@ -14,7 +14,8 @@
 #define ARGUMENTS_MAX 2
 
 /* In these lists each word stands between spaces. */
-static const char flags[] = " allow-data-loss audit ca console cut-off dry-run follow forget from-cache json"
+static const char flags[] = " allow-data-loss allow-downgrade"
+                            " audit ca console cut-off dry-run follow forget from-cache json"
                             " keep-on-failure new-disk no-rollback no-wait once passwords remove rollback seal trial"
                             " tty verify wait yes ";
 static const char options_with_values[] = " at deployment download end env for force-new-cluster from group interval"

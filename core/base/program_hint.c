@@ -38,6 +38,7 @@ static const struct option {
     const char *function; /* that sets it, or NULL */
 } options[] = {
     { "allow-data-loss", "MEMORIES_ALLOW_DATA_LOSS", NULL },
+    { "allow-downgrade", "MEMORIES_ALLOW_DOWNGRADE", NULL },
     { "ca", "MEMORIES_ROTATE_AUTHORITY", NULL },
     { "console", "MEMORIES_LOG_CONSOLE", NULL },
     { "env", "environment", "memories_config_set_environment" },

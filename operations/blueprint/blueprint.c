@@ -1,33 +1,26 @@
-/* blueprint.c - from a configuration to resources */
+/* blueprint.c - from a configuration or a record to a spec, see blueprint.h */
 #include "operations/blueprint/blueprint.h"
 
 #include "common/base/clock.h"
 #include "common/base/json_walk.h"
-#include "common/product/architecture.h"
 #include "common/product/sites.h"
 #include "common/product/specifiers.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/base/secret.h"
-#include "core/engine/effect.h"
-#include "core/engine/engine.h"
-#include "core/engine/graph.h"
 #include "core/loader/schemas.h"
 #include "core/validator/schema.h"
 #include "core/validator/schema_node.h"
-#include "operations/blueprint/certificates.h"
 #include "operations/blueprint/checks.h"
 #include "operations/blueprint/given_secrets.h"
 #include "operations/blueprint/joins.h"
 #include "operations/blueprint/kept.h"
 #include "operations/blueprint/login_plan.h"
-#include "operations/blueprint/merge.h"
 #include "operations/blueprint/preserve.h"
 #include "operations/blueprint/secret_values.h"
+#include "operations/blueprint/steps.h"
 #include "operations/blueprint/used.h"
-#include "operations/bootstrap/archive_service.h"
 #include "operations/bootstrap/bootstrap.h"
-#include "operations/bootstrap/explicit.h"
 #include "operations/bootstrap/legacy.h"
 #include "operations/bootstrap/notes.h"
 #include "operations/bootstrap/shipment.h"
@@ -40,11 +33,7 @@
 #include "operations/record/record.h"
 #include "operations/record/software.h"
 
-/* Moved ports stay below those that Linux gives to outgoing connections. */
-#define PORT_OFFSET_MAX 20000
-
 extern const char schema_spec[];
-extern const char schema_resources[];
 
 void blueprint_clear(struct blueprint *blueprint)
 {
@@ -125,8 +114,9 @@ static int accept_spec(const struct plugin *topology, json_object *spec, memorie
     return document_check(schema_spec, spec ? known : NULL, topology, "spec", error);
 }
 
-static int ask_topology(const struct plugin *topology, const struct plugin *provider,
-                        const struct call_environment *environment, struct blueprint *blueprint, memories_error **error)
+int blueprint_ask_topology(const struct plugin *topology, const struct plugin *provider,
+                           const struct call_environment *environment, struct blueprint *blueprint,
+                           memories_error **error)
 {
     if (add_traits(blueprint->request, provider->description))
         return error_no_memory(error);
@@ -254,12 +244,11 @@ static int pin(const memories_context *context, const struct plugin *topology, c
     return failed ? failed : accept_spec(topology, blueprint->spec, error);
 }
 
-/* After a change of the request. */
-static int plan_again(const struct plugin *provider, const struct call_environment *environment,
-                      struct blueprint *blueprint, memories_error **error)
+int blueprint_plan_again(const struct plugin *provider, const struct call_environment *environment,
+                         struct blueprint *blueprint, memories_error **error)
 {
     json_object_put(STEAL(blueprint->spec));
-    return FIRST_FAILURE(ask_topology(blueprint->topology, provider, environment, blueprint, error),
+    return FIRST_FAILURE(blueprint_ask_topology(blueprint->topology, provider, environment, blueprint, error),
                          pin(blueprint->context, blueprint->topology, provider, environment, blueprint, NULL, error),
                          preserve_outline(blueprint, error));
 }
@@ -279,11 +268,11 @@ static int plan_recorded(const struct schema *schema, const struct call_environm
     if (model_files_tell(blueprint->context, recorded.request))
         return error_no_memory(error);
 
-    failed = plan_again(blueprint->provider, environment, &recorded, error);
+    failed = blueprint_plan_again(blueprint->provider, environment, &recorded, error);
     if (!failed && !preserve_has_same_nodes(spec, recorded.spec)) {
         if (preserve_find_counts(counts, spec, recorded.spec) || preserve_put_counts(recorded.request, counts))
             return error_no_memory(error);
-        failed = plan_again(blueprint->provider, environment, &recorded, error);
+        failed = blueprint_plan_again(blueprint->provider, environment, &recorded, error);
     }
     blueprint->baseline = STEAL(recorded.spec);
     return failed;
@@ -361,7 +350,7 @@ int blueprint_plan(const memories_context *context, const struct plugin *topolog
     if (failed)
         return failed;
     failed = FIRST_FAILURE(blueprint->read_used ? blueprint->read_used(blueprint, provider, error) : 0,
-                           ask_topology(topology, provider, environment, blueprint, error));
+                           blueprint_ask_topology(topology, provider, environment, blueprint, error));
     if (!failed && (blueprint->is_new_config || !blueprint->earlier))
         failed = needs_check(provider, blueprint, error);
     if (failed) {
@@ -376,239 +365,6 @@ int blueprint_plan(const memories_context *context, const struct plugin *topolog
         (config->secrets && given_secrets_check(blueprint, config->secrets, error)))
         return MEMORIES_INVALID;
     return warnings_of_spec(provider, blueprint) ? error_no_memory(error) : 0;
-}
-
-/* A provider would make a balancer for gateways that need none, unless it knows such. It knows no alert on space, which
- * the core judges. New reference. */
-static json_object *spec_for(const struct plugin *provider, json_object *spec)
-{
-    AUTO_JSON json_object *opened = uses_with_rule(spec), *rewritten = explicit_apply(opened);
-    json_object *copy = json_copy(rewritten), *alerts = json_get_array(json_get(copy, "monitoring"), "alerts");
-    shipments_strip(copy);
-    if (json_get_bool(json_get(copy, "load_balancer"), "direct", false) &&
-        !json_get_bool(provider->description, "direct_gateways", false))
-        json_object_object_del(copy, "load_balancer");
-    for (size_t i = json_count(alerts); i-- > 0;)
-        if (json_says(json_at(alerts, i), "type", "space"))
-            json_object_array_del_idx(alerts, i, 1);
-    return copy;
-}
-
-int blueprint_prepare(const struct plugin *provider, void *instance, const struct call_environment *environment,
-                      json_object *earlier_choices, struct blueprint *blueprint, memories_error **error)
-{
-    if (!provider->ops.provider.prepare) {
-        blueprint->choices = earlier_choices ? json_ref(earlier_choices) : json_object_new_object();
-        return blueprint->choices ? 0 : error_no_memory(error);
-    }
-    AUTO_JSON json_object *answer = NULL;
-    AUTO_JSON json_object *request =
-        json_build(JSON_INT("version", 1), JSON_TEXT("deployment", environment->deployment),
-                   JSON_NEW("spec", spec_for(provider, blueprint->spec)), JSON_REF("choices", earlier_choices),
-                   JSON_OPTIONAL_REF("proven_choices", blueprint->proven));
-    if (!request ||
-        (blueprint->present_config && blueprint->present &&
-         json_fill(request, JSON_REF("former_config", blueprint->present_config),
-                   JSON_NEW("former_spec", spec_for(provider, blueprint->present)))) ||
-        json_fill(request, JSON_OPTIONAL_REF("machine", blueprint->machine),
-                  JSON_OPTIONAL_REF("replaced", blueprint->replaced),
-                  JSON_OPTIONAL_REF("given_up", blueprint->given_up), JSON_OPTIONAL_TEXT("reason", blueprint->reason)))
-        return error_no_memory(error);
-    int failed = call_instance_question(provider, environment, "prepare", instance, request, &answer, error);
-    if (failed)
-        return failed;
-    blueprint->choices = json_ref(json_get_object(answer, "choices"));
-    if (!blueprint->choices)
-        return error_set(error, MEMORIES_INTERNAL, "provider %s: prepare gave no choices", provider->name);
-    return json_add_all(blueprint->notes, json_get_array(answer, "notes")) ? error_no_memory(error) : 0;
-}
-
-/* Plans again if the provider has chosen other ports than the spec has. */
-static int move_ports(const struct plugin *provider, const struct call_environment *environment,
-                      struct blueprint *blueprint, memories_error **error)
-{
-    int64_t planned = json_get_int(blueprint->spec, "port_offset", -1);
-    int64_t chosen = json_get_int(blueprint->choices, "port_offset", planned);
-    if (planned < 0 || chosen == planned)
-        return 0;
-    if (chosen < 0 || chosen > PORT_OFFSET_MAX)
-        return error_set(error, MEMORIES_INTERNAL, "provider %s: expected a port_offset of 0 to %d, found %lld",
-                         provider->name, PORT_OFFSET_MAX, (long long)chosen);
-    if (json_set_int(blueprint->request, "port_offset", chosen))
-        return error_no_memory(error);
-    return plan_again(provider, environment, blueprint, error);
-}
-
-/* Only `prepare` learns the architecture of machines that exist: the topology pins its images again for it. A former
- * design is checked only if its nodes may get another one, as on a spare host. */
-static int settle_architecture(const struct plugin *provider, const struct call_environment *environment, bool is_new,
-                               json_object *earlier_choices, struct blueprint *blueprint, memories_error **error)
-{
-    json_object *spec = blueprint->spec, *description = provider->description;
-    const char *chosen = architecture_expected(spec, description, blueprint->choices);
-    bool differs = !text_equals(chosen, architecture_expected(spec, description, is_new ? NULL : earlier_choices));
-    bool pins_again = is_new && differs && json_get(spec, "executables") && architecture_has(chosen, ".");
-    int failed = pins_again ? plan_again(provider, environment, blueprint, error) : 0;
-    if (failed || !(is_new || (differs && blueprint->earlier)))
-        return failed;
-    return architecture_check(blueprint->config, blueprint->spec, description, blueprint->choices, !blueprint->earlier,
-                              blueprint->notes, error);
-}
-
-int blueprint_lower_again(const struct plugin *provider, void *instance, const struct call_environment *environment,
-                          struct blueprint *blueprint, memories_error **error)
-{
-    bool renewed;
-    AUTO_JSON json_object *request = json_object_new_object();
-    AUTO_JSON json_object *answer = NULL;
-    AUTO_JSON json_object *spec = spec_for(provider, blueprint->spec);
-    json_object *whole = spec ? secret_values_put(spec, blueprint->secrets) : NULL;
-    if (!whole || json_set(request, "spec", whole) ||
-        json_fill(request, JSON_INT("version", 1), JSON_TEXT("deployment", environment->deployment),
-                  JSON_REF("choices", blueprint->choices)) ||
-        (blueprint->is_first && json_set_bool(request, "is_first", true)))
-        return error_no_memory(error);
-    int failed =
-        FIRST_FAILURE(call_instance_document(provider, environment, "lower", instance, request, &answer, error),
-                      document_check(schema_resources, answer, provider, "resources", error));
-    if (!failed)
-        json_replace(&blueprint->resources, json_ref(json_get_array(answer, "resources")));
-    if (!failed && kept_add_resources(blueprint->spec, blueprint->resources))
-        failed = error_no_memory(error);
-    if (!failed && environment->secrets)
-        failed = certificates_date(provider, environment->secrets, blueprint->resources, &renewed, error);
-    return failed;
-}
-
-/* Completes the planned spec with the choices. settled: a spec that already says under which accounts the services run
- * and which bootstraps are explicit, to copy that from; NULL: it is decided here. */
-static int finish_spec(const struct plugin *provider, struct blueprint *blueprint, json_object *settled,
-                       memories_error **error)
-{
-    if (shipments_place_stand_ins(blueprint->spec, blueprint->choices) ||
-        gateways_place(blueprint->spec, blueprint->choices) || archive_service_place(blueprint->spec) ||
-        shipments_settle_addresses(blueprint->spec, blueprint->choices))
-        return error_no_memory(error);
-    json_object *resolved = bootstrap_resolve(blueprint->spec, blueprint->choices, error);
-    if (!resolved)
-        return MEMORIES_INTERNAL;
-    AUTO_JSON json_object *planned = blueprint->spec;
-    blueprint->spec = resolved;
-    if (settled ? bootstrap_copy_users(blueprint->spec, settled)
-                : bootstrap_settle_users(blueprint->spec, blueprint->choices, blueprint->earlier, blueprint->notes))
-        return error_no_memory(error);
-    /* An earlier version has ignored these users. Only a new configuration may bring them into effect. */
-    if (!settled && !blueprint->is_new_config && json_get_bool(blueprint->choices, "named_accounts", false) &&
-        bootstrap_keep_root(blueprint->spec, blueprint->earlier))
-        return error_no_memory(error);
-    if (shipments_name_users(blueprint->spec) ||
-        (settled ? explicit_copy(blueprint->spec, settled)
-                 : explicit_decide(blueprint->spec, planned, blueprint->earlier, blueprint->replaced, provider)))
-        return error_no_memory(error);
-    return 0;
-}
-
-static int finish_preserved_spec(const struct plugin *provider, struct blueprint *blueprint, memories_error **error)
-{
-    json_object *record = blueprint->preserved;
-    AUTO_BLUEPRINT struct blueprint baseline = { .spec = json_copy(blueprint->baseline),
-                                                 .earlier = json_ref(record_spec(record)),
-                                                 .choices = json_ref(record_choices(record)),
-                                                 .notes = json_object_new_array() };
-    if (!baseline.spec || !baseline.notes)
-        return error_no_memory(error);
-
-    json_replace(&blueprint->spec, STEAL(blueprint->planned));
-    return FIRST_FAILURE(finish_spec(provider, &baseline, NULL, error), finish_spec(provider, blueprint, NULL, error),
-                         preserve_spec(blueprint, baseline.spec, error));
-}
-
-/* The provider is asked twice as well. An input that has to change gets the installed provider's form. */
-static int lower_preserved(const struct plugin *provider, void *instance, const struct call_environment *environment,
-                           struct blueprint *blueprint, memories_error **error)
-{
-    json_object *record = blueprint->preserved;
-    AUTO_BLUEPRINT struct blueprint baseline = { 0 };
-    int failed = FIRST_FAILURE(finish_preserved_spec(provider, blueprint, error),
-                               blueprint_lower_again(provider, instance, environment, blueprint, error),
-                               blueprint_recorded(record, &baseline, error),
-                               blueprint_lower_again(provider, instance, environment, &baseline, error));
-    if (failed)
-        return failed;
-
-    json_replace(&blueprint->resources,
-                 merge_changes(record_resources(record), baseline.resources, blueprint->resources, NULL));
-    if (!blueprint->resources)
-        return error_no_memory(error);
-
-    bool renewed;
-    return certificates_date(provider, environment->secrets, blueprint->resources, &renewed, error);
-}
-
-/* From spec and choices to resources. settled: as for finish_spec. */
-static int lower(const struct plugin *provider, void *instance, const struct call_environment *environment,
-                 struct blueprint *blueprint, json_object *settled, memories_error **error)
-{
-    if (blueprint->preserved)
-        return lower_preserved(provider, instance, environment, blueprint, error);
-    return FIRST_FAILURE(finish_spec(provider, blueprint, settled, error),
-                         blueprint_lower_again(provider, instance, environment, blueprint, error));
-}
-
-/* A node that leaves adds the revocation list to the others' bootstraps. If those of the recorded revision are too
- * large for that, the latest one is the only way on. */
-static int lower_any_revision(const struct plugin *provider, void *instance, const struct call_environment *environment,
-                              struct blueprint *blueprint, memories_error **error)
-{
-    AUTO_ERROR memories_error *problem = NULL, *ignored = NULL;
-    int failed = lower(provider, instance, environment, blueprint, NULL, &problem);
-    if (failed != MEMORIES_INVALID || !json_get(blueprint->request, "small_bootstraps") ||
-        !json_get(blueprint->request, "revision"))
-        return failed ? error_move(error, STEAL(problem)) : 0;
-    json_object_object_del(blueprint->request, "revision");
-    blueprint->preserved = NULL;
-    if (plan_again(provider, environment, blueprint, &ignored) ||
-        lower(provider, instance, environment, blueprint, NULL, &ignored))
-        return error_move(error, STEAL(problem));
-    return notes_warn(blueprint->notes, NULL,
-                      "the nodes' setup of an earlier version has become too large for the provider: they get the "
-                      "present one, by a rolling restart")
-               ? error_no_memory(error)
-               : 0;
-}
-
-int blueprint_lower(const struct plugin *provider, void *instance, const struct call_environment *environment,
-                    json_object *earlier_choices, struct blueprint *blueprint, memories_error **error)
-{
-    /* What heals or brings back a deployment is not held up by what it has already. */
-    blueprint->is_first = !blueprint->earlier && !blueprint->reason;
-    bool is_new_design = blueprint->is_new_config || blueprint->is_first;
-    return FIRST_FAILURE(is_new_design ? given_secrets_check(blueprint, NULL, error) : 0,
-                         care_require_secrets(blueprint, error),
-                         blueprint_prepare(provider, instance, environment, earlier_choices, blueprint, error),
-                         move_ports(provider, environment, blueprint, error),
-                         warnings_of_choices(blueprint) ? error_no_memory(error) : 0,
-                         settle_architecture(provider, environment, is_new_design, earlier_choices, blueprint, error),
-                         lower_any_revision(provider, instance, environment, blueprint, error),
-                         graph_check(blueprint->resources, json_get(provider->description, "resource_types"), error));
-}
-
-bool blueprint_is_on_this_machine(const struct plugin *provider)
-{
-    return json_get_bool(json_get(provider->description, "architecture"), "of_this_machine", false);
-}
-
-int blueprint_require_programs(const struct plugin *provider, void *instance,
-                               const struct call_environment *environment, json_object *record, memories_error **error)
-{
-    if (!blueprint_is_on_this_machine(provider))
-        return 0;
-    AUTO_BLUEPRINT struct blueprint blueprint = { .spec = json_ref(record_spec(record)),
-                                                  .notes = json_object_new_array(),
-                                                  .reason = "restart" };
-    return blueprint.notes
-               ? blueprint_prepare(provider, instance, environment, record_choices(record), &blueprint, error)
-               : error_no_memory(error);
 }
 
 int blueprint_recorded(json_object *record, struct blueprint *blueprint, memories_error **error)
@@ -670,70 +426,4 @@ json_object *blueprint_new_record(const struct blueprint *blueprint, const char 
 json_object *blueprint_design(const struct blueprint *blueprint)
 {
     return design_new(blueprint->config, blueprint->secrets, blueprint->spec);
-}
-
-/* ---- For people to see ---- */
-
-json_object *blueprint_redact(const struct plugin *topology, const struct plugin *provider, json_object *config,
-                              memories_error **error)
-{
-    const struct schema *schema = config_schema(topology, provider, error);
-    json_object *redacted = schema ? schema_redact(schema, config) : NULL;
-    return schema && !redacted ? error_null(error) : redacted;
-}
-
-/* The request of `plan` without the secrets of its configuration. */
-static json_object *redact_request(const struct plugin *topology, const struct plugin *provider, json_object *request,
-                                   memories_error **error)
-{
-    AUTO_JSON json_object *redacted = json_object_new_object();
-    AUTO_JSON json_object *config = blueprint_redact(topology, provider, json_get_object(request, "config"), error);
-    if (!config)
-        return NULL;
-    return json_set_all(redacted, request) || json_set(redacted, "config", STEAL(config)) ? error_null(error)
-                                                                                          : STEAL(redacted);
-}
-
-/* A disk may be larger than its configuration says (operations/data/data_disks.h), and no size is a secret. */
-static int show_sizes(const struct plugin *provider, json_object *resources, json_object *shown)
-{
-    AUTO_JSON json_object *by_key = json_index(resources, "key");
-    int failed = !by_key;
-    json_each(shown, resource) {
-        json_object *real = json_get(by_key, json_get_string(resource, "key"));
-        json_object *paths = json_get_array(engine_type_of(provider, json_get_string(resource, "type")), "grows");
-        json_each_string(paths, path) {
-            const char *name;
-            json_object *from = effect_holder_of(json_get(real, "inputs"), path, &name);
-            json_object *to = effect_holder_of(json_get(resource, "inputs"), path, &name);
-            if (json_get(from, name) && to)
-                failed |= json_set(to, name, json_ref(json_get(from, name)));
-        }
-    }
-    return failed;
-}
-
-int blueprint_show(const struct plugin *topology, const struct plugin *provider, void *instance,
-                   const struct call_environment *environment, const struct blueprint *blueprint, bool reveals,
-                   struct blueprint *shown, memories_error **error)
-{
-    AUTO_ERROR memories_error *problem = NULL;
-    shown->request =
-        reveals ? json_ref(blueprint->request) : redact_request(topology, provider, blueprint->request, error);
-    if (!shown->request)
-        return MEMORIES_FAILED;
-    if ((!blueprint->secrets || !json_object_object_length(blueprint->secrets)) &&
-        json_equal(shown->request, blueprint->request)) {
-        shown->spec = json_ref(blueprint->spec);
-        shown->resources = json_ref(blueprint->resources);
-        return 0;
-    }
-    shown->choices = json_ref(blueprint->choices);
-    shown->present = blueprint->spec;
-    if (!ask_topology(topology, provider, environment, shown, &problem) &&
-        !lower(provider, instance, environment, shown, blueprint->spec, &problem))
-        return show_sizes(provider, blueprint->resources, shown->resources) ? error_no_memory(error) : 0;
-    json_object_put(STEAL(shown->spec));
-    json_object_put(STEAL(shown->resources));
-    return memories_error_code(problem) == MEMORIES_NO_MEMORY ? error_move(error, STEAL(problem)) : 0;
 }

@@ -7,10 +7,13 @@ operations_sources += \
 	%D%/joins.c %D%/joins.h \
 	%D%/kept.c %D%/kept.h \
 	%D%/login_plan.c %D%/login_plan.h \
+	%D%/lowering.c \
 	%D%/merge.c %D%/merge.h \
 	%D%/needs.c \
 	%D%/preserve.c %D%/preserve.h \
+	%D%/redaction.c \
 	%D%/secret_values.c %D%/secret_values.h \
+	%D%/steps.h \
 	%D%/text_check.c \
 	%D%/used.c %D%/used.h \
 	%D%/warnings.c

@@ -461,6 +461,8 @@ int redesign_record(struct session *session, const struct update *update, uint32
                                check_copies(&redesign, is_allowed, error), runs ? check_joining(&redesign, error) : 0,
                                replaces_login_key(&redesign) ? replace_login_key(session, error) : 0,
                                runs ? prepare_certificates(&redesign, error) : 0, put_on_record(&redesign, error));
+    if (!failed && (flags & MEMORIES_ALLOW_DOWNGRADE))
+        failed = sharing_accept_downgrade(session, error);
     session->forgetting = NULL;
     redesign_clear(&redesign);
     return failed;

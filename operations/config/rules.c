@@ -47,6 +47,13 @@ const struct rule default_rules[] = {
         .with = "a build gets public variables such as `VITE_URL`",
     },
     {
+        .name = RULE_REPEAT_RELEASE,
+        .since = DEFAULTS_1_1,
+        .scope = SCOPE_RELEASE,
+        .without = "`release` runs once for each version",
+        .with = "`release` runs again in an update to earlier files",
+    },
+    {
         .name = RULE_CLOSE_PORTS,
         .since = DEFAULTS_1_1,
         .scope = SCOPE_SHARED_HOST,
@@ -57,16 +64,23 @@ const struct rule default_rules[] = {
     {
         .name = RULE_LOGIN_KEY,
         .since = DEFAULTS_1_1,
-        .scope = SCOPE_CLOUD,
+        .scope = SCOPE_WITHOUT_LOGIN,
         .without = "logins to nodes need your own ssh key",
         .with = "nodes get a login key, and port 22 opens to the operators",
+    },
+    {
+        .name = RULE_DATA_DISKS,
+        .since = DEFAULTS_1_1,
+        .scope = SCOPE_NEW_ON_CLOUD,
+        .without = "a new cloud deployment keeps its data on its machines",
+        .with = "a new cloud deployment gets data disks, which are billed",
     },
     {
         .name = RULE_SITE_FEATURES,
         .since = DEFAULTS_1_1,
         .scope = SCOPE_GATEWAY,
-        .without = "gateways do not log requests, compress text or reuse connections",
-        .with = "gateways log requests, compress text and reuse connections",
+        .without = "gateways have no request log, compression, HTTP/2 or connection reuse",
+        .with = "gateways log requests, compress text, offer HTTP/2 and reuse connections",
     },
     {
         .name = RULE_PROTECT_USED_DATABASE,

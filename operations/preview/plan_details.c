@@ -12,6 +12,7 @@
 #include "operations/converge/replacement.h"
 #include "operations/preview/differences.h"
 #include "operations/preview/service_changes.h"
+#include "operations/preview/version_changes.h"
 
 /* ---- Values ---- */
 
@@ -161,6 +162,8 @@ json_object *plan_details(struct session *session, const struct blueprint *bluep
     if (!failed && recorded)
         failed = FIRST_FAILURE(describe_change(session, plan, blueprint, shown, details, error),
                                describe_config(session, blueprint, details, error));
+    if (!failed && version_changes_add(session, blueprint, details))
+        failed = error_no_memory(error);
     return failed ? NULL : STEAL(details);
 }
 
@@ -244,6 +247,8 @@ void plan_details_say(struct session *session, const struct blueprint *blueprint
     AUTO_JSON json_object *details = is_shown ? plan_details(session, blueprint, &shown, recorded, NULL) : NULL;
     json_object *operations = json_get_array(details, "operations"), *services = json_get_array(details, "services");
     say_keys(&saying, json_get_array(details, "config_changes"));
+    json_each(json_get_array(json_get(details, "defaults"), "changes"), change)
+        say(&saying, "change", "defaults", json_get_string(change, "text"));
     json_each(operations, operation)
         say_changes(&saying, json_get_string(operation, "operation"), json_get_string(operation, "key"),
                     json_get_array(operation, "changes"));

@@ -5,4 +5,5 @@ operations_sources += \
 	%D%/differences.c %D%/differences.h \
 	%D%/plan_details.c %D%/plan_details.h \
 	%D%/plan_text.c \
-	%D%/service_changes.c %D%/service_changes.h
+	%D%/service_changes.c %D%/service_changes.h \
+	%D%/version_changes.c %D%/version_changes.h

@@ -34,9 +34,39 @@ int defaults_store(json_object *document, enum defaults defaults)
 
 /* ---- Records of the releases that stored neither their defaults nor their version ---- */
 
+/* The names in this section are those of 1.0.0 and 1.1.0, and must not follow later changes. */
+
+static bool has_old_gateway(json_object *record)
+{
+    json_each(record_nodes(record), node) {
+        json_object *shipment = json_get(json_get(node, "bootstrap"), "shipment");
+        if (json_find(json_get(shipment, "services"), "name", "memories-gateway"))
+            return !json_find(json_get(shipment, "files"), "path", "%c/gateway/memories-gateway");
+    }
+    return false;
+}
+
+/* 1.1.0 gave one to each deployment on a cloud whose configuration did not decide the matter. */
+static bool lacks_login_key(json_object *record)
+{
+    static const char *const clouds[] = { "aws", "azure", "gcp", NULL };
+    json_object *config = record_config(record);
+    if (json_get(config, "login_key") || json_get(config, "key_name") || json_get(config, "ssh_keys"))
+        return false;
+    return text_is_listed(record_provider(record), clouds) && !json_get(record_spec(record), "login_key");
+}
+
+/* Looks for the absence of something that 1.1.0 always wrote. Without evidence, the safer defaults apply. */
 static bool is_from_1_0(json_object *record)
 {
-    return !json_find_having(record_nodes(record), "lasting_data");
+    static const char *const own_topologies[] = { "consensus", "postgres", "standalone", "swarmed", NULL };
+    if (json_find_having(record_nodes(record), "lasting_data"))
+        return false;
+    if (text_is_listed(record_topology(record), own_topologies))
+        return true;
+    if (text_equals(record_provider(record), "ssh"))
+        return !json_get(record_choices(record), "ipv6");
+    return lacks_login_key(record) || has_old_gateway(record);
 }
 
 enum defaults defaults_of_record(json_object *record)

@@ -35,7 +35,7 @@ static json_object *describe_plugin(const struct plugin *plugin)
     return add_digest(entry, plugin->path) ? NULL : STEAL(entry);
 }
 
-json_object *software_describe(const struct plugin *topology, const struct plugin *provider)
+static json_object *describe(const struct plugin *topology, const struct plugin *provider)
 {
     return json_build(JSON_TEXT("memories", PACKAGE_VERSION), JSON_NEW("topology", describe_plugin(topology)),
                       JSON_NEW("provider", describe_plugin(provider)));
@@ -44,7 +44,7 @@ json_object *software_describe(const struct plugin *topology, const struct plugi
 int software_put(json_object *changes, json_object *record, const struct plugin *topology,
                  const struct plugin *provider)
 {
-    json_object *software = software_describe(topology, provider);
+    json_object *software = describe(topology, provider);
     return software ? pending_put(changes, record, PENDING_SOFTWARE, software) : MEMORIES_NO_MEMORY;
 }
 
@@ -53,7 +53,12 @@ json_object *software_plugin(json_object *record, uint32_t kind)
     return json_get_object(pending_get(record, PENDING_SOFTWARE), plugin_kind_name(kind));
 }
 
-static bool is_recorded_plugin(json_object *record, const struct plugin *plugin)
+const char *software_release(json_object *record)
+{
+    return json_get_string(pending_get(record, PENDING_SOFTWARE), "memories");
+}
+
+bool software_has_plugin(json_object *record, const struct plugin *plugin)
 {
     json_object *recorded = software_plugin(record, plugin->kind);
     if (!json_says(recorded, "version", plugin->version))
@@ -65,8 +70,8 @@ static bool is_recorded_plugin(json_object *record, const struct plugin *plugin)
 
 bool software_is_recorded(json_object *record, const struct plugin *topology, const struct plugin *provider)
 {
-    return json_says(pending_get(record, PENDING_SOFTWARE), "memories", PACKAGE_VERSION) &&
-           is_recorded_plugin(record, topology) && is_recorded_plugin(record, provider);
+    return text_equals(software_release(record), PACKAGE_VERSION) &&
+           software_has_plugin(record, topology) && software_has_plugin(record, provider);
 }
 
 /* ---- The order of versions ---- */

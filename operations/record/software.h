@@ -11,14 +11,16 @@
 
 #include "core/loader/loader.h"
 
-/* Describes what is running now. New reference; NULL without memory. */
-json_object *software_describe(const struct plugin *topology, const struct plugin *provider);
-/* Adds that description to `changes` of the record, which may be the record itself. 0 or MEMORIES_NO_MEMORY. */
+/* Adds the running versions to `changes` of the record, which may be the record itself. 0 or MEMORIES_NO_MEMORY. */
 int software_put(json_object *changes, json_object *record, const struct plugin *topology,
                  const struct plugin *provider);
 
 /* The recorded PLUGIN of a kind, such as MEMORIES_PLUGIN_TOPOLOGY; NULL if it is unknown. Borrowed. */
 json_object *software_plugin(json_object *record, uint32_t kind);
+/* The recorded version of memories; NULL if it is unknown. Borrowed. */
+const char *software_release(json_object *record);
+/* Whether the plugin has the recorded version and digest. */
+bool software_has_plugin(json_object *record, const struct plugin *plugin);
 /* Whether this memories and these plugins are known to have designed the deployment. */
 bool software_is_recorded(json_object *record, const struct plugin *topology, const struct plugin *provider);
 

@@ -24,6 +24,7 @@
 #include "operations/config/config.h"
 #include "operations/packing/packing.h"
 #include "operations/pki/login_key.h"
+#include "operations/preview/version_changes.h"
 #include "operations/record/defaults.h"
 #include "operations/record/find.h"
 #include "operations/session/discover.h"
@@ -371,7 +372,7 @@ static int compare(struct recovery *recovery)
     return failed ? failed : note_missing_and_more(recovery);
 }
 
-/* ---- The defaults that it was created with ---- */
+/* ---- The topology's defaults and revision that it was created with ---- */
 
 static int examine(struct recovery *recovery)
 {
@@ -423,7 +424,7 @@ static int try_former_revision(struct recovery *recovery)
 
 /* Only the lost record has named them and the revision, and told whether the bootstraps are explicit. With others, the
  * next command would change the nodes. */
-static int find_defaults(struct recovery *recovery)
+static int find_setup(struct recovery *recovery)
 {
     AUTO_JSON json_object *former = json_ref(json_get_array(recovery->blueprint.spec, "former_defaults"));
     int failed = find_login_key(recovery);
@@ -434,6 +435,69 @@ static int find_defaults(struct recovery *recovery)
     if (!failed && recovery->differences && explicit_has_any(recovery->blueprint.spec))
         failed = try_earlier(recovery, explicit_without(recovery->blueprint.spec), false);
     return failed;
+}
+
+/* ---- The key `defaults`, if the configuration lacks it ---- */
+
+/* How badly a design fits what exists. */
+static size_t count_misfits(const struct recovery *recovery)
+{
+    bool has_login_key = secrets_get(recovery->session->secrets, SECRET_LOGIN, NULL, NULL);
+    bool lacks_login_key =
+        login_is_planned(recovery->blueprint.spec) && !has_login_key && json_find_having(recovery->adopted, "node");
+    return recovery->differences + !recovery->is_whole + lacks_login_key;
+}
+
+/* SIZE_MAX if the configuration can't be designed with these defaults. */
+static size_t count_misfits_with(const struct recovery *recovery, enum defaults defaults)
+{
+    memories_config config = *recovery->config;
+    config.defaults = defaults;
+    AUTO_ERROR memories_error *problem = NULL;
+    struct recovery trial = {
+        .session = recovery->session, .config = &config, .blueprint.reason = "recover", .error = &problem
+    };
+
+    size_t count = examine(&trial) ? SIZE_MAX : count_misfits(&trial);
+    recovery_clear(&trial);
+    return count;
+}
+
+/* Other defaults than the assumed ones, if the resources fit those better; or DEFAULTS_UNKNOWN. */
+static enum defaults find_better_defaults(const struct recovery *recovery)
+{
+    const struct session *session = recovery->session;
+    if (defaults_of_config(recovery->config->config, session->topology, session->provider) != DEFAULTS_UNKNOWN)
+        return DEFAULTS_UNKNOWN;
+
+    enum defaults assumed = defaults_stored(recovery->blueprint.spec), best = DEFAULTS_UNKNOWN;
+    size_t fewest = count_misfits(recovery);
+    for (enum defaults other = DEFAULTS_1_0; fewest && other < DEFAULTS_COUNT; other++) {
+        if (!version_changes_matter(session, &recovery->blueprint, assumed, other))
+            continue;
+
+        size_t count = count_misfits_with(recovery, other);
+        if (count < fewest) {
+            fewest = count;
+            best = other;
+        }
+    }
+    return best;
+}
+
+/* Most rules leave no trace that a provider reports. */
+static void report_assumed_defaults(const struct recovery *recovery)
+{
+    struct session *session = recovery->session;
+    if (recovery->config->defaults != DEFAULTS_UNKNOWN)
+        return;
+    if (!version_changes_matter(session, &recovery->blueprint, DEFAULTS_1_0, defaults_parse(DEFAULTS_NEWEST)))
+        return;
+    session_printf(
+        session, MEMORIES_EVENT_WARNING, "note",
+        "defaults: \"%s\" is assumed; if the deployment had others, such as \"1.0\" from memories 1.0.0, add "
+        "that key to the file before the next update",
+        defaults_text(DEFAULTS_IMPLICIT));
 }
 
 /* ---- The record ---- */
@@ -476,7 +540,7 @@ static json_object *new_record(const struct recovery *recovery)
 static int recover(struct recovery *recovery)
 {
     struct session *session = recovery->session;
-    int failed = FIRST_FAILURE(examine(recovery), find_defaults(recovery));
+    int failed = find_setup(recovery);
     if (failed)
         return failed;
     session->record = new_record(recovery);
@@ -494,10 +558,11 @@ static int recover(struct recovery *recovery)
     return failed;
 }
 
-memories_deployment *memories_recover(memories_context *context, const char *id, const memories_config *given,
-                                      memories_error **error)
+/* *detected: the defaults that an earlier attempt has found, or DEFAULTS_UNKNOWN. An attempt that finds other defaults
+ * than it has packed the files with sets them, and returns NULL without an error. */
+static memories_deployment *attempt(memories_context *context, const char *id, const memories_config *given,
+                                    enum defaults *detected, memories_error **error)
 {
-    context_begin(context);
     PACKING(context, PACK_TO_KEEP);
     AUTO_CONFIG memories_config *config = config_copy(given, error);
     if (!config || environment_require_chosen(config, error))
@@ -505,18 +570,40 @@ memories_deployment *memories_recover(memories_context *context, const char *id,
     if (argument_given(id, "id", error) || config_settle_pair(config, error) ||
         refuse_wrong(context, id, config, error) ||
         context_settle_typed(context, config, config->topology, config->provider, error) ||
-        export_fill(context, config, error) || defaults_choose(context, config, NULL, error) ||
-        packing_replace_paths(context, config, config->topology, config->provider, NULL, error))
+        export_fill(context, config, error) || defaults_choose(context, config, NULL, error))
         return NULL;
-    struct recovery recovery = { .config = config, .error = error, .blueprint.reason = "recover" };
-    recovery.session =
+    if (*detected != DEFAULTS_UNKNOWN)
+        config->defaults = *detected;
+    if (packing_replace_paths(context, config, config->topology, config->provider, NULL, error))
+        return NULL;
+
+    AUTO_SESSION struct session *session =
         session_new(context, id, config->name, config->topology, config->provider, config->config, error);
-    memories_deployment *deployment = NULL;
-    if (recovery.session && !recover(&recovery)) {
-        session_say_notes(recovery.session, recovery.blueprint.notes);
-        deployment = outcome_of(recovery.session->record, error);
+    __attribute__((cleanup(recovery_clear))) struct recovery recovery = {
+        .session = session, .config = config, .error = error, .blueprint.reason = "recover"
+    };
+    if (!session || examine(&recovery))
+        return NULL;
+
+    if (*detected == DEFAULTS_UNKNOWN && (*detected = find_better_defaults(&recovery)) != DEFAULTS_UNKNOWN) {
+        session_printf(session, MEMORIES_EVENT_WARNING, "note",
+                       "the resources match defaults: \"%s\", so the configuration is read again with those",
+                       defaults_text(*detected));
+        return NULL;
     }
-    recovery_clear(&recovery);
-    session_free(recovery.session);
-    return deployment;
+    if (recover(&recovery))
+        return NULL;
+
+    session_say_notes(session, recovery.blueprint.notes);
+    report_assumed_defaults(&recovery);
+    return outcome_of(session->record, error);
+}
+
+memories_deployment *memories_recover(memories_context *context, const char *id, const memories_config *given,
+                                      memories_error **error)
+{
+    context_begin(context);
+    enum defaults detected = DEFAULTS_UNKNOWN;
+    memories_deployment *deployment = attempt(context, id, given, &detected, error);
+    return detected == DEFAULTS_UNKNOWN ? deployment : attempt(context, id, given, &detected, error);
 }

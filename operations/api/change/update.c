@@ -80,16 +80,19 @@ memories_deployment *memories_update(memories_context *context, const char *id, 
                                      uint32_t flags, memories_error **error)
 {
     PACKING(context, PACK_TO_KEEP);
-    AUTO_CONFIG memories_config *config =
-        context_begin_change(context, flags,
-                             MEMORIES_ALLOW_DATA_LOSS | MEMORIES_ROLL_BACK | MEMORIES_ROLL_BACK_UNHEALTHY, error)
-            ? NULL
-            : config_copy(given, error);
+    const uint32_t used =
+        MEMORIES_ALLOW_DATA_LOSS | MEMORIES_ALLOW_DOWNGRADE | MEMORIES_ROLL_BACK | MEMORIES_ROLL_BACK_UNHEALTHY;
+    if (context_begin_change(context, flags, used, error))
+        return NULL;
+
+    AUTO_CONFIG memories_config *config = config_copy(given, error);
     AUTO_JSON json_object *wanted = NULL;
     AUTO_SESSION struct session *session = open_update(context, id, config, &wanted, error);
-    if (!session || session_lock(session, error) || sharing_check_version(session, error) ||
-        session_refuse_deleted(session, error))
+    if (!session || session_lock(session, error) || session_refuse_deleted(session, error))
         return NULL;
+    if (!(flags & MEMORIES_ALLOW_DOWNGRADE) && sharing_check_version(session, error))
+        return NULL;
+
     return update_locked(session, config, wanted, flags, error);
 }
 

@@ -1,5 +1,5 @@
 #!/bin/sh
-# releases.sh - in a team, an earlier release refuses to change a deployment whose nodes have later programs, and no other
+# releases.sh - an earlier release refuses to change what a later one has designed or shipped, unless it is asked to
 . "${srcdir:-.}/tests/env.sh"
 . "$srcdir/tests/end_to_end/lib/aws.sh"
 . "$srcdir/tests/end_to_end/lib/other_release.sh"
@@ -26,6 +26,8 @@ echo '{topology: swarmed, provider: aws, config: {region: us-west-2, server: {}}
 cloud_config plain ''
 
 expect 0 ann deploy --name notes notes.yaml
+expect 1 earlier update notes
+contains "$err" "was designed by memories $release, and this is $earlier_release"
 export MEMORIES_STATE="$test_dir/team" MEMORIES_STATE_PASSPHRASE="the team's passphrase"
 expect 0 ann state init "$MEMORIES_STATE"
 
@@ -41,6 +43,9 @@ expect 0 bob update notes
 expect 0 ann update notes
 contains "$err" "machines with an earlier release can no longer change"
 for command in update heal restart rotate; do bob_is_refused $command notes; done
+expect 0 bob update notes --allow-downgrade
+expect 0 bob heal notes
+expect 0 ann update notes
 for command in status plan env stop; do expect 0 bob $command notes; done
 bob_is_refused start notes
 expect 0 bob delete notes
@@ -52,5 +57,7 @@ expect 0 bob delete swarm
 
 echo "nodes without such programs"
 expect 0 ann deploy --name plain plain.yaml
-expect 0 bob update plain --set 'workload.command=[sleep, 1d]'
+expect 1 bob update plain --set 'workload.command=[sleep, 1d]'
+contains "$err" "was designed by memories $release, and this is $earlier_release"
+expect 0 bob update plain --set 'workload.command=[sleep, 1d]' --allow-downgrade
 gone plain

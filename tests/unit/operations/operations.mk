@@ -88,6 +88,12 @@ check_PROGRAMS += %D%/status/test_addresses %D%/status/test_site_status
 check_PROGRAMS += %D%/converge/test_gate
 %C%_converge_test_gate_LDADD = $(unit_libs)
 
+check_PROGRAMS += %D%/blueprint/test_merge
+%C%_blueprint_test_merge_LDADD = $(unit_libs)
+check_PROGRAMS += %D%/config/test_rules
+%C%_config_test_rules_LDADD = $(unit_libs)
+check_PROGRAMS += %D%/record/test_versions
+%C%_record_test_versions_LDADD = $(unit_libs)
 check_PROGRAMS += %D%/record/test_lineage
 %C%_record_test_lineage_LDADD = $(unit_libs)
 check_PROGRAMS += %D%/record/test_names

@@ -46,6 +46,7 @@ from ._config import (
 )
 from ._library import (
     ALLOW_DATA_LOSS,
+    ALLOW_DOWNGRADE,
     FORGET,
     FROM_CACHE,
     HEAL_NEW_DISKS,
@@ -652,16 +653,19 @@ class DeploymentManager:
         secrets: Optional[Secrets] = None,
         env: Optional[str] = None,
         allow_data_loss: bool = False,
+        allow_downgrade: bool = False,
         roll_back: Optional[bool] = None,
         reveal: bool = False,
         wait: bool = True,
     ) -> Document:
         """Changes a deployment to a new configuration; without one, to the one that it has.
         allow_data_loss: nodes that hold data may be replaced. reveal: its events show values, as in `get_config`.
+        allow_downgrade: memories or a plugin may be older than the version that designed the deployment.
         A deployment that does not become healthy goes back to its former configuration; the error stays that of the
         update. roll_back=True goes back after any failure, False never. The same holds in the background (wait=False);
         the deployment's "rolled_back" then says why."""
         flags = _loss(allow_data_loss) | (ROLL_BACK_UNHEALTHY if roll_back is None else ROLL_BACK if roll_back else 0)
+        flags |= ALLOW_DOWNGRADE if allow_downgrade else 0
 
         def work(call: Call, wait_flag: int) -> int:
             call.library.memories_context_set_reveal(call.context, reveal)
