@@ -18,4 +18,8 @@
  * them. */
 #define SERVER_INDEX_PATH "notes/index"
 
+/* The server's rules (rules.h), each "true" or "false". Unlike options, variables are ignored by an older server. */
+#define SERVER_IMPORT_KEEPS_BOTH "MEMORIES_SERVER_IMPORT_KEEPS_BOTH"
+#define SERVER_FORGET_NEEDS_COUNT "MEMORIES_SERVER_FORGET_NEEDS_COUNT"
+
 #endif

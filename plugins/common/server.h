@@ -34,6 +34,8 @@ bool server_token_is_internal(const char *name);
 /* Adds to a command --gateway and those of its options that name no file; behind a balancer also --proxy-port and
  * --hold. */
 void server_add_gateway_options(const struct server_plan *plan, json_object *command);
+/* Sets a variable in the service's object `field` for each rule that differs from the server's own default. */
+void server_add_rules(struct spec *spec, json_object *service, const char *field);
 
 /* Adds the server to a node's bootstrap as a service of its own, with its worker if one is wanted. Returns the array
  * that takes further arguments. */

@@ -6,6 +6,7 @@
 #include "common/base/json.h"
 #include "common/product/notes.h"
 #include "common/product/packages.h"
+#include "common/product/rules.h"
 #include "plugins/common/server.h"
 #include "plugins/common/worker.h"
 
@@ -208,6 +209,14 @@ void server_add_gateway_options(const struct server_plan *plan, json_object *com
         spec->failed |= json_add_string(command, "--approximate-search");
 }
 
+void server_add_rules(struct spec *spec, json_object *service, const char *field)
+{
+    if (!rule_applies(spec->request, RULE_IMPORT_KEEPS_BOTH))
+        spec->failed |= json_set_string(json_ensure_object(service, field), SERVER_IMPORT_KEEPS_BOTH, "false");
+    if (later_rule_applies(spec->request, RULE_FORGET_NEEDS_COUNT))
+        spec->failed |= json_set_string(json_ensure_object(service, field), SERVER_FORGET_NEEDS_COUNT, "true");
+}
+
 void server_add_bare(struct spec *spec, json_object *bootstrap, const char *role)
 {
     spec->failed |= !packages_add(bootstrap, SERVICE, SERVICE);
@@ -239,6 +248,7 @@ static json_object *add_shipment(struct spec *spec, json_object *bootstrap)
         json_take_members(service, bare, (const char *const[]){ "name", "restart", "stop_timeout_ms", NULL });
     spec->failed |=
         json_set_string(json_set_new_object(service, "environment"), "MEMORIES_SERVER_PROGRAM", PLACE SERVICE);
+    server_add_rules(spec, service, "environment");
     json_object *command = json_set_new_array(service, "command");
     SPEC_ADD_WORDS(spec, command, PLACE SERVICE);
     for (size_t i = 1; i < json_count(json_get(bare, "command")); i++)

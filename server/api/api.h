@@ -17,6 +17,8 @@ struct api {
     const char *data;                     /* the data directory, or NULL */
     int64_t started_ms;                   /* of the monotonic clock */
     bool may_approximate;                 /* for searches that don't say */
+    bool import_keeps_both;               /* by default, a row with a numeric id replaces no other note */
+    bool forget_needs_count;              /* the tool `forget` deletes only a few notes without max_count */
     const char *missing;                  /* NULL, or why this server keeps no notes: it has only health_routes then */
     bool awaits_notes;        /* a primary has none, and begins none by itself; the members below are NULL then */
     _Atomic bool is_replaced; /* somebody has ordered that replicas drop their notes for those of this server */

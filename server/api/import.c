@@ -24,7 +24,8 @@
 #define ALIAS_SUFFIX_BYTES sizeof "~0123456789abcdef"
 #define EXAMPLES_MAX 10
 
-/* For a note whose id the space has, with other content. By default: both for the number of a row, else replace. */
+/* For a note whose id the space has, with other content. By default it is replaced, except that the rule
+ * import_keeps_both keeps both if the id is the number of a row. */
 enum policy { EXISTING_REPLACE, EXISTING_KEEP, EXISTING_BOTH, EXISTING_DEFAULT };
 static const char *const policy_names[] = { "replace", "keep", "both" };
 
@@ -38,6 +39,7 @@ struct record {
     enum verdict verdict;
     bool has_id, is_exported;
     const char *alias; /* its id if its own is taken; NULL if it is never renamed */
+    const char *ownerless_id; /* as in struct input */
 };
 
 struct seen_id {
@@ -160,6 +162,9 @@ static bool is_number(const char *id)
 /* The hash in a note's alias, or 0 if it gets none. It is of the content, so the same file finds its notes again. */
 static uint64_t alias_hash(struct import *import, const struct input *input, const struct note *note)
 {
+    const struct api *api = import->request->context;
+    if (import->policy == EXISTING_DEFAULT && !api->import_keeps_both)
+        return 0;
     if (!note->id || import->policy == EXISTING_REPLACE ||
         (import->policy != EXISTING_BOTH && (!input->is_row || import->id_prefix || !is_number(note->id))))
         return 0;
@@ -272,6 +277,42 @@ static void judge(const struct note *stored, size_t index, void *context)
         replace(import, record, stored);
 }
 
+static bool batch_has_id(const struct import *import, const char *id)
+{
+    for (size_t i = 0; i < import->count; i++)
+        if (!strcmp(import->records[i].note.id, id))
+            return true;
+    return false;
+}
+
+static void judge_ownerless(const struct note *stored, size_t index, void *context)
+{
+    struct import *import = context;
+    struct record *record = &import->records[index];
+    bool may_adopt = import->policy != EXISTING_BOTH && relation_lacks_only_owners(&record->note, stored);
+    if (!may_adopt && !note_is_equal(&record->note, stored))
+        return;
+    if (batch_has_id(import, record->ownerless_id))
+        return;
+
+    record->note.id = record->ownerless_id;
+    judge(stored, index, import);
+}
+
+/* Release 1.0.0 stored mem0's relations without owners, and so under other ids. The first owner to import such a
+ * relation again adopts the note, which keeps its id. */
+static int adopt_relations(struct import *import, struct problem *problem)
+{
+    const struct api *api = import->request->context;
+    for (size_t i = 0; i < import->count; i++) {
+        const struct record *record = &import->records[i];
+        import->ids[i] = record->verdict == NEW ? record->ownerless_id : NULL;
+    }
+
+    return store_get_each(api->store, import->request->space, import->ids, import->count, judge_ownerless, import,
+                          problem);
+}
+
 /* Aliases are looked up first, and then the ids: a note keeps its alias after the other note with its id is gone. */
 static int judge_batch(struct import *import, struct problem *problem)
 {
@@ -285,6 +326,9 @@ static int judge_batch(struct import *import, struct problem *problem)
         if (store_get_each(api->store, import->request->space, import->ids, import->count, judge, import, problem))
             return problem->status;
     }
+    if (!import->id_prefix && adopt_relations(import, problem))
+        return problem->status;
+
     return import->scratch.failed || import->examples.failed ? problem_no_memory(problem) : 0;
 }
 
@@ -301,7 +345,7 @@ static void tally(struct import *import, const struct record *record)
     if (is_renamed && import->policy != EXISTING_BOTH)
         input_warn(input, WARNING_RENAMED,
                    "another note has this row's number as its id, so both are kept, and this one becomes \"%.80s\"; to "
-                   "correct notes, edit an export and import that",
+                   "correct notes, edit an export and import that (with defaults: \"1.0\" the row replaces the note)",
                    record->note.id);
 }
 
@@ -378,6 +422,7 @@ static int add_record(struct import *import, size_t index, struct problem *probl
     record->has_id = note->id;
     record->line = import->bulk.input.line;
     record->is_exported = import->bulk.input.is_exported;
+    record->ownerless_id = import->bulk.input.ownerless_id;
     uint64_t hash = alias_hash(import, &import->bulk.input, note);
     if (hash) {
         char alias[NOTE_ID_BYTES_MAX];

@@ -4,6 +4,7 @@
 int bulk_next(struct bulk *bulk, struct arena *arena, struct note *note, struct problem *problem)
 {
     *note = (struct note){ 0 };
+    bulk->input.ownerless_id = NULL;
     if (bulk->format == BULK_CSV)
         return table_next(&bulk->table, &bulk->input, arena, note, problem);
     bulk->json.is_geojson = bulk->format == BULK_GEOJSON;

@@ -193,13 +193,21 @@ int loose_note_read(struct json_span record, struct input *input, struct arena *
 /* ---- Knowledge graphs ---- */
 
 /* A graph has no ids. These follow from the content, so that a file can be imported again. */
+static const char *fact_id(const char *kind, const char *subject, const char *text, struct arena *arena)
+{
+    uint64_t hash = fnv1a_64(fnv1a_64(FNV1A_64_START, subject, strlen(subject) + 1), text, strlen(text));
+    const char *id = SHORT_TEXT(32, "%s-%016" PRIx64, kind, hash);
+    return arena_copy(arena, id, strlen(id));
+}
+
 static int finish_fact(struct draft *draft, const char *kind, const char *subject, const char *text,
                        struct arena *arena, struct note *note, struct problem *problem)
 {
-    if (!text)
+    const char *id = text ? fact_id(kind, subject, text, arena) : NULL;
+    if (!id)
         return problem_no_memory(problem);
-    uint64_t hash = fnv1a_64(fnv1a_64(FNV1A_64_START, subject, strlen(subject) + 1), text, strlen(text));
-    buffer_printf(draft_member(draft, "id"), "\"%s-%016" PRIx64 "\"", kind, hash);
+
+    buffer_add_string(draft_member(draft, "id"), id);
     buffer_add_string(draft_member(draft, "text"), text);
     return draft_finish(draft, arena, note, problem);
 }
@@ -233,8 +241,26 @@ int relation_read(struct json_span record, const struct tag_list *owners, struct
             buffer_printf(&subject, "\n%s=%s", *name, owner);
         }
     }
-    return subject.failed ? problem_no_memory(problem)
-                          : finish_fact(&draft, "relation", subject.data, text, arena, note, problem);
+    if (!text || subject.failed)
+        return problem_no_memory(problem);
+
+    if (subject.length > strlen(from)) {
+        input->ownerless_id = fact_id("relation", from, text, arena);
+        if (!input->ownerless_id)
+            return problem_no_memory(problem);
+    }
+    return finish_fact(&draft, "relation", subject.data, text, arena, note, problem);
+}
+
+bool relation_lacks_only_owners(const struct note *relation, const struct note *stored)
+{
+    struct tag tags[NOTE_TAGS_MAX];
+    struct note ownerless = { .text = relation->text, .tags = tags };
+    for (size_t i = 0; i < relation->tag_count; i++)
+        if (!text_is_listed(relation->tags[i].name, owner_names))
+            tags[ownerless.tag_count++] = relation->tags[i];
+
+    return note_is_equal(&ownerless, stored);
 }
 
 int entity_read(struct entity *entity, struct json_span record, struct arena *arena, struct note *note,

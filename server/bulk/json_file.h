@@ -66,4 +66,7 @@ int json_file_next(struct json_file *file, struct input *input, struct arena *ar
 /* Whether the text begins with an array, or with a record or envelope of another program. */
 bool json_file_is_foreign(struct text_source source);
 
+/* Whether `stored` is this relation without its owners, and otherwise unchanged. */
+bool relation_lacks_only_owners(const struct note *relation, const struct note *stored);
+
 #endif

@@ -6,6 +6,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/product/gateway.h"
+#include "common/product/notes.h"
 #include "common/product/shipped_version.h"
 #include "common/service/gateway/gateway.h"
 
@@ -226,6 +227,17 @@ static void check_addresses(const struct options *options)
         wrong_usage("%s: HAProxy compares only a certificate's names, not its addresses: give --upstream-name", option);
 }
 
+static bool read_rule(const char *variable, bool otherwise)
+{
+    const char *value = getenv(variable);
+    if (!value || !*value)
+        return otherwise;
+
+    if (strcmp(value, "true") && strcmp(value, "false"))
+        wrong_usage("%s: expected true or false, found: %s", variable, value);
+    return !strcmp(value, "true");
+}
+
 void options_parse(int count, char **arguments, struct options *options)
 {
     *options = (struct options){
@@ -237,6 +249,9 @@ void options_parse(int count, char **arguments, struct options *options)
         .ingress.drain_s = NOT_GIVEN,
     };
     read_arguments(count, arguments, options);
+    options->import_keeps_both = read_rule(SERVER_IMPORT_KEEPS_BOTH, true);
+    options->forget_needs_count = read_rule(SERVER_FORGET_NEEDS_COUNT, false);
+
     if (options->port == NOT_GIVEN)
         options->port = options->ingress.file ? GATEWAY_CHECK_PORT : DEFAULT_PORT;
     if (options->ingress.file && options->ingress.drain_s == NOT_GIVEN)

@@ -312,6 +312,8 @@ static int serve_once(struct options *options, int *received, struct problem *pr
                  .role = options->role,
                  .data = options->data,
                  .may_approximate = options->approximate_search,
+                 .import_keeps_both = options->import_keeps_both,
+                 .forget_needs_count = options->forget_needs_count,
                  .searches = &server.searches,
                  .builds = &server.builds },
         .guard.api = &server.api,

@@ -1,12 +1,14 @@
 /* forget.c - the tool `forget`: deletes one memory, or all that pass a filter */
 #include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
 
 #include "common/base/cleanup.h"
 #include "server/api/api.h"
 #include "server/mcp/tools.h"
 #include "server/notes/members.h"
 
-#define MAX_COUNT_DEFAULT 20 /* as in tools/forget.json */
+#define MAX_COUNT_DEFAULT 20 /* under the rule forget_needs_count */
 #define EXAMPLES_MAX 10
 #define IS_EMPTY "this is empty, so nothing is deleted; give it a value, or leave it out"
 
@@ -84,6 +86,21 @@ static int check_filter(struct json_span filter, bool has_id, struct problem *pr
     return 0;
 }
 
+/* Returns a negative number if the argument is invalid. */
+static int64_t read_max_count(const struct api *api, const struct json_member *argument)
+{
+    if (is_given(argument))
+        return json_member_integer(argument, -1);
+    return api->forget_needs_count ? MAX_COUNT_DEFAULT : INT64_MAX;
+}
+
+static void explain_default_limit(struct problem *problem)
+{
+    size_t length = strlen(problem->message);
+    snprintf(problem->message + length, sizeof problem->message - length,
+             " (with defaults: \"1.1\" a call without max_count has no limit)");
+}
+
 int forget_call(struct request *request, struct json_span arguments, struct buffer *result, struct buffer *png)
 {
     JSON_MEMBERS(members, id, dry_run, max_count);
@@ -96,14 +113,19 @@ int forget_call(struct request *request, struct json_span arguments, struct buff
     if (tool_read_id(members.id.value, &request->arena, &id, problem) || check_filter(arguments, id, problem))
         return problem->status;
     struct deletion deletion = { .is_dry_run = json_member_is_boolean(&members.dry_run, true),
-                                 .max_count = is_given(&members.max_count) ? json_member_integer(&members.max_count, -1)
-                                                                           : MAX_COUNT_DEFAULT };
+                                 .max_count = read_max_count(request->context, &members.max_count) };
     if (is_given(&members.dry_run) && json_value_kind(members.dry_run.value) != JSON_KIND_BOOLEAN)
         return problem_invalid(problem, "dry_run", "true or false is expected");
     if (deletion.max_count < 0)
         return problem_invalid(problem, "max_count", "a whole number is expected, such as the count of a dry_run");
-    if (!id)
-        return forget_all(request, arguments, &deletion, result);
+
+    if (!id) {
+        int status = forget_all(request, arguments, &deletion, result);
+        if (status && text_equals(problem->code, "too_many") && !is_given(&members.max_count))
+            explain_default_limit(problem);
+        return status;
+    }
+
     if (!deletion.max_count && !deletion.is_dry_run)
         return problem_invalid(problem, "max_count", "0 allows no deletion; leave it out");
     return deletion.is_dry_run ? preview(request, id, &deletion, result) : forget_one(request, id, result);

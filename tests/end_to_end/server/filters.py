@@ -4,6 +4,7 @@ import operator
 import random
 import unittest
 from typing import Any
+from unittest.mock import patch
 from urllib.parse import quote
 
 from harness import Server
@@ -192,11 +193,22 @@ class Filters(unittest.TestCase):
         self.assertEqual((preview["count"], preview["deleted"]), (30, 0))
         self.assertEqual(self.ask("DELETE", "/v1/memories", None, 409, all=True, max_count=29)["error"]["param"],
                          "max_count")
-        self.assertIn("30 memories pass", self.tool("forget", {"created": "2026"}))
+        self.assertIn("30 memories pass", self.tool("forget", {"created": "2026", "max_count": 20}))
         self.assertEqual(self.tool("forget", {"id": "n0001", "dry_run": True})["count"], 1)
         self.assertIn("max_count", self.tool("forget", {"id": "n0001", "max_count": 0}))
         self.assertTrue(self.tool("forget", {"id": "n0001", "tags": {}, "max_count": ""})["deleted"])
         self.assertEqual(self.tool("forget", {"id": None, "created": "2026", "max_count": 29})["count"], 29)
+
+    def test_forget_needs_a_count_only_under_the_rule(self) -> None:
+        self.fill(30)
+        self.assertEqual(self.tool("forget", {"created": "2026"})["count"], 30)
+
+        with Server(environment={"MEMORIES_SERVER_FORGET_NEEDS_COUNT": "true"}) as other:
+            self.enterContext(patch.dict(globals(), server=other))
+            self.fill(30)
+            self.assertRegex(self.tool("forget", {"created": "2026"}), '30 memories pass.*defaults: "1.1"')
+            self.assertNotIn("defaults", self.tool("forget", {"created": "2026", "max_count": 20}))
+            self.assertEqual(self.tool("forget", {"created": "2026", "max_count": 30})["count"], 30)
 
     def test_pages_have_each_hit_once(self) -> None:
         self.fill(300)

@@ -5,6 +5,7 @@ import unittest
 import zoneinfo
 from datetime import datetime, timedelta
 from typing import Any
+from unittest.mock import patch
 from urllib.parse import urlencode
 
 from harness import Server
@@ -63,6 +64,28 @@ class Imports(unittest.TestCase):
             self.assertEqual(self.load(kind, sheet(kind, "a", "b")), {"same": 2})
             self.assertEqual((self.notes(), self.texts()), (before, list("abcde")))
 
+    def test_row_numbers_replace_without_the_rule(self) -> None:
+        with Server(environment={"MEMORIES_SERVER_IMPORT_KEEPS_BOTH": "false"}) as other:
+            self.enterContext(patch.dict(globals(), server=other))
+            for kind in CSV, GEOJSON, JSON:
+                self.setUp()
+                self.load(kind, sheet(kind, "a", "b"))
+                self.assertEqual(self.load(kind, sheet(kind, "c", "b")), {"replaced": 1, "same": 1, "warnings": 1})
+                self.assertEqual(self.load(kind, sheet(kind, "d"), existing="both"), {"new": 1, "renamed": 1})
+                self.assertEqual(self.texts(), list("bcd"))
+
+    def test_a_relation_without_an_owner_is_adopted_once(self) -> None:
+        def export(*users: str) -> str:
+            relation = {"source": "tom", "relationship": "likes", "target": "tea"}
+            return json.dumps({"results": [], "relations": [{**relation, "user_id": user or None} for user in users]})
+
+        self.load(JSON, export(""))
+        path = "/v1/memories/" + self.notes()[0]["id"]
+        self.assertEqual(self.load(JSON, export("ann"), existing="keep"), {"kept": 1})
+        self.assertEqual(self.load(JSON, export("ann", "bob")), {"replaced": 1, "new": 1, "warnings": 1})
+        self.assertEqual(self.load(JSON, export("bob", "ann", "cy")), {"same": 2, "new": 1})
+        self.assertEqual(server.ask("GET", path).json["tags"]["user_id"], "ann")
+
     def test_a_row_number_has_any_format(self) -> None:
         names = "A1", "Б1", "2026-05-03", "10.0.0.1", "192.168.100.200", "1.2.3"
         for id in "1,000", "1,0", "'001", "1\u202f000", "1’000", "１", "(1)", "1.00E+03", "1.000.000", *names:
@@ -80,7 +103,7 @@ class Imports(unittest.TestCase):
 
     def test_a_second_sheet_is_corrected_and_sent_again(self) -> None:
         self.load(CSV, sheet(CSV, "well"))
-        self.assertRegex(self.send(CSV, sheet(CSV, "vet"))["warnings"][0], "edit an export and import that$")
+        self.assertRegex(self.send(CSV, sheet(CSV, "vet"))["warnings"][0], 'edit an export.*defaults: "1.0"')
         self.assertEqual(self.send(CSV, sheet(CSV, "x"), existing="replace", dry_run="true")["replaces"],
                          [{"id": "1", "text": "well"}])
         self.load(CSV, server.ask("GET", "/v1/memories?f=csv").body.decode().replace("vet", "vet fixed"))

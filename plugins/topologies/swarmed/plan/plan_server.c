@@ -120,6 +120,7 @@ static void make_replica(const struct server_plan *plan, json_object *api)
 {
     struct spec *spec = plan->spec;
     server_add_gateway_options(plan, json_get_array(api, "command"));
+    server_add_rules(spec, api, "env");
     add_gateway_secrets(spec, api, plan->tokens);
     if (plan->site_certificate)
         add_secret(spec, api, "--site-certificate", SECRETS_DIRECTORY "site.pem", plan->site_certificate);
