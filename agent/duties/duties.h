@@ -10,6 +10,7 @@
 #include "agent/visit/visit.h"
 
 /* Those that only tell. */
+void plugins_run(struct visit *visit);
 void disk_run(struct visit *visit);
 void space_run(struct visit *visit);
 void data_run(struct visit *visit);

@@ -38,6 +38,9 @@ void health_run(struct visit *visit)
         json_object_object_del(visit->state, lagging.name);
         return;
     }
+    if (visit_missing_plugins(visit)) /* that has an incident of its own */
+        return;
+
     /* A provider that can't tell a status is not in trouble. */
     int64_t lasted_ms =
         judge(visit, &unknown, visit->error && memories_error_code(visit->error) != MEMORIES_UNSUPPORTED);

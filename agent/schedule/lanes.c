@@ -24,6 +24,7 @@
 
 /* In the order of their turns: those that only tell, then those that act, the most urgent first. */
 static const struct duty health_duties[] = {
+    { "plugins", plugins_run },
     { "disk", disk_run },
     { "data", data_run },
     { "health", health_run },
@@ -110,7 +111,11 @@ static void read_care(struct visit *visit, struct lane_memory *memory)
         memory->care = care;
         memory->revision = is_worked_on(visit) ? 0 : revision;
     }
+
+    json_object_put(visit->care);
     visit->care = memory->care ? json_tokener_parse(memory->care) : NULL;
+    if (visit_missing_plugins(visit)) /* they may be back at the next visit */
+        memory->revision = 0;
 }
 
 static void read_status(struct visit *visit, struct lane_memory *memory)
@@ -125,6 +130,11 @@ static void read_status(struct visit *visit, struct lane_memory *memory)
     free(memory->error);
     memory->error = visit->error ? text_of_error(visit->error) : NULL;
     memory->status_ms = clock_ms();
+
+    if (visit->error && memory->revision) { /* a plugin may have been removed */
+        memory->revision = 0;
+        read_care(visit, memory);
+    }
 }
 
 static bool is_over(enum lane lane, const struct visit *visit)
@@ -181,7 +191,7 @@ static int64_t attend(enum lane lane, struct visit *visit, struct lane_memory *m
         read_status(visit, memory);
     if (lane == LANE_WATCH)
         visit->backups = saved_peek(memory->backups, visit->settings, visit->id, lane_name(LANE_BACKUPS));
-    bool waits = is_worked_on(visit) || (lane != LANE_HEALTH && visit->error);
+    bool waits = is_worked_on(visit) || (lane != LANE_HEALTH && (visit->error || visit_missing_plugins(visit)));
     if (!waits || lane == LANE_WATCH)
         give_turns(lane, visit);
     if (waits || visit->has_acted)

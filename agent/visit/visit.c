@@ -54,6 +54,11 @@ const char *visit_status_word(json_object *status)
     return only_lags ? "running" : json_get_string(status, "status");
 }
 
+const char *visit_missing_plugins(const struct visit *visit)
+{
+    return json_get_string(visit->care, "missing_plugins");
+}
+
 bool visit_has_goal(const struct visit *visit, const char *goal)
 {
     return json_says(visit->record, "goal", goal);

@@ -101,4 +101,7 @@ bool visit_follows_reboot(const struct visit *visit);
 /* Whether something that holds now has held for so long. The first call notes the time under this key of the state. */
 bool visit_has_lasted(struct visit *visit, const char *key, int64_t ms);
 
+/* Which plugins can't be loaded, as a text for people; NULL if both can. */
+const char *visit_missing_plugins(const struct visit *visit);
+
 #endif

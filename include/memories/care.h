@@ -45,6 +45,7 @@ MEMORIES_API char *memories_records(memories_context *context, memories_error **
  *     "log_keep_s"  older text of logs is deleted when they are read (memories_logs), also of nodes that are off
  *     "abandoned" the private addresses of machines that were given up. If memories_discover shows a node running at
  *                 one, memories_resume stops it
+ *     "missing_plugins"  a text that says which plugins can't be loaded. Calls that need them fail meanwhile
  *
  * Since 1.4, "keep_s" or "keep_by": {"last", "hourly", "daily", "weekly", "monthly", "yearly"} may replace "keep".
  *

@@ -14,6 +14,7 @@
 #include "operations/record/defaults.h"
 #include "operations/record/find.h"
 #include "operations/record/pending.h"
+#include "operations/session/recorded_plugin.h"
 
 #define PREFIX "secret:"
 
@@ -30,6 +31,31 @@ static int hide(struct store *store, const char *id, json_object *text, memories
     return failed ? failed : reference && json_object_set_string(text, reference) ? 0 : error_no_memory(error);
 }
 
+static int collect_text(json_object *text, void *texts)
+{
+    return json_add(texts, json_ref(text));
+}
+
+/* The texts of `config` that may be secret: all of them, if a plugin's schema is missing. New reference. */
+static json_object *find_secrets(memories_context *context, json_object *record, json_object *config,
+                                 memories_error **error)
+{
+    AUTO_ERROR memories_error *missing = NULL;
+    struct recorded_plugins plugins;
+    if (!recorded_plugins_load(context, record, config, &plugins, &missing)) {
+        const struct schema *schema = config_schema(plugins.topology, plugins.provider, error);
+        if (!schema)
+            return NULL;
+        return schema_secrets(schema, config) ?: error_null(error);
+    }
+
+    AUTO_FREE char *warning = text_format("every string is hidden, since any may be a secret: %s", missing->message);
+    context_say(context, MEMORIES_EVENT_WARNING, record_id(record), NULL, warning);
+
+    AUTO_JSON json_object *texts = json_object_new_array();
+    return texts && !json_each_text(config, NULL, collect_text, texts) ? STEAL(texts) : error_null(error);
+}
+
 /* The configuration with a reference in place of each value that the schemas of both plugins mark as secret, unless
  * the caller wants to see them. New reference. */
 static json_object *hide_secrets(memories_context *context, json_object *record, memories_error **error)
@@ -38,15 +64,13 @@ static json_object *hide_secrets(memories_context *context, json_object *record,
     json_object *recorded = record_config(record);
     if (context->reveals && recorded)
         return json_ref(recorded);
-    const struct plugin *topology = context_topology(context, record_topology(record), recorded, error);
-    const struct plugin *provider =
-        topology ? context_provider(context, record_provider(record), recorded, error) : NULL;
-    const struct schema *schema = provider ? config_schema(topology, provider, error) : NULL;
-    if (!schema)
-        return NULL;
+
     AUTO_JSON json_object *config = recorded ? json_copy(recorded) : json_object_new_object();
-    AUTO_JSON json_object *texts = config ? schema_secrets(schema, config) : NULL;
-    int failed = texts ? 0 : error_no_memory(error);
+    AUTO_JSON json_object *texts = config ? find_secrets(context, record, config, error) : error_null(error);
+    if (!texts)
+        return NULL;
+
+    int failed = 0;
     for (size_t i = 0; !failed && i < json_count(texts);
          i++) /* these texts are parts of `config`, and are replaced there */
         failed = hide(find_store(context, id), id, json_object_array_get_idx(texts, i), error);
@@ -212,6 +236,8 @@ json_object *export_settle(memories_context *context, const memories_config *con
         return error_null(error);
     AUTO_CONFIG memories_config *settled = config_on_top(config, recorded, error);
     const char *topology = record_topology(record), *provider = record_provider(record);
+    if (settled && recorded_plugins_load(context, record, settled->config, &(struct recorded_plugins){ 0 }, error))
+        return NULL;
     if (!settled || context_settle_typed(context, settled, topology, provider, error) ||
         export_fill(context, settled, error) || defaults_choose(context, settled, record, error) ||
         packing_replace_paths(context, settled, topology, provider, record, error))

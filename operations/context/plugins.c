@@ -1,6 +1,7 @@
 /* plugins.c - the plugins that a context uses */
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "core/base/argument.h"
 #include "core/base/error.h"
@@ -64,12 +65,19 @@ void context_free_plugins(memories_context *context)
     }
 }
 
+/* Unlike a shared object, a program needs its file whenever it is started. */
+static bool is_removed_program(const struct plugin *plugin)
+{
+    return plugin_is_program(plugin->path) && access(plugin->path, F_OK) != 0;
+}
+
 /* Its code stays in the process whatever becomes of its file, so the search and the checks of its path need no repeat.
  */
 static const struct plugin *find_loaded(const memories_context *context, uint32_t kind, const char *name)
 {
     for (const struct context_plugin *known = context->plugins; known; known = known->next)
-        if (!known->is_isolated && known->plugin.kind == kind && !strcmp(known->plugin.name, name))
+        if (!known->is_isolated && known->plugin.kind == kind && !strcmp(known->plugin.name, name) &&
+            !is_removed_program(&known->plugin))
             return &known->plugin;
     return NULL;
 }

@@ -284,6 +284,11 @@ static json_object *look_before_switching_off(struct session *session)
 
 int copies_require_saved(struct session *session, const char *const *nodes, memories_error **error)
 {
+    /* Only the topology can say whether the last copy of lost data survives a stop. */
+    int failed = session->missing && any_set_has(session, "best") ? session_require_open(session, true, error) : 0;
+    if (failed)
+        return failed;
+
     AUTO_JSON json_object *status = look_before_switching_off(session);
     json_each_member(json_get_object(status, "data"), name, set) {
         json_object *best = lineage_is_lost(set) ? lineage_best(set, json_get_array(set, "copies")) : NULL;

@@ -62,7 +62,7 @@ static int delete_or_stop(struct session *session, memories_error **error)
     int failed = session_require_open(session, false, error);
     if (failed)
         return failed;
-    if (session->topology->name && record_has_worked(session->record) && !forget_is_for_all(session))
+    if (record_has_worked(session->record) && !forget_is_for_all(session))
         archiver_drain(session);
     if ((failed = delete_resources(session, error)))
         stop_left(session, *error);

@@ -32,7 +32,11 @@ struct session *forget_find_session(memories_context *context, const char *id, u
     if (!record)
         return NULL;
     bool forgets = flags & MEMORIES_FORGET || (pending_get(record, PENDING_FORGETTING) && !context->purpose.remark);
-    return forgets ? session_salvage(context, record, error) : session_for_record(context, record, error);
+    if (forgets)
+        return session_salvage(context, record, error);
+
+    AUTO_SESSION struct session *session = session_partial(context, record, error);
+    return session && !session_require_open(session, false, error) ? STEAL(session) : NULL;
 }
 
 bool forget_is_for_all(const struct session *session)

@@ -17,6 +17,7 @@
 #include "operations/record/defaults.h"
 #include "operations/record/find.h"
 #include "operations/session/login.h"
+#include "operations/session/recorded_plugin.h"
 #include "operations/session/topology_request.h"
 #include "operations/shared/shared.h"
 #include "operations/tunnel/tunnels.h"
@@ -243,6 +244,9 @@ int session_use_record(struct session *session, json_object *record, memories_er
 struct session *session_for_config(memories_context *context, json_object *record, json_object *config,
                                    memories_error **error)
 {
+    if (recorded_plugins_load(context, record, config, &(struct recorded_plugins){ 0 }, error))
+        return NULL;
+
     AUTO_SESSION struct session *session = session_new(context, record_id(record), record_name(record),
                                                        record_topology(record), record_provider(record), config, error);
     return session && !session_use_record(session, json_ref(record), error) ? STEAL(session) : NULL;
@@ -260,6 +264,46 @@ struct session *session_find(memories_context *context, const char *id, memories
 {
     AUTO_JSON json_object *record = find_record(context, id, error);
     return record ? session_for_record(context, record, error) : NULL;
+}
+
+static const struct plugin placeholder;
+
+struct session *session_partial(memories_context *context, json_object *record, memories_error **error)
+{
+    AUTO_SESSION struct session *session =
+        session_without_plugins(context, record_id(record), record_name(record), error);
+    if (!session)
+        return NULL;
+
+    struct recorded_plugins plugins;
+    recorded_plugins_load(context, record, record_config(record), &plugins, &session->missing);
+    session->topology = plugins.topology ?: &placeholder;
+    session->provider = plugins.provider ?: &placeholder;
+    session->follows_record = plugins.provider != NULL;
+
+    if (!plugins.provider) /* its error is the last one */
+        session->unopened = error_copy(session->missing->next ?: session->missing);
+    else if (open_instance(session, record_config(record), error))
+        return NULL;
+    return session_use_record(session, json_ref(record), error) ? NULL : STEAL(session);
+}
+
+void session_warn_missing(struct session *session)
+{
+    AUTO_FREE char *text = session->missing ? recorded_plugins_explain(session->missing) : NULL;
+    if (text)
+        session_say(session, MEMORIES_EVENT_WARNING, NULL, text);
+}
+
+struct session *session_find_partial(memories_context *context, const char *id, memories_error **error)
+{
+    AUTO_JSON json_object *record = find_record(context, id, error);
+    AUTO_SESSION struct session *session = record ? session_partial(context, record, error) : NULL;
+    if (!session || session_require_open(session, false, error))
+        return NULL;
+
+    session_warn_missing(session);
+    return STEAL(session);
 }
 
 void session_limit_silence(struct session *session, bool is_limited)
@@ -280,15 +324,14 @@ static const struct plugin *isolated_provider(struct session *session, memories_
 
 struct session *session_salvage(memories_context *context, json_object *record, memories_error **error)
 {
-    static const struct plugin missing;
     AUTO_SESSION struct session *session =
         session_without_plugins(context, record_id(record), record_name(record), error);
     if (!session || session_use_record(session, json_ref(record), error))
         return NULL;
     const struct plugin *topology = context_topology(context, record_topology(record), record_config(record), NULL);
     const struct plugin *provider = isolated_provider(session, &session->unopened);
-    session->topology = topology ? topology : &missing;
-    session->provider = provider ? provider : &missing;
+    session->topology = topology ? topology : &placeholder;
+    session->provider = provider ? provider : &placeholder;
     session_limit_silence(session, true);
     session->follows_record = provider && !open_instance(session, record_config(record), &session->unopened);
     session_limit_silence(session, false);
@@ -301,9 +344,12 @@ int session_require_open(struct session *session, bool needs_topology, memories_
         return error_move(error, error_copy(session->unopened));
     if (!needs_topology || session->topology->name)
         return 0;
+    if (session->missing)
+        return error_move(error, error_copy(session->missing));
+
     json_object *record = session->record;
     const struct plugin *topology =
-        context_topology(session->context, record_topology(record), record_config(record), error);
+        recorded_plugin_load(session->context, record, MEMORIES_PLUGIN_TOPOLOGY, record_config(record), error);
     session->topology = topology ? topology : session->topology;
     return topology ? 0 : MEMORIES_FAILED;
 }
@@ -326,6 +372,7 @@ void session_free(struct session *session)
     if (session->instance)
         call_close(session->provider, session->instance);
     memories_error_free(session->unopened);
+    memories_error_free(session->missing);
     secrets_free(session->secrets);
     json_object_put(session->record);
     json_object_put(session->bootstrapped);

@@ -25,7 +25,8 @@ struct session {
     const struct plugin *topology;
     const struct plugin *provider;
     void *instance;
-    memories_error *unopened; /* of session_salvage: why there is no instance; else NULL */
+    memories_error *unopened; /* of session_salvage and session_partial: why there is no instance; else NULL */
+    memories_error *missing;  /* of session_partial: why a plugin is only a placeholder; else NULL */
     json_object *forgetting;  /* PENDING_FORGETTING of a change that is not on record yet, or NULL; borrowed */
     bool follows_record;      /* the instance was opened with the configuration on record */
     struct store *store;
@@ -89,7 +90,13 @@ struct session *session_for_record(memories_context *context, json_object *recor
 /* The same for work that gives up what fails. The provider runs in a process of its own, which is ended if it hangs. If
  * it can't be opened, `unopened` tells why; a plugin that is missing is one without slots and description. */
 struct session *session_salvage(memories_context *context, json_object *record, memories_error **error);
-/* Whether calls of such a provider are ended when they hang. */
+/* For work that may not need both plugins. One that can't be loaded is a placeholder without name, slots and
+ * description. Call session_require_open before using the provider. */
+struct session *session_partial(memories_context *context, json_object *record, memories_error **error);
+void session_warn_missing(struct session *session);
+/* session_find for work that needs only the provider. A missing topology causes a warning. */
+struct session *session_find_partial(memories_context *context, const char *id, memories_error **error);
+/* Whether calls of session_salvage's provider are ended when they hang. */
 void session_limit_silence(struct session *session, bool is_limited);
 /* PENDING_FORGETTING, unless a program works of its own accord. Borrowed. */
 json_object *session_forgetting(const struct session *session);

@@ -10,6 +10,7 @@ operations_sources += \
 	%D%/lineages.c %D%/lineages.h \
 	%D%/log_request.c %D%/log_request.h \
 	%D%/login.c %D%/login.h \
+	%D%/recorded_plugin.c %D%/recorded_plugin.h \
 	%D%/secrets.c %D%/secrets.h \
 	%D%/session.c %D%/session.h \
 	%D%/static_ips.c \

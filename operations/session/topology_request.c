@@ -122,6 +122,8 @@ json_object *session_topology_ask(struct session *session, json_object *resource
         (depth & STATUS_VERIFY && json_set_bool(request, "verify", true)) ||
         (depth & STATUS_THOROUGH && json_set_bool(request, "thorough", true)))
         return error_null(error);
+    if (session->missing && session_require_open(session, true, error))
+        return NULL;
     if (!session->topology->ops.topology.status) {
         error_set(error, MEMORIES_UNSUPPORTED, "topology %s has no status", session->topology->name);
         return NULL;

@@ -38,7 +38,7 @@ struct record {
     size_t index, line, bytes;
     enum verdict verdict;
     bool has_id, is_exported;
-    const char *alias; /* its id if its own is taken; NULL if it is never renamed */
+    const char *alias;        /* its id if its own is taken; NULL if it is never renamed */
     const char *ownerless_id; /* as in struct input */
 };
 

@@ -36,9 +36,9 @@ enum warning {
 struct input {
     struct text_window window;
     struct input_options options;
-    size_t line;      /* where the note begins that is being read */
-    bool is_row;      /* that note comes from a table or the like, whose ids may only count its rows */
-    bool is_exported; /* it has the form of this server's export */
+    size_t line;              /* where the note begins that is being read */
+    bool is_row;              /* that note comes from a table or the like, whose ids may only count its rows */
+    bool is_exported;         /* it has the form of this server's export */
     const char *ownerless_id; /* if it is a relation with an owner: the id that it has without one; else NULL */
     struct {
         size_t count;

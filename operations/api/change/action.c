@@ -8,6 +8,7 @@
 #include "operations/converge/admit.h"
 #include "operations/realize/action_order.h"
 #include "operations/record/find.h"
+#include "operations/session/recorded_plugin.h"
 #include "operations/session/secrets.h"
 
 char *memories_actions(memories_context *context, const char *id, memories_error **error)
@@ -15,7 +16,7 @@ char *memories_actions(memories_context *context, const char *id, memories_error
     context_begin(context);
     AUTO_JSON json_object *record = find_record(context, id, error), *list = json_object_new_object();
     const struct plugin *topology =
-        record ? context_topology(context, record_topology(record), record_config(record), error) : NULL;
+        record ? recorded_plugin_load(context, record, MEMORIES_PLUGIN_TOPOLOGY, record_config(record), error) : NULL;
     if (!topology || json_set_string(list, "deployment_id", record_id(record)) ||
         json_set_new(list, "actions", action_list(topology, error)) ||
         (pending_action_name(record) && json_set_string(list, "pending", pending_action_name(record))))

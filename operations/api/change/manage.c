@@ -51,16 +51,27 @@ static int note_forgetting(struct session *session, uint32_t flags, memories_err
     return all ? session_set_pending(session, PENDING_FORGETTING, all, error) : error_no_memory(error);
 }
 
+/* Stopping needs only the provider. A deletion checks that itself, since it may give resources up. */
+static int require_plugins(struct session *session, const struct change *change, memories_error **error)
+{
+    const char *goal = change->goal ? change->goal : record_goal(session->record);
+    if (!strcmp(goal, "deleted"))
+        return 0;
+    return session_require_open(session, !strcmp(goal, "running"), error);
+}
+
 static int carry_out(struct session *session, const struct change *change, uint32_t flags, memories_error **error)
 {
     session->reason = change->reason;
     bool deletes = change->goal ? change->reason == FOR_DELETE : record_has_goal(session->record, "deleted");
-    int failed = FIRST_FAILURE(
-        deletes ? 0 : session_require_open(session, true, error), require_power(session, change, error),
-        deletes || change->reason == FOR_STOP ? session_lock(session, error) : session_enter(session, error),
-        change->goal && !deletes ? session_refuse_deleted(session, error) : 0);
+    int failed = FIRST_FAILURE(require_plugins(session, change, error), require_power(session, change, error),
+                               deletes || change->reason == FOR_STOP ? session_lock(session, error)
+                                                                     : session_enter(session, error),
+                               change->goal && !deletes ? session_refuse_deleted(session, error) : 0);
     if (!failed && change->reason == FOR_DELETE && !(flags & MEMORIES_ALLOW_DATA_LOSS))
         failed = uses_refuse_deletion(session, error);
+    if (!failed) /* the recorded goal may have changed before the lock was taken */
+        failed = require_plugins(session, change, error);
     if (!failed && change->reason == FOR_STOP)
         failed = copies_require_saved(session, NULL, error);
     if (!failed && change->reason == FOR_RESUME && !(flags & MEMORIES_NO_WAIT))
@@ -80,6 +91,7 @@ static int carry_out(struct session *session, const struct change *change, uint3
         failed = session_set_goal(session, goal, status_under_way(change, session->record), error);
     if (failed)
         return failed;
+    session_warn_missing(session);
     session_audit(session, reasons[change->reason].word, NULL);
     /* A stop or deletion with MEMORIES_NO_WAIT only records the goal; memories_resume does the work. */
     if (flags & MEMORIES_NO_WAIT && change->goal && strcmp(goal, "running") != 0)

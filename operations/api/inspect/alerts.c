@@ -95,7 +95,7 @@ static int judge_rule(struct judgement *judgement, json_object *rule, memories_e
 char *memories_alerts(memories_context *context, const char *id, memories_error **error)
 {
     context_begin(context);
-    AUTO_SESSION struct session *session = session_find(context, id, error);
+    AUTO_SESSION struct session *session = session_find_partial(context, id, error);
     if (!session)
         return NULL;
     json_object *spec = record_spec(session->record);

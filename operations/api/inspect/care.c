@@ -13,6 +13,7 @@
 #include "operations/record/find.h"
 #include "operations/record/record.h"
 #include "operations/record/warnings.h"
+#include "operations/session/recorded_plugin.h"
 
 static json_object *entry_of(json_object *record)
 {
@@ -60,12 +61,19 @@ char *memories_care(memories_context *context, const char *id, memories_error **
 {
     context_begin(context);
     AUTO_JSON json_object *record = find_record(context, id, error);
-    json_object *config = record_config(record);
-    const struct plugin *topology = record ? context_topology(context, record_topology(record), config, error) : NULL;
-    const struct plugin *provider = topology ? context_provider(context, record_provider(record), config, error) : NULL;
-    if (!provider)
+    if (!record)
         return NULL;
-    AUTO_JSON json_object *care = care_of(record, topology->description, provider->description);
+
+    AUTO_ERROR memories_error *missing = NULL;
+    struct recorded_plugins plugins;
+    recorded_plugins_load(context, record, record_config(record), &plugins, &missing);
+    json_object *topology = plugins.topology ? plugins.topology->description : NULL;
+    json_object *provider = plugins.provider ? plugins.provider->description : NULL;
+
+    AUTO_JSON json_object *care = care_of(record, topology, provider);
+    AUTO_FREE char *explanation = missing ? recorded_plugins_explain(missing) : NULL;
+    if (missing && (!explanation || json_set_string(care, "missing_plugins", explanation)))
+        return error_null(error);
     return care ? json_result(care, error) : error_null(error);
 }
 

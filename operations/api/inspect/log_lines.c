@@ -345,7 +345,7 @@ int memories_log_lines(memories_context *context, const char *id, const struct m
     struct reader reader = { .on_line = on_line, .user_data = user_data, .lock = PTHREAD_MUTEX_INITIALIZER };
     reader.provider.reader = reader.topology.reader = &reader;
     bool is_right = !argument_given(on_line, "on_line", &problem) && !read_options(&reader.wanted, options, &problem);
-    reader.session = is_right ? session_find(context, id, &problem) : NULL;
+    reader.session = is_right ? session_find_partial(context, id, &problem) : NULL;
     if (!reader.session)
         return error_move(error, STEAL(problem));
     int failed = filter_learn_former(reader.session, &problem) ? MEMORIES_NO_MEMORY : read_in_order(&reader, &problem);

@@ -150,7 +150,8 @@ int memories_logs(memories_context *context, const char *id, const char *node, u
 {
     context_begin(context);
     AUTO_ERROR memories_error *problem = NULL;
-    struct session *session = argument_given(on_log, "on_log", &problem) ? NULL : session_find(context, id, &problem);
+    struct session *session =
+        argument_given(on_log, "on_log", &problem) ? NULL : session_find_partial(context, id, &problem);
     if (!session)
         return error_move(error, STEAL(problem));
     const struct log_request wanted = { .node = node, .lines = lines, .follow = follow };

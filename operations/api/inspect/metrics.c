@@ -282,7 +282,7 @@ memories_metrics *memories_metrics_get(memories_context *context, const char *id
     AUTO_JSON json_object *wanted = metric_names(names, error);
     if (!wanted || parse_range(start_time, end_time, period_seconds, &range, error))
         return error_null(error); /* this changes nothing if there is another error already */
-    AUTO_SESSION struct session *session = session_find(context, id, error);
+    AUTO_SESSION struct session *session = session_find_partial(context, id, error);
     json_object *metrics = session ? merge_metrics(session, wanted, &range, error) : NULL;
     return metrics ? metrics_new(metrics, error) : NULL;
 }

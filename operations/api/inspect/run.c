@@ -82,7 +82,7 @@ static char *describe(memories_context *context, const char *id, const struct me
     if (read_options(&options, given, error))
         return NULL;
     context_begin(context);
-    AUTO_SESSION struct session *session = session_find(context, id, error);
+    AUTO_SESSION struct session *session = session_find_partial(context, id, error);
     json_object *node = session ? json_at(record_nodes(session->record), 0) : NULL, *shipment = shipment_of(node);
     if (session && is_exec && !needs_account(node, options.service)) {
         AUTO_JSON json_object *result = exec_describe(session, &options, EXEC_PROGRAM_VARIABLES, error);

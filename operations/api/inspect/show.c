@@ -17,6 +17,7 @@
 #include "operations/logs/service_tail.h"
 #include "operations/record/find.h"
 #include "operations/session/addresses.h"
+#include "operations/session/recorded_plugin.h"
 #include "operations/status/inspect.h"
 #include "operations/status/programs.h"
 #include "operations/status/report.h"
@@ -63,10 +64,16 @@ static const char *shown_status(json_object *record, json_object *observed)
     return observed && is_settled(recorded) ? observed_status(recorded, observed) : recorded;
 }
 
+/* Without both plugins nobody can confirm that a deployment is healthy. */
+static const char *unconfirmed(const char *status)
+{
+    return !strcmp(status, "running") ? "unknown" : status;
+}
+
 /* For `list`. What is seen while work goes on does not count. */
 static void note_status(const struct session *session, const char *word)
 {
-    if (word && !record_is_leased(session->record))
+    if (word && !session->missing && !record_is_leased(session->record))
         unwell_note(session->context->state_dir, session->id,
                     strcmp(word, "running") != 0 && record_has_goal(session->record, "running"));
 }
@@ -109,6 +116,9 @@ static json_object *ask_members(struct session *session, json_object *resources,
 static const char *judged_status(struct session *session, json_object *resources)
 {
     const char *shown = shown_status(session->record, resources);
+    if (session->missing)
+        return unconfirmed(shown);
+
     bool is_near = json_get_bool(session->provider->description, "cheap_read", false) ||
                    json_get_bool(session->provider->description, "read_probes", false);
     if (!resources || strcmp(shown, "running") != 0 || !session->topology->ops.topology.status ||
@@ -124,6 +134,9 @@ static const char *judged_status(struct session *session, json_object *resources
  * or another process keeps asking them. */
 static bool seems_well(struct session *session, json_object *resources)
 {
+    if (session->missing)
+        return false;
+
     return (json_get_bool(session->topology->description, "programs_tell_health", false) ||
             care_lock_is_held(session->context)) &&
            !unwell_is_noted(session->context->state_dir, session->id) && programs_all_run(session, resources);
@@ -137,11 +150,29 @@ memories_deployment *show_deployment(struct session *session, memories_error **e
     return outcome_details(session->record, judged_status(session, resources), resources, error);
 }
 
+/* Without the provider, the states of the resources are unknown. */
+static memories_deployment *show_record(struct session *session, memories_error **error)
+{
+    AUTO_JSON json_object *resources = session_recorded(session, error);
+    if (!resources || record_note_client(session->record, session->secrets, error))
+        return NULL;
+
+    json_each(resources, resource)
+        if (json_set_bool(resource, "unseen", true))
+            return error_null(error);
+    return outcome_details(session->record, unconfirmed(shown_status(session->record, NULL)), resources, error);
+}
+
 memories_deployment *memories_show(memories_context *context, const char *id, memories_error **error)
 {
     context_begin(context);
-    AUTO_SESSION struct session *session = session_find(context, id, error);
-    return session ? show_deployment(session, error) : NULL;
+    AUTO_JSON json_object *record = find_record(context, id, error);
+    AUTO_SESSION struct session *session = record ? session_partial(context, record, error) : NULL;
+    if (!session)
+        return NULL;
+
+    session_warn_missing(session);
+    return session->unopened ? show_record(session, error) : show_deployment(session, error);
 }
 
 /* The entry of a deployment in the list. The provider is asked only if that costs nothing. Otherwise the entry
@@ -154,13 +185,17 @@ static json_object *list_entry(memories_context *context, json_object *record)
     if (is_settled(recorded) && !record_is_leased(record))
         provider = context_provider(context, record_provider(record), record_config(record), NULL);
     if (provider && json_get_bool(provider->description, "cheap_read", false)) {
-        session = session_find(context, record_id(record), NULL);
-        AUTO_JSON json_object *observed = session ? session_refresh(session, NULL) : NULL;
+        AUTO_JSON json_object *whole = find_record(context, record_id(record), NULL);
+        session = whole ? session_partial(context, whole, NULL) : NULL;
+        AUTO_JSON json_object *observed = session && !session->unopened ? session_refresh(session, NULL) : NULL;
         if (observed)
             shown = seems_well(session, observed) ? shown_status(session->record, observed)
                                                   : judged_status(session, observed);
     } else if (provider && !strcmp(recorded, "running") && unwell_is_noted(context->state_dir, record_id(record))) {
         shown = "degraded";
+    } else if (!record_is_leased(record) &&
+               (!provider || !recorded_plugin_is_installed(context, record, MEMORIES_PLUGIN_TOPOLOGY))) {
+        shown = unconfirmed(shown_status(record, NULL));
     }
     return outcome_summary(record, shown ? shown : shown_status(record, NULL));
 }

@@ -84,11 +84,15 @@ static int look(memories_context *context, char **id, const char *status, memori
                 memories_deployment **other, int64_t *pause_ms, memories_error **error)
 {
     AUTO_ERROR memories_error *problem = NULL;
-    AUTO_SESSION struct session *session = session_find(context, *id, &problem);
-    if (!session && memories_error_code(problem) == MEMORIES_NOT_FOUND && !strcmp(status, "deleted"))
+    AUTO_JSON json_object *record = find_record(context, *id, &problem);
+    if (!record && memories_error_code(problem) == MEMORIES_NOT_FOUND && !strcmp(status, "deleted"))
         return (*deployment = gone(context, *id, error)) ? 0 : MEMORIES_NOT_FOUND;
-    if (!session)
+
+    AUTO_SESSION struct session *session = record ? session_partial(context, record, &problem) : NULL;
+    bool needs_topology = strcmp(status, "deleted") && strcmp(status, "stopped");
+    if (!session || session_require_open(session, needs_topology, &problem))
         return error_move(error, STEAL(problem));
+
     memories_deployment *seen = show_deployment(session, error);
     bool is_near = json_get_bool(session->provider->description, "cheap_read", false);
     *pause_ms = is_near ? LOOK_EVERY_MS : LOOK_AFAR_EVERY_MS;
