@@ -5,6 +5,7 @@
 topology: consensus
 provider: gcp
 config:
+  defaults: "1.2"
   consensus:
     algorithm: raft
     min_nodes: 3

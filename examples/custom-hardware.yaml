@@ -2,6 +2,7 @@
 topology: standalone
 provider: aws
 config:
+  defaults: "1.2"
   instance_type: g4dn.xlarge # has the GPU asked for below
   region: us-west-2
   hardware:

@@ -6,6 +6,7 @@
 topology: standalone
 provider: local
 config:
+  defaults: "1.2"
   server:
     sources:
       - name: parcels

@@ -2,6 +2,7 @@
 topology: standalone
 provider: aws
 config:
+  defaults: "1.2"
   instance_type: t3.xlarge
   region: us-west-2
   monitoring:

@@ -5,6 +5,7 @@
 topology: consensus
 provider: local
 config:
+  defaults: "1.2"
   server:
     gateway:
       tokens:

@@ -4,6 +4,7 @@
 topology: swarmed
 provider: azure
 config:
+  defaults: "1.2"
   swarm:
     min_nodes: 3
     max_nodes: 10

@@ -2,6 +2,7 @@
 topology: standalone
 name: shop
 config:
+  defaults: "1.2"
   workload:
     directory: ./app
     release: [python3, "%p/migrate.py"]

@@ -1,6 +1,7 @@
 name: shop
 topology: standalone
 config:
+  defaults: "1.2"
   network: {domain: shop.example}
   workload:
     directory: .

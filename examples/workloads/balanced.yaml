@@ -8,6 +8,7 @@ topology: standalone
 provider: local
 name: site
 config:
+  defaults: "1.2"
   network:
     load_balancer:
       ports: [8080]

@@ -7,6 +7,7 @@ topology: standalone
 provider: aws
 name: shop
 config:
+  defaults: "1.2"
   region: us-west-2
   network:
     domain: shop.example.org

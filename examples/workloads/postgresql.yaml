@@ -6,6 +6,7 @@ topology: standalone
 provider: local
 name: db
 config:
+  defaults: "1.2"
   workload:
     user: postgres
     packages: [{name: postgresql, commands: [psql]}]

@@ -8,6 +8,7 @@
 #include "core/base/argument.h"
 #include "core/base/file.h"
 #include "operations/config/config.h"
+#include "operations/config/rules.h"
 #include "operations/tools/compose/compose.h"
 
 #define SERVICES_MAX 1000
@@ -164,7 +165,9 @@ static json_object *convert(struct import *import)
         import_check(import, json_set_string(file, "name", name));
     else if (project)
         import_note_wrong(import, "name", "a name that begins with a letter");
-    json_object *config = json_set_new_object(file, "config"), *swarm = json_set_new_object(config, "swarm");
+    json_object *config = json_set_new_object(file, "config");
+    import_check(import, json_set_string(config, DEFAULTS_KEY, DEFAULTS_NEWEST));
+    json_object *swarm = json_set_new_object(config, "swarm");
     carry_services(import, services, config);
     import_check(import, json_set_int(swarm, "manager_nodes", import->managers) ||
                              json_set_int(swarm, "worker_nodes", import->workers));

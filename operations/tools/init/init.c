@@ -11,6 +11,7 @@
 #include "common/base/io.h"
 #include "core/base/argument.h"
 #include "operations/config/config.h"
+#include "operations/config/rules.h"
 #include "operations/context/context.h"
 #include "operations/tools/compose/compose.h"
 #include "operations/tools/init/project.h"
@@ -86,7 +87,9 @@ static json_object *of_workload(struct project *project)
     if (!project_add_file(project, IGNORE_FILE, ignored))
         project_say(project, IGNORE_FILE, "it is used as it is; see that it names .env and other files with secrets");
     json_object *file = project_keep(project, json_object_new_object());
-    json_object *workload = json_set_new_object(json_set_new_object(file, "config"), "workload");
+    json_object *config = json_set_new_object(file, "config");
+    project->no_memory |= json_set_string(config, DEFAULTS_KEY, DEFAULTS_NEWEST) != 0;
+    json_object *workload = json_set_new_object(config, "workload");
     project->no_memory |= json_set_string(file, "topology", "standalone") != 0;
     for (const char *const *key = order; *key; key++) {
         json_object *value = json_get(project->workload, *key);

@@ -1,5 +1,5 @@
 # The examples, in examples/ and in the documentation, work as they stand.
-sanitized_tests += %D%/configurations.sh %D%/embedding.sh
+sanitized_tests += %D%/configurations.sh %D%/newest_defaults.sh %D%/embedding.sh
 plain_tests += %D%/languages.sh %D%/plugins_doc.sh %D%/readme.sh
 system_tests += %D%/guide.sh %D%/guide_backups.sh
 system_tests += %D%/first_site.sh %D%/production.sh %D%/next_release.sh

@@ -7,7 +7,7 @@ for program in curl etcd haproxy; do command -v $program >/dev/null || skip "$pr
 
 mkdir "$test_dir/work"
 follow_guide README.md 1
-equal "$(wc -l <notes.yaml)" 10
+equal "$(wc -l <notes.yaml)" 11
 eval "$(memories env notes)"
 expect 0 curl -sS --fail --noproxy '*' --cacert "$MEMORIES_CA_CERTIFICATE" -H "Authorization: Bearer $MEMORIES_SERVER_TOKEN" \
     -X PUT --json '{"text": "Hail"}' "$MEMORIES_SERVER_URL/v1/memories/hail"

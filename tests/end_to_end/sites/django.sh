@@ -1,5 +1,5 @@
 #!/bin/sh
-# django.sh - the twelve lines of examples/django as they are, beside a second shop, and the proof of a backup
+# django.sh - examples/django as it is, beside a second shop, and the proof of a backup
 . "${srcdir:-.}/tests/env.sh"
 . "$srcdir/tests/end_to_end/lib/sites.sh"
 . "$srcdir/tests/end_to_end/lib/django.sh"

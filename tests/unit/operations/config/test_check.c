@@ -103,6 +103,7 @@ static void check_example(const char *name, json_object *expected)
     json_object *node_specs = json_get(json_get(expected, "config"), "node_specs");
     renew_size(json_get(node_specs, "manager_specs"), "Standard_D2s_v3", "Standard_D2s_v5");
     renew_size(json_get(node_specs, "worker_specs"), "Standard_D4s_v3", "Standard_D4s_v5");
+    ck_assert_int_eq(json_set_string(json_get(expected, "config"), DEFAULTS_KEY, DEFAULTS_NEWEST), 0);
     ck_assert_msg(json_equal(config->config, json_get(expected, "config")), "%s is not what the guide says", name);
 
     ck_assert_int_eq(memories_config_set_provider(config, "local", NULL), 0);
