@@ -6,6 +6,7 @@
  */
 #include "common/base/cleanup.h"
 #include "common/base/text.h"
+#include "common/product/notes.h"
 #include "core/base/json.h"
 #include "operations/bootstrap/shipment.h"
 
@@ -23,6 +24,17 @@ static int add_to_bootstrap(json_object *node, json_object *file)
            (part && (!own || json_set_string(file, "secret", own)));
 }
 
+/* Other variables stay behind: they may name shipped files, and adding them would restart existing nodes. */
+static int copy_rule_variables(json_object *service, json_object *stand_in)
+{
+    static const char *const names[] = { SERVER_IMPORT_KEEPS_BOTH, SERVER_FORGET_NEEDS_COUNT, NULL };
+    json_each_member(json_get(service, "environment"), name, value) {
+        if (text_is_listed(name, names) && json_set(json_ensure_object(stand_in, "environment"), name, json_ref(value)))
+            return MEMORIES_NO_MEMORY;
+    }
+    return 0;
+}
+
 /* On such a node the stand-in is the program itself. It gets the arguments and the files of the shipped service, which
  * leave the planned shipment. */
 static int run_directly(json_object *node, json_object *planned, json_object *service, json_object *stand_in)
@@ -30,7 +42,7 @@ static int run_directly(json_object *node, json_object *planned, json_object *se
     json_object *command = json_get(service, "command");
     AUTO_JSON json_object *files = json_ref(json_get(planned, "files"));
     json_object *staying = json_set_new_array(planned, "files");
-    int failed = !staying;
+    int failed = !staying || copy_rule_variables(service, stand_in);
     json_each_while(files, file, !failed) {
         if (json_says(file, "service", json_get_string(service, "name")))
             failed = add_to_bootstrap(node, file);

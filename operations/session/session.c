@@ -8,6 +8,7 @@
 #include "common/base/clock.h"
 #include "common/base/text.h"
 #include "common/base/variadic.h"
+#include "common/product/rules.h"
 #include "core/base/json.h"
 #include "core/engine/adopt.h"
 #include "operations/blueprint/joins.h"
@@ -138,6 +139,14 @@ int64_t session_consistent_after_ms(const struct session *session)
     return session->context->consistent_after_ms ? session->context->consistent_after_ms : told_s * 1000;
 }
 
+/* The recorded rules apply only while the provider has the recorded configuration. */
+static int add_rules(const struct session *session, json_object *config, json_object *request)
+{
+    if (!session->follows_record || !json_equal(config, record_config(session->record)))
+        return 0;
+    return json_set_optional_ref(request, RULES_FIELD, json_get(record_spec(session->record), RULES_FIELD));
+}
+
 static int open_instance(struct session *session, json_object *given, memories_error **error)
 {
     AUTO_JSON json_object *request = json_object_new_object();
@@ -149,7 +158,7 @@ static int open_instance(struct session *session, json_object *given, memories_e
                   JSON_TEXT("name", session->name), JSON_TEXT("state_dir", session->context->state_dir),
                   JSON_INT("consistent_after_s", session_consistent_after_ms(session) / 1000)) ||
         (care_lock_is_ours() && json_set_bool(request, "may_keep_credentials", true)) ||
-        json_set(request, "config", json_ref(config)))
+        add_rules(session, given, request) || json_set(request, "config", json_ref(config)))
         return error_no_memory(error);
     if (session->provider->ops.provider.tunnel && !session->tunnels &&
         !(session->tunnels = tunnels_new(login_for_tunnel, session)))
@@ -254,10 +263,11 @@ struct session *session_for_config(memories_context *context, json_object *recor
 
 struct session *session_for_record(memories_context *context, json_object *record, memories_error **error)
 {
-    struct session *session = session_for_config(context, record, record_config(record), error);
-    if (session)
-        session->follows_record = true;
-    return session;
+    if (recorded_plugins_load(context, record, record_config(record), &(struct recorded_plugins){ 0 }, error))
+        return NULL;
+
+    AUTO_SESSION struct session *session = session_partial(context, record, error);
+    return session && !session_require_open(session, true, error) ? STEAL(session) : NULL;
 }
 
 struct session *session_find(memories_context *context, const char *id, memories_error **error)
@@ -280,6 +290,9 @@ struct session *session_partial(memories_context *context, json_object *record, 
     session->topology = plugins.topology ?: &placeholder;
     session->provider = plugins.provider ?: &placeholder;
     session->follows_record = plugins.provider != NULL;
+    session->record = json_ref(record); /* the provider is opened with its rules */
+    if (defaults_complete(record))
+        return error_null(error);
 
     if (!plugins.provider) /* its error is the last one */
         session->unopened = error_copy(session->missing->next ?: session->missing);

@@ -12,6 +12,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
+#include "common/product/rules.h"
 #include "plugins/providers/local/balancer/resources.h"
 #include "sdk/kit/plugin.h"
 
@@ -175,6 +176,7 @@ static int32_t open_instance(struct memories_call *call, const char *request, vo
     local->state = text_format("%s/local", resolved ? resolved : state_dir);
     local->config = json_ref(json_get_object(document, "config"));
     local->joined = json_ref(json_get_array(document, "joined"));
+    local->imports_replace = !rule_applies(document, RULE_IMPORT_KEEPS_BOTH);
     if (!local->state || !text_keep(&local->deployment, deployment) ||
         !text_keep(&local->name, json_get_string(document, "name"))) {
         close_instance(local);

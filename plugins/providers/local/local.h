@@ -44,11 +44,12 @@
 #define LOCAL_ACCESS_POOL ((struct block){ 0x64400000, 10 })
 
 struct local {
-    char *state;       /* STATE_DIR/local, without symbolic links; names of network devices follow from it */
-    char *deployment;  /* id, or NULL: opened for all */
-    char *name;        /* of the deployment, or NULL */
+    char *state;      /* STATE_DIR/local, without symbolic links; names of network devices follow from it */
+    char *deployment; /* id, or NULL: opened for all */
+    char *name;       /* of the deployment, or NULL */
     json_object *config;
-    json_object *joined; /* the core's records of the deployments in network.join, or NULL */
+    json_object *joined;  /* the core's records of the deployments in network.join, or NULL */
+    bool imports_replace; /* the deployment lacks the rule import_keeps_both */
 };
 
 /* Slots, each in the file of its name. */

@@ -381,7 +381,8 @@ static int32_t nodes_read(const struct batch *batch)
         /* The answer has no member for the reason, so it is logged. */
         if (state == MEMORIES_STATE_BROKEN)
             problem_log(batch->call, MEMORIES_LOG_ERROR, batch->operations[i]->key, &problem);
-        plugin_operation_result(batch->call, i, state, definition ? node_outputs(batch->local, definition) : NULL, COMMANDS_POLL_MS);
+        plugin_operation_result(batch->call, i, state, definition ? node_outputs(batch->local, definition) : NULL,
+                                COMMANDS_POLL_MS);
     }
     return MEMORIES_OK;
 }
@@ -455,6 +456,8 @@ static void nodes_power(const struct batch *batch, struct work *works)
         if (work->problem.code)
             continue;
         read_or_restore(batch, i, work);
+        if (!work->problem.code)
+            definition_set_server_rules(batch->local, work->definition, batch->operations[i]->inputs, &work->problem);
         if (work->problem.code)
             continue;
         work->starts = batch->operations[i]->power_on;
