@@ -229,7 +229,7 @@ static void check_addresses(const struct options *options)
 
 static bool read_rule(const char *variable, bool otherwise)
 {
-    const char *value = getenv(variable);
+    const char *value = secure_getenv(variable);
     if (!value || !*value)
         return otherwise;
 
