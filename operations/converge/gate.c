@@ -69,10 +69,10 @@ static bool can_spare(const struct gate *gate, struct majority majority, size_t 
 }
 
 /* The less a member does for the others, the sooner it has its turn. */
-enum { RANKS = 4 };
+enum { RANKS = 5 };
 static int rank_of(json_object *member)
 {
-    return answers(member) + votes(member) + works(member);
+    return answers(member) + votes(member) + works(member) + json_get_bool(member, "restart_last", false);
 }
 
 json_object *gate_choose(const struct gate *gate, json_object *members, bool is_settled)

@@ -13,6 +13,8 @@ static const char *member_of(char letter)
     switch (letter) {
     case 'V':
         return "{'healthy': true, 'voting': true}";
+    case 'L':
+        return "{'healthy': true, 'voting': true, 'restart_last': true}";
     case 'x': /* a voter that does not answer */
         return "{'healthy': false, 'voting': false}";
     case 'e': /* a voter that answers, and has no leader */
@@ -33,6 +35,8 @@ static const struct {
     const char *turn;
 } cases[] = {
     { "VVV", "abc", 1, false, "a" },
+    { "LVV", "abc", 1, false, "b" },
+    { "LVV", "a", 1, false, "a" },
     { "VVV", "cb", 1, false, "c" },
     { "VV", "ab", 1, false, "a" }, /* it has no better moment */
     { "VVx", "abc", 1, false, "c" },
