@@ -78,6 +78,7 @@ int uses_note(struct blueprint *blueprint)
     return json_add_missing(ever, uses_get(present, "ever")) || json_add_missing(ever, json_get(used, "ids")) ||
            note(blueprint->spec, "used", used) || note(blueprint->spec, "ever", json_count(ever) ? ever : NULL) ||
            note_users(blueprint, present, "users") || note_users(blueprint, present, "accounts") ||
+           note(blueprint->spec, "names", uses_get(present, "names")) ||
            note(blueprint->spec, "nodes", uses_get(present, "nodes")) ||
            note(blueprint->spec, "passwords", uses_get(present, "passwords")) || uses_add_tokens(blueprint->spec);
 }

@@ -9,6 +9,7 @@
  *     "ever"       the ids of all that it has used, which may still let it in
  *     "users"      {id: [CIDR]} of those that use it
  *     "accounts"   {id: account} of the same, if its topology has accounts
+ *     "names"      {name: account} of present and previous users; {} for one that had no account
  *     "nodes"      [CIDR] of its own nodes' public addresses, if a rule has that source
  *     "passwords"  {"generation", "stand_ins"}, see operations/change/passwords.h
  */

@@ -55,6 +55,8 @@ static int update_user(memories_context *context, json_object *record, memories_
     if (!user || session_lock(user, error) || sharing_check_version(user, error) ||
         (!is_settled(user->record) && uses_require_rest(user, error)))
         return MEMORIES_FAILED;
+
+    user->keeps_design = true;
     AUTO_JSON json_object *config = json_ref(record_config(user->record));
     const struct update update = { .reason = FOR_UPDATE, .config = config, .roll_back = MEMORIES_ROLL_BACK };
     int64_t generation = record_generation(user->record);

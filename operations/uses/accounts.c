@@ -1,4 +1,5 @@
 /* accounts.c - the users of a deployment as its topology knows them, see uses.h */
+#include "common/product/rules.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/converge/repeat.h"
@@ -44,7 +45,15 @@ int uses_refuse_deletion(struct session *used, memories_error **error)
             name = uses_name_of(user);
     if (!name)
         return users ? 0 : error_no_memory(error);
+
+    if (!rule_applies(record_spec(used->record), RULE_PROTECT_USED_DATABASE)) {
+        session_printf(used, MEMORIES_EVENT_WARNING, "uses",
+                       "%s uses %s, and loses its data (with defaults: \"1.1\" the deletion is refused)", name,
+                       uses_name_of(used->record));
+        return 0;
+    }
     error_set(error, MEMORIES_CONFLICT, "%s uses %s, and would lose its data", name, uses_name_of(used->record));
-    error_hint(error, "delete its users first, or take it out of their `uses`; or add --allow-data-loss");
+    error_hint(error, "delete its users first, or take it out of their `uses`; or add --allow-data-loss "
+                      "(with defaults: \"1.0\" this is only a warning)");
     return MEMORIES_CONFLICT;
 }

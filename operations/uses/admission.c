@@ -45,6 +45,9 @@ static json_object *list_blocks(struct session *session, memories_error **error)
 struct pass {
     const char *user;
     json_object *blocks, *account;
+    const char *name;
+    json_object *remembered; /* the entry for that name in "names", or NULL */
+    bool is_deleted;
 };
 
 static bool needs_rule(json_object *record, const struct pass *pass)
@@ -60,15 +63,24 @@ static bool needs_account(json_object *record, const struct pass *pass)
            !json_equal(json_get(uses_get(record_spec(record), "accounts"), pass->user), pass->account);
 }
 
+static bool needs_name(json_object *record, const struct pass *pass)
+{
+    return pass->remembered &&
+           !json_equal(json_get(uses_get(record_spec(record), "names"), pass->name), pass->remembered);
+}
+
+/* The name alone is worth the other's lock only when the user's own record is about to be deleted. */
 static bool needs_change(json_object *record, const struct pass *pass)
 {
-    return !record_has_goal(record, "deleted") && (needs_rule(record, pass) || needs_account(record, pass));
+    if (record_has_goal(record, "deleted"))
+        return false;
+    return needs_rule(record, pass) || needs_account(record, pass) || (pass->is_deleted && needs_name(record, pass));
 }
 
 bool uses_is_shut_out(struct session *session, json_object *other)
 {
     json_object *used = uses_get(record_spec(session->record), "used");
-    const struct pass pass = { session->id, NULL, json_get(json_get(used, "accounts"), record_id(other)) };
+    const struct pass pass = { .user = session->id, .account = json_get(json_get(used, "accounts"), record_id(other)) };
     if (json_get(used, "route") && needs_account(other, &pass))
         return true;
     if (blueprint_is_on_this_machine(session->provider) || !json_get(record_spec(other), "client_ports"))
@@ -124,6 +136,15 @@ static int change_account(struct session *other, const struct pass *pass, memori
     return session_update(other, STEAL(changes), error);
 }
 
+static int remember_name(struct session *other, const struct pass *pass, memories_error **error)
+{
+    AUTO_JSON json_object *spec = spec_with(other, "names", pass->name, pass->remembered);
+    AUTO_JSON json_object *changes = json_object_new_object();
+    if (!spec || record_set_spec(changes, json_ref(spec)))
+        return error_no_memory(error);
+    return session_update(other, STEAL(changes), error);
+}
+
 /* A rule without an account would pass for that of an earlier release, so the account comes first and goes last. */
 static int change(struct session *other, const struct pass *pass, memories_error **error)
 {
@@ -134,10 +155,17 @@ static int change(struct session *other, const struct pass *pass, memories_error
         return MEMORIES_FAILED;
     if (!needs_change(other->record, pass))
         return 0;
-    return uses_require_rest(other, error) ||
-           (pass->account && needs_account(other->record, pass) && change_account(other, pass, error)) ||
-           (needs_rule(other->record, pass) && change_rule(other, pass, error)) ||
-           (needs_account(other->record, pass) && change_account(other, pass, error));
+
+    int failed = uses_require_rest(other, error);
+    if (!failed && pass->account && needs_account(other->record, pass))
+        failed = change_account(other, pass, error);
+    if (!failed && needs_name(other->record, pass))
+        failed = remember_name(other, pass, error);
+    if (!failed && needs_rule(other->record, pass))
+        failed = change_rule(other, pass, error);
+    if (!failed && needs_account(other->record, pass))
+        failed = change_account(other, pass, error);
+    return failed;
 }
 
 /* Returns what has gone wrong, or NULL. */
@@ -150,7 +178,13 @@ static memories_error *admit(struct session *session, const char *id, json_objec
     if (blueprint_is_on_this_machine(session->provider) &&
         !text_equals(record_provider(record), session->provider->name))
         blocks = NULL; /* elsewhere these nodes have the address of an operator */
-    const struct pass pass = { session->id, blocks, account };
+    AUTO_JSON json_object *remembered = uses_account_to_remember(session->record, record);
+    const struct pass pass = { .user = session->id,
+                               .blocks = blocks,
+                               .account = account,
+                               .name = record_name(session->record),
+                               .remembered = remembered,
+                               .is_deleted = record_has_goal(session->record, "deleted") };
     if (!record && json_count(blocks) && store_is_shared(session->store))
         session_printf(session, MEMORIES_EVENT_WARNING, "admit",
                        "%s is not on record here, so its firewall stays as it is; if another machine has it, run "

@@ -20,7 +20,7 @@ json_object *uses_find_users(struct session *used);
 const char *uses_find_absent(struct session *used, json_object *present);
 /* Its name, or else its id. */
 const char *uses_name_of(json_object *record);
-/* MEMORIES_CONFLICT if it holds the data of a user. */
+/* MEMORIES_CONFLICT if it holds the data of a user; only a warning without RULE_PROTECT_USED_DATABASE. */
 int uses_refuse_deletion(struct session *used, memories_error **error);
 /* MEMORIES_CONFLICT if it has work that is not finished. */
 int uses_require_rest(const struct session *session, memories_error **error);
@@ -32,5 +32,12 @@ bool uses_has_passwords(json_object *user, json_object *used);
 bool uses_is_shut_out(struct session *session, json_object *other);
 /* Adds "uses" to a status, and warnings of those that the programs may not reach any more. */
 int uses_report(struct session *session, json_object *status, memories_error **error);
+
+/* ---- history.c ---- */
+
+/* The entry for the user's name in "names" of the used deployment; both are records. New reference; NULL for none. */
+json_object *uses_account_to_remember(json_object *user, json_object *used);
+/* Whether the last deleted deployment of this name (may be NULL) used this one, according to its audit trail. */
+bool uses_had_namesake(struct session *used, const char *name);
 
 #endif

@@ -1,4 +1,5 @@
 /* variables.c - reads what programs get of the deployments in config.uses, see uses.h */
+#include "common/product/rules.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/bootstrap/notes.h"
@@ -76,6 +77,28 @@ static int add_variables(json_object *all, json_object *variables, const char *n
     return 0;
 }
 
+/* A new gateway restarts the node, which a rotation of passwords must not do. */
+static bool takes_route(const struct reading *reading)
+{
+    const struct blueprint *blueprint = reading->blueprint;
+    if (!json_get_bool(blueprint->topology->description, "used_route", false) || json_get(reading->used, "route"))
+        return false;
+    if (blueprint->is_new_config || !blueprint->present)
+        return true;
+    return json_get(uses_get(blueprint->present, "used"), "route") ||
+           json_get(uses_get(blueprint->earlier, "used"), "route");
+}
+
+/* Where this deployment, or an earlier one of its name, may have left data. 0 or non-zero. */
+static int add_history(const struct blueprint *blueprint, struct session *other, json_object *user)
+{
+    json_object *names = uses_get(record_spec(other->record), "names");
+    json_object *previous = blueprint->name ? json_get(names, blueprint->name) : NULL;
+    return json_fill(user, JSON_REF("previous_account", previous),
+                     JSON_BOOL("is_recovered", text_equals(blueprint->reason, "recover")),
+                     JSON_BOOL("had_namesake", uses_had_namesake(other, blueprint->name)));
+}
+
 /* What the other's topology is told of this deployment (docs/documents.md). New reference; NULL without memory. */
 static json_object *describe_user(const struct reading *reading, struct session *other, json_object *entry)
 {
@@ -83,12 +106,13 @@ static json_object *describe_user(const struct reading *reading, struct session 
     json_object *before = json_get(blueprint->request, "used");
     const char *id = json_get_string(blueprint->request, "deployment");
     AUTO_JSON json_object *user = json_object_new_object(), *others = uses_find_users(other);
-    bool takes_route = json_get_bool(blueprint->topology->description, "used_route", false);
     int failed = json_fill(user, JSON_TEXT("id", id), JSON_TEXT("name", blueprint->name),
                            JSON_TEXT("database", json_get_string(entry, "database")),
-                           JSON_BOOL("takes_route", takes_route && !json_get(reading->used, "route")),
+                           JSON_BOOL("takes_route", takes_route(reading)),
                            JSON_BOOL("is_admitted", json_get(uses_get(record_spec(other->record), "users"), id)),
                            JSON_BOOL("is_alone", !json_count(others) && !uses_find_absent(other, others)));
+    failed |= add_history(blueprint, other, user);
+    failed |= json_set_optional_ref(user, RULES_FIELD, json_get(blueprint->request, RULES_FIELD));
     json_each_member(json_get(before, "accounts"), keeper, account)
         if (text_equals(keeper, other->id) || !json_get(user, "account"))
             failed |= json_set(user, "account", json_ref(account));
