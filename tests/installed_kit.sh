@@ -64,6 +64,8 @@ embed() { sed -e 's/[\\"]/\\&/g; s/.*/"&\\n"/' -e "1i const char $1 =" -e '$a ;'
     embed '*const postgres_description' plugins/topologies/postgres/postgres.json
     embed 'script_postgresql_launcher[]' node/postgresql/launcher.py
     embed 'script_postgresql_steps[]' node/postgresql/steps.py
+    embed 'script_postgresql_adopting_launcher[]' node/postgresql/adopting_launcher.py
+    embed 'script_fetch_launcher[]' node/postgresql/fetch_launcher.py
     embed 'script_loader[]' node/postgresql/loader.py
     embed 'script_install_postgresql[]' node/scripts/install_postgresql.sh
 } >postgres/texts.c

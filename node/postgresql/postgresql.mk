@@ -1,4 +1,4 @@
-# Three scripts, each joined from its last prerequisite and the modules before it, see __init__.py.
+# Four scripts, each joined from its last prerequisite and the modules before it, see __init__.py.
 postgresql_base = %D%/server.py %D%/loader.py %D%/databases.py
 postgresql_single = $(postgresql_base) %D%/tuning.py %D%/creation.py %D%/foreign.py %D%/single.py
 postgresql_launcher = $(postgresql_base) %D%/tuning.py %D%/creation.py %D%/wal.py %D%/member.py %D%/patroni.py %D%/keeper.py \
@@ -11,8 +11,12 @@ node/postgresql_single.py: $(postgresql_single)
 	$(join_python)
 node/postgresql_launcher.py: $(postgresql_launcher)
 	$(join_python)
+node/postgresql_adopting_launcher.py: $(postgresql_launcher) %D%/adopting_launcher.py
+	$(join_python)
 node/postgresql_steps.py: $(postgresql_steps)
 	$(join_python)
-postgresql_scripts = node/postgresql_single.py node/postgresql_launcher.py node/postgresql_steps.py
-CLEANFILES += $(postgresql_scripts) $(postgresql_scripts:=.c) %D%/loader.py.c
-EXTRA_DIST += %D%/__init__.py $(postgresql_launcher) %D%/foreign.py %D%/single.py %D%/steps.py
+postgresql_scripts = node/postgresql_single.py node/postgresql_launcher.py node/postgresql_adopting_launcher.py \
+	node/postgresql_steps.py
+CLEANFILES += $(postgresql_scripts) $(postgresql_scripts:=.c) %D%/loader.py.c %D%/fetch_launcher.py.c
+EXTRA_DIST += %D%/__init__.py $(postgresql_launcher) %D%/foreign.py %D%/single.py %D%/steps.py \
+	%D%/adopting_launcher.py %D%/fetch_launcher.py

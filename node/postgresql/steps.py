@@ -167,6 +167,14 @@ def databases(server: Server) -> str:
                         "FROM pg_database WHERE datname NOT IN ('postgres', 'template0', 'template1')")
 
 
+def find_data(server: Server, role: str) -> str:
+    """Where an application may have left data: in its "own" database, in the "common" one, or nowhere."""
+    if owner_of(server, role) == role:
+        return "own"
+    return server.query("SELECT 'common' FROM pg_class WHERE relkind = 'r' AND relowner = 'app'::regrole "
+                        "AND oid NOT IN (SELECT objid FROM pg_depend WHERE deptype = 'e') LIMIT 1", "app")
+
+
 def drop(server: Server, database: str) -> None:
     """PostgreSQL refuses one with sessions, and a role that owns more."""
     owner = owner_of(server, database)
@@ -179,7 +187,7 @@ def drop(server: Server, database: str) -> None:
 
 
 STEPS: list[Callable[..., Any]] = [failures, scan, identify, log_start, log_end, renew_slots, dump, rescue, measure,
-                                   begin, foresee, receive, databases, drop]
+                                   begin, foresee, receive, databases, find_data, drop]
 
 
 def main(document: str, name: str, *arguments: str) -> None:

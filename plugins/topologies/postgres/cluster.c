@@ -51,6 +51,11 @@ void postgres_close(struct postgres *cluster)
     json_object_put(cluster->request);
 }
 
+bool postgres_has_rule(json_object *document, const char *rule)
+{
+    return json_get_bool(json_get(document, "memories_rules"), rule, true);
+}
+
 bool postgres_is_rolling(const struct postgres *cluster)
 {
     json_object *unchanged = json_get_object(cluster->request, "unchanged");
@@ -227,15 +232,6 @@ static int32_t ask_patronis(struct postgres *cluster)
     return code;
 }
 
-static bool lacks_slots(const struct node *node, const struct node *primary)
-{
-    json_object *slots = postgres_tag(primary, "slots");
-    for (size_t i = 0; i < json_count(slots); i++)
-        if (!json_has_string(postgres_tag(node, "slots"), json_string_at(slots, i)))
-            return true;
-    return false;
-}
-
 /* A standby runs also without any connection, so the primary's pg_stat_replication decides. */
 static void judge_standby(const struct postgres *cluster, struct node *node)
 {
@@ -249,7 +245,7 @@ static void judge_standby(const struct postgres *cluster, struct node *node)
         node->problem = "it is catching up with the primary";
     else if (!json_says(sender, "state", "streaming"))
         node->problem = "it does not stream from the primary";
-    else if (postgres_tag(node, "slots") && lacks_slots(node, cluster->primary))
+    else if (postgres_lacks_slots(cluster, node))
         node->problem = "it has yet to copy the primary's logical slots";
     else
         node->is_synchronous =

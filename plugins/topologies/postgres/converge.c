@@ -74,8 +74,8 @@ static int32_t change_accounts(const struct postgres *cluster)
 int32_t postgres_converge(struct memories_call *call, const char *request)
 {
     static int32_t (*const steps[])(const struct postgres *, const char **) = {
-        gather_etcd,    postgres_begin_again, await_primary,    postgres_give_orders,
-        await_standbys, finish_restarts,      postgres_upgrade,
+        postgres_publish_launcher, gather_etcd,    postgres_begin_again, await_primary,
+        postgres_give_orders,      await_standbys, finish_restarts,      postgres_upgrade,
     };
     AUTO_POSTGRES struct postgres cluster;
     int32_t code = postgres_read(&cluster, call, request);

@@ -10,7 +10,7 @@
 /* From this revision on, idle connections are kept alive, and the launcher is shipped where bootstraps are small. */
 #define REVISION_FOR_CLOUDS 1
 
-extern const char script_postgresql_launcher[];
+extern const char script_postgresql_launcher[], script_postgresql_adopting_launcher[], script_fetch_launcher[];
 
 /* sh -c SCRIPT FILE COMMAND…. The file stays on the node, so a later start needs no receiver. */
 static const char await_script[] = "[ -e \"$0\" ] || echo \"memories: waiting for the shipment of $0\"; "
@@ -25,7 +25,8 @@ struct plan {
     json_object *settings; /* spec.postgres */
     size_t count;
     int receiver_port;
-    bool ships_launcher; /* the provider has no space for it in a bootstrap */
+    const char *launcher; /* the script that the service runs */
+    bool ships_launcher;  /* the provider has no space for it in a bootstrap */
 };
 
 static int32_t add_network(const struct plan *plan)
@@ -79,12 +80,27 @@ static void add_text(struct spec *spec, json_object *files, const char *path, co
     spec->failed |= json_set_string(file, "content", buffer_text(&content));
 }
 
-static void ship_launcher(struct spec *spec, json_object *bootstrap, int port)
+static void choose_launcher(struct plan *plan, bool is_revised)
+{
+    json_object *request = plan->spec->request;
+    plan->launcher =
+        postgres_adopts_slots(plan->settings) ? script_postgresql_adopting_launcher : script_postgresql_launcher;
+    if (!is_revised || !json_get_bool(request, "small_bootstraps", false))
+        return;
+
+    plan->ships_launcher = postgres_has_rule(request, "ship_launcher");
+    if (!plan->ships_launcher) {
+        postgres_plan_launcher_in_etcd(plan->spec, plan->launcher);
+        plan->launcher = script_fetch_launcher;
+    }
+}
+
+static void ship_launcher(struct spec *spec, json_object *bootstrap, int port, const char *script)
 {
     json_object *shipment = json_set_new_object(bootstrap, "shipment");
     spec->failed |= json_set_int(shipment, "port", port);
     spec->failed |= json_set_bool(shipment, "only_files", true);
-    add_text(spec, json_set_new_array(shipment, "files"), SHIPPED_LAUNCHER, script_postgresql_launcher);
+    add_text(spec, json_set_new_array(shipment, "files"), SHIPPED_LAUNCHER, script);
 }
 
 static void add_files(const struct plan *plan, json_object *bootstrap)
@@ -92,9 +108,9 @@ static void add_files(const struct plan *plan, json_object *bootstrap)
     struct spec *spec = plan->spec;
     json_object *files = json_ensure_array(bootstrap, "files");
     if (plan->ships_launcher)
-        ship_launcher(spec, bootstrap, plan->receiver_port);
+        ship_launcher(spec, bootstrap, plan->receiver_port, plan->launcher);
     else
-        add_text(spec, files, LAUNCHER, script_postgresql_launcher);
+        add_text(spec, files, LAUNCHER, plan->launcher);
     add_text(spec, files, "%c/postgres/settings.json", plugin_json_text(spec->call, plan->settings));
     for (size_t i = 0; i < COUNT_OF(tokens); i++) {
         json_object *file = json_add_new_object(files);
@@ -189,7 +205,7 @@ int32_t postgres_plan(struct memories_call *call, const char *request)
     plan.settings = json_get_object(spec.document, "postgres");
     if (json_get(json_get(spec.config, "backup"), "archive"))
         add_archive(&plan);
-    plan.ships_launcher = is_revised && json_get_bool(spec.request, "small_bootstraps", false);
+    choose_launcher(&plan, is_revised);
     plan.receiver_port = find_receiver_port(&plan, SPEC_RECEIVER_PORT);
     if ((code = add_network(&plan)))
         return code;

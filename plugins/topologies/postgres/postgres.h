@@ -18,6 +18,7 @@
 #define NODES_MIN 3
 #define NODES_MAX 7
 #define PATRONI_SERVICE "patroni"
+#define COMMON_DATABASE "app"
 
 enum port { PORT_POSTGRES, PORT_PATRONI, PORT_ETCD_CLIENT, PORT_ETCD_PEER, PORT_COUNT };
 
@@ -45,7 +46,7 @@ struct postgres {
     struct node *nodes;
     size_t count;
     bool has_accounts;     /* the spec is not that of an earlier release, whose nodes take no orders */
-    json_object *accounts; /* {id: account} of its users, see users.c; or NULL */
+    json_object *accounts; /* {id: account} of its users, see accounts.c; or NULL */
     int64_t generation;    /* of the passwords */
     int64_t stand_ins;     /* during a rotation, the generation of theirs; else 0 */
     const char *upgrade;   /* after postgres_watch_upgrade: the order for one, or why it has failed; else NULL */
@@ -86,6 +87,8 @@ const char *postgres_encode(struct memories_call *call, const char *text);
 #define POSTGRES_ON(cluster, node) \
     (&(struct postgresql_node){ (cluster)->call, (cluster)->request, postgres_name(node), NULL })
 const char *postgres_name(const struct node *node);
+/* Whether a rule of the defaults 1.1 applies (docs/defaults.md). document: a spec, a request of plan, or a `user`. */
+bool postgres_has_rule(json_object *document, const char *rule);
 /* Whether some nodes have not had their turn in an update. */
 bool postgres_is_rolling(const struct postgres *cluster);
 /* Whether a cluster that has worked is waited for so long that it is worth looking for a cause. */
@@ -111,12 +114,26 @@ int postgres_major_version(const struct node *node);
 /* "address:port" of its PostgreSQL, or NULL. */
 const char *postgres_endpoint(const struct postgres *cluster, const struct node *node);
 
+/* ---- accounts.c ---- */
+
+/* Adds the `account` of the request's `user` to a status, and maybe a `note`. */
+int32_t postgres_choose_account(const struct postgres *cluster, json_object *user, json_object *status);
+/* The id of a deployment that uses this database, other than `but`; or NULL. */
+const char *postgres_find_user(const struct postgres *cluster, const char *database, const char *but);
+
 /* ---- balancer.c ---- */
 
 /* Adds the balancer, and a gateway to each of the spec's nodes. */
 int32_t postgres_plan_balancer(struct spec *spec);
 /* Sets *port too. NULL if the provider runs no balancer for the cluster. */
 const char *postgres_balancer_address(const struct postgres *cluster, int *port);
+
+/* ---- launcher.c ---- */
+
+/* Adds the script to the spec, and its fingerprint to spec.postgres. */
+void postgres_plan_launcher_in_etcd(struct spec *spec, const char *script);
+/* A step: etcd has that script if a node may be waiting for it. */
+int32_t postgres_publish_launcher(const struct postgres *cluster, const char **waiting);
 
 /* ---- orders.c ---- */
 
@@ -136,8 +153,6 @@ int32_t postgres_upgrade(const struct postgres *cluster, const char **waiting);
 
 /* Adds `environment` to a status; for the request's `user` also its account and its route. */
 int32_t postgres_tell_clients(const struct postgres *cluster, json_object *status);
-/* The id of a deployment that uses this database, other than `but`; or NULL. */
-const char *postgres_find_user(const struct postgres *cluster, const char *database, const char *but);
 
 /* ---- settings.c ---- */
 
@@ -150,6 +165,19 @@ int32_t postgres_plan_settings(struct spec *spec, size_t node_count, bool keeps_
 int32_t postgres_check_update(const struct postgres *cluster);
 /* A step, with a primary: brings the settings that Patroni keeps in etcd to those of the spec. */
 int32_t postgres_share_settings(const struct postgres *cluster, int64_t synchronous_standbys, const char **waiting);
+
+/* ---- slots.c ---- */
+
+/* Completes spec.postgres.shared. */
+void postgres_plan_slots(struct spec *spec, json_object *shared);
+bool postgres_adopts_slots(json_object *settings);
+/* Whether the primary still has the launcher of release 1.0, so that an updated standby has to adopt its slots. */
+bool postgres_standbys_adopt_slots(const struct postgres *cluster);
+bool postgres_lacks_slots(const struct postgres *cluster, const struct node *standby);
+/* Copies them from one dynamic configuration of Patroni to another. 0 or MEMORIES_NO_MEMORY. */
+int postgres_keep_adopted_slots(json_object *present, json_object *wanted);
+/* Refuses settings that would drop the slots of a cluster of release 1.0. */
+int32_t postgres_check_slots(const struct postgres *cluster, json_object *wanted);
 
 /* ---- switchover.c ---- */
 

@@ -1,7 +1,9 @@
 postgres_json = plugins/topologies/postgres/postgres.json
-postgres_scripts = node/postgresql_launcher.py node/postgresql/loader.py
+postgres_scripts = node/postgresql_launcher.py node/postgresql_adopting_launcher.py node/postgresql/fetch_launcher.py \
+	node/postgresql/loader.py
 noinst_LTLIBRARIES += plugins/topologies/postgres/libpostgres.la
 plugins_topologies_postgres_libpostgres_la_SOURCES = \
+	plugins/topologies/postgres/accounts.c \
 	plugins/topologies/postgres/backup.c \
 	plugins/topologies/postgres/balancer.c \
 	plugins/topologies/postgres/cluster.c \
@@ -10,6 +12,7 @@ plugins_topologies_postgres_libpostgres_la_SOURCES = \
 	plugins/topologies/postgres/damage.h \
 	plugins/topologies/postgres/data.c \
 	plugins/topologies/postgres/data.h \
+	plugins/topologies/postgres/launcher.c \
 	plugins/topologies/postgres/orders.c \
 	plugins/topologies/postgres/plan.c \
 	plugins/topologies/postgres/postgres.c \
@@ -17,6 +20,7 @@ plugins_topologies_postgres_libpostgres_la_SOURCES = \
 	plugins/topologies/postgres/release.c \
 	plugins/topologies/postgres/restore.c \
 	plugins/topologies/postgres/settings.c \
+	plugins/topologies/postgres/slots.c \
 	plugins/topologies/postgres/status.c \
 	plugins/topologies/postgres/switchover.c \
 	plugins/topologies/postgres/users.c

@@ -125,9 +125,6 @@ static int32_t plan_parameters(struct spec *spec, json_object *parameters, json_
         spec->failed |= json_set_int(own, "tcp_keepalives_idle", KEEP_ALIVE_S);
     if (!parameters)
         return MEMORIES_OK;
-    if (json_says(parameters, "wal_level", "logical") && !json_get(shared, "wal_level"))
-        spec_warn(spec, "logical replication slots are refused unless postgres.slots names them: no other would "
-                        "outlive a switchover");
     json_object_object_foreach(parameters, name, value) {
         int32_t code = check_parameter(spec->call, parameters, name);
         if (code)
@@ -151,7 +148,11 @@ int32_t postgres_plan_settings(struct spec *spec, size_t node_count, bool keeps_
                            node_count - 1, synchronous);
     spec->failed |= json_set_int(settings, "synchronous_standbys", synchronous);
     code = plan_ports(spec, config, settings);
-    return code ? code : plan_parameters(spec, json_get_object(config, "parameters"), settings, keeps_alive);
+    if (!code)
+        code = plan_parameters(spec, json_get_object(config, "parameters"), settings, keeps_alive);
+    if (!code)
+        postgres_plan_slots(spec, json_get(settings, "shared"));
+    return code;
 }
 
 /* ---- Changing ---- */
@@ -192,6 +193,8 @@ int32_t postgres_check_update(const struct postgres *cluster)
                            "start, heal or scale the deployment first",
                            "an upgrade needs all nodes healthy, and their number unchanged");
     int32_t code = check_ports(cluster, wanted);
+    if (!code)
+        code = postgres_check_slots(cluster, wanted);
     return code ? code : postgresql_check_update(POSTGRES_ON(cluster, cluster->primary), present, 2);
 }
 
@@ -221,6 +224,12 @@ int32_t postgres_share_settings(const struct postgres *cluster, int64_t synchron
     if (code)
         return code;
     AUTO_JSON json_object *present = response->status == 200 ? json_tokener_parse(response->body) : NULL;
+    if (!present && response->status != 502) { /* 502: etcd has none. Otherwise a PUT might drop adopted slots. */
+        *waiting = plugin_format(call, "Patroni's settings: %s", http_problem(call, response));
+        return MEMORIES_OK;
+    }
+    if (postgres_keep_adopted_slots(present, wanted))
+        return plugin_no_memory(call);
     if (json_equal(present, wanted))
         return MEMORIES_OK;
     if ((code = postgres_send(cluster, cluster->primary, "PUT", "/config", plugin_json_text(call, wanted), &response)))

@@ -48,6 +48,8 @@ static int add_member(const struct postgres *cluster, const struct node *node, j
         failed |= json_set_bool(entry, "reached", true);
     if (node->needs_copy)
         failed |= json_set_bool(entry, "needs_copy", true);
+    if (node == cluster->primary && !problem && postgres_standbys_adopt_slots(cluster))
+        failed |= json_set_bool(entry, "restart_last", true);
     if (is_starting(node))
         failed |= json_set_bool(entry, "starting", true);
     int version = (int)json_get_int(node->patroni, "server_version", 0);

@@ -1,102 +1,7 @@
-/*
- * users.c - how clients connect: this machine, and each deployment that uses the cluster
- *
- * A user's account is {"name"}: of a role and its database. It has "is_own" if the user got it without asking for one,
- * and "is_common" if the user began before there were accounts, when all shared the database app.
- */
-#include <string.h>
-
+/* users.c - how clients connect: this machine, and each deployment that uses the cluster */
 #include "postgres.h"
 
-#define COMMON "app"
-/* PostgreSQL's names have 63 bytes, and a stand-in's has a suffix. */
-#define NAME_BYTES_MAX 56
 #define AUTHORITY "&sslrootcert=%{secret:ca/certificate:url}"
-
-static bool is_reserved(const char *name)
-{
-    static const char *const names[] = { "postgres", "replicator", "template0",     "template1",
-                                         "public",   "none",       "memories_users" };
-    for (size_t i = 0; i < COUNT_OF(names); i++)
-        if (text_equals(name, names[i]))
-            return true;
-    return text_begins_with(name, "pg_") || strlen(name) > NAME_BYTES_MAX || strchr(name, '.');
-}
-
-const char *postgres_find_user(const struct postgres *cluster, const char *database, const char *but)
-{
-    if (!cluster->accounts)
-        return NULL;
-    json_object_object_foreach(cluster->accounts, id, account) {
-        if (json_says(account, "name", database) && !text_equals(id, but))
-            return id;
-    }
-    return NULL;
-}
-
-/* ---- A user's account ---- */
-
-/* The user's own record of it goes first: the cluster may be a copy of the one that it has used so far. */
-static json_object *former_account(const struct postgres *cluster, json_object *user)
-{
-    json_object *account = json_get(user, "account");
-    return account ? account : json_get(cluster->accounts, json_get_string(user, "id"));
-}
-
-static bool is_common(const struct postgres *cluster, json_object *user)
-{
-    json_object *former = former_account(cluster, user);
-    if (former)
-        return json_get_bool(former, "is_common", false);
-    return json_has_string(json_get(user, "variables"), "PGDATABASE") || json_get_bool(user, "is_admitted", false) ||
-           (!cluster->has_accounts && json_get_bool(user, "is_alone", false));
-}
-
-static const char *own_name(const struct postgres *cluster, json_object *user)
-{
-    json_object *former = former_account(cluster, user);
-    const char *name = json_get_string(user, json_get(user, "name") ? "name" : "id");
-    if (json_get_bool(former, "is_own", false))
-        return json_get_string(former, "name");
-    return name && (text_equals(name, COMMON) || is_reserved(name)) ? plugin_format(cluster->call, "db_%s", name)
-                                                                    : name;
-}
-
-static int32_t choose_account(const struct postgres *cluster, json_object *user, json_object *status)
-{
-    struct memories_call *call = cluster->call;
-    const char *asked = json_get_string(user, "database"), *id = json_get_string(user, "id");
-    bool is_own = !asked && !is_common(cluster, user);
-    const char *name = is_own ? own_name(cluster, user) : asked ? asked : COMMON;
-    bool is_new = !json_says(former_account(cluster, user), "name", name);
-    const char *other = is_own && is_new ? postgres_find_user(cluster, name, id) : NULL;
-    if (!name || is_reserved(name))
-        return plugin_fail(call, MEMORIES_INVALID, NULL, "name another one: uses: [{name: …, database: NAME}]",
-                           "the name of its database is reserved, or has more than %d letters", NAME_BYTES_MAX);
-    if (other)
-        return plugin_fail(call, MEMORIES_CONFLICT, NULL,
-                           "name that one, or another: uses: [{name: …, database: NAME}]",
-                           "%s uses the database %s already", other, name);
-    if (!cluster->has_accounts && !text_equals(name, COMMON))
-        return plugin_fail(call, MEMORIES_CONFLICT, NULL,
-                           plugin_format(call,
-                                         "run `memories update %s` first; or share the data by uses: [{name: …, "
-                                         "database: " COMMON "}]",
-                                         cluster->deployment),
-                           "an earlier release has set %s up, with one database for all users", cluster->deployment);
-    json_object *account = json_set_new_object(status, "account");
-    int failed = json_set_string(account, "name", name) ||
-                 (!asked && json_set_bool(account, is_own ? "is_own" : "is_common", true));
-    if (!asked && (is_new || !is_own))
-        failed |= json_set_string(
-            status, "note",
-            is_own ? plugin_format(call, "its database is %s, not " COMMON ", to which `memories env` leads", name)
-                   : "it shares the database " COMMON "; say so, or it gets another when it is deployed again: "
-                     "uses: [{name: …, database: " COMMON "}]");
-    return failed ? plugin_no_memory(call) : MEMORIES_OK;
-}
-
-/* ---- The variables ---- */
 
 struct way {
     const char *hosts, *port, *authority; /* with specifiers */
@@ -177,13 +82,19 @@ int32_t postgres_tell_clients(const struct postgres *cluster, json_object *statu
 {
     json_object *user = json_get_object(cluster->request, "user");
     struct way way = find_way(cluster);
-    int32_t code = user ? choose_account(cluster, user, status) : MEMORIES_OK;
+    int32_t code = user ? postgres_choose_account(cluster, user, status) : MEMORIES_OK;
     if (code || !way.authority)
         return code;
-    const char *database = user ? json_get_string(json_get(status, "account"), "name") : COMMON;
-    bool takes_route = cluster->has_accounts && json_get_bool(user, "takes_route", false);
+    const char *database = user ? json_get_string(json_get(status, "account"), "name") : COMMON_DATABASE;
+    bool has_gateway_rule = postgres_has_rule(user, "database_gateway");
+    bool takes_route = has_gateway_rule && cluster->has_accounts && json_get_bool(user, "takes_route", false);
     int failed = (takes_route && add_route(cluster, &way, status)) ||
                  add_variables(cluster, &way, database, user && cluster->stand_ins > cluster->generation,
                                json_set_new_object(status, "environment"));
-    return failed ? plugin_no_memory(cluster->call) : MEMORIES_OK;
+    if (failed)
+        return plugin_no_memory(cluster->call);
+
+    if (!has_gateway_rule) /* release 1.0 did not set it, and a new variable would restart the programs */
+        json_object_object_del(json_get(status, "environment"), "JDBC_DATABASE_URL");
+    return MEMORIES_OK;
 }

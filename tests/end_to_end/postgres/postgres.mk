@@ -5,7 +5,7 @@ EXTRA_DIST += %D%/writers.py
 sanitized_tests += %D%/backup.sh %D%/blocked.sh %D%/damage.sh %D%/data_loss.sh %D%/restore.sh %D%/young_primary.sh
 plain_tests += %D%/loader.sh %D%/late_founder.sh %D%/user_data.sh
 system_tests += %D%/cloud_booted.sh %D%/hosts_booted.sh %D%/shipped.sh
-plain_tests += %D%/balancer.sh %D%/slots.sh
+plain_tests += %D%/adopted_slots.sh %D%/balancer.sh %D%/slots.sh
 
 # What a workload's `database` has too
 EXTRA_DIST += tests/end_to_end/lib/either_postgres.sh
@@ -13,7 +13,7 @@ plain_tests += %D%/full_disk.sh %D%/import.sh %D%/settings.sh %D%/upgrade.sh
 
 # Applications that use it
 EXTRA_DIST += tests/end_to_end/lib/uses.sh
-plain_tests += %D%/applications.sh %D%/users.sh
+plain_tests += %D%/applications.sh %D%/users.sh %D%/uses_defaults.sh
 system_tests += %D%/uses_cloud.sh %D%/uses_ssh.sh %D%/uses_swarm.sh
 system_tests += %D%/drivers.sh
 EXTRA_DIST += %D%/drivers/Ask.java %D%/drivers/ask.js %D%/drivers/ask.py %D%/drivers/ask.rb %D%/drivers/package.json \

@@ -1,10 +1,13 @@
 #!/bin/sh
 # shipped.sh - on AWS each new or updated node gets its launcher by shipment, before the next node has its turn
+#
+# With the argument 1.0 the cluster has these defaults, and the launcher comes through etcd.
 . "${srcdir:-.}/tests/env.sh"
 . "$srcdir/tests/end_to_end/lib/aws.sh"
 . "$srcdir/tests/end_to_end/lib/postgres.sh"
 . "$srcdir/tests/end_to_end/lib/postgres_data.sh"
 
+export MEMORIES_DEFAULTS="${1:-${MEMORIES_DEFAULTS:-1.1}}"
 cloud_booted_machines
 need_postgres_on_machines
 refuse_logins

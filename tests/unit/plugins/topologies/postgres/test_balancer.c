@@ -65,6 +65,7 @@ static const struct {
     { "config: {}", false, true },
     { SMALL "config: {}", true, true },
     { SMALL WITH("true"), true, true },
+    { SMALL "memories_rules: {ship_launcher: false}, config: {}", false, true },
     { SMALL "revision: 0, config: {}", false, false },
     { SMALL "config: {postgres: {patroni_port: 8437}}", true, true },
     { "config: {postgres: {parameters: {tcp_keepalives_idle: 0}}}", false, false },

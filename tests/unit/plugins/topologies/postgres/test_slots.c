@@ -26,6 +26,7 @@ static const char *const whole[] = { WHOLE };
 static const struct memories_topology_ops *ops;
 static struct memories_call *call;
 static const char *const *patronis; /* NULL for one that is down */
+static const char *shared;          /* their dynamic configuration */
 static char change[256];            /* what a Patroni was last asked to do */
 
 static const char *play_etcd(unsigned node, const char *path)
@@ -55,7 +56,7 @@ static struct fake_response play(const struct memories_http_request *request, vo
         return (struct fake_response){ strstr(body, "replication") ? 200 : 503, body, 0, NULL };
     if (request->body)
         snprintf(change, sizeof change, "%s %s %s", request->method, path, request->body);
-    return (struct fake_response){ 200, SHARED, 0, NULL };
+    return (struct fake_response){ 200, shared, 0, NULL };
 }
 
 static void setup(void)
@@ -63,6 +64,7 @@ static void setup(void)
     fake_host_reset();
     fake_host_set_http(play, NULL);
     patronis = whole;
+    shared = SHARED;
     *change = '\0';
     ops = open_topology("postgres");
     call = fake_call_new();
@@ -172,16 +174,44 @@ START_TEST(lag_is_never_negative)
 END_TEST
 
 #define UPDATE(keys) "'check':true,'proven':{},'wanted':{'postgres':{" keys "}}"
+#define LOGICAL "'postgresql':{'parameters':{'wal_level':'logical'}}"
+#define FIRST_UPDATE(keys)                                            \
+    "'check':true,'proven':{},'spec':{'postgres':{'shared':{" LOGICAL \
+    "}}},'wanted':{'accounts':true,'postgres':{'shared':{" LOGICAL keys "}}}"
 
 static const char *const updates[][2] = {
     { UPDATE("'version':15"), "done" },
     { UPDATE("'version':17"), "an upgrade needs all nodes healthy, and their number unchanged" },
     { UPDATE("'etcd_peer_port':2390"), "a cluster's ports can't change" },
+    { FIRST_UPDATE(""), "this update would drop the logical replication slots of db" },
+    { FIRST_UPDATE(",'ignore_slots':[]"), "done" },
 };
 
 START_TEST(what_cannot_roll_is_refused)
 {
     ck_assert_str_eq(outcome(ops->converge(call, request_with(updates[_i][0]))), updates[_i][1]);
+}
+END_TEST
+
+START_TEST(only_adopted_slots_stay_without_being_named)
+{
+    shared = "{'slots':{'feed':{'adopted':true},'removed':{}}}";
+    ck_assert_int_eq(ops->converge(call, request_with("'spec':{'postgres':{'shared':{" LOGICAL "}}," NODES "}")), 0);
+    ck_assert_ptr_nonnull(strstr(change, "\"slots\":{\"feed\":{\"adopted\":true}}"));
+}
+END_TEST
+
+START_TEST(a_primary_of_release_1_0_restarts_after_a_standby_has_its_slots)
+{
+    patronis = (const char *const[]){ PRIMARY, RUNS "'role':'replica','tags':{'orders':{}}}", SYNCHRONOUS };
+    const char *request = request_with("'spec':{'postgres':{'shared':{'ignore_slots':[]}}," NODES "}");
+    ck_assert_int_eq(ops->status(call, request), 0);
+
+    json_object *members = json_get(fake_call_result(call), "members");
+    ck_assert(json_get_bool(json_at(members, 0), "restart_last", false));
+    ck_assert_pstr_eq(json_get_string(json_at(members, 1), "message"),
+                      "it has yet to copy the primary's logical slots");
+    ck_assert(json_get_bool(json_at(members, 2), "healthy", false));
 }
 END_TEST
 
@@ -262,6 +292,14 @@ END_TEST
 /* A later member of a request takes the place of an earlier one. */
 #define ACCOUNTS(more) "'spec':{'accounts':true," NODES ",'memories_uses':{'accounts':{'b':{'name':'blog'}}" more "}},"
 #define USER(name, more) "'user':{'id':'u','name':'" name "'" more "}"
+#define NO_RULE ",'memories_rules':{'own_database':false}"
+#define CLUSTER_1_0 "'spec':{'accounts':true," NODES NO_RULE "},"
+
+/* The database wiki exists, and app has tables. */
+static struct memories_command_result find_data(const struct memories_command *command, void *user_data)
+{
+    return (struct memories_command_result){ .output = strstr(command->words[2], "wiki") ? "own\n" : "common\n" };
+}
 
 /* The login and its password, or the refusal. */
 static const char *const users[][2] = {
@@ -278,6 +316,21 @@ static const char *const users[][2] = {
     /* a cluster of an earlier release */
     { USER("shop", ",'is_alone':true"), "app secret:token/app" },
     { USER("shop", ""), "an earlier release has set db up, with one database for all users" },
+    { USER("shop", NO_RULE), "app secret:token/app" },
+    { USER("shop", ",'had_namesake':true"), "app secret:token/app" },
+    /* a new user follows its own defaults */
+    { ACCOUNTS("") USER("shop", NO_RULE), "app secret:token/app" },
+    { CLUSTER_1_0 USER("shop", ",'is_alone':true"), "shop secret:token/superuser/shop" },
+    /* existing data go first */
+    { ACCOUNTS("") USER("shop", NO_RULE ",'account':{'name':'shop','is_own':true}"),
+      "shop secret:token/superuser/shop" },
+    { ACCOUNTS("") USER("shop", ",'previous_account':{}"), "app secret:token/app" },
+    { ACCOUNTS("") USER("shop", ",'previous_account':{'name':'app','is_common':true}"), "app secret:token/app" },
+    { ACCOUNTS("") USER("shop", ",'is_recovered':true"), "app secret:token/app" },
+    { ACCOUNTS("") USER("wiki", NO_RULE ",'is_recovered':true"), "wiki secret:token/superuser/wiki" },
+    { ACCOUNTS("") USER("shop", ",'had_namesake':true"), "shop secret:token/superuser/shop" },
+    { CLUSTER_1_0 USER("shop", ",'had_namesake':true"), "app secret:token/app" },
+    { CLUSTER_1_0 "'user':{'id':'u','is_alone':true}", "app secret:token/app" },
     /* the two rounds of a rotation */
     { ACCOUNTS(",'passwords':{'generation':1,'stand_ins':2}") USER("shop", ""),
       "shop.2 secret:token/passwords-2/shop.2" },
@@ -286,6 +339,7 @@ static const char *const users[][2] = {
 
 START_TEST(a_user_gets_its_own_account_unless_it_shares_one)
 {
+    fake_host_set_run(find_data, NULL);
     int32_t code = ops->status(call, request_with(users[_i][0]));
     json_object *variables = code ? NULL : json_get(fake_call_result(call), "environment");
     char login[128];
@@ -304,6 +358,8 @@ int main(void)
     tcase_add_test(test_case, a_node_gets_its_settings_and_its_zone);
     tcase_add_loop_test(test_case, status_tells_whether_commits_succeed, 0, (int)ARRAY_COUNT(states));
     tcase_add_loop_test(test_case, converge_waits_until_any_node_may_fail, 0, (int)ARRAY_COUNT(states));
+    tcase_add_test(test_case, only_adopted_slots_stay_without_being_named);
+    tcase_add_test(test_case, a_primary_of_release_1_0_restarts_after_a_standby_has_its_slots);
     tcase_add_test(test_case, lag_is_never_negative);
     tcase_add_loop_test(test_case, what_cannot_roll_is_refused, 0, (int)ARRAY_COUNT(updates));
     tcase_add_loop_test(test_case, the_primary_switches_over_once_and_only_if_that_is_safe, 0, (int)ARRAY_COUNT(moves));

@@ -1,0 +1,190 @@
+/*
+ * accounts.c - chooses the role and database of a deployment that uses the cluster
+ *
+ * An account is {"name"}: of a role and its database. If `uses` names no database, the account also has "is_own", or
+ * "is_common" for the shared database app. Existing data decide between these two, and only then the user's defaults.
+ */
+#include <memories/kit/quote.h>
+#include <string.h>
+
+#include "postgres.h"
+
+/* PostgreSQL's names have 63 bytes, and a stand-in's has a suffix. */
+#define NAME_BYTES_MAX 56
+#define RULE "own_database"
+
+enum database { DATABASE_UNKNOWN, DATABASE_OWN, DATABASE_COMMON, DATABASE_NAMED };
+
+static bool is_reserved(const char *name)
+{
+    static const char *const names[] = { "postgres", "replicator", "template0",     "template1",
+                                         "public",   "none",       "memories_users" };
+    for (size_t i = 0; i < COUNT_OF(names); i++)
+        if (text_equals(name, names[i]))
+            return true;
+    return text_begins_with(name, "pg_") || strlen(name) > NAME_BYTES_MAX || strchr(name, '.');
+}
+
+const char *postgres_find_user(const struct postgres *cluster, const char *database, const char *but)
+{
+    if (!cluster->accounts)
+        return NULL;
+    json_object_object_foreach(cluster->accounts, id, account) {
+        if (json_says(account, "name", database) && !text_equals(id, but))
+            return id;
+    }
+    return NULL;
+}
+
+/* ---- Where a user's data are ---- */
+
+/* The user's own record of it goes first: the cluster may be a copy of the one that it has used so far. */
+static json_object *present_account(const struct postgres *cluster, json_object *user)
+{
+    json_object *account = json_get(user, "account");
+    return account ? account : json_get(cluster->accounts, json_get_string(user, "id"));
+}
+
+static const char *own_name(const struct postgres *cluster, json_object *user)
+{
+    json_object *account = present_account(cluster, user);
+    if (json_get_bool(account, "is_own", false))
+        return json_get_string(account, "name");
+
+    const char *name = json_get_string(user, json_get(user, "name") ? "name" : "id");
+    if (name && (text_equals(name, COMMON_DATABASE) || is_reserved(name)))
+        return plugin_format(cluster->call, "db_%s", name);
+    return name;
+}
+
+static enum database find_by_rule(json_object *user)
+{
+    return postgres_has_rule(user, RULE) ? DATABASE_OWN : DATABASE_COMMON;
+}
+
+/* A user of release 1.0 has no account, and is remembered with an empty one. */
+static enum database find_by_records(const struct postgres *cluster, json_object *user)
+{
+    json_object *account = present_account(cluster, user);
+    bool is_user =
+        json_has_string(json_get(user, "variables"), "PGDATABASE") || json_get_bool(user, "is_admitted", false);
+    if (!account && is_user)
+        return DATABASE_COMMON;
+
+    if (!account)
+        account = json_get(user, "previous_account");
+    if (!account)
+        return DATABASE_UNKNOWN;
+    if (json_get_bool(account, "is_common", false) || !json_get(account, "name"))
+        return DATABASE_COMMON;
+    return json_get_bool(account, "is_own", false) ? DATABASE_OWN : find_by_rule(user);
+}
+
+/* Without a primary or a login, *found stays as it is. */
+static int32_t find_by_login(const struct postgres *cluster, json_object *user, enum database *found)
+{
+    const char *name = own_name(cluster, user);
+    if (!cluster->primary || !name)
+        return MEMORIES_OK;
+
+    struct buffer step = plugin_buffer(cluster->call);
+    buffer_add(&step, "find_data ");
+    quote_shell(&step, name);
+    const struct memories_command_result *result;
+    int32_t code = postgresql_run(POSTGRES_ON(cluster, cluster->primary), buffer_text(&step), 0, &result);
+    if (code)
+        return code;
+
+    if (text_equals(result->output, "own\n"))
+        *found = DATABASE_OWN;
+    else if (text_equals(result->output, "common\n"))
+        *found = DATABASE_COMMON;
+    return MEMORIES_OK;
+}
+
+/* Tables in app prove nothing about a deleted user of a 1.1 cluster: its own database may have been dropped. */
+static int32_t find_without_records(const struct postgres *cluster, json_object *user, enum database *found)
+{
+    bool is_recovered = json_get_bool(user, "is_recovered", false);
+    bool had_namesake = json_get_bool(user, "had_namesake", false);
+    bool is_alone = json_get_bool(user, "is_alone", false);
+    if (!cluster->has_accounts) {
+        *found = is_recovered || had_namesake || is_alone ? DATABASE_COMMON : find_by_rule(user);
+        return MEMORIES_OK;
+    }
+
+    enum database seen = DATABASE_UNKNOWN;
+    int32_t code = is_recovered || had_namesake ? find_by_login(cluster, user, &seen) : MEMORIES_OK;
+    bool may_be_successor = had_namesake || (is_alone && !json_get(user, "name"));
+    if (seen == DATABASE_OWN || (seen == DATABASE_COMMON && is_recovered))
+        *found = seen;
+    else if (may_be_successor && !postgres_has_rule(json_get(cluster->request, "spec"), RULE))
+        *found = DATABASE_COMMON;
+    else
+        *found = find_by_rule(user);
+    return code;
+}
+
+/* ---- The account ---- */
+
+static int32_t check_name(const struct postgres *cluster, json_object *user, enum database database, const char *name)
+{
+    struct memories_call *call = cluster->call;
+    if (!name || is_reserved(name))
+        return plugin_fail(call, MEMORIES_INVALID, NULL, "name another one: uses: [{name: …, database: NAME}]",
+                           "the name of its database is reserved, or has more than %d letters", NAME_BYTES_MAX);
+
+    bool is_new = database == DATABASE_OWN && !json_says(present_account(cluster, user), "name", name);
+    const char *other = is_new ? postgres_find_user(cluster, name, json_get_string(user, "id")) : NULL;
+    if (other)
+        return plugin_fail(call, MEMORIES_CONFLICT, NULL,
+                           "name that one, or another: uses: [{name: …, database: NAME}]",
+                           "%s uses the database %s already", other, name);
+
+    if (cluster->has_accounts || text_equals(name, COMMON_DATABASE))
+        return MEMORIES_OK;
+    const char *hint = plugin_format(call,
+                                     "run `memories update %s` first; or share the data by uses: [{name: …, "
+                                     "database: " COMMON_DATABASE "}], which defaults: \"1.0\" implies",
+                                     cluster->deployment);
+    return plugin_fail(call, MEMORIES_CONFLICT, NULL, hint,
+                       "an earlier release has set %s up, with one database for all users", cluster->deployment);
+}
+
+/* NULL if there is nothing to note. */
+static const char *write_note(const struct postgres *cluster, json_object *user, enum database database,
+                              const char *name)
+{
+    if (database == DATABASE_COMMON && postgres_has_rule(user, RULE))
+        return "it shares the database " COMMON_DATABASE ", as with defaults: \"1.0\"; to make that explicit, write "
+               "uses: [{name: …, database: " COMMON_DATABASE "}]";
+    if (database != DATABASE_OWN || json_says(present_account(cluster, user), "name", name))
+        return NULL;
+    return plugin_format(cluster->call,
+                         "its database is %s, not " COMMON_DATABASE ", to which `memories env` leads (with defaults: "
+                         "\"1.0\" an application with a new name uses " COMMON_DATABASE ")",
+                         name);
+}
+
+int32_t postgres_choose_account(const struct postgres *cluster, json_object *user, json_object *status)
+{
+    const char *name = json_get_string(user, "database");
+    enum database database = name ? DATABASE_NAMED : find_by_records(cluster, user);
+    int32_t code = database == DATABASE_UNKNOWN ? find_without_records(cluster, user, &database) : MEMORIES_OK;
+    if (code)
+        return code;
+
+    if (!name)
+        name = database == DATABASE_OWN ? own_name(cluster, user) : COMMON_DATABASE;
+    if ((code = check_name(cluster, user, database, name)))
+        return code;
+
+    json_object *account = json_set_new_object(status, "account");
+    const char *note = write_note(cluster, user, database, name);
+    int failed = json_set_string(account, "name", name);
+    if (database != DATABASE_NAMED)
+        failed |= json_set_bool(account, database == DATABASE_OWN ? "is_own" : "is_common", true);
+    if (note)
+        failed |= json_set_string(status, "note", note);
+    return failed ? plugin_no_memory(cluster->call) : MEMORIES_OK;
+}
