@@ -186,6 +186,16 @@ static void write_proxy_rules(struct buffer *text)
     }
 }
 
+/* The pattern matches each byte plain or percent-encoded. url_dec would fail on a malformed escape elsewhere in the
+ * path, and so let the request pass. */
+static void write_hidden_file(struct buffer *text, const char *name)
+{
+    buffer_add(text, "    http-request return status 404 if { url -i -m reg '^([^?]*(/|%2f))?");
+    for (const unsigned char *at = (const unsigned char *)name; *at; at++)
+        buffer_printf(text, "(?:\\x%02x|%%%02x)", *at, *at);
+    buffer_add(text, "([/;?#]|%2f|$)' }\n");
+}
+
 /* For each frontend that takes requests from clients. */
 static void write_client_rules(struct buffer *text, const struct haproxy_setup *setup)
 {
@@ -195,6 +205,8 @@ static void write_client_rules(struct buffer *text, const struct haproxy_setup *
     request_log_write_rules(text, setup->settings->log_detail, setup->request_log);
     if (setup->settings->trusted_proxies)
         write_proxy_rules(text);
+    for (size_t i = 0; i < setup->settings->hidden_file_count; i++)
+        write_hidden_file(text, setup->settings->hidden_files[i]);
 }
 
 static void write_forwarding(struct buffer *text, const char *scheme, unsigned public_port)

@@ -2,6 +2,7 @@
 #include "node/ingress/settings.h"
 
 #include <arpa/inet.h>
+#include <limits.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -432,14 +433,37 @@ static int read_proxies(const struct json_member *member, struct settings *setti
     return 0;
 }
 
+static int read_hidden_files(const struct json_member *member, struct settings *settings, struct problem *problem)
+{
+    struct json_reader reader = json_member_reader(member);
+    if (!member->value.length)
+        return 0;
+    if (!json_reader_enter(&reader, JSON_KIND_ARRAY))
+        return problem_invalid(problem, member->name, "expected a list of file names");
+
+    settings->hidden_files = arena_take(&settings->arena, json_member_items(member) + 1, sizeof(const char *));
+    if (!settings->hidden_files)
+        return problem_no_memory(problem);
+
+    while (json_reader_item(&reader)) {
+        const char *name = json_reader_text(&reader, &settings->arena);
+        if (!name || !*name || strlen(name) > NAME_MAX)
+            return problem_invalid(problem, member->name, "item %zu is not a file name",
+                                   settings->hidden_file_count + 1);
+        settings->hidden_files[settings->hidden_file_count++] = name;
+    }
+    return 0;
+}
+
 /* Unknown members are passed over, here and in a route: a running gateway may be older than its file. */
 static int read_document(const char *text, struct settings *settings, struct problem *problem)
 {
     JSON_MEMBERS(members, hold_s, resolver, fallback_authority, routes, sites, acme, health, trusted_proxies,
-                 request_log, reuse_connections, retry_reads, http2);
+                 request_log, reuse_connections, retry_reads, http2, hidden_files);
     if (json_members_take((struct json_span){ text, strlen(text) }, members.all, NULL, problem) ||
         read_number(&members.hold_s, HOLD_MAX_S, &settings->hold_s, problem) ||
         read_proxies(&members.trusted_proxies, settings, problem) ||
+        read_hidden_files(&members.hidden_files, settings, problem) ||
         read_log_detail(&members.request_log, &settings->log_detail, problem) ||
         read_flag(&members.reuse_connections, &settings->reuses_connections, problem) ||
         read_flag(&members.retry_reads, &settings->retries_reads, problem) ||

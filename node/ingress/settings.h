@@ -85,6 +85,8 @@ struct settings {
     struct endpoint resolver;       /* its port is 0 if there is none */
     const char *fallback_authority; /* the text of its file, or NULL */
     const char *trusted_proxies;    /* a line for each address or block, or NULL */
+    const char **hidden_files;      /* names that no request's path may contain */
+    size_t hidden_file_count;
     enum log_detail log_detail;
     bool reuses_connections, retries_reads, offers_http2;
     struct ingress_route routes[INGRESS_ROUTES_MAX];

@@ -23,6 +23,7 @@ from .layout import DATABASE, GATEWAY, Layout
 from .manifest import files_in
 from .node import Node
 from .overlap import Versions
+from .own_programs import with_kept_programs
 from .processes import COMMAND
 from .programs import files_of, programs_of
 from .release import data_await_release, data_lack_release, helpers_among
@@ -137,15 +138,17 @@ class Handler:
 
     def work(self, task: Task, action: Callable[[Update], object]) -> None:
         """Runs in a thread of its own, and ends the hold on update_lock that follow_task has begun."""
+        update = task.update
         try:
-            if lacking := self.lacking_bundles(task.update):
+            update.settings = with_kept_programs(self.node, update.settings, update.occasion.kept_programs)
+            if lacking := self.lacking_bundles(update):
                 task.answer = 409, {"message": "waiting for the files that are new", "bundles": lacking}
             else:
-                task.answer = 200, action(task.update)
+                task.answer = 200, action(update)
         except Exception as error:
             task.answer = as_refusal(error).answer()
         if task.answer[0] == 507:  # What it has brought and built goes too.
-            self.node.store.pending.update(dict.fromkeys(task.update.settings.bundles, 0))
+            self.node.store.pending.update(dict.fromkeys(update.settings.bundles, 0))
             self.node.state = replace(self.node.state, last_build=[])
         task.ended_at = time.monotonic()
         task.has_ended.set()

@@ -44,6 +44,9 @@ class Node:
 
     def variables_for_root(self, program: Program) -> dict[str, str]:
         """Without those that lead to code which another account, or a build, has written; as in as_root.sh."""
+        if not self.state.settings.isolate_root:
+            return program.environment
+
         layout, built = self.layout, [self.layout.trees, self.layout.app] if self.state.settings.build else []
         places = [layout.data, layout.log, *built] if program.name in self.accounts.of_service else []
         names = "LD_.*|(PYTHON|NODE_|GEM_|CLASS)?(PATH|HOME)|PYTHONUSERBASE|(PERL5|RUBY)LIB|BASH_ENV|NODE_OPTIONS"

@@ -132,6 +132,16 @@ def note_release(node: Node, settings: Settings, in_data: list[str], is_treeless
     note_tree(node, settings, replace(tree_of(node, settings), is_bare=False))
 
 
+def key_without_gateway(settings: Settings) -> str:
+    """The release key covers all shipped bundles, but another version of the gateway needs no migration."""
+    program = settings.services[GATEWAY].command[0] if GATEWAY in settings.services else ""
+    return replace(settings, files=[file for file in settings.files if file.path != program]).release_key
+
+
+def changes_only_gateway(current: Settings, settings: Settings) -> bool:
+    return current.release_key != settings.release_key and key_without_gateway(current) == key_without_gateway(settings)
+
+
 def run_release(node: Node, settings: Settings, wanted: dict[str, Program], occasion: Occasion,
                 tell: Tell) -> list[str]:
     """Returns the services that were started for the command."""
@@ -141,10 +151,17 @@ def run_release(node: Node, settings: Settings, wanted: dict[str, Program], occa
     are_exchanged = state.data_tell or occasion.restored_bundles is not None
     in_data = told if told is not None else [] if are_exchanged else state.released
     is_bare = tree_of(node, settings).is_bare and key not in state.treeless
-    comes_back = occasion.is_update and key != state.settings.release_key
+    comes_back = settings.repeat_release and occasion.is_update and key != state.settings.release_key
     if key in in_data and key in state.released and not is_bare and not comes_back:
         write_released(node, in_data)
         return []
+
+    current_key = state.settings.release_key
+    has_run = current_key in in_data and current_key in state.released and not is_bare
+    if has_run and changes_only_gateway(state.settings, settings):
+        note_release(node, settings, in_data, current_key in state.treeless)
+        return []
+
     await_jobs(node, min(JOBS_WAIT_S, release.timeout_s), tell)
     tell("the release command")
     started, before = start_helpers(node, wanted), list_tree(settings)

@@ -3,6 +3,7 @@ import os
 import subprocess
 
 PR_SET_NO_NEW_PRIVS = 38
+HIDDEN_DIRECTORIES = "/home/", "/root/", "/tmp/", "/var/tmp/"
 # sh -c LIKE_UNIT UNIT NAME: starts a unit with the mounts of UNIT, which ends with the caller, and prints its process.
 # The service's own process would not do: it may be down, and systemd deletes a /tmp that no unit has any more.
 LIKE_UNIT = """mounts=$(systemctl show "$0" -p PrivateTmp,ProtectSystem,ProtectHome,ProtectControlGroups \\
@@ -26,3 +27,10 @@ def restrict_like(unit: str) -> None:
     if not os.path.samefile(mounts, "/proc/self/ns/mnt") and libc.setns(os.open(mounts, os.O_RDONLY), 0):
         raise OSError(ctypes.get_errno(), os.strerror(ctypes.get_errno()), mounts)
     os.fchdir(here)
+
+
+def explain_failed_start(unit: str, path: str) -> str:
+    """Text to append to the error; empty unless the restrictions hide the program."""
+    if unit and path.startswith(HIDDEN_DIRECTORIES):
+        return '; like its service, it does not see this directory of the host (with defaults: "1.0" it does)'
+    return ""

@@ -21,7 +21,7 @@ from dataclasses import dataclass, field
 from typing import Any, Callable
 
 from .base import Refusal, members_of, parse, write_fully
-from .restrictions import restrict_like
+from .restrictions import explain_failed_start, restrict_like
 
 RUN_SOCKET = "run.socket"
 RUN_REFUSED = 125  # The exit codes are those of timeout(1).
@@ -69,6 +69,7 @@ class Order:
     held: str
     unit: str = ""
     service_unit: str = ""
+    is_confined: bool = True
 
 
 @dataclass(frozen=True)
@@ -161,7 +162,7 @@ class Runner:
     def start(self, until_ended: ExitStack) -> subprocess.Popen[bytes]:
         order, master = self.order, -1
         options: dict[str, Any] = dict(vars(order.account))
-        if order.account.user:
+        if order.account.user and order.is_confined:
             restrict_like(order.service_unit)
         with ExitStack() as until_started:
             if order.job:
@@ -237,6 +238,8 @@ class Runner:
                 child = self.start(until_ended)
             except OSError as error:
                 self.ending = f"could not be started: {error.strerror}: {ascii(error.filename)[:100]}"
+                if self.order.account.user and self.order.is_confined:
+                    self.ending += explain_failed_start(self.order.service_unit, str(error.filename))
                 return 127 if isinstance(error, FileNotFoundError) else 126, self.ending
             with child, self.guard(child.pid):
                 self.watch(child.pid, signals)

@@ -118,6 +118,7 @@ class Occasion:
     is_update: bool = False  # and not a rollback, or a repair
     may_lose_data: bool = False
     tools: dict[str, str] = field(default_factory=dict)  # as in State
+    kept_programs: list[str] = field(default_factory=list)  # see own_programs.py
 
 
 @dataclass(frozen=True)
@@ -139,6 +140,9 @@ class Settings:
     jobs_wait_s: int = 0
     has_acme: bool = False
     has_direct_gateway: bool = False
+    confine_jobs: bool = True  # This and the next two fields are rules, see docs/defaults.md.
+    isolate_root: bool = True
+    repeat_release: bool = True
     is_unreadable: bool = False  # They are a later release's, and only `document` has them.
 
     def __bool__(self) -> bool:

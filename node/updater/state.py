@@ -60,8 +60,12 @@ def stored_settings(document: Document, layout: Layout) -> Settings:
 
 def load_state(layout: Layout) -> State:
     stored: Document = load(STATE_FILE)
+    settings = stored.get("settings", {})
+    if settings and "adopting" not in stored:  # Release 1.0 wrote the file. Its rules hold until new settings arrive.
+        settings = {**settings, "confine_jobs": False, "isolate_root": False}
+
     return parse(State, {"done_for_all": stored.get("done", []), **stored},
-                 settings=stored_settings(stored.get("settings", {}), layout),
+                 settings=stored_settings(settings, layout),
                  written={path: WrittenFile(*file) for path, file in stored.get("written", {}).items()},
                  trees={name: parse(Tree, tree) for name, tree in stored.get("trees", {}).items()})
 

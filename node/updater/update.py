@@ -88,7 +88,7 @@ class Update:
     def run_commands(self) -> None:
         node, commands = self.node, self.settings.commands
         as_root = (pkgutil.get_data(__package__, "as_root.sh") or b"").decode()
-        guard = ["sh", "-c", as_root, "memories"] if node.accounts.owners else []
+        guard = ["sh", "-c", as_root, "memories"] if node.accounts.owners and self.settings.isolate_root else []
         for index, command in enumerate(commands):
             if node.state.done[index:index + 1] == [command]:
                 continue

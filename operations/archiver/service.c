@@ -52,7 +52,8 @@ static json_object *make_request(struct session *session, bool is_strict, memori
     json_object *origin = json_get(pending_get(session->record, PENDING_RESTORING), "archive_origin");
     AUTO_JSON json_object *request = json_object_new_object();
     if (care_put_archive(request, session->record) || json_set_bool(request, "is_strict", is_strict) ||
-        json_set(request, "origin", json_ref(origin)) || json_set_string(request, "as_root", script_as_root) ||
+        json_set(request, "origin", json_ref(origin)) ||
+        json_set_string(request, "as_root", exec_root_script(session->record)) ||
         json_set_bool(request, "has_accounts", bootstrap_has_users(record_spec(session->record))))
         return error_null(error);
     return put_release(session, request, error) ? NULL : STEAL(request);

@@ -70,7 +70,8 @@ static json_object *prepare(const struct session *session, enum hook hook, json_
     AUTO_FREE char *mark = text_format("%s%s", is_before ? MARK : "", session->id);
     AUTO_FREE char *script = text_format("%s%s%s", is_way_back ? script_way_back : "", is_way_back ? run_when_due : "",
                                          is_before ? run_marked : run_alone);
-    const char *const start[] = { "/bin/sh", "-c", script_as_root, "memories", "sh", "-c", script, mark, NULL };
+    const char *as_root = exec_root_script(session->record);
+    const char *const start[] = { "/bin/sh", "-c", as_root, "memories", "sh", "-c", script, mark, NULL };
     int failed = !words || !mark || !script || login_add_words(words, false, start) ||
                  (json_count(command) ? json_add_all(words, command) : json_add_string(words, "true"));
     return failed ? NULL : STEAL(words);

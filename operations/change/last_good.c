@@ -5,6 +5,7 @@
 #include "core/base/json.h"
 #include "operations/change/releases.h"
 #include "operations/preview/differences.h"
+#include "operations/realize/own_programs.h"
 
 bool last_good_differs(struct session *session)
 {
@@ -73,6 +74,15 @@ static int note_untried(const struct session *session, const struct update *upda
            json_fill(untried, JSON_TEXT("roll_back", wish_of(session, update)), JSON_TEXT("failure", update->failure));
 }
 
+/* The automatic rollback of a failed update follows the decision of that update. */
+static int note_own_programs(const struct session *session, const struct update *update,
+                             const struct blueprint *blueprint, json_object *changes)
+{
+    if (!reasons[update->reason].has_new_config || blueprint->only_care || update->failure)
+        return 0;
+    return own_programs_begin_update(changes, session->record, !session->keeps_design && !update->restoring);
+}
+
 static int keep_recorded(struct session *session, const struct update *update, memories_error **error)
 {
     AUTO_JSON json_object *release = releases_recorded(session->store, session->record, error);
@@ -88,7 +98,8 @@ int last_good_replace(struct session *session, const struct update *update, cons
     json_object *origin = design ? releases_next_origin(session, update, design, error) : error_null(error);
     if (!origin)
         return MEMORIES_FAILED;
-    if (pending_put(changes, session->record, PENDING_ORIGIN, origin))
+    if (pending_put(changes, session->record, PENDING_ORIGIN, origin) ||
+        note_own_programs(session, update, blueprint, changes))
         return error_no_memory(error);
     bool has_worked = record_is_release(session->record);
     /* If nothing changes, there is nothing to go back from: what is kept is older than the last one that worked. */

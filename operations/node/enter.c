@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "common/product/rules.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/loader/schemas.h"
@@ -13,7 +14,7 @@
 /* Run when the caller gives no command. */
 #define SHELL "if command -v bash >/dev/null; then exec bash; fi; exec sh"
 
-extern const char schema_exec[];
+extern const char schema_exec[], script_as_root[];
 
 struct execution {
     struct session *session;
@@ -42,11 +43,22 @@ const char *const *exec_words(const struct memories_exec_options *options)
     return options->command && *options->command ? options->command : shell;
 }
 
+static bool isolates_root(json_object *record)
+{
+    return rule_applies(record_spec(record), RULE_ISOLATE_ROOT);
+}
+
+const char *exec_root_script(json_object *record)
+{
+    return isolates_root(record) ? script_as_root : "exec \"$@\"";
+}
+
 static int add_command(struct execution *execution, const char *node)
 {
     json_object *planned = json_find(record_nodes(execution->session->record), "name", node);
     bool is_direct = execution->variables == EXEC_PROGRAM_VARIABLES, is_persons = is_direct && !execution->login;
-    bool is_guarded = is_persons && !json_get(execution->result, "container") &&
+    bool is_guarded = is_persons && isolates_root(execution->session->record) &&
+                      !json_get(execution->result, "container") &&
                       json_find_having(json_get(json_get(planned, "bootstrap"), "services"), "user");
     /* dash would drop variables with names such as discovery.type. With these options bash reads no file of theirs. */
     const char *const guard[] = { is_guarded ? "/bin/bash" : NULL, "--norc", "-pc", script_as_root, "memories", NULL };

@@ -6,7 +6,9 @@
 #include "common/base/child.h"
 #include "operations/session/login.h"
 
-extern const char script_as_root[]; /* node/scripts/as_root.sh */
+/* The script for `sh -c` that runs a user's command as root: node/scripts/as_root.sh, if the record's rules ask for it.
+ */
+const char *exec_root_script(json_object *record);
 
 /* Whether a login has to know the node's host key already. */
 enum exec_trust {

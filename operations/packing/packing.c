@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "common/base/encoding.h"
+#include "common/product/rules.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
@@ -21,10 +22,13 @@
 #include "operations/bundle/sweep.h"
 #include "operations/config/care_keys.h"
 #include "operations/config/config.h"
+#include "operations/record/defaults.h"
 #include "operations/shared/shared.h"
 
 /* What was built for this machine. */
 #define LEFT_OUT_OF_BUILDS ".venv\n/venv\nnode_modules\n__pycache__\n"
+/* A developer's own settings, which no release has shipped to a build. */
+#define LOCAL_ENV_FILES ".env\n.env.local\n.env.*.local\n"
 #define FILES_NAMED_MAX 12
 #define ACME_ROOT_KEY "config.network.acme.root"
 #define ACME_ROOT_BYTES_MAX (1 << 20)
@@ -163,17 +167,61 @@ static void warn_of_links(memories_context *context, const char *path, const str
     context_say(context, MEMORIES_EVENT_WARNING, NULL, "pack", text);
 }
 
-static void tell_withheld(memories_context *context, const char *path, json_object *files)
+/* Selects the private files of one directory. */
+struct selection {
+    const struct packing *packing;
+    const char *top;
+    bool withholds_settings;
+    bool is_static_site;
+    json_object *withheld, *shipped; /* paths below `top` */
+};
+
+/* A tree's is_private. The server of a static site refuses only the names that begin with a dot. */
+static bool is_withheld(const char *path, const struct stat *info, void *user_data)
 {
-    static const char note[] = "not shipped, because they may hold secrets: %s; if a program needs one, add a line "
-                               "such as !/.env to %s/" IGNORE_FILE " (the same without ! ends this note)";
-    AUTO_FREE char *names = json_count(files) ? json_join(files, NULL, ", ", FILES_NAMED_MAX) : NULL;
-    AUTO_FREE char *text = names ? text_format(note, names, path) : NULL;
-    context_say(context, MEMORIES_EVENT_WARNING, NULL, "pack", text);
+    const struct selection *selection = user_data;
+    enum privacy privacy = private_files_classify(selection->packing, path, info);
+    if (privacy != PRIVACY_SETTINGS)
+        return privacy == PRIVACY_SECRET;
+    if (selection->withholds_settings || (selection->is_static_site && *basename(path) != '.'))
+        return true;
+
+    json_add_string(selection->shipped, path + strlen(selection->top) + 1);
+    return false;
 }
 
-static const struct packed *pack(struct packing *packing, const char *path, bool may_be_directory, const char *left_out,
-                                 memories_error **error)
+static void warn_of_withheld(const struct selection *selection)
+{
+    static const char note[] = "not shipped, because they may hold secrets: %s; if a program needs one, add a line "
+                               "such as !/.env to %s/" IGNORE_FILE " (the same without ! ends this note)%s";
+    const char *rule = selection->withholds_settings ? "; defaults: \"1.0\" withholds fewer files" : "";
+    json_object *files = selection->withheld;
+    AUTO_FREE char *names = json_count(files) ? json_join(files, NULL, ", ", FILES_NAMED_MAX) : NULL;
+    AUTO_FREE char *text = names ? text_format(note, names, selection->top, rule) : NULL;
+    context_say(selection->packing->context, MEMORIES_EVENT_WARNING, NULL, "pack", text);
+}
+
+static void warn_of_shipped(const struct selection *selection)
+{
+    static const char note[] =
+        "shipped unencrypted because of defaults: \"1.0\", although they may hold secrets: %s; "
+        "to leave one out, add a line such as /.env to %s/" IGNORE_FILE " (!/.env ships it without this note)";
+    json_object *files = selection->shipped;
+    AUTO_FREE char *names = json_count(files) ? json_join(files, NULL, ", ", FILES_NAMED_MAX) : NULL;
+    AUTO_FREE char *text = names ? text_format(note, names, selection->top) : NULL;
+    context_say(selection->packing->context, MEMORIES_EVENT_WARNING, NULL, "pack", text);
+}
+
+/* The lines that precede those of the ignore file; or NULL. */
+static const char *left_out_of(json_object *workload, bool withholds_settings)
+{
+    if (!json_get(workload, "build"))
+        return NULL;
+    return withholds_settings ? LEFT_OUT_OF_BUILDS : LEFT_OUT_OF_BUILDS LOCAL_ENV_FILES;
+}
+
+static const struct packed *pack(struct packing *packing, const memories_config *config, const char *path,
+                                 bool may_be_directory, memories_error **error)
 {
     for (const struct packed *known = packing->packed; known; known = known->next)
         if (!strcmp(known->path, path) && (may_be_directory || known->is_file))
@@ -183,18 +231,35 @@ static const struct packed *pack(struct packing *packing, const char *path, bool
         free(packed);
         return error_null(error);
     }
+
     memories_context *context = packing->context;
-    AUTO_JSON json_object *withheld = json_object_new_array();
-    const struct tree tree = { path,     may_be_directory, context->state_dir,    &context->cancel,
-                               withheld, left_out,         private_files_include, packing };
+    json_object *workload = json_get(config->config, "workload");
+    AUTO_JSON json_object *withheld = json_object_new_array(), *shipped = json_object_new_array();
+    struct selection selection = { .packing = packing,
+                                   .top = path,
+                                   .withholds_settings = defaults_have(config->defaults, RULE_WITHHOLD_PRIVATE_FILES),
+                                   .is_static_site = json_get(workload, "static"),
+                                   .withheld = withheld,
+                                   .shipped = shipped };
+    const struct tree tree = { .path = path,
+                               .may_be_directory = may_be_directory,
+                               .state_dir = context->state_dir,
+                               .cancel = &context->cancel,
+                               .withheld = withheld,
+                               .left_out = left_out_of(workload, selection.withholds_settings),
+                               .is_private = is_withheld,
+                               .user_data = &selection };
+
     AUTO_FREE char *doing = packing->intake ? text_format("packing %s", path) : NULL;
     context_say(context, MEMORIES_EVENT_PHASE, NULL, "pack", doing);
     if (pack_tree(&tree, packing->intake, &packed->manifest, packed->digest, error)) {
         packed_free(packed);
         return NULL;
     }
+
     warn_of_links(context, path, &packed->manifest);
-    tell_withheld(context, path, withheld);
+    warn_of_withheld(&selection);
+    warn_of_shipped(&selection);
     packed->is_file = manifest_is_single_file(&packed->manifest);
     if (packing->intake)
         manifest_clear(&packed->manifest);
@@ -233,8 +298,7 @@ static int replace_path(struct packing *packing, const memories_config *config, 
     AUTO_FREE char *path = path_of(config, value);
     if (path && !strcmp(json_get_string(place, "path"), ACME_ROOT_KEY) && check_acme_root(path, error))
         return MEMORIES_FAILED;
-    const char *left_out = json_get(json_get(config->config, "workload"), "build") ? LEFT_OUT_OF_BUILDS : NULL;
-    const struct packed *packed = path ? pack(packing, path, may_be_directory, left_out, error) : error_null(error);
+    const struct packed *packed = path ? pack(packing, config, path, may_be_directory, error) : error_null(error);
     if (!packed)
         return MEMORIES_FAILED;
     AUTO_FREE char *reference = text_format(BUNDLE_PREFIX "%s", packed->digest);

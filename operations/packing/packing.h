@@ -37,9 +37,17 @@ int packing_replace_paths(memories_context *context, const memories_config *conf
                           const char *provider, json_object *record, memories_error **error);
 
 /* private_files.c: learns what the call was given, and the secrets of `record` and of this machine's other deployments,
- * which may come from the same directory. Non-zero: no memory. The second function is a tree's is_private. */
+ * which may come from the same directory. Non-zero: no memory. */
 int private_files_learn(struct packing *packing, const memories_config *config, json_object *record);
-bool private_files_include(const char *path, const struct stat *info, void *packing);
+
+enum privacy {
+    PRIVACY_NONE,
+    PRIVACY_SETTINGS, /* an environment file or a configuration: RULE_WITHHOLD_PRIVATE_FILES decides */
+    PRIVACY_SECRET,   /* a secret's file, or version control: withheld under all defaults */
+};
+enum privacy private_files_classify(const struct packing *packing, const char *path, const struct stat *info);
+/* Whether a file name is .env or a similar one. */
+bool private_files_is_env_file(const char *name);
 
 /* The manifest of a bundle of this call or of the state directory; NULL if it can't be read. It is borrowed from the
  * call, or is `loaded`, which the caller clears in any case. */

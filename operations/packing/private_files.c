@@ -1,4 +1,4 @@
-/* private_files.c - which files of a directory may hold secrets, and so stay on this machine (docs/shipping.md) */
+/* private_files.c - which files of a directory may hold secrets (docs/shipping.md) */
 #include <fnmatch.h>
 #include <string.h>
 
@@ -11,9 +11,12 @@
 #include "operations/record/record.h"
 #include "operations/shared/state.h"
 
-#define PRIVATE_NAMES "@(.hg|.svn|.jj|.bzr|.envrc|.flaskenv|.dev.vars*|?([.#]).env[-._~# ]*|*.env?(~|.bak|.old|.orig))"
+#define VERSION_CONTROL_NAMES "@(.hg|.svn|.jj|.bzr)"
+#define ENV_FILE_NAMES "@(.envrc|.flaskenv|.dev.vars*|?([.#]).env[-._~# ]*|*.env?(~|.bak|.old|.orig))"
 #define SAMPLE_NAMES "?(*[-._])@(example|sample|template|dist)?(.!(*local))"
 #define CONFIGURATION_NAMES "*.@(yaml|yml|json)*"
+/* The name of the configuration's text among the secrets. add_all takes no name with a slash. */
+#define OWN_CONFIGURATION "/configuration"
 #define TELLING_BYTES 4 /* less, such as "1", is in many files by chance: then their names decide */
 
 /* New string, without what editors and `echo` add. NULL without memory. */
@@ -49,7 +52,7 @@ int private_files_learn(struct packing *packing, const memories_config *config, 
     packing->secrets = packing->secrets ? packing->secrets : json_object_new_object();
     int failed = !packing->secrets || add(packing, "passphrase", state_passphrase(packing->context)) ||
                  add(packing, "passphrase", config->backup_file ? config->backup_file->passphrase : NULL) ||
-                 add(packing, "configuration", config->text);
+                 add(packing, OWN_CONFIGURATION, config->text);
     json_each(others, other)
         failed |= add_all(packing, record_secrets(other));
     return failed || add_all(packing, record_secrets(record)) || add_all(packing, config->secrets);
@@ -62,24 +65,43 @@ static bool is_configuration(const char *text)
     return json_get_string(root, "topology") && (json_get_object(root, "config") || json_get(root, "environments"));
 }
 
-bool private_files_include(const char *path, const struct stat *info, void *user_data)
+bool private_files_is_env_file(const char *name)
 {
-    struct packing *packing = user_data;
-    const char *name = basename(path);
-    if (!fnmatch(PRIVATE_NAMES, name, FNM_EXTMATCH | FNM_CASEFOLD) && fnmatch(SAMPLE_NAMES, name, FNM_EXTMATCH))
-        return true;
-    bool may_configure = !fnmatch(CONFIGURATION_NAMES, name, FNM_EXTMATCH);
-    size_t count = (size_t)info->st_size;
-    bool fits =
-        S_ISREG(info->st_mode) && (count <= packing->secret_bytes || (may_configure && count <= CONFIG_BYTES_MAX));
-    AUTO_FREE char *bytes = fits ? file_read(path, count, &count, NULL) : NULL;
-    AUTO_FREE char *text = bytes ? bare_text(bytes, count) : NULL;
-    if (!text) /* what can't be read is refused when it is packed */
-        return false;
+    return !fnmatch(ENV_FILE_NAMES, name, FNM_EXTMATCH | FNM_CASEFOLD) && fnmatch(SAMPLE_NAMES, name, FNM_EXTMATCH);
+}
+
+static bool is_secret(const struct packing *packing, const char *name, const char *text)
+{
     /* A certificate's secret is joined from several files. */
     json_each_member(strstr(text, "PRIVATE KEY-----") ? packing->secrets : NULL, value, unused)
         if (strstr(value, text))
             return true;
+
     const char *secret = json_get_string(packing->secrets, text);
-    return secret ? strlen(text) >= TELLING_BYTES || strcasestr(name, secret) : may_configure && is_configuration(text);
+    return secret && (strlen(text) >= TELLING_BYTES || strcasestr(name, secret));
+}
+
+static enum privacy classify_content(const struct packing *packing, const char *path, size_t count)
+{
+    const char *name = basename(path);
+    bool may_configure = !fnmatch(CONFIGURATION_NAMES, name, FNM_EXTMATCH);
+    bool fits = count <= packing->secret_bytes || (may_configure && count <= CONFIG_BYTES_MAX);
+    AUTO_FREE char *bytes = fits ? file_read(path, count, &count, NULL) : NULL;
+    AUTO_FREE char *text = bytes ? bare_text(bytes, count) : NULL;
+    if (!text) /* what can't be read is refused when it is packed */
+        return PRIVACY_NONE;
+
+    if (is_secret(packing, name, text))
+        return json_says(packing->secrets, text, OWN_CONFIGURATION) ? PRIVACY_SETTINGS : PRIVACY_SECRET;
+    return may_configure && is_configuration(text) ? PRIVACY_SETTINGS : PRIVACY_NONE;
+}
+
+enum privacy private_files_classify(const struct packing *packing, const char *path, const struct stat *info)
+{
+    const char *name = basename(path);
+    if (!fnmatch(VERSION_CONTROL_NAMES, name, FNM_EXTMATCH | FNM_CASEFOLD))
+        return PRIVACY_SECRET;
+
+    enum privacy found = S_ISREG(info->st_mode) ? classify_content(packing, path, (size_t)info->st_size) : PRIVACY_NONE;
+    return found == PRIVACY_NONE && private_files_is_env_file(name) ? PRIVACY_SETTINGS : found;
 }

@@ -47,10 +47,21 @@ static int pack_for_node(struct own_programs *programs, memories_context *contex
     return json_set(of_node, name, json_ref(json_get(programs->packed, path))) ? error_no_memory(error) : 0;
 }
 
+static bool are_replaced(json_object *record)
+{
+    json_object *decision = pending_get(record, PENDING_PROGRAMS);
+    if (decision)
+        return json_object_get_boolean(decision);
+
+    /* An earlier release may have begun the update. */
+    return !record_has_worked(record) || pending_changes_programs(record);
+}
+
 int own_programs_pack(struct own_programs *programs, memories_context *context, json_object *record,
                       memories_error **error)
 {
     json_object *nodes = record_nodes(record), *choices = record_choices(record);
+    programs->are_kept = !are_replaced(record);
     programs->packed = json_object_new_object();
     programs->of_nodes = json_object_new_object();
     int failed = programs->packed && programs->of_nodes ? 0 : error_no_memory(error);
@@ -74,8 +85,24 @@ void own_programs_close(struct own_programs *programs)
     json_object_put(programs->of_nodes);
 }
 
+static int add_kept(json_object *shipment, const char *path)
+{
+    return json_add_string(json_ensure_array(json_ensure_object(shipment, "occasion"), "kept_programs"), path);
+}
+
+static int list_kept(json_object *shipment)
+{
+    json_each(json_get_array(shipment, "files"), file)
+        if (json_get(file, "program") && add_kept(shipment, json_get_string(file, "path")))
+            return MEMORIES_NO_MEMORY;
+    return json_get(shipment, "program") ? add_kept(shipment, "%p") : 0;
+}
+
 int own_programs_add(const struct own_programs *programs, const char *node, json_object *shipment)
 {
+    if (programs->are_kept && list_kept(shipment))
+        return MEMORIES_NO_MEMORY;
+
     json_object *of_node = json_get(programs->of_nodes, node);
     const char *folder = json_get_string(shipment, "program");
     int failed = folder && json_set_string(shipment, "directory", json_get_string(of_node, folder));
@@ -89,6 +116,33 @@ int own_programs_add(const struct own_programs *programs, const char *node, json
     return failed;
 }
 
+/* ---- Updates ---- */
+
+static bool are_shipped(json_object *record)
+{
+    json_each(record_nodes(record), node) {
+        json_object *shipment = shipment_of(node);
+        if (json_get(shipment, "program") || json_find_having(json_get_array(shipment, "files"), "program"))
+            return true;
+    }
+    return false;
+}
+
+int own_programs_begin_update(json_object *changes, json_object *record, bool replaces)
+{
+    if (!are_shipped(changes))
+        return pending_put(changes, record, PENDING_PROGRAMS, NULL);
+
+    json_object *decision = json_object_new_boolean(replaces || are_replaced(record));
+    return decision ? pending_put(changes, record, PENDING_PROGRAMS, decision) : MEMORIES_NO_MEMORY;
+}
+
+int own_programs_end_update(json_object *changes, json_object *record)
+{
+    bool were_replaced = json_object_get_boolean(pending_get(record, PENDING_PROGRAMS));
+    return were_replaced ? pending_put(changes, record, PENDING_PROGRAMS, NULL) : 0;
+}
+
 /* ---- For a team ---- */
 
 static bool are_pinned(json_object *spec)
@@ -96,20 +150,11 @@ static bool are_pinned(json_object *spec)
     return json_get(spec, "pinned") && (json_get(spec, "own_program") || json_get(spec, "load_balancer"));
 }
 
-static bool are_shipped(json_object *shipment)
-{
-    return json_get(shipment, "program") || json_find_having(json_get_array(shipment, "files"), "program");
-}
-
 bool own_programs_are_used(json_object *record)
 {
-    json_object *nodes = record_nodes(record);
     if (legacy_translate(record_spec(record))) /* no session has read this record */
         return true;
-    json_each(nodes, node)
-        if (are_shipped(shipment_of(node)))
-            return true;
-    return are_pinned(record_spec(record));
+    return are_shipped(record) || are_pinned(record_spec(record));
 }
 
 int own_programs_note_pinned(struct session *session, memories_error **error)

@@ -5,6 +5,7 @@ operations_sources += \
 	%D%/deletion.c %D%/deletion.h \
 	%D%/forget_resources.c %D%/forget_resources.h \
 	%D%/forget_secrets.c %D%/forget_secrets.h \
+	%D%/node_rules.c %D%/node_rules.h \
 	%D%/old_keys.c \
 	%D%/orphans.c %D%/orphans.h \
 	%D%/own_programs.c %D%/own_programs.h \

@@ -18,6 +18,7 @@
 #include "operations/node/receiver.h"
 #include "operations/node/units.h"
 #include "operations/pki/sites.h"
+#include "operations/realize/node_rules.h"
 #include "operations/realize/own_programs.h"
 #include "operations/realize/revive.h"
 #include "operations/session/addresses.h"
@@ -104,6 +105,12 @@ static void follow_build(struct session *session, json_object *answer)
     session_say(session, MEMORIES_EVENT_PROGRESS, "build", json_get_string(answer, "message"));
 }
 
+/* To be called before a node runs any program of this installation. */
+static int note_version(const struct delivery *delivery, memories_error **error)
+{
+    return json_first_entry(delivery->programs->packed) ? sharing_note_version(delivery->receiver.session, error) : 0;
+}
+
 static int offer(json_object **answer, void *user_data, memories_error **error)
 {
     struct delivery *delivery = user_data;
@@ -122,6 +129,8 @@ static int offer(json_object **answer, void *user_data, memories_error **error)
     else if (delivery->shipping->is_optional && clock_monotonic_ms() - delivery->answered_ms >= REACH_WITHIN_MS)
         return error_set(error, MEMORIES_FAILED, "gave up %s", memories_error_message(problem));
     if (failed && (refuse_broken_receiver(delivery, error) || refuse_blocked_port(delivery, error)))
+        return MEMORIES_FAILED;
+    if (delivery->programs->are_kept && json_get(*answer, "bundles") && note_version(delivery, error))
         return MEMORIES_FAILED;
     follow_build(delivery->receiver.session, *answer);
     bool is_progress = has_got_on(delivery, *answer);
@@ -179,6 +188,8 @@ static json_object *settings_of(const struct delivery *delivery, json_object *sh
         if (json_set_string(service, "restart", "never"))
             return NULL;
     if (prepares_versions(shipment) && add_occasion(settings, delivery->receiver.session))
+        return NULL;
+    if (node_rules_add(delivery->receiver.session, settings))
         return NULL;
     return gateway_complete_acme(settings, delivery->entrances) ? NULL : STEAL(settings);
 }
@@ -380,6 +391,14 @@ static void begin_early(struct delivery *delivery, json_object *nodes, json_obje
     }
 }
 
+static int note_shipped(struct session *session, json_object *resources, memories_error **error)
+{
+    AUTO_JSON json_object *changes = json_object_new_object();
+    int failed = FIRST_FAILURE(pending_put(changes, session->record, PENDING_SHIPPED, stamp_of(session, resources)),
+                               own_programs_end_update(changes, session->record));
+    return failed ? error_no_memory(error) : session_update(session, STEAL(changes), error);
+}
+
 /* Brings each node its shipment, whatever is noted. */
 static int ship_nodes(struct session *session, const struct shipping *shipping, memories_error **error)
 {
@@ -401,8 +420,8 @@ static int ship_nodes(struct session *session, const struct shipping *shipping, 
     int failed =
         FIRST_FAILURE(wanted ? secrets_make_shipper(session->secrets, &shipper, error) : error_no_memory(error),
                       own_programs_pack(&programs, session->context, session->record, error));
-    if (!failed && json_first_entry(programs.packed))
-        failed = sharing_note_version(session, error);
+    if (!failed && (!programs.are_kept || shipping->side_by_side))
+        failed = note_version(&delivery, error);
     if (!failed && shipping->side_by_side)
         begin_early(&delivery, nodes, wanted);
     for (size_t i = 0; !failed && i < json_count(nodes); i++) {
@@ -435,7 +454,7 @@ static int ship_nodes(struct session *session, const struct shipping *shipping, 
             early_offer_end(*early, NULL, NULL);
     if (failed || !is_whole)
         return failed;
-    return session_set_pending(session, PENDING_SHIPPED, stamp_of(session, resources), error);
+    return note_shipped(session, resources, error);
 }
 
 /* ---- Where the nodes have a stand-in ---- */

@@ -5,6 +5,7 @@
 #include <memories/run.h>
 
 #include "common/base/child.h"
+#include "common/product/rules.h"
 #include "core/base/argument.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
@@ -59,8 +60,11 @@ static char *write_request(const struct memories_exec_options *options, const ch
 }
 
 /* A build's programs come first in its services' PATH, so root must not get their variables. */
-static bool needs_account(json_object *node, const char *service)
+static bool needs_account(const struct session *session, json_object *node, const char *service)
 {
+    if (!rule_applies(record_spec(session->record), RULE_EXEC_AS_SERVICE))
+        return false;
+
     json_object *launcher =
         service ? json_find(json_get(json_get(node, "bootstrap"), "services"), "name", service) : NULL;
     return json_get(shipment_of(node), "build") && json_get(launcher, "user") && !json_says(launcher, "user", "root") &&
@@ -84,7 +88,7 @@ static char *describe(memories_context *context, const char *id, const struct me
     context_begin(context);
     AUTO_SESSION struct session *session = session_find_partial(context, id, error);
     json_object *node = session ? json_at(record_nodes(session->record), 0) : NULL, *shipment = shipment_of(node);
-    if (session && is_exec && !needs_account(node, options.service)) {
+    if (session && is_exec && !needs_account(session, node, options.service)) {
         AUTO_JSON json_object *result = exec_describe(session, &options, EXEC_PROGRAM_VARIABLES, error);
         return json_result(result, error);
     }

@@ -7,6 +7,7 @@
 #include "common/base/json.h"
 #include "common/base/text.h"
 #include "common/product/packages.h"
+#include "common/product/rules.h"
 #include "common/product/specifiers.h"
 
 #define KEY "config.workload.build"
@@ -113,7 +114,9 @@ static void add_public_variables(struct spec *spec, json_object *workload, json_
             if (!text_begins_with(name, public_prefixes[i]) || json_get(json_get(build, "environment"), name))
                 continue;
             if (has_secret(value))
-                spec_warn(spec, "%s is a secret, so the build does not get it; if pages need it, write its value",
+                spec_warn(spec,
+                          "%s is a secret, so the build does not get it; if pages need it, write its value "
+                          "(with defaults: \"1.0\" a build gets only build.environment)",
                           name);
             else
                 spec->failed |= json_set(json_ensure_object(build, "public"), name, json_ref(value));
@@ -145,7 +148,8 @@ static int32_t add_build(struct spec *spec, json_object *workload, json_object *
         spec->failed |= json_set_all(json_set_new_object(build, "tools"), json_get_object(asked, "tools"));
     if (json_get(asked, "command"))
         spec->failed |= json_set_new(build, "command", command_of(spec, json_get(asked, "command")));
-    add_public_variables(spec, workload, build);
+    if (rule_applies(spec->request, RULE_BUILD_VARIABLES))
+        add_public_variables(spec, workload, build);
     if (json_get(asked, "inputs"))
         code = add_paths(spec, json_set_new_array(build, "inputs"), json_get(asked, "inputs"), 0, KEY ".inputs");
     if (!code && json_get(asked, "output"))

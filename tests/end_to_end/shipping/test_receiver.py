@@ -71,6 +71,22 @@ class Case(unittest.TestCase):
         self.assertIn(message, answer[1]["message"])
 
 
+class OwnPrograms(Case):
+    def test_only_a_node_without_the_program_gets_the_senders(self) -> None:
+        node, first, second = self.start("web"), version("one"), version("two")
+        occasion = {"kept_programs": ["%p"]}
+        self.assertEqual(node.settle(settings(first, occasion=occasion), first), done("web"))
+        self.assertEqual(node.settle(settings(second, occasion=occasion), second), done())
+        self.assertEqual((node.config / "app").resolve().name, first.digest)
+
+    def test_a_new_option_needs_the_senders_program(self) -> None:
+        node, second = self.start_first_version(), version("two")
+        wanted = settings(second, occasion={"kept_programs": ["%p"]})
+        wanted["services"][0]["command"].append("--new")
+        self.assertEqual(node.settle(wanted, second), done("web"))
+        node.await_line("web", "two")
+
+
 class WayIn(Case):
     def test_size(self):
         self.assertLess(len(gzip.compress(json.dumps(RECEIVER.read_text()).encode())), 4096)
@@ -470,6 +486,14 @@ class Release(Case):
         (self.node.data / ".memories-released").unlink(missing_ok=True)
         self.node.programs["receiver"].may_start.set()
         wait_until(self.node.listens)
+
+    def test_an_update_back_without_the_rule_repeat_release(self) -> None:
+        node = self.start("web")
+        for name in "one", "two", "one":
+            wanted = settings(version(name), release=release(f"echo {name} >>%d/ran"), repeat_release=False,
+                              occasion={"is_update": True})
+            self.assertEqual(node.settle(wanted, version(name)), done("web"))
+        self.assertEqual(node.lines("ran"), ["one", "two"])
 
     def test_going_back_repeats_only_what_is_gone(self):
         node = self.start("web")

@@ -36,4 +36,12 @@ expect 1 memories run shop -- test -e /home/open
 
 has_no_holder() { ! on_host 1 "systemctl list-units --all 'run-memories-*'" | grep run-memories-; }
 wait_until 20 has_no_holder
+
+echo "a program in a hidden directory is refused with the key; with the defaults 1.0 a command sees the host"
+on_host 1 "cp /bin/true /home/open/tool && systemctl start $unit"
+expect 126 memories run shop -- /home/open/tool
+contains "$err" 'defaults: "1.0"'
+expect 0 memories update shop --set 'defaults="1.0"'
+on_host 1 "echo \"\$(systemctl show -P User $unit) ALL=NOPASSWD: /usr/bin/id\" >/etc/sudoers.d/web"
+equal "$(memories run shop -- /bin/sh -c '/home/open/tool && test -e /tmp/of-host && sudo -n id -u')" 0
 expect 0 memories delete shop --yes

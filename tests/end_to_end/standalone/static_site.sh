@@ -53,4 +53,9 @@ echo top >app/index.html
 expect 0 memories update a a.yaml
 answers / "200 no-cache top"
 contains "$(get /.memories-static/site/index.html)" "404 Not Found"
+
+echo "environment files are not served with the defaults 1.0 either"
+echo hush | tee app/.env >app/prod.env
+expect 0 memories update a a.yaml --set 'defaults="1.0"'
+for path in /.env /prod.env; do get $path | lacks hush; done
 expect 0 memories delete a
