@@ -104,6 +104,7 @@ gets_it_by_update
 
 echo "with defaults 1.0 a deployment gets a key only on request, and then keeps it"
 deployed 'defaults: "1.0"'
+equal "$(shown '[one["key"] for one in d["resources"] if one["key"].startswith("disk/")]')" "[]" # nor a data disk
 equal "$(ssh_sources "$test_dir/one.yaml")" "[]"
 expect 0 memories update "$id"
 refused "the configuration has no key_name" " --set login_key=true"

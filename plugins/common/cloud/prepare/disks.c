@@ -6,6 +6,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
+#include "common/product/rules.h"
 
 const struct disk_type *disk_type_find(const struct disk_types *types, const char *name)
 {
@@ -133,7 +134,9 @@ static bool gives_disks(const struct preparation *preparation)
     json_each_member(json_get_object(preparation->earlier, "nodes"), name, choice)
         if (json_get_bool(choice, "data_disk", false))
             return true;
-    return !preparation->earlier || json_get_bool(preparation->earlier, "data_disks", false);
+    if (!preparation->earlier)
+        return rule_applies(preparation->spec, "data_disks");
+    return json_get_bool(preparation->earlier, "data_disks", false);
 }
 
 /* A disk that began like the first one stays so in what a later data_volume does not name. The node gets these members
