@@ -6,6 +6,8 @@
 #include "common/base/buffer.h"
 #include "common/base/cleanup.h"
 #include "common/product/gateway.h"
+#include "common/product/rules.h"
+#include "common/product/site_defaults.h"
 #include "core/base/json.h"
 
 #define MEMBER "memories_gateway"
@@ -142,10 +144,28 @@ static int place(json_object *node, json_object *options, json_object *choices, 
             (json_set_bool(shipment, "has_acme", true) || add_installer(shipment, choices, script_install_lego)));
 }
 
+/* A topology that was built with an older kit does not know the rule site_features, but gets the current gateway. */
+static int disable_features(json_object *node)
+{
+    json_object *file = json_at(json_get(json_get(json_get(node, "bootstrap"), MEMBER), "files"), 0);
+    AUTO_JSON json_object *settings = json_tokener_parse(json_get_string_or(file, "content", ""));
+    if (!gateway_settings_have_http(settings) || json_get(settings, "retry_reads"))
+        return 0;
+    if (gateway_settings_disable_features(settings))
+        return MEMORIES_NO_MEMORY;
+
+    AUTO_FREE char *content = json_text(settings);
+    return content ? json_set_string(file, "content", content) : MEMORIES_NO_MEMORY;
+}
+
 int gateways_place(json_object *spec, json_object *choices)
 {
     AUTO_JSON json_object *options = options_of(spec, choices);
     int failed = !options;
+    if (!rule_applies(spec, RULE_SITE_FEATURES))
+        json_each_while(json_get_array(spec, "nodes"), node, !failed)
+            failed = disable_features(node);
+
     json_each_while(json_get_array(spec, "nodes"), node, !failed)
         failed = gateway_is_wanted(node) && place(node, options, choices, json_get(spec, "load_balancer"));
     return failed ? MEMORIES_NO_MEMORY : 0;

@@ -2,6 +2,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/product/rules.h"
+#include "common/product/site_defaults.h"
 #include "sdk/kit/balancer.h"
 #include "sdk/kit/sites.h"
 
@@ -485,18 +486,16 @@ static json_object *add_document(struct spec *spec)
     return document;
 }
 
-/* A gateway that only passes TCP on sees no requests. */
 static void add_http_keys(struct spec *spec, json_object *document, json_object *settings)
 {
     static const char *const keys[] = { NETWORK_HTTP_KEYS, NULL };
-    json_object *routes = json_get(settings, "routes"), *network = json_get(spec->config, "network");
-    if (!sites_are_wanted(spec) && !json_find(routes, "protocol", "http") && !json_find(routes, "protocol", "auto"))
+    if (!gateway_settings_have_http(settings))
         return;
 
-    if (!rule_applies(spec->request, RULE_SITE_FEATURES))
-        spec->failed |= json_fill(settings, JSON_TEXT("request_log", "off"), JSON_BOOL("http2", false),
-                                  JSON_BOOL("reuse_connections", false), JSON_BOOL("retry_reads", true));
+    json_object *network = json_get(spec->config, "network");
     spec->failed |= json_take_members(document, network, keys) || json_take_members(settings, network, keys);
+    if (!rule_applies(spec->request, RULE_SITE_FEATURES))
+        spec->failed |= gateway_settings_disable_features(settings);
 }
 
 int32_t balancer_plan(struct balancer_setup *plan, struct spec *spec, const struct balancer_options *options)

@@ -1,7 +1,6 @@
 /* sites_routes.c - the sites in the gateways' settings, see sites.h */
 #include "common/base/json.h"
 #include "common/base/text.h"
-#include "common/product/rules.h"
 #include "sdk/kit/sites.h"
 
 /* A wildcard can't be a Host, so a site that has only such is asked for a name that the first one covers. */
@@ -27,8 +26,6 @@ static void fill_route(struct spec *spec, json_object *route, json_object *site,
     static const char *const kept[] = { "names",  "path",        "check",    "proxy_protocol",
                                         "hsts_s", "redirect_to", "compress", "max_requests_per_minute",
                                         NULL };
-    if (!rule_applies(spec->request, RULE_SITE_FEATURES))
-        spec->failed |= json_set_bool(route, "compress", false);
     spec->failed |= json_take_members(route, site, kept);
     if (json_get(site, "max_body_mb"))
         spec->failed |= json_set_int(route, "max_body_bytes", json_get_int(site, "max_body_mb", 0) * 1000 * 1000);

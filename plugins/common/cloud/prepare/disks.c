@@ -135,7 +135,7 @@ static bool gives_disks(const struct preparation *preparation)
         if (json_get_bool(choice, "data_disk", false))
             return true;
     if (!preparation->earlier)
-        return rule_applies(preparation->spec, "data_disks");
+        return rule_applies(preparation->spec, RULE_DATA_DISKS);
     return json_get_bool(preparation->earlier, "data_disks", false);
 }
 

@@ -353,6 +353,20 @@ START_TEST(a_node_of_an_earlier_release_stays_plain_until_it_is_replaced)
 }
 END_TEST
 
+START_TEST(the_gateway_of_an_older_topology_follows_site_features)
+{
+    AUTO_JSON json_object *spec = json_tokener_parse(
+        "{'memories_rules': {}, 'nodes': [{'name': 'a', 'bootstrap': {'services': [], 'memories_gateway': {"
+        "'files': [{'path': '%c/routes.json', 'content': '{\"sites\": {}}'}]}}}]}");
+    json_set_bool(json_get(spec, "memories_rules"), "site_features", _i);
+    ck_assert_int_eq(gateways_place(spec, NULL), 0);
+
+    json_object *file = json_at(json_get(shipment_of(json_at(json_get(spec, "nodes"), 0)), "files"), 0);
+    AUTO_JSON json_object *settings = json_tokener_parse(json_get_string(file, "content"));
+    ck_assert_pstr_eq(json_get_string(settings, "request_log"), _i ? NULL : "off");
+}
+END_TEST
+
 int main(void)
 {
     Suite *suite = suite_create("bootstrap");
@@ -368,6 +382,7 @@ int main(void)
     tcase_add_test(specifiers, the_given_spec_is_not_changed);
     tcase_add_loop_test(specifiers, services_that_run_as_root_stay_so_until_they_change, 0, (int)ARRAY_COUNT(users));
     tcase_add_test(specifiers, a_parsed_number_is_copied);
+    tcase_add_loop_test(specifiers, the_gateway_of_an_older_topology_follows_site_features, 0, 2);
     suite_add_tcase(suite, specifiers);
     TCase *explicit = tcase_create("explicit");
     tcase_add_test(explicit, another_port_of_the_gateway_changes_no_bootstrap);
