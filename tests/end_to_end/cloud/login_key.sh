@@ -90,8 +90,8 @@ gets_it_by_update() {
     recovered
     for verb in resume heal stop start; do expect 0 memories $verb "$id"; done
     cloud_hides memories_login
-    refused "the deployment has no login key" ''
-    expect 0 memories update "$id"
+    refused "the deployment has no login key" " --set login_key=true" # recover has inferred the defaults 1.0
+    expect 0 memories update "$id" --set 'defaults="1.1"'
     echo "$err" | lacks "no longer to everybody"
     node_has "$(public_half)"
     equal "$(machine)" "$first"
