@@ -36,8 +36,8 @@ const struct rule default_rules[] = {
         .since = DEFAULTS_1_1,
         .scope = SCOPE_WORKLOAD,
         .is_protection = true,
-        .without = "root's Python imports modules from the data directory",
-        .with = "root's Python imports nothing from the data directory",
+        .without = "root's commands can load code from the data directory or a build",
+        .with = "root's commands load no code from the data directory or a build",
     },
     {
         .name = RULE_BUILD_VARIABLES,
@@ -109,14 +109,14 @@ const struct rule default_rules[] = {
         .name = RULE_DROP_UNNAMED_SLOTS,
         .since = DEFAULTS_1_1,
         .scope = SCOPE_DATABASE,
-        .without = "logical slots stay",
-        .with = "logical slots that `postgres.slots` does not name are dropped",
+        .without = "logical slots that clients create are adopted",
+        .with = "new logical slots that `postgres.slots` does not name are dropped",
     },
     {
         .name = RULE_SHIP_LAUNCHER,
         .since = DEFAULTS_1_1,
         .scope = SCOPE_DATABASE,
-        .without = "operators need no access to port 8437 of a cluster on AWS",
+        .without = "a cluster on AWS needs no port 8437",
         .with = "operators must reach port 8437 of a cluster on AWS",
     },
     {
