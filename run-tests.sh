@@ -48,6 +48,7 @@ export MEMORIES_SHARED_DIR="${MEMORIES_SHARED_DIR:-$(dirname "$root")/shared}"
 [ ! -d "$MEMORIES_SHARED_DIR/specs/json-schema" ] ||
     export JSON_SCHEMA_TEST_SUITE="${JSON_SCHEMA_TEST_SUITE:-$MEMORIES_SHARED_DIR/specs/json-schema}"
 export MEMORIES_MACHINE_ROOT="${MEMORIES_MACHINE_ROOT:-$build/machine-root}"
+export MEMORIES_RELEASES_DIR="${MEMORIES_RELEASES_DIR:-$build/releases}"
 [ $tier != all ] || export MEMORIES_TEST_LIMIT_S="${MEMORIES_TEST_LIMIT_S:-1800}"
 
 plain=$build/tree sanitized=$build/asan
@@ -213,6 +214,12 @@ build_all() {
     /usr/bin/python3 -m compileall -q "$build/source/tests"
 }
 
+# The frozen tests of the tier `all` take over deployments from earlier releases.
+build_releases() {
+    grep -q '^all [^ ]* tests/frozen/' "$build/chosen.txt" || return 0
+    "$root/tests/frozen/build-releases"
+}
+
 # ---- Running them ----
 
 pool() { /usr/bin/python3 "$root/scripts/pool.py" "$@"; }
@@ -301,6 +308,7 @@ begin_side_work
 configure_builds
 choose_tests
 build_all
+build_releases
 finish_side_work
 progress "All is linted and built"
 

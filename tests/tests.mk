@@ -19,6 +19,7 @@ system_tests =
 
 include tests/plugins/plugins.mk
 include tests/abi/abi.mk
+include tests/frozen/frozen.mk
 include tests/unit/unit.mk
 include tests/fuzz/fuzz.mk
 include tests/replay/replay.mk

@@ -32,6 +32,8 @@ jobs:
       - name: Install what the actions need
         run: apt-get update -q && apt-get install -q -y --no-install-recommends bzip2 ca-certificates curl git
       - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0 # tests/frozen builds earlier releases from the history
       # For the clients and peers of scripts/install-clients.sh
       - uses: actions/setup-node@v4
         with:
