@@ -136,17 +136,23 @@ int image_pin(json_object *document, const char *service, const char *id)
     return json_set_string(json_set_new_object(pinned, service), "image_id", id);
 }
 
+static bool is_builtin(json_object *service)
+{
+    return image_is_archive(service) && !json_get(service, "image_archive");
+}
+
 static bool is_of_server(json_object *service)
 {
-    return image_is_archive(service) && !json_get(service, "image_archive") &&
+    return is_builtin(service) &&
            (server_has_service(json_get_string(service, "name")) || service_has_gateway_image(service));
 }
 
 int image_pin_archive(struct memories_call *call, json_object *request, json_object *service, json_object *result)
 {
     const char *path = own_archive(request, service), *why;
-    bool is_pinned = service_has_gateway_image(service) || server_is_planned(json_get_object(request, "spec"));
-    if (is_of_server(service) && is_pinned && find_archive(call, request, service, &path))
+    bool is_pinned = !is_of_server(service) || service_has_gateway_image(service) ||
+                     server_is_planned(json_get_object(request, "spec"));
+    if (is_builtin(service) && is_pinned && find_archive(call, request, service, &path))
         return MEMORIES_NO_MEMORY;
     const char *id = path ? pinned_id(request, service) : NULL;
     if (path && !id)
@@ -279,21 +285,26 @@ static int32_t find_holder(struct swarm *swarm, const char *id, const struct swa
 }
 
 /* Earlier releases did not pin the server's image, so the swarm is asked. *id stays NULL if it has no such service. */
-static int32_t find_running(struct swarm *swarm, const char **id)
+static int32_t find_running(struct swarm *swarm, const char *name, const char **id)
 {
     int32_t code = swarm->services_listed || !swarm->manager ? MEMORIES_OK : swarm_read(swarm);
-    json_object *listed = service_listed(swarm, SERVER_API);
+    json_object *listed = service_listed(swarm, name);
     if (listed && service_is_ours(swarm, listed))
         *id = plugin_copy(swarm->call, json_get_string(service_container(service_listed_spec(listed)), "Image"));
     return code;
 }
 
-/* The server keeps its image as long as a node has it. */
+/* A service keeps its built-in image as long as a node has it. */
 static int32_t choose_builtin(struct swarm *swarm, json_object *service, const char *path, const char **chosen)
 {
     const char *kept = pinned_id(swarm->spec, service), *why, *present = find_id(swarm->call, service, path, &why);
     const struct swarm_node *holder = NULL;
-    int32_t code = kept || !server_is_outdated(swarm->spec) ? MEMORIES_OK : find_running(swarm, &kept);
+    int32_t code = MEMORIES_OK;
+    if (!kept && !is_of_server(service))
+        code = find_running(swarm, json_get_string(service, "name"), &kept);
+    else if (!kept && server_is_outdated(swarm->spec))
+        code = find_running(swarm, SERVER_API, &kept);
+
     if (!code && kept && !text_equals(kept, present))
         code = find_holder(swarm, kept, &holder);
     *chosen = holder ? kept : present;
@@ -314,6 +325,9 @@ int32_t image_of(struct swarm *swarm, json_object *service, const char **image)
         *image = *chosen;
         return code;
     }
+    if (!code && is_builtin(service))
+        return choose_builtin(swarm, service, path, image);
+
     *image = pinned ? pinned : json_get_string(service, "image");
     return !code && path && !pinned ? read_id(swarm, service, path, image) : code;
 }

@@ -168,6 +168,24 @@ START_TEST(another_release_of_memories_comes_by_an_update_only)
 }
 END_TEST
 
+/* The first round is a spec of 1.1.0 or earlier, which does not name the image. */
+START_TEST(a_users_service_keeps_the_builtin_image_until_an_update)
+{
+    static const char keys[] = ",'services':[{'name':'mine','image':'memories-server'}]";
+    swarmed_open_formed(1, 1, keys);
+    if (!_i)
+        json_object_object_del(swarmed_spec(), "pinned");
+
+    swarmed_archive("memories-server", 'c');
+    converge();
+    expect_in(definition_of("mine"), swarmed_image(BUILTIN_DIGIT));
+
+    swarmed_plan(1, 1, keys);
+    converge();
+    expect_in(definition_of("mine"), swarmed_image('c'));
+}
+END_TEST
+
 START_TEST(an_image_that_no_node_has_gives_way_to_the_installed_one)
 {
     swarmed_open(1, 1, "");
@@ -463,6 +481,7 @@ int main(void)
     tcase_add_test(tests, the_digest_of_a_revoked_token_goes_without_a_change);
     tcase_add_test(tests, the_database_gets_a_new_certificate_first);
     tcase_add_loop_test(tests, another_release_of_memories_comes_by_an_update_only, 0, 2);
+    tcase_add_loop_test(tests, a_users_service_keeps_the_builtin_image_until_an_update, 0, 2);
     tcase_add_test(tests, an_image_that_no_node_has_gives_way_to_the_installed_one);
     tcase_add_loop_test(tests, clients_are_told_a_managers_address, 0, 2);
     tcase_add_loop_test(tests, a_task_that_hangs_is_named, 0, 3);
