@@ -127,6 +127,6 @@ int forget_call(struct request *request, struct json_span arguments, struct buff
     }
 
     if (!deletion.max_count && !deletion.is_dry_run)
-        return problem_invalid(problem, "max_count", "0 allows no deletion; leave it out");
+        return problem_invalid(problem, "max_count", "0 allows no deletion; send 1");
     return deletion.is_dry_run ? preview(request, id, &deletion, result) : forget_one(request, id, result);
 }
