@@ -72,8 +72,9 @@ class AdoptingKeeper(Keeper):
 
         is_standby = MEMBER.query("SELECT pg_is_in_recovery()") == "t"
         slots, known = parse_slots(MEMBER.query(LOGICAL_SLOTS)), config.get("slots", {})
-        for name in set(slots).difference(known):
-            if is_standby or name in self.configured:
+        for name, slot in list(slots.items()):
+            is_unwanted = name not in known and (is_standby or name in self.configured)
+            if is_unwanted or (is_standby and slot["wal_status"] == "lost"):  # Patroni then copies it again
                 drop_slot(name)
                 del slots[name]
         self.configured = set(configured_slots(config))
@@ -92,11 +93,16 @@ class AdoptingKeeper(Keeper):
 
 
 def let_clients_drop_slots() -> None:
-    """Patroni would create a permanent slot again, which would then retain the log without a reader."""
+    """Patroni would create a permanent slot again, which would then retain the log without a reader.
+
+    Patroni has no setting against that. A version without this method runs unchanged.
+    """
     modules: Any = sys.modules
     modules["OpenSSL"] = None  # see run_patroni
     handler_class = import_module("patroni.postgresql.slots").SlotsHandler
-    ensure = handler_class._ensure_logical_slots_primary
+    ensure: Any = getattr(handler_class, "_ensure_logical_slots_primary", None)
+    if not ensure:
+        return
 
     def ensure_unless_adopted(handler: Any, slots: Settings) -> None:
         for name in list(slots):
