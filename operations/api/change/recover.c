@@ -445,7 +445,7 @@ static size_t count_misfits(const struct recovery *recovery)
     bool has_login_key = secrets_get(recovery->session->secrets, SECRET_LOGIN, NULL, NULL);
     bool lacks_login_key =
         login_is_planned(recovery->blueprint.spec) && !has_login_key && json_find_having(recovery->adopted, "node");
-    return recovery->differences + !recovery->is_whole + lacks_login_key;
+    return recovery->differences + lacks_login_key;
 }
 
 /* SIZE_MAX if the configuration can't be designed with these defaults. */
@@ -463,17 +463,27 @@ static size_t count_misfits_with(const struct recovery *recovery, enum defaults 
     return count;
 }
 
+static bool has_data_disks(const struct recovery *recovery)
+{
+    json_each_member(choice_nodes(recovery->blueprint.choices), name, choice)
+        if (json_get_bool(choice, "data_disk", false))
+            return true;
+    return false;
+}
+
 /* Other defaults than the assumed ones, if the resources fit those better; or DEFAULTS_UNKNOWN. */
 static enum defaults find_better_defaults(const struct recovery *recovery)
 {
     const struct session *session = recovery->session;
-    if (defaults_of_config(recovery->config->config, session->topology, session->provider) != DEFAULTS_UNKNOWN)
+    if (recovery->config->defaults != DEFAULTS_UNKNOWN)
         return DEFAULTS_UNKNOWN;
 
     enum defaults assumed = defaults_stored(recovery->blueprint.spec), best = DEFAULTS_UNKNOWN;
     size_t fewest = count_misfits(recovery);
     for (enum defaults other = DEFAULTS_1_0; fewest && other < DEFAULTS_COUNT; other++) {
         if (!version_changes_matter(session, &recovery->blueprint, assumed, other))
+            continue;
+        if (has_data_disks(recovery) && !defaults_have(other, RULE_DATA_DISKS))
             continue;
 
         size_t count = count_misfits_with(recovery, other);
@@ -496,8 +506,8 @@ static void report_assumed_defaults(const struct recovery *recovery)
     session_printf(
         session, MEMORIES_EVENT_WARNING, "note",
         "defaults: \"%s\" is assumed; if the deployment had others, such as \"1.0\" from memories 1.0.0, add "
-        "that key to the file before the next update",
-        defaults_text(DEFAULTS_IMPLICIT));
+        "that key to the file and run this before any other change: memories update %s FILE",
+        defaults_text(DEFAULTS_IMPLICIT), session->id);
 }
 
 /* ---- The record ---- */

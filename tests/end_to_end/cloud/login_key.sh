@@ -90,8 +90,8 @@ gets_it_by_update() {
     recovered
     for verb in resume heal stop start; do expect 0 memories $verb "$id"; done
     cloud_hides memories_login
-    refused "the deployment has no login key" " --set login_key=true" # recover has inferred the defaults 1.0
-    expect 0 memories update "$id" --set 'defaults="1.1"'
+    refused "the deployment has no login key" ''
+    expect 0 memories update "$id"
     echo "$err" | lacks "no longer to everybody"
     node_has "$(public_half)"
     equal "$(machine)" "$first"
@@ -106,6 +106,9 @@ echo "with defaults 1.0 a deployment gets a key only on request, and then keeps 
 deployed 'defaults: "1.0"'
 equal "$(shown '[one["key"] for one in d["resources"] if one["key"].startswith("disk/")]')" "[]" # nor a data disk
 equal "$(ssh_sources "$test_dir/one.yaml")" "[]"
+cloud_config one "network: {operators: [203.0.113.0/24]}"
+recovered # from a file without the key
+contains "$err" 'the resources match defaults: "1.0"'
 expect 0 memories update "$id"
 refused "the configuration has no key_name" " --set login_key=true"
 expect 0 memories update "$id" --set login_key=true
