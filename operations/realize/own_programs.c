@@ -8,10 +8,8 @@
 #include "common/product/installation.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "operations/bootstrap/legacy.h"
 #include "operations/bootstrap/shipment.h"
 #include "operations/bundle/pack.h"
-#include "operations/team/sharing.h"
 
 static int pack_once(struct own_programs *programs, const char *path, memories_context *context, memories_error **error)
 {
@@ -141,24 +139,4 @@ int own_programs_end_update(json_object *changes, json_object *record)
 {
     bool were_replaced = json_object_get_boolean(pending_get(record, PENDING_PROGRAMS));
     return were_replaced ? pending_put(changes, record, PENDING_PROGRAMS, NULL) : 0;
-}
-
-/* ---- For a team ---- */
-
-static bool are_pinned(json_object *spec)
-{
-    return json_get(spec, "pinned") && (json_get(spec, "own_program") || json_get(spec, "load_balancer"));
-}
-
-bool own_programs_are_used(json_object *record)
-{
-    if (legacy_translate(record_spec(record))) /* no session has read this record */
-        return true;
-    return are_shipped(record) || are_pinned(record_spec(record));
-}
-
-int own_programs_note_pinned(struct session *session, memories_error **error)
-{
-    bool is_newly_pinned = session->reason == FOR_DEPLOY || session->reason == FOR_UPDATE;
-    return is_newly_pinned && are_pinned(record_spec(session->record)) ? sharing_note_version(session, error) : 0;
 }

@@ -31,9 +31,4 @@ int own_programs_add(const struct own_programs *programs, const char *node, json
 int own_programs_begin_update(json_object *changes, json_object *record, bool replaces);
 int own_programs_end_update(json_object *changes, json_object *record);
 
-/* Whether the nodes of a record run any: by their shipments, or as images that the topology has pinned. */
-bool own_programs_are_used(json_object *record);
-/* The step that tells a team of the images that a deployment or an update has pinned. ship.c tells of the rest. */
-int own_programs_note_pinned(struct session *session, memories_error **error);
-
 #endif

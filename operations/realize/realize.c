@@ -21,7 +21,6 @@
 #include "operations/realize/deletion.h"
 #include "operations/realize/forget_secrets.h"
 #include "operations/realize/orphans.h"
-#include "operations/realize/own_programs.h"
 #include "operations/realize/power.h"
 #include "operations/realize/release.h"
 #include "operations/realize/restarts.h"
@@ -31,6 +30,7 @@
 #include "operations/session/secrets.h"
 #include "operations/shared/shared.h"
 #include "operations/status/programs.h"
+#include "operations/team/sharing.h"
 #include "operations/uses/uses.h"
 
 /* ---- Steps that have no file of their own ---- */
@@ -181,7 +181,7 @@ struct step {
 static const struct step to_running[] = {
     { action_drop_if_moot, ALWAYS },
     { ship_foresee, IF_WAITING },
-    { own_programs_note_pinned, ALWAYS },
+    { sharing_note_design, ALWAYS },
     { fetch_bundles, ALWAYS },
     { session_prepare_secrets, ALWAYS },
     { find_leaving, ALWAYS },

@@ -20,6 +20,8 @@ json_object *sharing_other_claim(const struct session *session);
 
 /* Records that the nodes get programs of this version of memories. */
 int sharing_note_version(struct session *session, memories_error **error);
+/* The step that records the same for each new design, since releases up to 1.1.0 check nothing else. */
+int sharing_note_design(struct session *session, memories_error **error);
 /* Adds that record to the files with which a deployment enters shared state. */
 int sharing_add_version(json_object *files, memories_error **error);
 /* MEMORIES_UNSUPPORTED if they have got those of a later one, or if a later memories or plugin made the design. */

@@ -67,8 +67,9 @@ static int check_programs(const struct session *session, const char *recorded, m
     if (!software_is_older(PACKAGE_VERSION, recorded))
         return 0;
 
-    error_set(error, MEMORIES_UNSUPPORTED, "the nodes of %s run programs of memories %s, and this is " PACKAGE_VERSION,
-              session->id, recorded);
+    error_set(error, MEMORIES_UNSUPPORTED,
+              "the nodes of %s have the setup or programs of memories %s, and this is " PACKAGE_VERSION, session->id,
+              recorded);
     error_cause(error, "they would get the older ones, which may not read their data");
     return advise(session, "memories", recorded, error);
 }
@@ -117,13 +118,21 @@ int sharing_note_version(struct session *session, memories_error **error)
         return failed;
     if (!store_is_shared(session->store))
         return write_to_record(session, error);
+    if (text_equals(json_object_get_string(programs), SHIPPED_VERSION))
+        return 0;
 
     if (software_is_older(json_object_get_string(programs), SHIPPED_VERSION))
         session_printf(session, MEMORIES_EVENT_WARNING, "ship",
-                       "the nodes get the programs of memories " SHIPPED_VERSION
+                       "the nodes get the setup or programs of memories " SHIPPED_VERSION
                        ": machines with an earlier release can no longer change %s",
                        session->id);
     return write_to_file(session, error);
+}
+
+int sharing_note_design(struct session *session, memories_error **error)
+{
+    bool is_new = session->reason == FOR_DEPLOY || (session->reason == FOR_UPDATE && !session->keeps_design);
+    return is_new ? sharing_note_version(session, error) : 0;
 }
 
 int sharing_accept_downgrade(struct session *session, memories_error **error)

@@ -16,7 +16,6 @@
 #include "operations/api/export.h"
 #include "operations/api/state/verb.h"
 #include "operations/bundle/intake.h"
-#include "operations/realize/own_programs.h"
 #include "operations/record/find.h"
 #include "operations/record/pending.h"
 #include "operations/record/record.h"
@@ -164,7 +163,7 @@ static int begin_log(struct move *move, memories_error **error)
     if (name && team_find(move->state->team, name, &other))
         return refuse_taken(place_address(move->state->place), name, error);
     AUTO_JSON json_object *files = shared_secrets_read(move->context, move->id, error);
-    if (files && own_programs_are_used(record) && sharing_add_version(files, error))
+    if (files && sharing_add_version(files, error))
         return MEMORIES_FAILED;
     struct replica *replica = files ? replica_new(move->state, move->id, name, error) : NULL;
     if (!replica || convert_releases(move, error) || bundles_upload_all(replica, move->own.store, error))

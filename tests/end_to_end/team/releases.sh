@@ -16,7 +16,7 @@ bob() { earlier --state-dir bob "$@"; }
 bob_is_refused() {
     cloud_forget
     expect 1 bob "$@"
-    contains "$err" "run programs of memories $shipped, and this is $earlier_release"
+    contains "$err" "setup or programs of memories $shipped, and this is $earlier_release"
     contains "$err" "install memories $shipped or later"
     cloud_is calls '[]'
 }
@@ -57,7 +57,6 @@ expect 0 bob delete swarm
 
 echo "nodes without such programs"
 expect 0 ann deploy --name plain plain.yaml
-expect 1 bob update plain --set 'workload.command=[sleep, 1d]'
-contains "$err" "was designed by memories $release, and this is $earlier_release"
+bob_is_refused update plain --set 'workload.command=[sleep, 1d]'
 expect 0 bob update plain --set 'workload.command=[sleep, 1d]' --allow-downgrade
 gone plain
