@@ -8,7 +8,6 @@
 #include "operations/blueprint/checks.h"
 #include "operations/blueprint/given_secrets.h"
 #include "operations/blueprint/kept.h"
-#include "operations/blueprint/merge.h"
 #include "operations/blueprint/preserve.h"
 #include "operations/blueprint/secret_values.h"
 #include "operations/blueprint/steps.h"
@@ -182,11 +181,10 @@ static int lower_baseline(const struct plugin *provider, void *instance, const s
     return blueprint_lower_again(provider, instance, environment, baseline, error);
 }
 
-/* The provider is asked twice as well. An input that has to change gets the installed provider's form. */
+/* The provider is asked twice as well. */
 static int lower_preserved(const struct plugin *provider, void *instance, const struct call_environment *environment,
                            struct blueprint *blueprint, memories_error **error)
 {
-    json_object *record = blueprint->preserved;
     AUTO_BLUEPRINT struct blueprint baseline = { 0 };
     int failed = FIRST_FAILURE(finish_preserved_spec(provider, blueprint, error),
                                blueprint_lower_again(provider, instance, environment, blueprint, error),
@@ -194,9 +192,7 @@ static int lower_preserved(const struct plugin *provider, void *instance, const 
     if (failed)
         return failed;
 
-    json_replace(&blueprint->resources,
-                 merge_changes(record_resources(record), baseline.resources, blueprint->resources, NULL));
-    if (!blueprint->resources)
+    if (preserve_resources(blueprint, baseline.resources))
         return error_no_memory(error);
 
     bool renewed;

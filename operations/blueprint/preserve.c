@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "core/base/error.h"
+#include "core/engine/graph.h"
 #include "operations/blueprint/merge.h"
 #include "operations/bootstrap/notes.h"
 #include "operations/config/config.h"
@@ -249,5 +250,79 @@ int preserve_spec(struct blueprint *blueprint, json_object *baseline, memories_e
         return error_no_memory(error);
 
     json_replace(&blueprint->spec, STEAL(merged));
+    return 0;
+}
+
+/* ---- The resources ---- */
+
+/* Each is an index by key. */
+struct resources {
+    json_object *recorded, *baseline, *lowered, *merged;
+};
+
+static int add_merged(const struct resources *resources, const char *key)
+{
+    json_object *lowered = json_get(resources->lowered, key);
+    AUTO_JSON json_object *conflicts = json_object_new_array();
+    AUTO_JSON json_object *merged =
+        merge_changes(json_get(resources->recorded, key), json_get(resources->baseline, key), lowered, conflicts);
+    if (!conflicts || !merged)
+        return MEMORIES_NO_MEMORY;
+    return json_set(resources->merged, key, json_ref(json_count(conflicts) ? lowered : merged));
+}
+
+/* Adds a resource that only the installed provider has, because another one needs it. */
+static int add_dependency(const char *key, void *user_data)
+{
+    const struct resources *resources = user_data;
+    json_object *needed = json_get(resources->lowered, key);
+    if (!needed || json_get(resources->merged, key))
+        return 0;
+    return FIRST_FAILURE(json_set(resources->merged, key, json_ref(needed)),
+                         graph_each_dependency(needed, add_dependency, user_data));
+}
+
+/* A recorded resource that the installed provider never lowers stays, unless its node leaves. */
+static int add_unknown(const struct resources *resources, json_object *spec)
+{
+    json_each_member(resources->recorded, key, resource) {
+        const char *node = json_get_string(resource, "node");
+        if (json_get(resources->baseline, key) || json_get(resources->lowered, key))
+            continue;
+        if (node && !json_find(nodes_of(spec), "name", node))
+            continue;
+        if (json_set_new(resources->merged, key, json_copy(resource)))
+            return MEMORIES_NO_MEMORY;
+    }
+    return 0;
+}
+
+static int merge_resources(struct resources *resources, json_object *spec)
+{
+    json_each_member(resources->lowered, key, unused) {
+        bool is_new_in_version = json_get(resources->baseline, key) && !json_get(resources->recorded, key);
+        if (!is_new_in_version && add_merged(resources, key))
+            return MEMORIES_NO_MEMORY;
+    }
+
+    json_each_member(resources->lowered, name, lowered)
+        if (graph_each_dependency(json_get(resources->merged, name), add_dependency, resources))
+            return MEMORIES_NO_MEMORY;
+    return add_unknown(resources, spec);
+}
+
+int preserve_resources(struct blueprint *blueprint, json_object *baseline)
+{
+    AUTO_JSON json_object *recorded = json_index(record_resources(blueprint->preserved), "key");
+    AUTO_JSON json_object *before = json_index(baseline, "key"), *lowered = json_index(blueprint->resources, "key");
+    AUTO_JSON json_object *merged = json_object_new_object(), *list = json_object_new_array();
+    struct resources resources = { recorded, before, lowered, merged };
+    if (!recorded || !before || !lowered || !merged || !list || merge_resources(&resources, blueprint->spec))
+        return MEMORIES_NO_MEMORY;
+
+    json_each_member(merged, key, resource)
+        if (json_add(list, json_ref(resource)))
+            return MEMORIES_NO_MEMORY;
+    json_replace(&blueprint->resources, STEAL(list));
     return 0;
 }

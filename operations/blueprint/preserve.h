@@ -23,6 +23,9 @@ int preserve_outline(struct blueprint *blueprint, memories_error **error);
 /* Replaces the blueprint's finished spec by the merge. baseline: finished with the recorded choices.
  * MEMORIES_CONFLICT if the command has to change something that the installed version designs differently. */
 int preserve_spec(struct blueprint *blueprint, json_object *baseline, memories_error **error);
+/* The same for the resources. One that can't be merged gets the installed provider's form, since it has to change
+ * anyway. 0 or MEMORIES_NO_MEMORY. */
+int preserve_resources(struct blueprint *blueprint, json_object *baseline);
 
 /* Fails with MEMORIES_CONFLICT, and names the versions. cause: why the design can't be kept. */
 int preserve_refuse(const struct blueprint *blueprint, const char *cause, memories_error **error);

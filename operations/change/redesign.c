@@ -88,8 +88,6 @@ static void redesign_clear(struct redesign *redesign)
     copies_risk_clear(&redesign->risk);
 }
 
-/* Only that releases kept addresses. Other work, and the return from an update that has failed, takes them as they
- * were. */
 static bool is_asked_config(const struct update *update)
 {
     return reasons[update->reason].has_new_config && !update->failure;
@@ -101,6 +99,12 @@ static bool is_new_design(const struct redesign *redesign)
     return reasons[redesign->update.reason].has_new_config && !redesign->session->keeps_design;
 }
 
+/* Other work, and the rollback of a failed update, leaves the kept addresses as they were. */
+static bool releases_addresses(const struct redesign *redesign)
+{
+    return is_new_design(redesign) && is_asked_config(&redesign->update);
+}
+
 /* membership: what the topology is told of the nodes' past. */
 static int plan(const struct redesign *redesign, json_object *membership, struct blueprint *blueprint,
                 memories_error **error)
@@ -109,7 +113,7 @@ static int plan(const struct redesign *redesign, json_object *membership, struct
     const struct update *update = &redesign->update;
     memories_config config = { .file = (char *)update->file, .config = update->config, .secrets = update->secrets };
     blueprint->secrets = json_ref(update->former_secrets ? update->former_secrets : record_secrets(session->record));
-    blueprint->reason = reasons[update->reason].word;
+    blueprint->reason = session->keeps_design ? "rotate" : reasons[update->reason].word;
     /* A configuration that an earlier version has kept without its spec is designed like a new one. */
     blueprint->is_new_config = is_new_design(redesign) && !update->former_spec;
     blueprint->preserved = is_new_design(redesign) ? NULL : session->record;
@@ -121,7 +125,8 @@ static int plan(const struct redesign *redesign, json_object *membership, struct
     blueprint->replaced = update->replaced;
     blueprint->given_up = update->forgets ? update->replaced : NULL;
     blueprint->earlier = json_ref(update->former_spec ? update->former_spec : record_spec(session->record));
-    blueprint->kept = redesign->kept || is_asked_config(update) ? redesign->kept : json_get(blueprint->earlier, KEPT);
+    blueprint->kept =
+        redesign->kept || releases_addresses(redesign) ? redesign->kept : json_get(blueprint->earlier, KEPT);
     return FIRST_FAILURE(last_good_proven_choices(session, update, &blueprint->proven, error),
                          shared_fetch_bundles(session->context, update->config, error),
                          blueprint_plan(session->context, session->topology, session->provider, &session->environment,
@@ -178,7 +183,7 @@ static int design_once(struct redesign *redesign, json_object *choices, json_obj
 static int design(struct redesign *redesign, json_object *choices, json_object *membership, memories_error **error)
 {
     struct session *session = redesign->session;
-    bool is_to_judge = !redesign->kept && (is_asked_config(&redesign->update) || redesign->update.reason == FOR_SCALE);
+    bool is_to_judge = !redesign->kept && (releases_addresses(redesign) || redesign->update.reason == FOR_SCALE);
     int failed = design_once(redesign, choices, membership, error);
     if (!failed && is_to_judge)
         failed = named_addresses_judge(session, &redesign->blueprint, &redesign->kept, error);
@@ -364,7 +369,7 @@ static int prepare_certificates(struct redesign *redesign, memories_error **erro
 {
     struct session *session = redesign->session;
     const struct blueprint *blueprint = &redesign->blueprint;
-    enum secrets_renewal renewal = reasons[redesign->update.reason].has_new_config ? RENEW_WIDE : RENEW_NOTHING;
+    enum secrets_renewal renewal = is_new_design(redesign) ? RENEW_WIDE : RENEW_NOTHING;
     bool renewed;
     return FIRST_FAILURE(session_issue_certificates(session, blueprint->spec, blueprint->choices, renewal, error),
                          certificates_date(session->provider, session->secrets, blueprint->resources, &renewed, error));

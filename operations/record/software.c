@@ -12,6 +12,7 @@
 #include "operations/record/pending.h"
 
 #define PLUGIN_BYTES_MAX (256u << 20)
+#define HASH_DIGITS_MIN 7 /* of a commit hash, which may have no letter */
 
 /* A built-in plugin has no file, and a program may be executable without being readable. Those get no digest. */
 static int add_digest(json_object *entry, const char *path)
@@ -70,8 +71,12 @@ bool software_has_plugin(json_object *record, const struct plugin *plugin)
 
 bool software_is_recorded(json_object *record, const struct plugin *topology, const struct plugin *provider)
 {
-    return text_equals(software_release(record), PACKAGE_VERSION) &&
-           software_has_plugin(record, topology) && software_has_plugin(record, provider);
+    /* The digest of a program does not cover the modules that it imports. */
+    if (plugin_is_program(topology->path) || plugin_is_program(provider->path))
+        return false;
+
+    return text_equals(software_release(record), PACKAGE_VERSION) && software_has_plugin(record, topology) &&
+           software_has_plugin(record, provider);
 }
 
 /* ---- The order of versions ---- */
@@ -83,6 +88,8 @@ static const char *number_of(const char *version)
         return NULL;
     version += *version == 'v';
     size_t digits = strspn(version, "0123456789");
+    if (digits >= HASH_DIGITS_MIN && !version[digits])
+        return NULL;
     return digits && strchr(".-+", version[digits]) ? version : NULL;
 }
 
@@ -111,10 +118,11 @@ bool software_is_older(const char *version, const char *other)
             return mine < theirs;
     }
 
-    /* What is left before a "+" marks a pre-release. */
+    /* A "-" begins a pre-release, and a "+" what has no order. */
+    if (*version != '-' || *other != '-')
+        return *version == '-';
+
     AUTO_FREE char *my_label = strndup(version, strcspn(version, "+"));
     AUTO_FREE char *their_label = strndup(other, strcspn(other, "+"));
-    if (!my_label || !their_label || !*my_label)
-        return false;
-    return !*their_label || strverscmp(my_label, their_label) < 0;
+    return my_label && their_label && strverscmp(my_label, their_label) < 0;
 }

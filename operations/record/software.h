@@ -24,7 +24,7 @@ bool software_has_plugin(json_object *record, const struct plugin *plugin);
 /* Whether this memories and these plugins are known to have designed the deployment. */
 bool software_is_recorded(json_object *record, const struct plugin *topology, const struct plugin *provider);
 
-/* Whether `version` precedes `other` as in Semantic Versioning: 1.9 < 1.10-rc.1 < 1.10. False if either is NULL or is
+/* Whether `version` precedes `other`, as in 1.9 < 1.10-rc.1 < 1.10. False if either is NULL or is
  * not a version number, as a commit hash is not. */
 bool software_is_older(const char *version, const char *other);
 

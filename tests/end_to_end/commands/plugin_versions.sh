@@ -4,6 +4,7 @@
 command -v jq >/dev/null || skip "jq is not installed"
 cd "$test_dir" || exit 1
 mkdir plugins
+: >plugins/suffix
 MEMORIES_PLUGIN_PATH=$test_dir/plugins:$MEMORIES_PLUGIN_PATH
 plugin=$test_dir/plugins/topology-idle.exec
 
@@ -31,6 +32,11 @@ echo '{topology: idle, name: idle, config: {isolation: process, update: {watch_s
 expect 0 memories deploy idle.yaml
 equal "$(recorded version)" 2.0.0
 equal "$(recorded digest)" "sha256:$(sha256sum "$plugin" | cut -d ' ' -f 1)"
+
+echo "a change in a file that the plugin reads"
+printf b >plugins/suffix
+changes_nothing 0 heal idle
+: >plugins/suffix
 
 echo "an older version is refused"
 install_topology 'VERSION = "1.10.0"'

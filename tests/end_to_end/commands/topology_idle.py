@@ -1,6 +1,8 @@
 #!/usr/bin/python3
 """A topology whose nodes wait. plugin_versions.sh replaces the constants to make other versions of it."""
 
+import pathlib
+
 import memories_plugin as host
 
 VERSION = "2.0.0"
@@ -8,7 +10,7 @@ KEY = "members"
 COUNT = 3
 PREFIX = "node"
 PEERS = "peers"
-FORMAT = VERSION
+FORMAT = VERSION + pathlib.Path(__file__).with_name("suffix").read_text()
 
 
 @host.slot

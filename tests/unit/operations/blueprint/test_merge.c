@@ -5,6 +5,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "operations/blueprint/merge.h"
+#include "operations/blueprint/preserve.h"
 
 static const struct {
     const char *kept, *before, *after, *merged, *conflict;
@@ -43,6 +44,30 @@ START_TEST(examples)
 }
 END_TEST
 
+/* The provider's next version renames an input, changes a default, adds a gate and a log, and drops the alarms. Node b
+ * leaves, and node c comes. */
+START_TEST(resources_of_another_provider_version)
+{
+    AUTO_JSON json_object *record = json_tokener_parse(
+        "{'resources':[{'key':'pool','inputs':{'members':'a,b'}},{'key':'a','inputs':{'size':1}},"
+        "{'key':'b','inputs':{'size':1}},{'key':'alarm/a','node':'a'},{'key':'alarm/b','node':'b'}]}");
+    AUTO_JSON json_object *baseline = json_tokener_parse(
+        "[{'key':'gate'},{'key':'log'},{'key':'pool','inputs':{'targets':'a,b'}},"
+        "{'key':'a','inputs':{'size':2},'depends_on':['gate']},{'key':'b','inputs':{'size':2},'depends_on':['gate']}]");
+    AUTO_BLUEPRINT struct blueprint blueprint = { .preserved = record };
+    blueprint.spec = json_tokener_parse("{'nodes':[{'name':'a'},{'name':'c'}]}");
+    blueprint.resources = json_tokener_parse(
+        "[{'key':'gate'},{'key':'log'},{'key':'pool','inputs':{'targets':'a,c'}},"
+        "{'key':'a','inputs':{'size':2},'depends_on':['gate']},{'key':'c','inputs':{'size':2},'depends_on':['gate']}]");
+    AUTO_JSON json_object *wanted = json_tokener_parse(
+        "[{'key':'pool','inputs':{'targets':'a,c'}},{'key':'a','inputs':{'size':1}},"
+        "{'key':'c','inputs':{'size':2},'depends_on':['gate']},{'key':'gate'},{'key':'alarm/a','node':'a'}]");
+
+    ck_assert_int_eq(preserve_resources(&blueprint, baseline), 0);
+    assert_same(blueprint.resources, wanted);
+}
+END_TEST
+
 static void add_words(json_object *array, const char *prefix, int place, int count)
 {
     for (int i = 0; i < count; i++)
@@ -77,6 +102,7 @@ int main(void)
 {
     TCase *tests = tcase_create("merge");
     tcase_add_loop_test(tests, examples, 0, ARRAY_COUNT(cases));
+    tcase_add_test(tests, resources_of_another_provider_version);
     tcase_add_loop_test(tests, separate_edits_are_both_kept, 0, 10);
     Suite *suite = suite_create("blueprint");
     suite_add_tcase(suite, tests);

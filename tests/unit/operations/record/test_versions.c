@@ -12,7 +12,8 @@ START_TEST(versions_are_ordered)
         for (size_t j = 0; j < ARRAY_COUNT(rising); j++)
             ck_assert_msg(software_is_older(rising[i], rising[j]) == (i < j), "%s, %s", rising[i], rising[j]);
 
-    static const char *const unordered[] = { "1.2", "1.2.0", "1.2.0+7", "nightly", "3d0748b0", "", NULL };
+    static const char *const unordered[] = { "1.2",     "1.2.0",       "1.2.0+7", "nightly", "3d0748b0",
+                                             "1234567", "1.2.0.post1", "",        NULL };
     for (size_t i = 0; i < ARRAY_COUNT(unordered); i++)
         for (size_t j = 0; j < ARRAY_COUNT(unordered); j++)
             ck_assert_msg(!software_is_older(unordered[i], unordered[j]), "%zu, %zu", i, j);
