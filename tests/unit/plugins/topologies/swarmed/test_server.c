@@ -171,7 +171,7 @@ END_TEST
 /* The first round is a spec of 1.1.0 or earlier, which does not name the image. */
 START_TEST(a_users_service_keeps_the_builtin_image_until_an_update)
 {
-    static const char keys[] = ",'services':[{'name':'mine','image':'memories-server'}]";
+    static const char keys[] = "'services':[{'name':'mine','image':'memories-server'}]";
     swarmed_open_formed(1, 1, keys);
     if (!_i)
         json_object_object_del(swarmed_spec(), "pinned");
