@@ -88,7 +88,8 @@ memories_config *memories_export(memories_context *context, const char *id, memo
                                  .topology = (char *)record_topology(record),
                                  .provider = (char *)record_provider(record),
                                  .name = (char *)record_name(record),
-                                 .config = config };
+                                 .config = config,
+                                 .defaults = defaults_of_record(record) };
     return config_copy(&exported, error);
 }
 

@@ -377,13 +377,26 @@ char *memories_config_json(const memories_config *config)
     return json ? json_pretty(json) : NULL;
 }
 
+/* Whether the configuration is an export that would give a new deployment other defaults. */
+static bool has_unwritten_defaults(const memories_config *config)
+{
+    return config->defaults != DEFAULTS_UNKNOWN && config->defaults != DEFAULTS_IMPLICIT &&
+           !json_get(config->config, DEFAULTS_KEY);
+}
+
 char *memories_config_yaml(const memories_config *config)
 {
     AUTO_JSON json_object *json = whole_file(config);
     for (size_t i = 0; json && i < ARRAY_COUNT(file_keys); i++)
         if (!json_get(json, file_keys[i]))
             json_object_object_del(json, file_keys[i]); /* keys without a value are left out of a file */
-    return json ? config_write_text(json) : NULL;
+
+    AUTO_FREE char *text = json ? config_write_text(json) : NULL;
+    if (!text || !has_unwritten_defaults(config))
+        return STEAL(text);
+    return text_format("# This deployment has defaults: \"%s\". Add that key to `config` before you deploy or recover "
+                       "from this file.\n%s",
+                       defaults_text(config->defaults), text);
 }
 
 int config_settle_pair(memories_config *config, memories_error **error)

@@ -37,7 +37,7 @@ struct memories_config {
     char *backup; /* a backup whose data a new deployment gets; or NULL */
     memories_backup_file *backup_file; /* that backup, if it is open already; or NULL */
     json_object *environments;         /* those of the file, until one is chosen; or NULL */
-    enum defaults defaults;            /* set by defaults_choose (operations/record/defaults.h) */
+    enum defaults defaults;            /* set by defaults_choose (operations/record/defaults.h) or an export */
 };
 
 /* A copy for one call. Several threads may use one configuration at the same time, and json-c's counters of references

@@ -13,7 +13,7 @@ const struct rule default_rules[] = {
         .scope = SCOPE_DIRECTORY,
         .is_protection = true,
         .without = "`.env` and similar files are shipped to the nodes",
-        .with = "`.env` and similar files stay on this machine",
+        .with = "`.env` and similar files are left out when a directory is packed",
     },
     {
         .name = RULE_EXEC_AS_SERVICE,
@@ -80,7 +80,7 @@ const struct rule default_rules[] = {
         .since = DEFAULTS_1_1,
         .scope = SCOPE_GATEWAY,
         .without = "gateways have no request log, compression, HTTP/2 or connection reuse",
-        .with = "gateways log requests, compress text, offer HTTP/2 and reuse connections",
+        .with = "gateways log requests and reuse connections, and sites get compression and HTTP/2",
     },
     {
         .name = RULE_PROTECT_USED_DATABASE,

@@ -23,6 +23,7 @@
 #include "operations/config/care_keys.h"
 #include "operations/config/config.h"
 #include "operations/record/defaults.h"
+#include "operations/record/record.h"
 #include "operations/shared/shared.h"
 
 /* What was built for this machine. */
@@ -310,6 +311,26 @@ static int replace_path(struct packing *packing, const memories_config *config, 
     return json_object_set_string(value, reference) ? 0 : error_no_memory(error);
 }
 
+/* Other defaults select other files, but only when the directory is packed again. */
+static void warn_of_old_selection(memories_context *context, const memories_config *config, json_object *record,
+                                  json_object *place)
+{
+    if (!record || config->defaults == DEFAULTS_UNKNOWN)
+        return;
+    if (json_get_bool(place, "is_file", false) || !bundle_digest(json_get_string(place, "value")))
+        return;
+
+    bool withholds = defaults_have(config->defaults, RULE_WITHHOLD_PRIVATE_FILES);
+    if (withholds == defaults_have(defaults_of_record(record), RULE_WITHHOLD_PRIVATE_FILES))
+        return;
+
+    AUTO_FREE char *text = text_format("%s keeps the files that were packed earlier; with defaults: \"%s\", .env and "
+                                       "similar files are %s only by: memories update %s FILE",
+                                       json_get_string(place, "path"), defaults_text(config->defaults),
+                                       withholds ? "removed" : "added", record_id(record));
+    context_say(context, MEMORIES_EVENT_WARNING, NULL, "pack", text);
+}
+
 int packing_replace_paths(memories_context *context, const memories_config *config, const char *topology,
                           const char *provider, json_object *record, memories_error **error)
 {
@@ -328,6 +349,7 @@ int packing_replace_paths(memories_context *context, const memories_config *conf
                                private_files_learn(context->packing, config, record) ? error_no_memory(error) : 0);
     json_each_while(places, place, !failed) {
         memories_error *problem = NULL;
+        warn_of_old_selection(context, config, record, place);
         if (!replace_path(context->packing, config, place, &problem))
             continue;
         error_where(&problem, "%s", json_get_string(place, "path"));

@@ -8,6 +8,7 @@
 #include "core/base/secret.h"
 #include "operations/blueprint/secret_values.h"
 #include "operations/config/care_keys.h"
+#include "operations/record/defaults.h"
 
 #define BOOTSTRAP "bootstrap"
 
@@ -35,6 +36,24 @@ static json_object *shown_of(const struct session *session, json_object *config,
     return reveals ? json_ref(config) : blueprint_redact(session->topology, session->provider, config, error);
 }
 
+/* A deployment has defaults without the key too, so the line shows the values in effect. */
+static int describe_defaults(const struct session *session, json_object *lines, json_object *before, json_object *after)
+{
+    json_object *line = json_find(lines, "input", DEFAULTS_KEY);
+    if (!line || config_key_is_taken(DEFAULTS_KEY, session->topology->description, session->provider->description))
+        return 0;
+
+    enum defaults previous = defaults_stored(record_spec(before)), next = defaults_stored(record_spec(after));
+    if (previous == DEFAULTS_UNKNOWN || next == DEFAULTS_UNKNOWN)
+        return 0;
+    if (previous != next)
+        return json_set_format(line, "text", DEFAULTS_KEY ": %s -> %s", defaults_text(previous), defaults_text(next));
+
+    const char *change = json_get(record_config(after), DEFAULTS_KEY) ? "added" : "removed";
+    return json_set_format(line, "text", DEFAULTS_KEY ": the key is %s, and the value stays %s", change,
+                           defaults_text(next));
+}
+
 json_object *config_changes(const struct session *session, json_object *before, json_object *after, bool reveals,
                             memories_error **error)
 {
@@ -53,7 +72,7 @@ json_object *config_changes(const struct session *session, json_object *before, 
         return NULL;
     if (differences_add_keys(lines, (struct version){ old_config, old_shown }, (struct version){ marked, new_shown }))
         return error_null(error);
-    return STEAL(lines);
+    return describe_defaults(session, lines, before, after) ? error_null(error) : STEAL(lines);
 }
 
 static json_object *care_keys(const struct session *session, json_object *design)

@@ -234,6 +234,19 @@ static void say_restarts(struct saying *saying, json_object *restarts)
         say(saying, "restart", order, "");
 }
 
+static void say_software(struct session *session, json_object *changes)
+{
+    json_each(changes, change) {
+        const char *from = json_get_string_or(change, "from", "?"), *to = json_get_string_or(change, "to", "?");
+        if (text_equals(from, to))
+            continue;
+        session_printf(session, MEMORIES_EVENT_PHASE, "change",
+                       "change %s: %s -> %s; a rollback does not undo this, but installing %s and `update%s` does",
+                       json_get_string(change, "name"), from, to, from,
+                       json_get_bool(change, "is_downgrade", false) ? "" : " --allow-downgrade");
+    }
+}
+
 void plan_details_say(struct session *session, const struct blueprint *blueprint)
 {
     AUTO_BLUEPRINT struct blueprint shown = { 0 };
@@ -246,6 +259,8 @@ void plan_details_say(struct session *session, const struct blueprint *blueprint
                                     blueprint, session->context->reveals, &shown, NULL);
     AUTO_JSON json_object *details = is_shown ? plan_details(session, blueprint, &shown, recorded, NULL) : NULL;
     json_object *operations = json_get_array(details, "operations"), *services = json_get_array(details, "services");
+    if (!session->keeps_design)
+        say_software(session, json_get_array(details, "software_changes"));
     say_keys(&saying, json_get_array(details, "config_changes"));
     json_each(json_get_array(json_get(details, "defaults"), "changes"), change)
         say(&saying, "change", "defaults", json_get_string(change, "text"));

@@ -7,12 +7,14 @@ cd "$test_dir" || exit 1
 planned() { memories plan --json "$@" | jq -r .defaults.value; }
 # has_defaults NAME VALUE
 has_defaults() { equal "$(memories show "$1" --json | jq -r .defaults)" "$2"; }
+mkdir app
+echo MODE=production >app/.env
 cat >a.yaml <<'END'
 topology: standalone
 config:
   isolation: process
   update: {watch_s: 0}
-  workload: {command: [sleep, infinity]}
+  workload: {directory: app, command: [sleep, infinity]}
 END
 
 echo "a new deployment"
@@ -42,8 +44,10 @@ expect 0 memories plan a --detailed-exitcode
 contains "$err" 'with defaults: "1.0", jobs and'
 echo "$err" | lacks 'management ports'
 expect 0 memories plan a --set defaults=1.2
+contains "$out" "change defaults: 1.0 -> 1.2"
 contains "$out" "change defaults: jobs and"
-echo "$err" | lacks 'with defaults'
+contains "$err" "keeps the files that were packed earlier"
+echo "$err" | lacks 'prevents that'
 
 echo "a move can be rolled back, and outlasts the key"
 expect 0 memories update a --set defaults=1.2
@@ -52,7 +56,9 @@ expect 0 memories rollback a
 has_defaults a 1.0
 expect 0 memories update a --set defaults=1.2
 expect 0 memories update a a.yaml
+contains "$err" "the key is removed, and the value stays 1.2"
 has_defaults a 1.2
+memories export a | finds '^# This deployment has defaults: "1.2"'
 
 echo "recover reports an assumption"
 id=$(memories show b --json | jq -r .id)

@@ -80,6 +80,7 @@ contains "$err" "install the version that designed it (2.0.0)"
 echo "update moves in both directions"
 install_topology 'VERSION = "3.0.0"'
 expect 0 memories update idle
+contains "$err" "change topology idle: 2.0.0 -> 3.0.0; a rollback does not undo this"
 wait_until 20 has_settings node1 "format=3.0.0 name=node1 peers=node1"
 equal "$(recorded version)" 3.0.0
 install_topology

@@ -11,7 +11,7 @@ on_host 1 'echo DisableForwarding yes >/etc/ssh/sshd_config.d/hard.conf && syste
 direct=https://10.0.0.11:2379
 endpoints() { memories env db --json | jq -r .variables.ETCDCTL_ENDPOINTS; }
 listeners() { ss -Hltn | awk '{ print $4 }'; }
-nothing_listens() { [ -z "$(listeners)" ]; }
+nothing_listens() { prints_nothing listeners; }
 port_is_closed() { expect 124 timeout 1 bash -c ': </dev/tcp/10.0.0.11/2379'; }
 
 echo '{topology: consensus, provider: ssh, name: db, config: {hosts: [admin@host1], consensus: {min_nodes: 1}}}' >db.yaml
@@ -21,7 +21,7 @@ echo "one forwarder serves all calls, and holds none of their pipes"
 eval "$(memories env db 7>&1)"
 seq 150000 >value
 etcdctl --dial-timeout 30s --command-timeout 30s put key <value
-equal "$(etcdctl get key --print-value-only | head -n 150000 | cksum)" "$(cksum <value)"
+equal "$(etcdctl get key --print-value-only | sed -n 1,150000p | cksum)" "$(cksum <value)"
 equal "$(endpoints) $MEMORIES_ENDPOINT" "$ETCDCTL_ENDPOINTS $ETCDCTL_ENDPOINTS"
 equal "https://$(listeners)" "$ETCDCTL_ENDPOINTS"
 contains "$ETCDCTL_ENDPOINTS" https://127.0.0.1:
