@@ -2,6 +2,7 @@ operations_sources += \
 	%D%/alerts.c \
 	%D%/audit.c \
 	%D%/care.c \
+	%D%/discover.c \
 	%D%/doctor.c \
 	%D%/environment.c \
 	%D%/log_lines.c \
