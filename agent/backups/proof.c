@@ -15,7 +15,6 @@
 #include "agent/backups/series.h"
 #include "agent/visit/act.h"
 #include "common/base/path.h"
-#include "common/product/names.h"
 
 /* Room for the decrypted file, the data that are taken out of it, and three nodes. */
 #define ROOM_IN_BACKUPS 5
@@ -43,10 +42,12 @@ static void note_proven(struct visit *visit, const struct replica *replica)
         json_set_int(done, "proven_number", json_get_int(done, "last_number", 0));
         json_set_int(done, "proven_of_ms", json_get_int(done, "last_ms", 0));
     }
-    act_succeed(visit, TESTED_REMARK "%s", replica->path,
-                replica->has_only_data ? "its data were restored on this machine, without the application, whose "
-                                         "runtime is in no backup"
-                                       : "it was restored on this machine, and worked");
+    act_succeed_silently(visit);
+
+    const char *result = "it was restored on this machine, and worked";
+    if (replica->has_only_data)
+        result = "its data were restored on this machine, without the application, whose runtime is in no backup";
+    visit_remark_about(visit, MEMORIES_REMARK_RESTORE_TEST, replica->path, "tested %s: %s", replica->path, result);
     report_forget(visit);
 }
 

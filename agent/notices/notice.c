@@ -40,11 +40,6 @@ char *notice_line(json_object *notice)
                        ending ? ending : "", text);
 }
 
-bool notice_is_line(const char *text)
-{
-    return text_begins_with(text, BEGUN_WORDS) || text_begins_with(text, OVER_WORDS);
-}
-
 /* "[web] problem: TEXT" */
 static char *headline(json_object *notice, const char *host)
 {

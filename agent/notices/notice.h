@@ -23,8 +23,6 @@ char *notice_id(json_object *notice);
 
 /* "problem: TEXT" or "over after 5m: TEXT" */
 char *notice_line(json_object *notice);
-/* Whether a text has that form. */
-bool notice_is_line(const char *text);
 
 /* host: this machine's name. */
 char *notice_json(json_object *notice, const char *host);

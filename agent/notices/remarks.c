@@ -8,9 +8,17 @@
 #include "agent/base/text.h"
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
+#include "common/base/text.h"
 
 /* How far back a notice in doubt is looked for. */
 #define EVENTS_SEARCHED 200
+#define REMARK_KIND "notification"
+
+/* Agents up to 1.1 wrote only a text. */
+static bool older_remark_is_notice(const char *text)
+{
+    return text_begins_with(text, "problem: ") || text_begins_with(text, "over after ");
+}
 
 /* The same line never follows itself, since each incident ends before it begins again. */
 static bool is_last_notice(memories_context *context, const char *id, const char *line)
@@ -19,8 +27,9 @@ static bool is_last_notice(memories_context *context, const char *id, const char
     for (size_t i = json_count(events); i--;) {
         json_object *detail = json_get(json_object_array_get_idx(events, i), "detail");
         const char *text = json_get_string(detail, "text");
-        if (json_says(detail, "program", AGENT_PROGRAM) && text && notice_is_line(text))
-            return strcmp(text, line) == 0;
+        bool is_notice = json_says(detail, "kind", REMARK_KIND) || older_remark_is_notice(text);
+        if (is_notice && json_says(detail, "program", AGENT_PROGRAM))
+            return text_equals(text, line);
     }
     return false;
 }
@@ -35,7 +44,7 @@ static int add_remark(struct remarks *remarks, json_object *notice, memories_err
         return MEMORIES_FAILED;
     if (!remarks->has_delivered && is_last_notice(remarks->context, id, line))
         return 0;
-    return memories_remark(remarks->context, id, AGENT_PROGRAM, line, error);
+    return memories_remark_about(remarks->context, id, AGENT_PROGRAM, REMARK_KIND, NULL, line, error);
 }
 
 enum outcome remarks_deliver(struct remarks *remarks, json_object *notice, char reason[static REASON_BYTES_MAX])

@@ -90,6 +90,11 @@ void act_succeed(struct visit *visit, const char *format, ...)
         visit_remark(visit, "%s", result);
 }
 
+void act_succeed_silently(struct visit *visit)
+{
+    finish(visit, ACT_DONE);
+}
+
 void act_fail(struct visit *visit, const char *format, ...)
 {
     AUTO_FREE char *why = VARIADIC_TEXT(format);

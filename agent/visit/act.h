@@ -29,6 +29,8 @@ bool act_begin(struct visit *visit, const char *format, ...) PRINTF_LIKE(2, 3);
 enum act_outcome act_end(struct visit *visit, memories_error *error);
 /* Ends an act that has succeeded, and tells its result in the log and in the deployment's events. */
 void act_succeed(struct visit *visit, const char *format, ...) PRINTF_LIKE(2, 3);
+/* The same for a caller that writes its own remark. */
+void act_succeed_silently(struct visit *visit);
 /* Ends an act that has failed outside of the library. */
 void act_fail(struct visit *visit, const char *format, ...) PRINTF_LIKE(2, 3);
 /* Ends one that was broken off there; see ACT_POSTPONED. */

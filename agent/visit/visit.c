@@ -4,6 +4,7 @@
 #include <sys/statvfs.h>
 
 #include "common/base/variadic.h"
+#include "common/product/names.h"
 
 /* With less room a disk counts as full: etcd takes so much at once for its log. */
 #define ROOM_LEAST_BYTES (UINT64_C(64) << 20)
@@ -25,16 +26,27 @@ void visit_expect(const struct visit *visit, int64_t ms)
         *visit->stuck_ms = clock_monotonic_ms() + ms + VISIT_STUCK_MS;
 }
 
-void visit_remark(const struct visit *visit, const char *format, ...)
+static void add_remark(const struct visit *visit, const char *kind, const char *subject, const char *text)
 {
-    AUTO_FREE char *text = VARIADIC_RESULT(format, text_vformat_line, MEMORIES_REMARK_BYTES_MAX);
     if (!text)
         return;
     log_line(LOG_INFO, visit->id, "%s", text);
     AUTO_ERROR memories_error *error = NULL;
-    if (memories_remark(visit->context, visit->id, AGENT_PROGRAM, text, &error) &&
+    if (memories_remark_about(visit->context, visit->id, AGENT_PROGRAM, kind, subject, text, &error) &&
         memories_error_code(error) != MEMORIES_NOT_FOUND) /* it may just have been deleted */
         log_error(visit->id, error);
+}
+
+void visit_remark(const struct visit *visit, const char *format, ...)
+{
+    AUTO_FREE char *text = VARIADIC_RESULT(format, text_vformat_line, MEMORIES_REMARK_BYTES_MAX);
+    add_remark(visit, NULL, NULL, text);
+}
+
+void visit_remark_about(const struct visit *visit, const char *kind, const char *subject, const char *format, ...)
+{
+    AUTO_FREE char *text = VARIADIC_RESULT(format, text_vformat_line, MEMORIES_REMARK_BYTES_MAX);
+    add_remark(visit, kind, subject, text);
 }
 
 json_object *visit_ask_status(const struct visit *visit,
@@ -46,11 +58,9 @@ json_object *visit_ask_status(const struct visit *visit,
     return document;
 }
 
-/* The archive lowers only a status that is "running", and any later trouble comes before it in the message. */
 const char *visit_status_word(json_object *status)
 {
-    bool only_lags = json_get_bool(json_get(status, "archive"), "lags", false) &&
-                     text_begins_with(json_get_string(status, "message"), "the archive ");
+    bool only_lags = json_says(status, "degraded_by", DEGRADED_BY_ARCHIVE_LAG);
     return only_lags ? "running" : json_get_string(status, "status");
 }
 

@@ -68,6 +68,9 @@ void visit_expect(const struct visit *visit, int64_t ms);
 
 /* Writes a line to the deployment's events, and to the log. */
 void visit_remark(const struct visit *visit, const char *format, ...) PRINTF_LIKE(2, 3);
+/* The same with the fields of memories_remark_about. */
+void visit_remark_about(const struct visit *visit, const char *kind, const char *subject, const char *format, ...)
+    PRINTF_LIKE(4, 5);
 
 /* Asks for the status now. ask: memories_status or memories_verify. New reference; NULL: it is not known. */
 json_object *visit_ask_status(const struct visit *visit,

@@ -56,17 +56,32 @@ static int await_answer(int fd, int timeout_ms)
     return ready > 0 ? 0 : ready ? errno : ETIMEDOUT;
 }
 
-const char *tcp_problem(const char *address, int port, int timeout_ms)
+int tcp_probe(const char *address, int port, int timeout_ms)
 {
     union ip_address parsed;
     socklen_t size = ip_address_parse(address, port, &parsed);
     if (!size)
-        return "not an IP address";
+        return TCP_BAD_ADDRESS;
+
     AUTO_FD int fd = socket(parsed.any.sa_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
     int number = fd < 0 ? errno : connect_within(fd, &parsed, size, timeout_ms);
     if (number)
-        return strerrordesc_np(number);
-    return await_answer(fd, timeout_ms) ? TCP_SILENT : NULL;
+        return number;
+    return await_answer(fd, timeout_ms) ? TCP_SILENT : TCP_ANSWERED;
+}
+
+const char *tcp_result_text(int result)
+{
+    switch (result) {
+    case TCP_ANSWERED:
+        return NULL;
+    case TCP_SILENT:
+        return "the port is open, and nothing answers";
+    case TCP_BAD_ADDRESS:
+        return "not an IP address";
+    default:
+        return strerrordesc_np(result);
+    }
 }
 
 bool tcp_has_end(const char *const *headers)

@@ -16,10 +16,20 @@ union ip_address {
 /* Returns its size; 0 if the text is not an IP address. */
 socklen_t ip_address_parse(const char *text, long port, union ip_address *address);
 
-#define TCP_SILENT "the port is open, and nothing answers"
+/* The results of tcp_probe that are not errno values. */
+enum {
+    TCP_ANSWERED = 0,
+    TCP_SILENT = -1, /* the connection was accepted, but no program reacts */
+    TCP_BAD_ADDRESS = -2,
+};
 
-/* NULL if a program answers at this IP address; otherwise what is wrong. */
-const char *tcp_problem(const char *address, int port, int timeout_ms);
+/* Checks whether a program answers at this IP address. Returns one of the above, or the errno value of connect(). */
+int tcp_probe(const char *address, int port, int timeout_ms);
+/* The message for such a result; NULL for TCP_ANSWERED. */
+const char *tcp_result_text(int result);
+
+/* The response to a probe or a tunnelled request has this header if its connection was refused (memories-host(3)). */
+#define TCP_REFUSED_HEADER "memories-connection: refused"
 
 /* Whether the headers of a request with tcp:// say where its answer ends (memories-host(3)). */
 bool tcp_has_end(const char *const *headers);

@@ -34,6 +34,11 @@
 /* What it says that it lacks if it was started without options, as it is to stand in for the one that is shipped. */
 #define SERVER_WITHOUT_TOKEN "the server has no token"
 
+/* The codes that --probe of the server and the worker prints on standard output when it fails. */
+#define PROBE_REFUSED "refused"     /* nothing listens at the port */
+#define PROBE_NO_ANSWER "no_answer" /* the program hangs */
+#define PROBE_UNHEALTHY "unhealthy" /* it answers with an error */
+
 /* For a provider that does not say how long its balancer needs to follow a check. */
 #define GATEWAY_DRAIN_S 30
 

@@ -12,8 +12,8 @@
 #define ARCHIVE_PASSPHRASE_SECRET "archive-passphrase"
 #define ARCHIVE_KEYS_SECRET "archive-keys"
 
-/* The agent's remark on a backup or an archive that has passed a restore test begins so. */
-#define TESTED_REMARK "tested %s: "
+/* The "degraded_by" of a status that would be "running" if its archive did not lag. */
+#define DEGRADED_BY_ARCHIVE_LAG "archive_lag"
 
 /* The verbs that the library has a function for, each between spaces. */
 #define LIBRARY_VERBS                                                                                             \

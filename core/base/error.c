@@ -229,6 +229,8 @@ memories_error *error_copy(const memories_error *error)
     copy->is_from_converge = error->is_from_converge;
     copy->is_from_wait = error->is_from_wait;
     copy->is_unhealthy = error->is_unhealthy;
+    copy->is_defect = error->is_defect;
+    copy->hint_names_author = error->hint_names_author;
     copy->output = copy_or_null(error->output);
     copy->deployment_id = copy_or_null(error->deployment_id);
     copy->holder = error->holder ? json_copy(error->holder) : NULL;

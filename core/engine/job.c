@@ -99,6 +99,7 @@ static int call_provider(struct job *job, memories_error **error)
     const struct engine *engine = job->executor->engine;
     struct call_environment environment = *engine->environment;
     environment.on_log = forward_log;
+    environment.on_late_failure = NULL; /* it expects the caller's user_data */
     environment.on_progress = forward_progress;
     environment.user_data = job;
     if (environment.silence_ms)

@@ -28,8 +28,9 @@ struct http_router {
                   memories_error **error);
     /* Waits until the way is set up, which does not count against the time limits of requests. */
     void (*await)(struct http_router *router, const char *address, const atomic_int *cancel);
-    /* Why there was no connection, as a new string; NULL if the router knows of nothing. */
-    char *(*explain)(struct http_router *router, const char *address, int port);
+    /* Why there was no connection, as a new string; NULL if the router knows of nothing. Sets *error_number if the far
+     * end has reported an errno value. */
+    char *(*explain)(struct http_router *router, const char *address, int port, int *error_number);
 };
 
 /* ---- http.c ---- */

@@ -82,16 +82,27 @@ static void set_error(struct memories_http_response *response, char *text)
     response->error = text;
 }
 
+/* Reports an errno value in the headers of a failed response, which has none yet. */
+static void set_failure_headers(struct memories_http_response *response, int error_number)
+{
+    char **headers = calloc(2, sizeof *headers);
+    if (headers && error_number == ECONNREFUSED)
+        headers[0] = strdup(TCP_REFUSED_HEADER);
+    response->headers = (const char *const *)headers;
+}
+
 void route_probe(const struct route *route, uint32_t timeout_ms, struct memories_http_response *response)
 {
-    const char *problem = tcp_problem(route->address, route->port, (int)timeout_ms);
-    if (!problem) {
+    int result = tcp_probe(route->address, route->port, (int)timeout_ms);
+    if (result == TCP_ANSWERED) {
         response->status = PROBE_ANSWERED;
         return;
     }
-    bool is_late = text_equals(problem, TCP_SILENT) || text_equals(problem, strerrordesc_np(ETIMEDOUT));
+
+    bool is_late = result == TCP_SILENT || result == ETIMEDOUT;
     response->error_code = is_late ? MEMORIES_TIMEOUT : MEMORIES_TRANSIENT;
-    set_error(response, strdup(problem));
+    set_error(response, strdup(tcp_result_text(result)));
+    set_failure_headers(response, result);
 }
 
 void route_explain(const struct route *route, struct http_router *router, struct memories_http_response *response)
@@ -101,14 +112,18 @@ void route_explain(const struct route *route, struct http_router *router, struct
         response->status = PROBE_ANSWERED;
     if (!is_late && response->error_code != MEMORIES_TRANSIENT)
         return;
+
     /* A refusal takes no time, so one that is known then belongs to an earlier request. */
     bool may_be_refused = !is_late && (!response->sent || route->is_plain_get);
-    AUTO_FREE char *reason = router->explain(router, route->address, may_be_refused ? route->port : 0);
+    int error_number = 0;
+    AUTO_FREE char *reason = router->explain(router, route->address, may_be_refused ? route->port : 0, &error_number);
     response->sent &= !(reason && route->is_plain_get); /* only the proxy has got it */
+    set_failure_headers(response, error_number);
+
     if (reason && (is_probe || response->sent))
         set_error(response, STEAL(reason));
     else if (reason)
         set_error(response, text_format("Failed to connect to %s port %d: %s", route->address, route->port, reason));
     else if (is_probe && is_late)
-        set_error(response, strdup(TCP_SILENT));
+        set_error(response, strdup(tcp_result_text(TCP_SILENT)));
 }

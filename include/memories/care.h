@@ -97,6 +97,15 @@ MEMORIES_API int memories_context_set_purpose(memories_context *context, const s
 MEMORIES_API int memories_remark(memories_context *context, const char *id, const char *program, const char *text,
                                  memories_error **error);
 
+/* The kind of a remark which says that a backup or an archive has passed a restore test. The subject is its path or
+ * address. memories_backups_describe shows the time of the remark as "tested_at". */
+#define MEMORIES_REMARK_RESTORE_TEST "restore_test"
+
+/* Like memories_remark, and adds "kind" and "subject" to the detail, so that programs need not parse the text. Either
+ * may be NULL. The kind has the length limit of a program, the subject that of a remark. Added after memories 1.1. */
+MEMORIES_API int memories_remark_about(memories_context *context, const char *id, const char *program, const char *kind,
+                                       const char *subject, const char *text, memories_error **error);
+
 /* How many warnings a deployment may have. */
 #define MEMORIES_WARNINGS_MAX 20
 

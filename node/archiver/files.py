@@ -82,6 +82,11 @@ def copy_sqlite(source: str, target: str, has_accounts: str) -> None:
 
 # ---- Taking snapshots ----
 
+def is_backup_of_older_core(words: list[bytes], deployment: bytes) -> bool:
+    """Cores up to 1.1 don't mark the shell of a backup, so only its script identifies it."""
+    return deployment in words and any(b"await_operator;" in word for word in words)
+
+
 class Files:
     def __init__(self, repository: Repository, settings: Settings, home: Path) -> None:
         self.repository, self.settings, self.layout = repository, settings, settings["layout"]["files"]
@@ -142,10 +147,11 @@ class Files:
 
     def is_backup_at_work(self) -> bool:
         """`memories backup` runs the same commands, and its `after` waits in a shell: operations/backup/hooks.c."""
-        mark = f"\0{self.settings['deployment_id']}\0".encode()
+        deployment = self.settings["deployment_id"].encode()
         for path in Path("/proc").glob("[0-9]*/cmdline") if "after" in self.layout else []:
             with suppress(OSError):
-                if mark in (words := path.read_bytes()) and b"await_operator;" in words:
+                words = path.read_bytes().split(b"\0")
+                if b"memories_backup=" + deployment in words or is_backup_of_older_core(words, deployment):
                     return True
         return False
 

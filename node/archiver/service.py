@@ -76,6 +76,7 @@ class Archiver:
         self.expiring = {"files": False, "database": False}
         self.status = read_document(home / "status.json")
         self.is_unlocked, self.stops_since = False, 0.0
+        self.is_database_down = False
 
     def attempt(self, what: str, work: Work) -> bool:
         try:
@@ -176,7 +177,9 @@ class Archiver:
                           "the deployment; `memories restore --at` brings the data back")
 
     def mark_log(self) -> None:
-        if not (server := find_primary(self.database)):
+        server = find_primary(self.database)
+        self.is_database_down = not server
+        if not server:
             raise Failure("it does not run")
         if not (self.shipper and self.shipper.is_current()):
             self.shipper, self.slot.needed = None, 0
@@ -230,10 +233,11 @@ class Archiver:
     def report(self) -> None:
         problems = [self.problems["round"]] if "round" in self.problems else list(self.problems.values())
         problems += [(TABLESPACES, 0)] * bool(self.shipper and "tablespaces_after" in self.shipper.log)
+        awaits_database = self.is_database_down and "database" in self.problems and "round" not in self.problems
         with suppress(OSError):
             put_file(self.home / "status.json", json.dumps(self.status | {
                 "problem": "; ".join(text for text, _ in problems) or None, "good_until": self.good_until(),
-                "at": time.time()}))
+                "awaits_database": awaits_database, "at": time.time()}))
 
     def run(self) -> None:
         """Before it stops, it sends the last changes."""

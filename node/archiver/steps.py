@@ -37,12 +37,23 @@ FIRST_ROUND_S, NEXT_ROUND_S = 120, 30
 
 # ---- For the service ----
 
+def older_service_awaits_database(status: Settings) -> bool:
+    """The service of a release up to 1.1 reports it only in the message."""
+    return "it does not run" in (status["problem"] or "")
+
+
+def awaits_database(status: Settings) -> bool:
+    if "awaits_database" not in status:
+        return older_service_awaits_database(status)
+    return bool(status["awaits_database"])
+
+
 def await_round(timeout_s: float) -> str:
     """Returns what is wrong."""
     began, deadline, woken = time.time(), time.monotonic() + timeout_s, 0.0
     while time.monotonic() < deadline:
         status = read_document(HOME / "status.json")
-        if status.get("at", 0) > began and "it does not run" not in (status["problem"] or "") and (
+        if status.get("at", 0) > began and not awaits_database(status) and (
                 status["problem"] or "standby_at" in status or status.get("until", 0) > began):
             return str(status["problem"] or "")
         if time.monotonic() > woken + 3:

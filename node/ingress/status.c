@@ -64,14 +64,13 @@ static void check_by_http(const struct health_check *check, const char *address,
 static void health_check_run(const struct health_check *check, const char *host, struct buffer *result)
 {
     const char *address = check->target.host;
-    if (socket_is_own_ipv6(address) &&
-        text_equals(tcp_problem(address, (int)check->target.port, REFUSAL_WAIT_MS), strerrordesc_np(ECONNREFUSED)))
+    if (socket_is_own_ipv6(address) && tcp_probe(address, (int)check->target.port, REFUSAL_WAIT_MS) == ECONNREFUSED)
         address = "127.0.0.1"; /* see twin_port in servers.h */
     buffer_printf(result, "{\"port\":%u,", check->target.port);
     if (*check->path)
         check_by_http(check, address, host, result);
     else
-        write_failure(tcp_problem(address, (int)check->target.port, GATEWAY_HEALTH_TIMEOUT_MS), result);
+        write_failure(tcp_result_text(tcp_probe(address, (int)check->target.port, GATEWAY_HEALTH_TIMEOUT_MS)), result);
     json_members_end(result);
 }
 

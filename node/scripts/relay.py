@@ -53,6 +53,10 @@ def connect(port: int, addresses: list[str]) -> socket.socket:
     return end
 
 
+def refusal(error: OSError) -> bytes:
+    return f"{error.errno or 0} {error.strerror}".encode()
+
+
 class Channel:
     def __init__(self, number: int, request: str) -> None:
         manner, port, *addresses = request.split()
@@ -68,16 +72,16 @@ class Channel:
         writes = select.POLLOUT if self.waiting or not self.is_connected else 0
         return writes | (select.POLLIN if self.is_connected and self.window > 0 else 0)
 
-    def close(self, kind: bytes, reason: str = "") -> None:
+    def close(self, kind: bytes, data: bytes = b"") -> None:
         del channels[self.number]
         self.end.close()
-        send(kind, self.number, reason.encode())
+        send(kind, self.number, data)
 
     def finish_connecting(self) -> None:
         code = self.end.getsockopt(socket.SOL_SOCKET, socket.SO_ERROR)
         self.is_connected = True
         if code not in (0, errno.ECONNRESET):
-            self.close(b"R", os.strerror(code))
+            self.close(b"R", refusal(OSError(code, os.strerror(code))))
         elif not self.is_probe:
             send(b"Y", self.number)
         else:
@@ -129,7 +133,7 @@ def take(kind: bytes, number: int, data: bytes) -> None:
         try:
             channels[number] = Channel(number, data.decode())
         except OSError as error:
-            send(b"R", number, str(error.strerror).encode())
+            send(b"R", number, refusal(error))
     elif channel and kind == b"D":
         channel.waiting += data
     elif channel and kind == b"W":

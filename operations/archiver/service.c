@@ -5,6 +5,7 @@
 #include <sys/param.h>
 
 #include "common/base/clock.h"
+#include "common/product/names.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/archiver/step.h"
@@ -164,6 +165,33 @@ static int64_t seconds_at(json_object *told, const char *key)
     return json_object_get_int64(json_get(told, key)) & UINT32_MAX;
 }
 
+static char *describe_problem(json_object *told, bool lags, const char *why)
+{
+    int64_t until_s = seconds_at(told, "until");
+    if (!lags)
+        return text_format("the archive: %s", why);
+    if (until_s)
+        return text_format("the archive lags, and has nothing since %s: %s", CLOCK_TEXT(until_s * 1000, false), why);
+    if (seconds_at(told, "now"))
+        return text_format("the archive is not known to have these data: %s", why);
+    return text_format("the archive: %s; after a loss, use `memories deploy --from`", why);
+}
+
+static int report_problem(json_object *status, json_object *told, bool lags, const char *why)
+{
+    AUTO_FREE char *text = describe_problem(told, lags, why);
+    if (!lags || !json_says(status, "status", "running"))
+        return verdict_warn(status, text);
+
+    int failed = verdict_lower(status, "degraded", text);
+    if (failed)
+        return failed;
+
+    /* A node that has not answered may have more problems than the lag. */
+    bool has_answered = seconds_at(told, "now") != 0;
+    return has_answered ? json_set_string(status, "degraded_by", DEGRADED_BY_ARCHIVE_LAG) : 0;
+}
+
 int archiver_report(struct session *session, json_object *resources, json_object *status)
 {
     if (!layout_of(session) || !record_has_goal(session->record, "running") || json_says(status, "status", "stopped"))
@@ -180,12 +208,5 @@ int archiver_report(struct session *session, json_object *resources, json_object
         json_set_bool(archive, "lags", lags) || (why && json_set_string(archive, "problem", why)) ||
         (until_s && (json_set_string(archive, "until", until) || json_set_int(archive, "at_risk_s", at_risk_s))))
         return MEMORIES_NO_MEMORY;
-    if (!why)
-        return 0;
-    AUTO_FREE char *text = !lags     ? text_format("the archive: %s", why)
-                           : until_s ? text_format("the archive lags, and has nothing since %s: %s", until, why)
-                           : now_s   ? text_format("the archive is not known to have these data: %s", why)
-                                     : text_format("the archive: %s; after a loss, use `memories deploy --from`", why);
-    return lags && json_says(status, "status", "running") ? verdict_lower(status, "degraded", text)
-                                                          : verdict_warn(status, text);
+    return why ? report_problem(status, told, lags, why) : 0;
 }

@@ -57,8 +57,11 @@ static const char run_alone[] =
     "done\n"
     "exec \"$@\"\n";
 
-/* As the way back, `after` has no standard output: that carries the answers to the signs of life. */
-static const char run_when_due[] = "await_operator; exec >&2 </dev/null\n";
+/* As the way back, `after` has no standard output: that carries the answers to the signs of life. Archivers up to
+ * 1.1 recognize this shell by the text "await_operator;". */
+static const char run_when_due[] = "shift; await_operator; exec >&2 </dev/null\n";
+/* That shell's first argument, by which the archiver sees that a backup is running (node/archiver/files.py). */
+#define BACKUP_MARK "memories_backup=%s"
 
 enum hook { HOOK_BEFORE, HOOK_AFTER, HOOK_AFTER_WHEN_DUE };
 
@@ -72,8 +75,12 @@ static json_object *prepare(const struct session *session, enum hook hook, json_
                                          is_before ? run_marked : run_alone);
     const char *as_root = exec_root_script(session->record);
     const char *const start[] = { "/bin/sh", "-c", as_root, "memories", "sh", "-c", script, mark, NULL };
-    int failed = !words || !mark || !script || login_add_words(words, false, start) ||
-                 (json_count(command) ? json_add_all(words, command) : json_add_string(words, "true"));
+    if (!words || !mark || !script || login_add_words(words, false, start))
+        return NULL;
+    if (is_way_back && json_add_format(words, BACKUP_MARK, session->id))
+        return NULL;
+
+    int failed = json_count(command) ? json_add_all(words, command) : json_add_string(words, "true");
     return failed ? NULL : STEAL(words);
 }
 

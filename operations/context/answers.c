@@ -41,20 +41,28 @@ struct review {
     struct buffer path;       /* without indexes, so that a mistake in each node is told once */
 };
 
+/* Returns the new entry, borrowed; NULL if none was added. */
 PRINTF_LIKE(2, 3)
-static void add_problem(struct review *review, const char *format, ...)
+static json_object *add_problem(struct review *review, const char *format, ...)
 {
     AUTO_FREE char *text = json_count(review->problems) < PROBLEMS_MAX ? VARIADIC_TEXT(format) : NULL;
-    if (text && !json_has_string(review->problems, text))
-        json_add_string(review->problems, text);
+    if (!text || json_find(review->problems, "text", text))
+        return NULL;
+
+    json_object *problem = json_build(JSON_TEXT("text", text));
+    if (!problem || json_add(review->problems, problem))
+        return NULL;
+    return problem;
 }
 
 /* A plugin may add members of its own, so only a known name that the object lacks can have been meant. */
 static void find_meant(struct review *review, json_object *properties, json_object *object, const char *key)
 {
     json_each_member(text_begins_with(key, "x_") ? NULL : properties, known, schema)
-        if (!json_object_object_get_ex(object, known, NULL) && suggest_is_misspelt(key, known))
-            add_problem(review, "%s is unknown: did you mean `%s`?", review->path.data, known);
+        if (!json_object_object_get_ex(object, known, NULL) && suggest_is_misspelt(key, known)) {
+            json_object *problem = add_problem(review, "%s is unknown: did you mean `%s`?", review->path.data, known);
+            json_set_bool(problem, "is_misspelt", true);
+        }
 }
 
 static void find_misspelt(struct review *review, json_object *schema, json_object *value)
@@ -149,7 +157,8 @@ void answers_warn(const struct plugin *plugin, const struct call_environment *en
     if (!environment || !environment->on_log || text_equals(slot, "prepare"))
         return;
     AUTO_JSON json_object *problems = answers_review(plugin->kind, slot, request, answer);
-    json_each_string(problems, problem) {
+    json_each(problems, entry) {
+        const char *problem = json_get_string(entry, "text");
         AUTO_FREE char *text =
             text_format("the %s %s seems to have a defect: %s", plugin_kind_name(plugin->kind), plugin->name, problem);
         if (text)

@@ -9,8 +9,8 @@
 
 #include "core/loader/call.h"
 
-/* The first few things that are wrong with an answer, as an array of texts. slot: or "outputs", for those of a node.
- * request: may be NULL. New reference; NULL without memory. Any thread may call it. */
+/* The first few things that are wrong with an answer, as [{"text", "is_misspelt"}]. slot: or "outputs", for those of a
+ * node. request: may be NULL. New reference; NULL without memory. Any thread may call it. */
 json_object *answers_review(uint32_t kind, const char *slot, json_object *request, json_object *answer);
 
 /* Logs them as warnings: the `review` of struct plugin. */

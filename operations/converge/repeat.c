@@ -11,6 +11,7 @@
 #include "operations/converge/port_watch.h"
 #include "operations/converge/watch.h"
 #include "operations/logs/consoles.h"
+#include "operations/record/names.h"
 #include "operations/session/addresses.h"
 
 /* How many seconds a topology may take to converge, if the provider's node type does not say. */
@@ -81,12 +82,14 @@ static int timed_out(struct session *session, const struct session_steps *steps,
 struct waiting {
     char *message; /* owned; NULL: no message yet */
     int64_t since_ms;
-    int64_t searches; /* for a cause, since then */
+    int64_t searches;   /* for a cause, since then */
+    json_object *nodes; /* owned: "waiting_on" of the last answer, or NULL */
 };
 
 static void waiting_close(struct waiting *waiting)
 {
     free(waiting->message);
+    json_object_put(waiting->nodes);
 }
 #define AUTO_WAITING __attribute__((cleanup(waiting_close)))
 
@@ -105,13 +108,28 @@ static int take_step(struct session *session, const struct session_steps *steps,
     int refused = !failed && steps->amend ? steps->amend(*answer, steps->user_data, error) : 0;
     if (refused)
         return refused;
+
+    if (!failed)
+        json_replace(&waiting->nodes, json_ref(json_get_array(*answer, "waiting_on")));
     const char *message = failed ? memories_error_message(problem) : json_get_string(*answer, "message");
     if (message && (!waiting->message || strcmp(waiting->message, message))) {
         session_say(session, MEMORIES_EVENT_PROGRESS, steps->slot_name, message);
         free(waiting->message);
-        *waiting = (struct waiting){ strdup(message), .since_ms = clock_monotonic_ms() };
+        *waiting = (struct waiting){ strdup(message), .since_ms = clock_monotonic_ms(), .nodes = waiting->nodes };
     }
     return !failed && steps->on_answer ? steps->on_answer(*answer, steps->user_data, error) : 0;
+}
+
+/* Older topologies lack "waiting_on", and name the nodes only in their message. Returns a new array. */
+static json_object *nodes_in_older_message(const struct session *session, const char *message)
+{
+    AUTO_JSON json_object *names = json_object_new_array();
+    json_each(record_nodes(session->record), node) {
+        const char *name = json_get_string(node, "name");
+        if (names_is_in_text(name, message) && json_add_string(names, name))
+            return NULL;
+    }
+    return STEAL(names);
 }
 
 /* For the topology's waits that have no watch of their own, and for those that need one service. `heal` restarts what
@@ -123,8 +141,12 @@ static int refuse_standstill(struct session *session, const struct session_steps
         (!steps->needed_service && (steps->ask || steps->amend || session->reason == FOR_HEAL)))
         return 0;
     waiting->searches++;
-    return watch_refuse_given_up(session, waiting->message, json_get(steps->request, "leaving"), steps->needed_service,
-                                 error);
+
+    AUTO_JSON json_object *nodes =
+        waiting->nodes ? json_ref(waiting->nodes) : nodes_in_older_message(session, waiting->message);
+    if (!nodes)
+        return error_no_memory(error);
+    return watch_refuse_given_up(session, nodes, json_get(steps->request, "leaving"), steps->needed_service, error);
 }
 
 /* For a topology that does not tell its needs. One that also sends requests may get on without its commands. */

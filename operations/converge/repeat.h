@@ -14,7 +14,7 @@ struct session_steps {
     const char *too_late; /* for the error when the time is over: "did not work" */
     int64_t extra_ms;     /* how much longer than usual it may take */
     bool judges_version;  /* what has not worked in the usual time is unhealthy, also if the caller has waited longer */
-    const char *needed_service; /* with `ask`: the wait ends if a node gives this one up; or NULL */
+    const char *needed_service; /* with `ask`: the wait ends if a node in "waiting_on" gives it up; or NULL */
     /* Gets each answer before anybody else, and may change it. May be NULL. */
     int (*amend)(json_object *answer, void *user_data, memories_error **error);
     int (*on_answer)(json_object *answer, void *user_data, memories_error **error); /* gets each answer; may be NULL */

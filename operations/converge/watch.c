@@ -10,7 +10,6 @@
 #include "operations/data/data_check.h"
 #include "operations/logs/consoles.h"
 #include "operations/node/units.h"
-#include "operations/record/names.h"
 #include "operations/status/programs.h"
 
 /* The pause between two looks while the topology waits. With many nodes it is ten times as long as a look takes. */
@@ -373,7 +372,7 @@ static int judge_programs(struct watch *watch, json_object *answer, memories_err
     return programs ? judge(watch, answer, programs, error) : error_no_memory(error);
 }
 
-int watch_refuse_given_up(struct session *session, const char *message, json_object *leaving, const char *service,
+int watch_refuse_given_up(struct session *session, json_object *nodes, json_object *leaving, const char *service,
                           memories_error **error)
 {
     AUTO_JSON json_object *resources = session_recorded(session, NULL);
@@ -382,7 +381,7 @@ int watch_refuse_given_up(struct session *session, const char *message, json_obj
         return error_no_memory(error);
     json_each(programs, program) {
         const char *node = json_get_string(program, "node");
-        if (program_is_given_up(program) && node && (!message || names_is_in_text(node, message)) &&
+        if (program_is_given_up(program) && node && (!nodes || json_has_string(nodes, node)) &&
             !json_has_string(leaving, node) && (!service || json_says(program, "name", service)))
             return give_up(&(struct watch){ .session = session }, program, error);
     }

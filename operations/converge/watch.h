@@ -59,9 +59,9 @@ int watch_programs(json_object *answer, void *watch, memories_error **error);
 void watch_clear(struct watch *watch);
 #define AUTO_WATCH __attribute__((cleanup(watch_clear)))
 
-/* One look, for other waits: fails if a node has given up a program. Each of these may be NULL: message: only the nodes
- * that it names count; leaving: the names of those that don't; service: the only one that counts. */
-int watch_refuse_given_up(struct session *session, const char *message, json_object *leaving, const char *service,
+/* One look, for other waits: fails if a node has given up a program. Each of these may be NULL: nodes: the names of
+ * the nodes that count; leaving: of those that don't; service: the only one that counts. */
+int watch_refuse_given_up(struct session *session, json_object *nodes, json_object *leaving, const char *service,
                           memories_error **error);
 
 #endif

@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "common/base/clock.h"
+#include "common/base/tcp.h"
 #include "common/base/utf8.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
@@ -96,7 +97,7 @@ static int ask(const struct receiver *receiver, const char *path, struct memorie
     if (failed)
         return failed;
     const struct memories_http_response *response = responses.items;
-    if (!response->status && response->error && strstr(response->error, "Connection refused"))
+    if (!response->status && text_is_listed(TCP_REFUSED_HEADER, response->headers))
         return error_set(error, MEMORIES_TRANSIENT, "waiting for the receiver of %s to start", receiver->node);
     if (!response->status)
         return error_set(error, MEMORIES_TRANSIENT, "waiting for the receiver of %s at %s: %s", receiver->node, place,

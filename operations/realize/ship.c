@@ -143,6 +143,8 @@ static int offer(json_object **answer, void *user_data, memories_error **error)
         (is_progress && json_set_int(json_set_new_object(*answer, "progress"), "at_ms", clock_monotonic_ms())) ||
         json_set_int(*answer, "poll_after_ms", is_slow ? POLL_SLOWLY_MS : POLL_MS))
         return error_no_memory(error);
+    if (json_add_string(json_set_new_array(*answer, "waiting_on"), delivery->receiver.node))
+        return error_no_memory(error);
     return 0;
 }
 

@@ -16,6 +16,7 @@ static int explain(json_object *document, const char *why)
 int verdict_lower(json_object *status, const char *word, const char *why)
 {
     json_object_object_del(status, "can_roll");
+    json_object_object_del(status, "degraded_by"); /* that is no longer the only cause */
     if (!json_says(status, "status", "running"))
         return explain(status, why);
     json_object_object_del(status, "message"); /* it said that all is well */

@@ -21,7 +21,7 @@
 enum frame_kind {
     FRAME_OPEN = 'O',    /* to the relay: "MANNER PORT ADDRESS…" */
     FRAME_OPENED = 'Y',  /* from it */
-    FRAME_REFUSED = 'R', /* from it, with the reason */
+    FRAME_REFUSED = 'R', /* from it, with "ERRNO REASON" */
     FRAME_DATA = 'D',
     FRAME_CREDIT = 'W', /* CREDIT_BYTES were passed on */
     FRAME_CLOSE = 'C',

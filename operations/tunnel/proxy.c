@@ -59,6 +59,19 @@ struct delivery {
 };
 
 /* Frames for a channel that the client has closed are dropped. */
+static void record_refusal(struct tunnel *tunnel, int port, const struct frame *frame)
+{
+    AUTO_FREE char *text = strndup(frame->data, frame->length);
+    if (!text)
+        return;
+
+    char *reason;
+    long error_number = strtol(text, &reason, 10);
+    reason += strspn(reason, " ");
+    json_set_new(tunnel->refusals, port_text(port).digits,
+                 json_build(JSON_INT("errno", error_number), JSON_TEXT("reason", text_make_printable(reason))));
+}
+
 static bool deliver(const struct frame *frame, void *user_data)
 {
     const struct delivery *to = user_data;
@@ -67,10 +80,11 @@ static bool deliver(const struct frame *frame, void *user_data)
         channel++;
     if (channel == end)
         return true;
-    if (frame->kind == FRAME_OPENED || frame->kind == FRAME_REFUSED) {
-        AUTO_FREE char *reason = frame->length ? strndup(frame->data, frame->length) : NULL;
-        json_set_string(to->tunnel->refusals, port_text(channel->port).digits, text_make_printable(reason));
-    }
+
+    if (frame->kind == FRAME_OPENED)
+        json_object_object_del(to->tunnel->refusals, port_text(channel->port).digits);
+    else if (frame->kind == FRAME_REFUSED)
+        record_refusal(to->tunnel, channel->port, frame);
     return channel_take(channel, frame);
 }
 

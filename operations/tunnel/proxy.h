@@ -67,7 +67,7 @@ struct tunnel {
     char *addresses;       /* as in FRAME_OPEN */
     char *owner;           /* the node's name and instance: another one needs another login */
     json_object *way;      /* what the provider has answered; NULL: it has not been asked */
-    json_object *refusals; /* {port: why the last connection to it was refused} */
+    json_object *refusals; /* {port: {"errno", "reason"}}, if the last connection to the port has failed */
     bool is_ready;         /* the node runs, as far as is known */
     bool is_unseen;        /* its provider has not reached it */
     bool is_wanted;        /* a request waits for the link to be started */

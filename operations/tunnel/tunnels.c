@@ -112,15 +112,18 @@ static const char *problem_of(const struct link *link)
     return link->state == LINK_STARTING && !link->problem ? STILL_STARTING : link->problem;
 }
 
-static char *explain(struct http_router *router, const char *address, int port)
+static char *explain(struct http_router *router, const char *address, int port, int *error_number)
 {
     struct tunnels *tunnels = tunnels_of(router);
     LOCK_SCOPE(&tunnels->lock);
     struct tunnel *tunnel = find_tunnel(tunnels, address);
     const char *reason = problem_of(&tunnel->link);
     tunnel->has_failed = reason;
-    if (!reason && port)
-        reason = json_get_string(tunnel->refusals, port_text(port).digits);
+    if (!reason && port) {
+        json_object *refusal = json_get(tunnel->refusals, port_text(port).digits);
+        reason = json_get_string(refusal, "reason");
+        *error_number = (int)json_get_int(refusal, "errno", 0);
+    }
     return reason ? strdup(reason) : NULL;
 }
 

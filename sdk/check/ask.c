@@ -91,8 +91,7 @@ static char *error_words(const memories_error *error)
  * author. */
 static const char *hint_for_author(const memories_error *error)
 {
-    const char *hint = memories_error_hint(error);
-    return memories_error_code(error) == MEMORIES_INTERNAL && hint && strstr(hint, "plugin's author") ? NULL : hint;
+    return error && error->hint_names_author ? NULL : memories_error_hint(error);
 }
 
 bool check_fail_error(struct check *check, const char *slot, memories_error *error)
@@ -141,7 +140,7 @@ void check_told_error(struct check *check, const char *slot, const memories_erro
 
 bool check_is_defect(const memories_error *error)
 {
-    return memories_error_code(error) == MEMORIES_INTERNAL && strstr(memories_error_message(error), "is defective");
+    return error && error->is_defect;
 }
 
 void check_refusal(struct check *check, const char *slot, const memories_error *error)

@@ -27,9 +27,10 @@ static int on_stream(const char *node, const char *bytes, size_t count, void *us
 }
 
 /* A slot broke a rule after it had answered all operations. The core uses the answers, and only logs the rest. */
-static void on_log(const char *plugin, int level, const char *text, void *user_data)
+static void on_late_failure(const memories_error *failure, void *user_data)
 {
-    if (level == MEMORIES_LOG_ERROR && strstr(text, "is defective: slot"))
+    AUTO_FREE char *text = check_is_defect(failure) ? memories_error_text(failure) : NULL;
+    if (text)
         check_fail(user_data, NULL, NULL, "%s", text);
 }
 
@@ -55,7 +56,11 @@ bool case_process_begin(struct check *check, const struct check_subject *subject
         sample_watch_credentials(check);
     check->http = check->plugin ? http_client_new(NULL) : NULL;
     check->environment = (struct call_environment){
-        .cancel = &check->cancel, .http = check->http, .on_stream = on_stream, .on_log = on_log, .user_data = check
+        .cancel = &check->cancel,
+        .http = check->http,
+        .on_stream = on_stream,
+        .on_late_failure = on_late_failure,
+        .user_data = check,
     };
     return check->plugin;
 }

@@ -79,6 +79,11 @@ static int32_t send_line(struct dialogue *dialogue, json_object *document)
     return MEMORIES_OK;
 }
 
+const char *executable_path(void)
+{
+    return plugin.path;
+}
+
 static int32_t fail_defective(struct memories_call *call, const char *what, const char *detail)
 {
     return plugin_fail(call, MEMORIES_INTERNAL, plugin.path, PROTOCOL_HINT,

@@ -11,6 +11,8 @@
 
 /* executable.c: asks the program what it is. Like loader_map_file, and once in a process. */
 const struct plugin *executable_map(const char *path, enum load_failure *failure, memories_error **error);
+/* The program's path. MEMORIES_INTERNAL with this as `where` means to the core that the plugin is defective. */
+const char *executable_path(void);
 
 /* services.c: serves one member of a message that fits messages.json. *answer: a new reference if the program waits
  * for one. A code other than 0 is reported already, and ends the call. */

@@ -44,7 +44,8 @@ static int32_t take_bytes(struct memories_call *call, json_object *value, const 
                      : json_object_get_string(value);
     *count = (uint32_t)length;
     if (encoded && !*bytes)
-        return plugin_fail(call, MEMORIES_INTERNAL, NULL, NULL, "the plugin is defective: its `base64` is not base64");
+        return plugin_fail(call, MEMORIES_INTERNAL, executable_path(), NULL,
+                           "the plugin is defective: its `base64` is not base64");
     return MEMORIES_OK;
 }
 
@@ -225,6 +226,6 @@ int32_t executable_serve(struct memories_call *call, const char *service, json_o
     };
     const struct service *found = ARRAY_FIND(services, ARRAY_COUNT(services), name, service);
     return found ? found->serve(call, argument, answer)
-                 : plugin_fail(call, MEMORIES_INTERNAL, NULL, NULL,
+                 : plugin_fail(call, MEMORIES_INTERNAL, executable_path(), NULL,
                                "the plugin is defective: the message `%s` belongs to another slot", service);
 }

@@ -19,10 +19,11 @@ static int probe(const struct options *options, struct problem *problem)
 {
     char notes[HEALTH_HEADER_BYTES], worker[HEALTH_HEADER_BYTES], lineage[HEALTH_HEADER_BYTES];
     struct health_answer answer;
-    if (socket_check_health(options->address, options->port, &answer, problem))
-        return problem->status;
     if (!options->probe)
-        return 0;
+        return socket_check_health(options->address, options->port, &answer, problem);
+    if (socket_probe_health(options->address, options->port, &answer, problem))
+        return problem->status;
+
     health_header(&answer, "Memories-Notes", notes);
     health_header(&answer, "Memories-Worker", worker);
     health_header(&answer, SERVER_LINEAGE_HEADER, lineage);

@@ -776,6 +776,20 @@ except MemoriesError as error:
         remarks = [one["detail"]["text"] for one in caretaker.get_events(deployment.id) if one["event"] == "remark"]
         self.assertEqual((remarks[0], remarks[-1]), ("starting it", "it runs"))
 
+    def test_a_restore_test_is_found_by_its_fields(self):
+        with tempfile.TemporaryDirectory() as vault:
+            deployment, caretaker = self.deployed(), Caretaker()
+            deployment.update(changes={"backup": {"to": vault, "every": "1d"}})
+            paths = [f"{vault}/one.{deployment.id}.00000{number}.20200101T000000Z.backup" for number in (1, 2, 3)]
+            for path in paths:
+                open(path, "w").close()
+
+            caretaker.add_remark(deployment.id, "agent", "a reworded message", kind="restore_test", subject=paths[0])
+            caretaker.add_remark(deployment.id, "agent", f"tested {paths[1]}: as an older agent wrote it")
+            caretaker.add_remark(deployment.id, "agent", f"tested {paths[2]}: it failed", kind="notification")
+            tested = {one["path"] for one in deployment.backups()["backups"] if "tested_at" in one}
+            self.assertEqual(tested, set(paths[:2]))
+
     def test_commands_show_work_with_a_purpose_and_interrupt_it(self):
         def command(*words):
             done = subprocess.run(["memories", *words], capture_output=True, text=True, check=True)

@@ -10,6 +10,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/tcp.h"
+#include "common/product/gateway.h"
 
 #define CHECK_TIMEOUT_S 3
 /* Otherwise the kernel keeps megabytes for each client that does not read. Connections inherit it from the listener. */
@@ -72,19 +73,33 @@ int socket_check_health(const char *text, long port, struct health_answer *answe
     static const char request[] = "GET /healthz HTTP/1.0\r\n\r\n";
     static const struct timeval patience = { .tv_sec = CHECK_TIMEOUT_S };
     union ip_address address;
-    *answer = (struct health_answer){ "" };
+    *answer = (struct health_answer){ .head = "" };
     socklen_t size = ip_address_parse(text, port, &address);
     AUTO_FD int fd = socket(address.any.sa_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
     if (fd < 0 || setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof patience) ||
         connect(fd, &address.any, size) || send(fd, request, strlen(request), MSG_NOSIGNAL) < 0 ||
-        recv(fd, answer->head, sizeof answer->head - 1, MSG_WAITALL) < 0)
+        recv(fd, answer->head, sizeof answer->head - 1, MSG_WAITALL) < 0) {
+        answer->failure = errno == ECONNREFUSED ? PROBE_REFUSED : PROBE_NO_ANSWER;
         return FAIL(problem, "no answer from %s port %ld: %m", text, port);
+    }
+
     int status = 0;
     if (sscanf(answer->head, "HTTP/%*d.%*d %d", &status) == 1 && status == 200)
         return 0;
-    if (strcasestr(answer->head, "\r\nMemories-Unsent:"))
+    if (strcasestr(answer->head, "\r\nMemories-Unsent:")) {
+        answer->failure = PROBE_NO_ANSWER;
         return FAIL(problem, "no answer from the program behind the gateway at %s port %ld", text, port);
+    }
+    answer->failure = PROBE_UNHEALTHY;
     return FAIL(problem, "%s port %ld is not well: %.*s", text, port, (int)strcspn(answer->head, "\r\n"), answer->head);
+}
+
+int socket_probe_health(const char *text, long port, struct health_answer *answer, struct problem *problem)
+{
+    int status = socket_check_health(text, port, answer, problem);
+    if (status)
+        puts(answer->failure);
+    return status;
 }
 
 const char *health_header(const struct health_answer *answer, const char *header, char value[HEALTH_HEADER_BYTES])

@@ -26,10 +26,14 @@ int socket_connect_stream(const char *address, long port);
 
 struct health_answer {
     char head[4 * HEALTH_HEADER_BYTES];
+    const char *failure; /* PROBE_… of common/product/gateway.h, or NULL */
 };
 
 /* Fails unless the server there answers /healthz with 200. */
 int socket_check_health(const char *address, long port, struct health_answer *answer, struct problem *problem);
+
+/* The same for --probe: also prints the code of a failure. */
+int socket_probe_health(const char *address, long port, struct health_answer *answer, struct problem *problem);
 
 /* Returns `value`, which gets the answer's header of this name, or "". */
 const char *health_header(const struct health_answer *answer, const char *header, char value[HEALTH_HEADER_BYTES]);

@@ -114,12 +114,26 @@ int memories_context_set_purpose(memories_context *context, const struct memorie
 int memories_remark(memories_context *context, const char *id, const char *program, const char *text,
                     memories_error **error)
 {
+    return memories_remark_about(context, id, program, NULL, NULL, text, error);
+}
+
+int memories_remark_about(memories_context *context, const char *id, const char *program, const char *kind,
+                          const char *subject, const char *text, memories_error **error)
+{
     context_begin(context);
+    if (kind && check_text(kind, "kind", MEMORIES_PROGRAM_BYTES_MAX, error))
+        return MEMORIES_INVALID;
+    if (subject && check_text(subject, "subject", MEMORIES_REMARK_BYTES_MAX, error))
+        return MEMORIES_INVALID;
+
     AUTO_ERROR memories_error *problem = NULL;
     AUTO_JSON json_object *remark = remark_new(program, text, "text", &problem);
     AUTO_JSON json_object *record = remark ? find_record(context, id, &problem) : NULL;
     if (!record)
         return error_move(error, STEAL(problem));
+
+    if (json_fill(remark, JSON_OPTIONAL_TEXT("kind", kind), JSON_OPTIONAL_TEXT("subject", subject)))
+        return error_no_memory(error);
     return store_audit_add(find_store(context, record_id(record)), record_id(record), "remark", remark, error);
 }
 

@@ -59,13 +59,26 @@ static bool shelf_open(struct shelf *shelf, memories_context *context, const cha
     return true;
 }
 
+/* Agents up to 1.1 wrote only a text: "tested PATH: …". */
+static bool older_remark_reports_test(json_object *remark, const char *path)
+{
+    const char *subject = text_after(json_get_string(remark, "text"), "tested ");
+    return text_begins_with(text_after(subject, path), ": ");
+}
+
+static bool reports_test(json_object *remark, const char *path)
+{
+    if (!json_get(remark, "kind"))
+        return older_remark_reports_test(remark, path);
+    return json_says(remark, "kind", MEMORIES_REMARK_RESTORE_TEST) && json_says(remark, "subject", path);
+}
+
 /* The events tell of restore tests on each machine of a team, unlike the agent's state. */
 static int put_test(const struct shelf *shelf, json_object *entry, const char *path)
 {
-    AUTO_FREE char *remark = text_format(TESTED_REMARK, path);
     const char *at = NULL;
     json_each(shelf->audit, event)
-        if (text_begins_with(json_get_string(json_get(event, "detail"), "text"), remark))
+        if (reports_test(json_get(event, "detail"), path))
             at = json_get_string(event, "at");
     return at ? json_set_string(entry, "tested_at", at) : 0;
 }

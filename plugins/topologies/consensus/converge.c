@@ -79,6 +79,8 @@ static int32_t answer_waiting(const struct cluster *cluster, const char *message
     failed |= add_progress(cluster, result) | add_awaited(cluster, result);
     if (!awaits_server && !defragment_has_begun(cluster))
         failed |= add_peers(cluster, result);
+    if (cluster_is_for(cluster, "defragment"))
+        failed |= cluster_set_waiting_on(result, NULL);
     if (cluster_is_for(cluster, "restore"))
         failed |= json_set_int(result, "start_period_ms", RESTORED_PATIENCE_MS);
     else if (awaits_server && json_get(cluster->request, "load_balancer"))

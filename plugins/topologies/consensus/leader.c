@@ -30,14 +30,15 @@ static int32_t refuse(const struct cluster *cluster, int32_t code, const char *r
                   : plugin_no_memory(cluster->call);
 }
 
-/* chosen: the successor, which the next step has to keep; or NULL. */
-static int32_t answer_waiting(const struct cluster *cluster, const char *message, const char *chosen)
+/* node: the one that is waited for, or NULL. chosen: the successor, which the next step has to keep; or NULL. */
+static int32_t answer_waiting(const struct cluster *cluster, const char *message, const char *node, const char *chosen)
 {
     if (json_get_int(cluster->request, "elapsed_ms", 0) > TIMEOUT_MS)
         return refuse(cluster, MEMORIES_FAILED, message);
     AUTO_JSON json_object *answer =
         json_build(JSON_BOOL("done", false), JSON_TEXT("message", message), JSON_INT("poll_after_ms", POLL_MS));
     bool failed = chosen && json_fill(answer, JSON_OBJECT("progress", JSON_TEXT("to", chosen)));
+    failed |= cluster_set_waiting_on(answer, node) != 0;
     return plugin_result(cluster->call, failed ? NULL : STEAL(answer));
 }
 
@@ -51,7 +52,8 @@ static int32_t move_to(struct cluster *cluster, const struct member *successor)
     const char *message = response->status == 200
                               ? plugin_format(call, "%s hands over to %s", cluster->leader->name, successor->name)
                               : plugin_format(call, "%s: %s", cluster->leader->name, http_problem(call, response));
-    return answer_waiting(cluster, message, successor->name);
+    const struct member *awaited = response->status == 200 ? successor : cluster->leader;
+    return answer_waiting(cluster, message, awaited->name, successor->name);
 }
 
 int32_t leader_move(struct cluster *cluster)
@@ -65,7 +67,7 @@ int32_t leader_move(struct cluster *cluster)
     if (cluster_has_majority_down(cluster))
         return refuse(cluster, MEMORIES_CONFLICT, "no majority of the members is up");
     if (!cluster->leader || !cluster->agreed)
-        return answer_waiting(cluster, "the members have not agreed on a leader", NULL);
+        return answer_waiting(cluster, "the members have not agreed on a leader", NULL, NULL);
     if (successor == cluster->leader)
         return plugin_result(
             cluster->call,
@@ -75,5 +77,7 @@ int32_t leader_move(struct cluster *cluster)
     if (successor->healthy && !successor->learner)
         return move_to(cluster, successor);
     const char *reason = plugin_format(call, "%s is %s", name, successor->learner ? "a learner" : "not healthy");
-    return successor->answered ? answer_waiting(cluster, reason, NULL) : refuse(cluster, MEMORIES_CONFLICT, reason);
+    if (!successor->answered)
+        return refuse(cluster, MEMORIES_CONFLICT, reason);
+    return answer_waiting(cluster, reason, successor->name, NULL);
 }

@@ -96,6 +96,25 @@ static int add_peers(const struct postgres *cluster, json_object *answer)
     return failed;
 }
 
+void postgres_wait_on(const struct postgres *cluster, const struct node *node)
+{
+    cluster->nodes[node - cluster->nodes].is_awaited = true;
+}
+
+static int add_waiting_on(const struct postgres *cluster, json_object *answer)
+{
+    json_object *request = cluster->request;
+    if (!json_get(request, "leaving") && !json_get(request, "action") && !json_says(request, "reason", "accounts"))
+        return 0; /* in an ordinary `converge` the core watches all nodes */
+
+    json_object *names = json_set_new_array(answer, "waiting_on");
+    int failed = !names;
+    for (size_t i = 0; !failed && i < cluster->count; i++)
+        if (cluster->nodes[i].is_awaited)
+            failed = json_add_string(names, cluster->nodes[i].name);
+    return failed;
+}
+
 int32_t postgres_answer(const struct postgres *cluster, const char *waiting, json_object *result)
 {
     AUTO_JSON json_object *answer = json_object_new_object();
@@ -103,6 +122,7 @@ int32_t postgres_answer(const struct postgres *cluster, const char *waiting, jso
     int failed = json_set_bool(answer, "done", !waiting);
     if (waiting)
         failed |= json_set_string(answer, "message", waiting) | add_peers(cluster, answer) |
+                  add_waiting_on(cluster, answer) |
                   json_set_int(answer, "poll_after_ms", logs_in ? POLL_SLOWLY_MS : POLL_MS);
     else if (result)
         failed |= json_set(answer, "result", json_ref(result));

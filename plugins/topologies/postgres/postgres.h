@@ -36,6 +36,7 @@ struct node {
     bool is_mute;         /* its Patroni has taken no connection */
     enum pages pages;     /* after postgres_examine */
     bool needs_copy;      /* the same: it is a standby that can't follow with the data that it has */
+    bool is_awaited;      /* see postgres_wait_on */
 };
 
 struct postgres {
@@ -93,6 +94,8 @@ bool postgres_has_rule(json_object *document, const char *rule);
 bool postgres_is_rolling(const struct postgres *cluster);
 /* Whether a cluster that has worked is waited for so long that it is worth looking for a cause. */
 bool postgres_is_stalled(const struct postgres *cluster);
+/* Lists a node in "waiting_on" of the answer. Only `release` and `act` need that. */
+void postgres_wait_on(const struct postgres *cluster, const struct node *node);
 /* The answer of a slot that is polled; it is done if `waiting` is NULL. result: borrowed, or NULL. */
 int32_t postgres_answer(const struct postgres *cluster, const char *waiting, json_object *result);
 

@@ -60,6 +60,7 @@ static int32_t await_primary(const struct postgres *cluster, json_object *leavin
     if (!best || !json_get_bool(best->patroni, "cluster_unlocked", false))
         return MEMORIES_OK;
     const struct memories_http_response *response;
+    postgres_wait_on(cluster, best);
     *waiting = plugin_format(cluster->call, "%s, the most advanced standby, becomes the primary", best->name);
     return postgres_send(cluster, best, "POST", "/failover",
                          plugin_format(cluster->call, "{\"candidate\":\"%s\"}", best->name), &response);

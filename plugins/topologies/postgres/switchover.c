@@ -29,10 +29,13 @@ const struct node *postgres_choose_successor(const struct postgres *cluster, jso
 int32_t postgres_hand_over(const struct postgres *cluster, const struct node *successor, const char **waiting)
 {
     struct memories_call *call = cluster->call;
+    postgres_wait_on(cluster, successor);
     if (!successor->is_synchronous) {
         *waiting = plugin_format(call, "%s becomes a synchronous standby", successor->name);
         return postgres_share_settings(cluster, (int64_t)cluster->count - 1, waiting);
     }
+
+    postgres_wait_on(cluster, cluster->primary);
     const char *primary = cluster->primary->name;
     const char *body = plugin_format(call, "{\"leader\":\"%s\",\"candidate\":\"%s\"}", primary, successor->name);
     const struct memories_http_response *response;
@@ -96,10 +99,12 @@ static int32_t take_step(const struct postgres *cluster, const struct node *succ
     }
     if (cluster->primary != successor && !successor->problem)
         return postgres_hand_over(cluster, successor, waiting);
-    if (successor->problem)
+    if (successor->problem) {
+        postgres_wait_on(cluster, successor);
         *waiting = plugin_format(cluster->call, "%s: %s", successor->name, successor->problem);
-    else if (!postgres_count_synchronous(cluster))
+    } else if (!postgres_count_synchronous(cluster)) {
         *waiting = "waiting for a synchronous standby";
+    }
     return postgres_share_settings(cluster, postgres_synchronous_standbys(cluster->settings), waiting);
 }
 

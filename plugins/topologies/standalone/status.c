@@ -11,6 +11,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/json.h"
+#include "common/base/tcp.h"
 #include "common/base/text.h"
 #include "common/product/notes.h"
 #include "plugins/common/server.h"
@@ -92,7 +93,7 @@ static int32_t judge_http(struct probe *probe, json_object *health, const struct
     return set_problem(probe, reason ? plugin_format(call, "%s%s: %s", probe->address, path, reason) : NULL);
 }
 
-/* reason: as from try_tcp. */
+/* reason: why the port does not answer, or NULL. */
 static int32_t judge_tcp(struct probe *probe, const char *reason)
 {
     return reason ? set_problem(probe, plugin_format(probe->call, "%s: %s", probe->authority, reason)) : MEMORIES_OK;
@@ -155,15 +156,21 @@ static int32_t probe_by_gateway(struct probe *probe, json_object *spec, int gate
 /* ---- The check from this machine ---- */
 
 /* *problem: NULL if a program reacts at the port, whatever its protocol is. */
-static int32_t try_tcp(const struct probe *probe, int port, const char **problem)
+static int32_t try_tcp(const struct probe *probe, int port, const struct memories_http_response **response)
 {
     const char *authority = http_authority(probe->call, json_get_string(probe->outputs, "address"), port);
     const struct memories_http_request request =
         http_node_request(authority ? plugin_format(probe->call, "tcp://%s", authority) : NULL, authority, NULL);
-    const struct memories_http_response *response = NULL;
-    int32_t code = http_send_all(probe->call, &request, 1, &response);
-    *problem = code || response->status ? NULL : http_problem(probe->call, response);
-    return code;
+    return http_send_all(probe->call, &request, 1, response);
+}
+
+static int32_t probe_tcp(struct probe *probe, int port)
+{
+    const struct memories_http_response *response;
+    int32_t code = try_tcp(probe, port, &response);
+    if (code)
+        return code;
+    return judge_tcp(probe, response->status ? NULL : http_problem(probe->call, response));
 }
 
 static int32_t probe_port(struct probe *probe, json_object *health, int port)
@@ -173,10 +180,8 @@ static int32_t probe_port(struct probe *probe, json_object *health, int port)
     int32_t code = name_checked_port(probe, health, port);
     if (code)
         return code;
-    if (!path) {
-        const char *problem;
-        return FIRST_FAILURE(try_tcp(probe, port, &problem), judge_tcp(probe, problem));
-    }
+    if (!path)
+        return probe_tcp(probe, port);
     struct memories_http_request request =
         http_node_request(plugin_format(call, "%s%s", probe->address, path), probe->authority, NULL);
     /* A connection that is kept would block a server that serves one at a time, and hide that it accepts no more. */
@@ -400,15 +405,28 @@ static int32_t await_server(struct probe *probe)
     return MEMORIES_OK;
 }
 
+/* Cores up to 1.1 report a refusal only in the message. */
+static bool older_core_reports_refusal(const struct memories_http_response *response)
+{
+    return text_equals(response->error, strerrordesc_np(ECONNREFUSED));
+}
+
+static bool is_refused(const struct memories_http_response *response)
+{
+    return text_is_listed(TCP_REFUSED_HEADER, response->headers) || older_core_reports_refusal(response);
+}
+
 /* Shipped programs only seem to run until the receiver has given them their commands. A firewall may keep this machine
  * from its port, so only a refusal counts, and not for ever. */
 static int32_t await_receiver(struct probe *probe)
 {
     int port = (int)json_get_int(json_get(probe->bootstrap, "shipment"), "port", 0);
-    const char *problem = NULL;
-    bool asks = port && json_get_string(probe->outputs, "address") && probe->elapsed_ms < RECEIVER_START_MS;
-    int32_t code = asks ? try_tcp(probe, port, &problem) : MEMORIES_OK;
-    if (text_equals(problem, strerrordesc_np(ECONNREFUSED)))
+    if (!port || !json_get_string(probe->outputs, "address") || probe->elapsed_ms >= RECEIVER_START_MS)
+        return MEMORIES_OK;
+
+    const struct memories_http_response *response;
+    int32_t code = try_tcp(probe, port, &response);
+    if (!code && is_refused(response))
         probe->problem = "its receiver has not started";
     return code;
 }

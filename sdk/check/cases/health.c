@@ -93,9 +93,14 @@ static struct habits find_habits(struct scene *scene)
     return habits;
 }
 
+static bool is_called_healthy(json_object *status, const char *node)
+{
+    return json_get_bool(json_find(json_get(status, "members"), "name", node), "healthy", false);
+}
+
 const char *health_problem(json_object *status, const char *node)
 {
-    if (json_get_bool(json_find(json_get(status, "members"), "name", node), "healthy", false))
+    if (is_called_healthy(status, node))
         return "is healthy";
     json_each_member(json_get(status, "data"), name, set) {
         json_object *copy = json_find(json_get(set, "copies"), "node", node), *lineage = NULL;
@@ -116,7 +121,7 @@ static void judge_status(struct scene *scene, struct situation situation, json_o
     for (size_t i = 0; i < json_count(nodes_of(scene)); i++) {
         const char *name = json_get_string(json_at(nodes_of(scene), i), "name");
         const char *problem = all || situation.all_fail || i == situation.node ? health_problem(answer, name) : NULL;
-        if (problem && (!strcmp(problem, "is healthy") || is_off || !strcmp(situation.state, "ready"))) {
+        if (problem && (is_called_healthy(answer, name) || is_off || !strcmp(situation.state, "ready"))) {
             check_fail(scene->check, "status", "what is not known to work is not healthy", "%s, %s %s", when, name,
                        problem);
             return; /* the other nodes would repeat it */

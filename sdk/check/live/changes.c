@@ -26,9 +26,10 @@ static void reach_endpoints(struct live *live, const memories_deployment *deploy
         if (sscanf(scheme_end ? scheme_end + strlen("://") : endpoint, "%15[0-9.]:%5d", address, &port) != 2 ||
             text_begins_with(endpoint, "udp:"))
             continue;
-        const char *problem = tcp_problem(address, port, 5000);
-        if (problem && !text_equals(problem, TCP_SILENT))
-            check_fail(live->check, "converge", NULL, "its endpoint %s can't be reached: %s", endpoint, problem);
+        int result = tcp_probe(address, port, 5000);
+        if (result != TCP_ANSWERED && result != TCP_SILENT)
+            check_fail(live->check, "converge", NULL, "its endpoint %s can't be reached: %s", endpoint,
+                       tcp_result_text(result));
     }
 }
 

@@ -170,8 +170,9 @@ static void review(const struct memories_call *call, const char *name, json_obje
 {
     AUTO_JSON json_object *problems = answer ? answers_review(call->plugin->kind, name, request, answer) : NULL;
     struct check aside = { .report = watched->report };
-    json_each_string(problems, problem) {
-        const char *hint = strstr(problem, "did you mean") ? "or begin a name of your own with x_" : NULL;
+    json_each(problems, entry) {
+        const char *problem = json_get_string(entry, "text");
+        const char *hint = json_get_bool(entry, "is_misspelt", false) ? "or begin a name of your own with x_" : NULL;
         if (!is_new(reported, problem))
             continue;
         if (call->plugin->abi_minor < 4 || call->count || text_equals(name, "prepare"))

@@ -188,6 +188,8 @@ int32_t cluster_tell_listed(struct cluster *cluster);
 
 /* release.c: as plugin_etcd_release and plugin_etcd_hand_over. */
 int32_t cluster_answer_release(struct cluster *cluster);
+/* Sets "waiting_on" in an answer "not yet": to this node, or to none for NULL. 0 or non-zero. */
+int cluster_set_waiting_on(json_object *answer, const char *node);
 int32_t cluster_hand_over(struct cluster *cluster, json_object *nodes, const char **waiting);
 /* Needs cluster->leader. */
 int32_t cluster_move_leader(struct cluster *cluster, const struct member *successor,

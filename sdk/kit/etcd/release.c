@@ -19,6 +19,7 @@ struct release {
     json_object *leaving;  /* names, borrowed from the request */
     json_object *released; /* names */
     const char *waiting;
+    const char *waiting_on; /* the member that has not done its part, or NULL */
 };
 
 /* For some seconds after the leader has ended, no member is healthy. Then those that answer count: they will elect
@@ -92,6 +93,7 @@ static int32_t check(struct release *release)
 static void wait_on(struct release *release, const char *name, const struct memories_http_response *response)
 {
     struct memories_call *call = release->cluster->call;
+    release->waiting_on = name;
     release->waiting =
         cluster_keep(release->cluster, plugin_format(call, "%s leaves: %s", name, http_problem(call, response)));
 }
@@ -168,6 +170,14 @@ static int32_t hand_over(struct release *release)
 
 /* ---- The slot ---- */
 
+int cluster_set_waiting_on(json_object *answer, const char *node)
+{
+    json_object *names = json_set_new_array(answer, "waiting_on");
+    if (!names)
+        return MEMORIES_NO_MEMORY;
+    return node ? json_add_string(names, node) : 0;
+}
+
 static int32_t answer(struct release *release)
 {
     AUTO_JSON json_object *document = json_object_new_object();
@@ -175,13 +185,15 @@ static int32_t answer(struct release *release)
     int failed = release->cluster->out_of_memory ? MEMORIES_NO_MEMORY : 0;
     failed |= json_fill(document, JSON_BOOL("done", done), JSON_REF("released", release->released),
                         JSON_TEXT("message", done ? NULL : release->waiting), JSON_INT("poll_after_ms", POLL_MS));
+    if (!done)
+        failed |= cluster_set_waiting_on(document, release->waiting_on);
     return plugin_result(release->cluster->call, failed ? NULL : STEAL(document));
 }
 
 int32_t cluster_answer_release(struct cluster *cluster)
 {
     AUTO_JSON json_object *released = json_object_new_array();
-    struct release release = { cluster, json_get_array(cluster->request, "leaving"), released, NULL };
+    struct release release = { cluster, json_get_array(cluster->request, "leaving"), released, NULL, NULL };
     int32_t code = MEMORIES_OK;
     if (!released)
         return plugin_no_memory(cluster->call);

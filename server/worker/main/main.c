@@ -12,7 +12,7 @@ static int probe(const struct options *options, struct problem *problem)
 {
     char state[HEALTH_HEADER_BYTES];
     struct health_answer answer;
-    if (socket_check_health(options->address, options->port, &answer, problem))
+    if (socket_probe_health(options->address, options->port, &answer, problem))
         return problem->status;
     return puts(health_header(&answer, WORKER_HEALTH_HEADER, state)) < 0 || fflush(stdout)
                ? FAIL(problem, "can't print: %m")

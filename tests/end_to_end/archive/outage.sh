@@ -33,6 +33,7 @@ await_archive shop
 
 bucket_hangs
 wait_until 60 status_says shop 'degraded: the archive lags'
+equal "$(status_of shop .degraded_by)" archive_lag
 silent=$(beats)
 # More log than the disk has space for.
 expect 0 memories exec shop --service memories-database -- sh -c 'yes "$0" | head -n 60 | psql -Xv ON_ERROR_STOP=1 -U postgres app' \

@@ -2,6 +2,7 @@
 import hashlib
 import os
 import shutil
+import socket
 import subprocess
 import tempfile
 import unittest
@@ -57,6 +58,18 @@ class Program(unittest.TestCase):
                 ("--gateway-for localhost:1 --health-path /a'b", "--health-path: expected"),
                 ("--etcd localhost:1 --gateway --authority a --upstream-name a)", "--upstream-name: expected")):
             self.assertIn(said, self.run_with(2, *options.split()))
+
+    def test_a_failed_probe_prints_a_code(self):
+        def probe(port):
+            done = subprocess.run([program(), "--probe", "--port", str(port)], capture_output=True, text=True)
+            return done.returncode, done.stdout
+
+        with socket.socket() as silent:
+            silent.bind(("127.0.0.1", 0))
+            port = silent.getsockname()[1]
+            self.assertEqual(probe(port), (1, "refused\n"))
+            silent.listen()
+            self.assertEqual(probe(port), (1, "no_answer\n"))
 
     def test_earlier_abbreviations_go_on(self):
         self.assertIn("Usage", self.run_with(0, "--p", "1", "--re", "1", "--c", "--de", "a", "--he"))

@@ -193,7 +193,7 @@ static struct fake_response probe(const struct memories_http_request *request)
     char address[64];
     int port;
     ck_assert_int_eq(sscanf(request->url, "tcp://%63[^:]:%d", address, &port), 2);
-    const char *problem = tcp_problem(address, port, (int)request->timeout_ms);
+    const char *problem = tcp_result_text(tcp_probe(address, port, (int)request->timeout_ms));
     return problem ? (struct fake_response){ .error_code = MEMORIES_TRANSIENT, .error = problem }
                    : (struct fake_response){ .status = 200 };
 }

@@ -28,7 +28,8 @@
 
 struct release {
     struct swarm swarm;
-    bool *leaving; /* by position in swarm.nodes */
+    const char *waiting_on; /* a node that stays and has not done its part, or NULL */
+    bool *leaving;          /* by position in swarm.nodes */
     bool *released;
     bool is_resting;
     int64_t *remains;                 /* running or not ended yet */
@@ -385,6 +386,7 @@ static int32_t form_again(struct release *release)
     if (response->status >= 400 && response->status < 500)
         return plugin_fail(swarm->call, MEMORIES_FAILED, node->name, "name another manager that has not lost its data",
                            "%s can't form the swarm again: %s", node->name, http_problem(swarm->call, response));
+    release->waiting_on = node->name;
     swarm_wait(swarm, "the swarm is formed again on %s%s%s", node->name, swarm_accepted(response) ? "" : ": ",
                swarm_accepted(response) ? "" : http_problem(swarm->call, response));
     return MEMORIES_OK;
@@ -436,6 +438,11 @@ static int32_t answer(struct release *release)
         failed |= json_set(document, "data_loss", json_object_get(release->losses));
     failed |= json_fill(document, JSON_BOOL("done", !left), JSON_TEXT("message", left ? swarm->waiting : NULL),
                         JSON_INT("poll_after_ms", POLL_MS));
+    if (left) {
+        json_object *waiting_on = json_set_new_array(document, "waiting_on");
+        if (release->waiting_on)
+            failed |= json_add_string(waiting_on, release->waiting_on);
+    }
     return plugin_result(swarm->call, failed || swarm->out_of_memory ? NULL : STEAL(document));
 }
 

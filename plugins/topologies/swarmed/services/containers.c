@@ -132,6 +132,9 @@ static void judge(const struct execution *execution, size_t i, const struct memo
     AUTO_JSON json_object *told = json_tokener_parse(inspected->body ? inspected->body : "");
     const char *output = first_line(swarm, printed, false), *errors = first_line(swarm, printed, true);
     int64_t exit_code = json_get_int(told, "ExitCode", *errors != '\0');
+    if (exit_code && *output)
+        execution->runs[i].failure_output = output;
+
     if (!exit_code)
         execution->runs[i].output = output;
     else if (*errors || *output)

@@ -139,10 +139,11 @@ struct container {
 int32_t containers_find(struct swarm *swarm, const char *service, struct container **list, size_t *count);
 /* Returns when they have ended, or their engines have refused. A program that takes longer is killed. */
 int32_t containers_stop(struct swarm *swarm, const struct container *containers, size_t count, uint32_t timeout_ms);
-/* What has become of a program: one of the two is NULL. */
+/* What has become of a program: either `output` or `problem` is NULL. */
 struct container_run {
     const char *output; /* its first line */
     const char *problem;
+    const char *failure_output; /* the first line of output of a program that has failed; NULL if there is none */
 };
 /* Runs a program in all the containers at once. `words` ends with NULL. */
 int32_t containers_run(struct swarm *swarm, const struct container *containers, size_t count, const char *const *words,

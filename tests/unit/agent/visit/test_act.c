@@ -66,6 +66,18 @@ START_TEST(one_ends_when_a_full_disk_has_room_again)
 }
 END_TEST
 
+START_TEST(a_lagging_archive_alone_is_no_reason_to_act)
+{
+    AUTO_JSON json_object *lags =
+        json_tokener_parse("{'status': 'degraded', 'degraded_by': 'archive_lag', 'message': 'a reworded message'}");
+    ck_assert_str_eq(visit_status_word(lags), "running");
+
+    AUTO_JSON json_object *worse =
+        json_tokener_parse("{'status': 'degraded', 'archive': {'lags': true}, 'message': 'the archive service ends'}");
+    ck_assert_str_eq(visit_status_word(worse), "degraded");
+}
+END_TEST
+
 int main(void)
 {
     Suite *suite = suite_create("act");
@@ -73,6 +85,7 @@ int main(void)
     tcase_add_checked_fixture(all, set_up, tear_down);
     tcase_add_test(all, they_double_up_to_an_hour);
     tcase_add_test(all, one_ends_when_a_full_disk_has_room_again);
+    tcase_add_test(all, a_lagging_archive_alone_is_no_reason_to_act);
     suite_add_tcase(suite, all);
     SRunner *runner = srunner_create(suite);
     srunner_run_all(runner, CK_ENV);

@@ -218,6 +218,8 @@ START_TEST(wrong_arguments_are_refused)
     ck_assert_int_eq(memories_remark(context, "one", too_long + 1, "text", NULL), MEMORIES_INVALID);
     ck_assert_int_eq(memories_remark(context, "one", "robot", "", NULL), MEMORIES_INVALID);
     ck_assert_int_eq(memories_remark(context, "one", "robot", too_long, NULL), MEMORIES_INVALID);
+    ck_assert_int_eq(memories_remark_about(context, "one", "robot", "", NULL, "text", NULL), MEMORIES_INVALID);
+    ck_assert_int_eq(memories_remark_about(context, "one", "robot", "kind", too_long, "text", NULL), MEMORIES_INVALID);
     ck_assert_ptr_null(api_audit("remark"));
     ck_assert_int_eq(memories_remark(context, "one", "robot", too_long + 1, NULL), 0);
 

@@ -223,6 +223,7 @@ START_TEST(a_refusal_is_told_as_one)
     AUTO_RESPONSES struct http_responses responses = get(schemes[_i], port, "", 0);
     AUTO_FREE char *whole = text_format("Failed to connect to " PUBLIC " port %d: Connection refused", port);
     ck_assert_str_eq(responses.items->error, _i < 2 ? whole : "Connection refused");
+    ck_assert_pstr_eq(text_find_header(responses.items->headers, "memories-connection"), "refused");
     ck_assert_int_eq(responses.items->error_code, MEMORIES_TRANSIENT);
     ck_assert_uint_eq(responses.items->sent, 0);
     ck_assert_ptr_null(tunnels_problem(tunnels, PUBLIC));
@@ -257,6 +258,12 @@ START_TEST(a_probe_tells_a_program_that_hangs)
     ck_assert_int_eq(first.items->status, 200);
     ck_assert_int_eq(second.items->error_code, MEMORIES_TIMEOUT);
     ck_assert_str_eq(second.items->error, "the port is open, and nothing answers");
+    ck_assert_ptr_null(text_find_header(second.items->headers, "memories-connection"));
+
+    AUTO_FD int closed = open_port(false, &port);
+    AUTO_FREE char *absent = text_format("tcp://%s:%d", address, port);
+    AUTO_RESPONSES struct http_responses third = send_one((struct memories_http_request){ .url = absent }, NULL);
+    ck_assert_pstr_eq(text_find_header(third.items->headers, "memories-connection"), "refused");
     ck_assert_int_eq(count_logins(NULL), !_i);
 }
 END_TEST

@@ -325,6 +325,21 @@ START_TEST(without_a_health_check_the_receiver_is_waited_for)
 }
 END_TEST
 
+/* The probe fails with "not an IP address", so only the header can report the refusal. */
+START_TEST(a_refusal_is_recognized_whatever_its_message)
+{
+    static const char *const headers[] = { "memories-connection: refused", NULL };
+    static const char spec[] = "{},\"nodes\":[{\"bootstrap\":{\"shipment\":{\"port\":1}}}]";
+    ck_assert_int_eq(ops->converge(call, request_for(spec, "ready", "nowhere")), MEMORIES_OK);
+    ck_assert_ptr_nonnull(strstr(fake_call_result_text(call), "\"done\":true"));
+
+    fake_host_set_headers(headers);
+    ck_assert_int_eq(ops->converge(call, request_for(spec, "ready", "nowhere")), MEMORIES_OK);
+    ck_assert_ptr_nonnull(strstr(fake_call_result_text(call), "\"done\":false"));
+    fake_host_set_headers(NULL);
+}
+END_TEST
+
 int main(void)
 {
     TCase *test_case = tcase_create("status");
@@ -336,6 +351,7 @@ int main(void)
     tcase_add_test(test_case, a_tcp_port_is_enough_when_somebody_is_there);
     tcase_add_test(test_case, the_first_port_is_told_without_a_health_check);
     tcase_add_test(test_case, without_a_health_check_the_receiver_is_waited_for);
+    tcase_add_test(test_case, a_refusal_is_recognized_whatever_its_message);
     tcase_add_test(test_case, a_start_takes_its_time);
     tcase_add_loop_test(test_case, memory_that_runs_out_is_reported, 0, 4);
     Suite *suite = suite_create("standalone_status");

@@ -49,7 +49,16 @@ static struct fake_response run(const char *option)
     fake_server.has_snapshot |= !strcmp(option, "--snapshot");
     answer[0] = fake_server.failure ? 2 : 1;
     answer[FRAME_HEAD_BYTES - 1] = (char)strlen(text);
-    fake_host_set_body_bytes(FRAME_HEAD_BYTES + strlen(text));
+
+    size_t bytes = FRAME_HEAD_BYTES + strlen(text);
+    if (fake_server.code) {
+        char *frame = answer + bytes;
+        int length = sprintf(frame + FRAME_HEAD_BYTES, "%s\n", fake_server.code);
+        frame[0] = 1;
+        frame[FRAME_HEAD_BYTES - 1] = (char)length;
+        bytes += FRAME_HEAD_BYTES + (size_t)length;
+    }
+    fake_host_set_body_bytes(bytes);
     return (struct fake_response){ .status = 200, .body = answer };
 }
 

@@ -12,6 +12,7 @@ struct fake_server {
     bool is_closed;      /* a firewall is before its port */
     int notes;           /* that it has */
     const char *failure; /* with which its program ends; NULL: it works */
+    const char *code;    /* what it prints on standard output then; or NULL */
     bool has_snapshot;
     int executions; /* so far */
 };

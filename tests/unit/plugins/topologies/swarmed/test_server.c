@@ -233,6 +233,17 @@ START_TEST(a_task_that_hangs_is_named)
 }
 END_TEST
 
+START_TEST(the_code_of_a_probe_overrides_its_message)
+{
+    static const char *const codes[] = { "no_answer", "refused", "unhealthy" };
+    swarmed_open_formed(1, 1, "");
+    fake_server.code = codes[_i];
+    fake_server.failure = _i ? "memories-server: no answer from the port" : "a reworded message";
+    json_object *status = swarmed_call(swarmed->status);
+    ck_assert_int_eq(json_has_string(json_get(status, "hung"), "memories-db on worker-1"), !_i);
+}
+END_TEST
+
 START_TEST(tasks_without_the_notes_are_waited_for)
 {
     swarmed_open_formed(1, 2, "");
@@ -485,6 +496,7 @@ int main(void)
     tcase_add_test(tests, an_image_that_no_node_has_gives_way_to_the_installed_one);
     tcase_add_loop_test(tests, clients_are_told_a_managers_address, 0, 2);
     tcase_add_loop_test(tests, a_task_that_hangs_is_named, 0, 3);
+    tcase_add_loop_test(tests, the_code_of_a_probe_overrides_its_message, 0, 3);
     tcase_add_loop_test(tests, tasks_without_the_notes_are_waited_for, 0, 2);
     tcase_add_test(tests, a_lost_worker_is_noticed_without_the_port);
     tcase_add_loop_test(tests, what_the_image_lacks_is_told, 0, 2);
