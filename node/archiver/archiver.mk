@@ -1,5 +1,5 @@
-archiver_modules = %D%/repository.py %D%/catalog.py %D%/files.py %D%/shipper.py %D%/releases.py %D%/replay.py \
-	%D%/service.py %D%/steps.py
+archiver_modules = %D%/repository.py %D%/catalog.py %D%/sqlite_copy.py %D%/files.py %D%/snapshots.py \
+	%D%/file_restore.py %D%/shipper.py %D%/releases.py %D%/replay.py %D%/service.py %D%/steps.py
 node/archiver_steps.py: $(postgresql_base) $(archiver_modules)
 	$(join_python)
 CLEANFILES += node/archiver_steps.py node/archiver_steps.py.c
