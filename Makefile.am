@@ -1,4 +1,6 @@
 # One makefile, in pieces: each folder's part is its own NAME.mk, included here.
+# A part that configure can omit has only its targets inside `if WITH_PART`. Its variables stay outside, or a tarball from
+# such a build would lack the files in EXTRA_DIST.
 ACLOCAL_AMFLAGS = -I m4
 
 plugin_cppflags = -I$(srcdir)/include -I$(builddir)/include
@@ -29,6 +31,8 @@ check_PROGRAMS =
 EXTRA_PROGRAMS =
 check_LTLIBRARIES =
 check_DATA =
+image_SCRIPTS =
+image_DATA =
 EXTRA_DIST = README.md LICENSE scripts/compile-pic.sh scripts/release-check.sh
 CLEANFILES =
 BUILT_SOURCES =

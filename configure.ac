@@ -14,8 +14,20 @@ AC_SUBST([LIBRARY_VERSION_INFO], [1:0:1])
 dnl 1.2.3 -> 10203
 AC_SUBST([VERSION_NUMBER], [m4_esyscmd_s([echo ]AC_PACKAGE_VERSION[ | awk -F. '{ print $1 * 10000 + $2 * 100 + $3 }'])])
 
+dnl The parts that a build can omit, and the code that they share.
+AC_SUBST([OMITTED_PARTS], [''])
+PARTS_PROGRAM([server], [omit the Memories Server, its worker and memories-mcp])
+PARTS_PROGRAM([gateway], [omit the node gateway, which domains, load balancers and services named web need])
+PARTS_PROGRAM([agent], [omit the agent, which heals, scales, notifies and runs scheduled backups])
+PARTS_PLUGINS([aws azure gcp local ssh], [consensus postgres standalone swarmed])
+PARTS_SHARED([cloud], [$plugin_aws $plugin_azure $plugin_gcp])
+PARTS_SHARED([ingress], [$enable_server $enable_gateway])
+PARTS_SHARED([service], [$enable_server $enable_gateway $enable_agent])
+AM_CONDITIONAL([PARTIAL_BUILD], [test -n "$OMITTED_PARTS"])
+
 AC_USE_SYSTEM_EXTENSIONS
 AC_PROG_CC
+dnl Only tests use a C++ compiler, and skip without one.
 AC_PROG_CXX
 AS_CASE([$ac_cv_prog_cc_c11], [no], [AC_MSG_ERROR([a C17 compiler is needed (apt-get install gcc)])])
 AM_PROG_AR
@@ -46,9 +58,9 @@ AM_CONDITIONAL([FUZZING], [test "x$enable_fuzzing" = xyes])
 
 AC_ARG_VAR([SERVER_CFLAGS], [further compiler flags for the code that the Memories Server runs, behind CFLAGS])
 
-dnl Every dependency is a Debian package; a missing one is named.
+dnl NEED_PACKAGE(VARIABLE, MODULES, DEBIAN PACKAGE, [HOW TO BUILD WITHOUT IT])
 AC_DEFUN([NEED_PACKAGE], [PKG_CHECK_MODULES([$1], [$2], [],
-    [AC_MSG_ERROR([$2 not found: apt-get install $3 (or run ./quickstart.sh)])])])
+    [AC_MSG_ERROR([$2 not found: apt-get install $3 (or m4_default([$4], [run ./quickstart.sh]))])])])
 NEED_PACKAGE([JSON_C], [json-c >= 0.16], [libjson-c-dev])
 NEED_PACKAGE([YAML], [yaml-0.1 >= 0.2.5], [libyaml-dev])
 NEED_PACKAGE([SQLITE], [sqlite3 >= 3.37], [libsqlite3-dev])
@@ -57,23 +69,27 @@ AC_CHECK_LIB([sqlite3], [sqlite3session_patchset], [:],
     [$SQLITE_LIBS])
 NEED_PACKAGE([CURL], [libcurl >= 7.85], [libcurl4-openssl-dev])
 NEED_PACKAGE([OPENSSL], [libcrypto >= 3.0], [libssl-dev])
-NEED_PACKAGE([XML2], [libxml-2.0 >= 2.9], [libxml2-dev])
-NEED_PACKAGE([ZLIB], [zlib >= 1.2], [zlib1g-dev])
-NEED_PACKAGE([MICROHTTPD], [libmicrohttpd >= 0.9.75], [libmicrohttpd-dev])
-NEED_PACKAGE([NETTLE], [hogweed nettle >= 3.8 gmp], [nettle-dev])
+AS_IF([test $plugin_aws = yes], [NEED_PACKAGE([XML2], [libxml-2.0 >= 2.9], [libxml2-dev], [omit aws from --with-plugins])])
+AS_IF([test $needs_cloud = yes], [NEED_PACKAGE([ZLIB], [zlib >= 1.2], [zlib1g-dev], [omit the clouds from --with-plugins])])
+AS_IF([test $needs_service = yes], [
+    NEED_PACKAGE([MICROHTTPD], [libmicrohttpd >= 0.9.75], [libmicrohttpd-dev], [use --disable-server --disable-gateway --disable-agent])
+    NEED_PACKAGE([NETTLE], [hogweed nettle >= 3.8 gmp], [nettle-dev], [use --disable-server --disable-gateway --disable-agent])])
 dnl For the server's search. Snowball has no file for pkg-config.
-AC_CHECK_LIB([stemmer], [sb_stemmer_new], [:],
-    [AC_MSG_ERROR([libstemmer not found: apt-get install libstemmer-dev (or run ./quickstart.sh)])])
-AC_CHECK_LIB([utf8proc], [utf8proc_reencode], [:],
-    [AC_MSG_ERROR([libutf8proc not found: apt-get install libutf8proc-dev (or run ./quickstart.sh)])])
-AC_SUBST([WORDS_LIBS], ['-lstemmer -lutf8proc'])
-dnl For the image of memories-server, which is one static program.
+AS_IF([test $enable_server = yes], [
+    AC_CHECK_LIB([stemmer], [sb_stemmer_new], [:],
+        [AC_MSG_ERROR([libstemmer not found: apt-get install libstemmer-dev (or use --disable-server)])])
+    AC_CHECK_LIB([utf8proc], [utf8proc_reencode], [:],
+        [AC_MSG_ERROR([libutf8proc not found: apt-get install libutf8proc-dev (or use --disable-server)])])
+    AC_SUBST([WORDS_LIBS], ['-lstemmer -lutf8proc'])])
+dnl Nodes get the server and the gateway as static programs.
 AC_CHECK_TOOL([NM], [nm], [nm])
-AC_MSG_CHECKING([for libmicrohttpd.a])
-MICROHTTPD_STATIC=`$CC -print-file-name=libmicrohttpd.a`
-AS_CASE([$MICROHTTPD_STATIC], [/*], [AC_MSG_RESULT([$MICROHTTPD_STATIC])],
-    [AC_MSG_RESULT([no])
-     AC_MSG_ERROR([libmicrohttpd.a not found: apt-get install libmicrohttpd-dev (or run ./quickstart.sh)])])
+AS_IF([test $needs_ingress = yes], [
+    AC_MSG_CHECKING([for libmicrohttpd.a])
+    MICROHTTPD_STATIC=`$CC -print-file-name=libmicrohttpd.a`
+    AS_CASE([$MICROHTTPD_STATIC], [/*], [AC_MSG_RESULT([$MICROHTTPD_STATIC])],
+        [AC_MSG_RESULT([no])
+         AC_MSG_ERROR([libmicrohttpd.a not found: apt-get install libmicrohttpd-dev (or run ./quickstart.sh)])])],
+    [with_cross_server=no])
 AC_SUBST([MICROHTTPD_STATIC])
 MEMORIES_CROSS_SERVER
 PKG_CHECK_MODULES([CHECK], [check >= 0.15], [have_check=yes], [have_check=no])
@@ -98,7 +114,13 @@ dnl Where this system's Python looks for packages below the prefix; elsewhere PY
 AC_ARG_WITH([python-dir], [AS_HELP_STRING([--with-python-dir=DIR], [directory of the package for Python])],
     [], [with_python_dir=])
 AC_PATH_PROG([SYSTEM_PYTHON], [python3], [], [/usr/bin:$PATH])
-AS_IF([test -z "$SYSTEM_PYTHON"], [AC_MSG_ERROR([python3 not found, which packs the code for the nodes: apt-get install python3])])
+AS_IF([test -z "$SYSTEM_PYTHON"], [
+    test -f "$srcdir/node/updater.packed" ||
+        AC_MSG_ERROR([python3 not found, which packs the code for the nodes: apt-get install python3 (or build from a tarball)])
+    test $enable_server = no ||
+        AC_MSG_ERROR([python3 not found, which generates tables for the server: apt-get install python3 (or use --disable-server)])
+    SYSTEM_PYTHON=python3
+    test -n "$with_python_dir" || with_python_dir='${prefix}/lib/python3/dist-packages'])
 AS_IF([test -z "$with_python_dir"], [
     python_prefix=$prefix
     test "x$python_prefix" != xNONE || python_prefix=$ac_default_prefix
@@ -108,6 +130,8 @@ found = @<:@path for path in site.getsitepackages() if path.startswith(root + "l
 print(found@<:@0@:>@.partition(root)@<:@2@:>@ if found else "lib/python%d.%d/site-packages" % sys.version_info@<:@:2@:>@)' "$python_prefix" ||
         echo lib/python3/dist-packages`])
 AC_SUBST([pythonpackagesdir], [$with_python_dir])
+
+AS_IF([test $enable_server = no], [with_leaflet=no with_gdal=no])
 
 dnl The map of the server's page (docs/server/page.md). Leaflet is built in only together with its license.
 AC_ARG_WITH([leaflet], [AS_HELP_STRING([--with-leaflet=DIR],
@@ -181,6 +205,7 @@ AC_CONFIG_FILES([Makefile include/memories/version.h core/memories-core.pc
     core/memories-kit-uninstalled.pc:sdk/kit/memories-kit-uninstalled.pc.in tests/environment])
 AC_CONFIG_FILES([tests/run], [chmod +x tests/run])
 AC_OUTPUT
+AS_IF([test -n "$OMITTED_PARTS"], [AC_MSG_NOTICE([this build omits:$OMITTED_PARTS])])
 
 dnl Autoconf's clean-up at exit begins with `rm -f core` (for core dumps) and gives up at our directory of that name.
 trap - 0

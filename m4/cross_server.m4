@@ -53,5 +53,6 @@ AC_SUBST([CROSS_ROOT])
 AC_SUBST([CROSS_SYSROOT])
 AM_CONDITIONAL([CROSS_SERVER], [test $have_cross_server = yes])
 dnl The worker's folder has HAProxy, which Debian can't install for two architectures at once.
-AM_CONDITIONAL([CROSS_WORKER], [test $have_cross_server = yes && test -n "$CROSS_ROOT" && test -f "$CROSS_ROOT/usr/sbin/haproxy"])
+AM_CONDITIONAL([CROSS_WORKER],
+    [test $enable_server:$have_cross_server = yes:yes && test -n "$CROSS_ROOT" && test -f "$CROSS_ROOT/usr/sbin/haproxy"])
 ])

@@ -5,7 +5,9 @@ ingress_sources =
 include node/acme/acme.mk
 include node/ingress/ingress.mk
 ingress_libs = node/libingress.a $(service_libs)
+if WITH_INGRESS
 noinst_LIBRARIES += node/libingress.a
+endif
 node_libingress_a_AR = $(AR) cr
 node_libingress_a_SOURCES = $(ingress_sources)
 node_libingress_a_CFLAGS = $(service_cflags)
@@ -69,7 +71,12 @@ EXTRA_DIST += node/strip.awk node/receiver/receiver.py node/pack.py node/updater
 strip_python = $(AM_V_GEN)$(MKDIR_P) $(@D) && $(AWK) -f $(srcdir)/node/strip.awk $< > $@.tmp && mv $@.tmp $@
 node/receiver.py: node/receiver/receiver.py node/strip.awk
 	$(strip_python)
-node/updater.py: node/pack.py node/updater_stub.py $(updater_modules) node/scripts/space.sh node/scripts/as_root.sh
+node/updater.py: node/updater.packed
+	$(AM_V_GEN)$(MKDIR_P) $(@D) && cat $< > $@.tmp && mv $@.tmp $@
+# A tarball has the packed text, so that it builds without Python.
+EXTRA_DIST += node/updater.packed
+MAINTAINERCLEANFILES = node/updater.packed
+node/updater.packed: node/pack.py node/updater_stub.py $(updater_modules) node/scripts/space.sh node/scripts/as_root.sh
 	$(AM_V_GEN)$(MKDIR_P) $(@D) && $(SYSTEM_PYTHON) -I $^ > $@.tmp && mv $@.tmp $@
 
 CLEANFILES += node/nvme_name.py node/nvme_name.py.c

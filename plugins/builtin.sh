@@ -1,5 +1,5 @@
 #!/bin/sh
-# builtin.sh - OUTPUT CLOUD_ARCHIVE COMMON_ARCHIVE PLUGIN.la…: one object out of plugins, for --enable-static-plugins
+# builtin.sh - OUTPUT 'SHARED_ARCHIVE…' PLUGIN.la…: one object out of plugins, for --enable-static-plugins
 #
 # Plugins were written to be modules of their own: two may use one name for different functions, and all hold a copy of
 # what they share. So each becomes an object that keeps only its entry point visible, as its module does. The list of the
@@ -7,9 +7,8 @@
 set -eu
 
 output=$1
-cloud=$2
-common=$3
-shift 3
+archives=$2
+shift 2
 work=$output.parts
 rm -rf "$work"
 mkdir -p "$work"
@@ -22,7 +21,8 @@ for plugin; do
     kind=${module%%-*}
     name=${module#*-}
     entry=${kind}_${name}_LTX_memories_plugin_query
-    $LD -r -o "$work/$module.o" --whole-archive "$(dirname "$plugin")/.libs/lib$name.a" --no-whole-archive "$cloud" "$common"
+    # shellcheck disable=SC2086 # a list of words
+    $LD -r -o "$work/$module.o" --whole-archive "$(dirname "$plugin")/.libs/lib$name.a" --no-whole-archive $archives
     $OBJCOPY --keep-global-symbol="$entry" "$work/$module.o"
     echo "extern memories_plugin_query_fn $entry;" >> "$work/list.c"
     entries="$entries    { MEMORIES_KIND_$kind, \"$name\", $entry },

@@ -32,10 +32,16 @@ plugin_rpath = -rpath $(plugindir)
 builtin_plugins = plugins/builtin.o
 # What they need besides the core's libraries stands behind them: a linker may leave out what nothing before it needs.
 builtin_ldflags = -Wl,$(builtin_plugins) $(XML2_LIBS:-l%=-Wl,-l%) $(ZLIB_LIBS:-l%=-Wl,-l%)
+builtin_archives =
+if WITH_CLOUD
+builtin_archives += plugins/common/cloud/.libs/libcloud.a
+endif
+builtin_archives += plugins/common/.libs/libpostgresql.a plugins/common/.libs/libcommon.a
+$(builtin_plugins): plugins/common/libpostgresql.la plugins/common/libcommon.la config.status
 $(builtin_plugins): $(in_tree_plugins) plugins/builtin.sh core/loader/open.h
 	$(AM_V_GEN)CC='$(CC)' CFLAGS='$(AM_CPPFLAGS) $(AM_CFLAGS) $(JSON_C_CFLAGS) $(CFLAGS) -fPIC' LD='$(LD)' \
 	  OBJCOPY='$(OBJCOPY)' $(SHELL) $(srcdir)/plugins/builtin.sh $@ \
-	  plugins/common/cloud/.libs/libcloud.a plugins/common/.libs/libcommon.a $(in_tree_plugins)
+	  '$(builtin_archives)' $(in_tree_plugins)
 CLEANFILES += $(builtin_plugins)
 else
 plugin_LTLIBRARIES += $(in_tree_plugins)

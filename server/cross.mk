@@ -6,7 +6,10 @@ install-cross:
 	$(MAKE)
 	`$(MKDIR_P) '$(DESTDIR)$(imagedir)' 2>/dev/null; test -w '$(DESTDIR)$(imagedir)' || command -v sudo` \
 	  $(MAKE) install DESTDIR='$(DESTDIR)'
-install-data-local: install-cross-command
+if WITH_INGRESS
+cross_installs = install-cross-command
+endif
+install-data-local: $(cross_installs)
 uninstall-local: uninstall-cross-command
 install-cross-command:
 	$(MKDIR_P) '$(DESTDIR)$(imagedir)'
@@ -18,8 +21,12 @@ uninstall-cross-command:
 if CROSS_SERVER
 cross_server = server/image/$(CROSS_ARCHITECTURE)/memories-server
 crossimagedir = $(imagedir)/$(CROSS_ARCHITECTURE)
-crossimage_SCRIPTS = $(cross_server)
-crossimage_DATA = $(cross_server).tar
+crossimage_SCRIPTS =
+crossimage_DATA =
+if WITH_SERVER
+crossimage_SCRIPTS += $(cross_server)
+crossimage_DATA += $(cross_server).tar
+endif
 cross_compile = $(CROSS_CC) $(CROSS_SYSROOT) $(DEFS) $(server_libserver_a_CPPFLAGS) $(CPPFLAGS) \
 	$(filter-out $(SANITIZE),$(AM_CFLAGS)) $(service_own_cflags) $(CROSS_CFLAGS)
 

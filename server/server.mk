@@ -15,18 +15,15 @@ include server/store/store.mk
 include server/words/words.mk
 server_cflags = $(service_cflags) $(SQLITE_CFLAGS)
 server_libs = server/libserver.a $(ingress_libs) $(SQLITE_LIBS) $(WORDS_LIBS)
-noinst_LIBRARIES += server/libserver.a
 server_libserver_a_AR = $(AR) cr
 server_libserver_a_SOURCES = $(server_sources)
 server_libserver_a_CFLAGS = $(server_cflags)
 
-# Beside the other programs that nodes run: the local provider looks for them in this directory.
-pkglibexec_PROGRAMS += server/memories-server
+# It is installed beside the other programs that nodes run, where the local provider looks for them.
 include server/main/main.mk
 server_memories_server_SOURCES = $(server_main_sources)
 server_memories_server_CFLAGS = $(server_cflags)
 server_memories_server_LDADD = $(server_libs)
-dist_man_MANS += docs/man/memories-server.1
 include server/bridge/bridge.mk
 
 # The same server as one static program, which needs nothing on a node.
@@ -34,7 +31,6 @@ include server/bridge/bridge.mk
 # plain HTTP: but for two (without_tls.c) none of these functions is ever called, and each stands for abort. So does
 # dlopen, with which SQLite would load extensions.
 static_server = server/image/memories-server
-image_SCRIPTS = $(static_server)
 EXTRA_DIST += server/main/without_tls.c
 # $(call static_inputs,OBJECTS,SOURCES): a program's objects, unless these have sanitizers, which can't be linked statically.
 if INSTRUMENTED
@@ -63,7 +59,6 @@ include server/cross.mk
 # machine's HAProxy if it has one.
 EXTRA_DIST += server/gather.sh server/image.sh
 image_archive = server/image/memories-server.tar
-image_DATA = $(image_archive)
 image_haproxy = $(firstword $(wildcard /usr/sbin/haproxy /usr/local/sbin/haproxy /usr/bin/haproxy))
 $(image_archive): $(static_server) $(image_haproxy) server/image.sh server/gather.sh
 	$(AM_V_GEN)$(SHELL) $(srcdir)/server/image.sh $(addprefix --with ,$(image_haproxy)) $(static_server) $@ \
@@ -77,3 +72,11 @@ CLEANFILES += $(image_archive) $(static_server) server/image/id
 server_objects = $(server_memories_server_OBJECTS) $(server_libserver_a_OBJECTS) $(node_libingress_a_OBJECTS) \
 	$(common_service_libservice_a_OBJECTS) $(common_base_libbase_la_OBJECTS)
 $(server_objects): private override CFLAGS += $(SERVER_CFLAGS)
+
+if WITH_SERVER
+noinst_LIBRARIES += server/libserver.a
+pkglibexec_PROGRAMS += server/memories-server
+dist_man_MANS += docs/man/memories-server.1
+image_SCRIPTS += $(static_server)
+image_DATA += $(image_archive)
+endif

@@ -32,11 +32,16 @@ include tests/end_to_end/end_to_end.mk
 include tests/cli/cli_tests.mk
 include tests/kit/kit.mk
 include tests/python/python.mk
+include tests/partial.mk
 
+if PARTIAL_BUILD
+TESTS = $(partial_tests)
+else
 if SANITIZERS
 TESTS = $(sanitized_tests)
 else
 TESTS = $(system_tests) $(plain_tests) $(sanitized_tests)
+endif
 endif
 EXTRA_DIST += tests/assert.sh tests/durations.txt tests/env.sh tests/manual.py tests/security.py tests/security.txt tests/tiers.txt
 EXTRA_DIST += $(filter %.sh,$(sanitized_tests) $(plain_tests) $(system_tests))

@@ -12,12 +12,17 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/product/installation.h"
+#include "common/product/omission.h"
 
 /* What the agent calls itself in messages about its options, and what ps shows. */
 #define AGENT_NAME "memories agent"
 
 int run_agent(struct program *program)
 {
+    struct omission omission;
+    if (omission_of_program("memories-agent", &omission))
+        return report_problem(program, EXIT_FAILED, omission.hint, "%s", omission.problem);
+
     AUTO_FREE char *path = text_format("%s/memories-agent", installed_helpers().path);
     AUTO_FREE char **environment = passphrase_environment();
     AUTO_JSON json_object *words = json_object_new_array(); /* with each option written in full */

@@ -8,12 +8,31 @@ base_sources += %D%/backup_name.c %D%/backup_name.h %D%/packages.c %D%/packages.
 
 # The only code that knows the configured directories. Each program, library and plugin that asks for them has a copy.
 noinst_LTLIBRARIES += common/product/libinstallation.la
-common_product_libinstallation_la_SOURCES = %D%/architecture.c %D%/architecture.h %D%/installation.c %D%/installation.h
+common_product_libinstallation_la_SOURCES = %D%/architecture.c %D%/architecture.h %D%/installation.c %D%/installation.h \
+	%D%/omission.c %D%/omission.h
 common_product_libinstallation_la_CPPFLAGS = $(AM_CPPFLAGS) -DPREFIX='"$(prefix)"' -DBINDIR='"$(bindir)"' -DLIBDIR='"$(libdir)"' \
 	-DPKGLIBEXECDIR='"$(pkglibexecdir)"' -DPLUGINDIR='"$(plugindir)"' -DIMAGEDIR='"$(imagedir)"' \
 	-DTEMPLATEDIR='"$(kitdir)/sdk/templates"' -DEXAMPLEDIR='"$(pkgdatadir)/examples"'
 common_product_libinstallation_la_CFLAGS = $(AM_CFLAGS) $(JSON_C_CFLAGS)
 $(common_product_libinstallation_la_OBJECTS): config.status
+
+# The list that omission.c reads. A complete build removes the list of an earlier one, here and where it installs.
+omitted_list = server/image/omitted
+CLEANFILES += $(omitted_list)
+if PARTIAL_BUILD
+image_DATA += $(omitted_list)
+$(omitted_list): config.status
+	$(AM_V_GEN)$(MKDIR_P) $(@D) && printf '%s\n' $(OMITTED_PARTS) >$@
+else
+stale_list = omitted-list
+endif
+all-local: $(stale_list:%=remove-%)
+install-data-local: $(stale_list:%=uninstall-%)
+remove-omitted-list:
+	@rm -f $(omitted_list)
+uninstall-omitted-list:
+	rm -f '$(DESTDIR)$(imagedir)/omitted'
+.PHONY: remove-omitted-list uninstall-omitted-list
 
 # The commit, for --version. Each make asks for it, and writes the file only if it is another one.
 noinst_LTLIBRARIES += common/product/libcommit.la

@@ -10,7 +10,9 @@ include common/service/support/support.mk
 service_own_cflags = -Wa,-I$(top_srcdir) -ffp-contract=off
 service_cflags = $(AM_CFLAGS) $(MICROHTTPD_CFLAGS) $(JSON_C_CFLAGS) $(NETTLE_CFLAGS) $(service_own_cflags)
 service_libs = common/service/libservice.a common/base/libbase.la $(MICROHTTPD_LIBS) $(JSON_C_LIBS) $(NETTLE_LIBS) -lm -lpthread
+if WITH_SERVICE
 noinst_LIBRARIES += common/service/libservice.a
+endif
 common_service_libservice_a_AR = $(AR) cr
 common_service_libservice_a_SOURCES = $(service_sources)
 common_service_libservice_a_CFLAGS = $(service_cflags)

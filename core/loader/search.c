@@ -11,6 +11,7 @@
 #include <sys/stat.h>
 
 #include "common/product/installation.h"
+#include "common/product/omission.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
@@ -141,9 +142,13 @@ static char *what_there_is(uint32_t kind, const char *search_path)
     return text_format("there is none at all; set MEMORIES_PLUGIN_PATH to the directory of the plugins");
 }
 
-/* Names the package of a plugin that is a part of memories. Otherwise NULL. */
+/* Says how to get a plugin that is a part of memories. Otherwise NULL. */
 static char *what_to_install(uint32_t kind, const char *name, const char *there)
 {
+    struct omission omission;
+    if (there && omission_of_plugin(plugin_kind_name(kind), name, &omission))
+        return text_format("%s: %s; %s", omission.problem, omission.hint, there);
+
     AUTO_FREE char *module = text_format("%s-%s", plugin_kind_name(kind), name);
     for (size_t i = 0; module && there && packaged_plugins[i]; i++)
         if (!strcmp(module, packaged_plugins[i]))

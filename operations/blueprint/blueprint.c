@@ -16,6 +16,7 @@
 #include "operations/blueprint/joins.h"
 #include "operations/blueprint/kept.h"
 #include "operations/blueprint/login_plan.h"
+#include "operations/blueprint/omitted_parts.h"
 #include "operations/blueprint/preserve.h"
 #include "operations/blueprint/secret_values.h"
 #include "operations/blueprint/steps.h"
@@ -350,9 +351,11 @@ int blueprint_plan(const memories_context *context, const struct plugin *topolog
     if (failed)
         return failed;
     failed = FIRST_FAILURE(blueprint->read_used ? blueprint->read_used(blueprint, provider, error) : 0,
-                           blueprint_ask_topology(topology, provider, environment, blueprint, error));
+                           blueprint_ask_topology(topology, provider, environment, blueprint, error),
+                           omitted_parts_check_programs(provider, blueprint, error));
     if (!failed && (blueprint->is_new_config || !blueprint->earlier))
-        failed = needs_check(provider, blueprint, error);
+        failed = FIRST_FAILURE(needs_check(provider, blueprint, error),
+                               omitted_parts_check_agent(context, topology, provider, blueprint, error));
     if (failed) {
         config_locate(config, error ? *error : NULL);
         return failed;

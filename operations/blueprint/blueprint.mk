@@ -10,6 +10,7 @@ operations_sources += \
 	%D%/lowering.c \
 	%D%/merge.c %D%/merge.h \
 	%D%/needs.c \
+	%D%/omitted_parts.c %D%/omitted_parts.h \
 	%D%/preserve.c %D%/preserve.h \
 	%D%/redaction.c \
 	%D%/secret_values.c %D%/secret_values.h \

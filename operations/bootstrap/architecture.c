@@ -193,21 +193,11 @@ static int check_shipped(const struct knowledge *known, json_object *node, const
     return tell_lack(shipped, MEMORIES_UNSUPPORTED, problem, hint, notes, error);
 }
 
-/* A service named web gets a gateway without a key of its own. */
-static const char *key_of_gateway(json_object *config)
-{
-    json_object *network = json_get(config, "network"), *balancer = json_get(network, "load_balancer");
-    if (json_get(network, "domain") || json_count(json_get(network, "sites")))
-        return json_get(network, "domain") ? "config.network.domain" : "config.network.sites";
-    bool has_balancer = balancer && json_get_bool(network, "load_balancer", true);
-    return has_balancer ? "config.network.load_balancer" : json_get(config, "workload") ? "config.workload" : "config";
-}
-
 /* is_noted: another node has got a note, which stands for all. */
 static int check_node(const struct knowledge *known, json_object *node, bool is_noted, json_object *notes,
                       memories_error **error)
 {
-    const struct shipped gateway = { .name = GATEWAY_PROGRAM, .where = key_of_gateway(known->config) };
+    const struct shipped gateway = { .name = GATEWAY_PROGRAM, .where = gateway_config_key(known->config) };
     json_object *shipment = shipment_of(node), *stand_in = shipment_stand_in(shipment);
     json_object *files = json_get_array(shipment, "files");
     const char *where = stand_in ? json_get_string(stand_in, "where") : "config";

@@ -23,6 +23,20 @@ bool gateway_is_wanted(json_object *node)
     return json_get_object(json_get(node, "bootstrap"), MEMBER);
 }
 
+const char *gateway_config_key(json_object *config)
+{
+    json_object *network = json_get(config, "network");
+    if (json_get(network, "domain"))
+        return "config.network.domain";
+    if (json_count(json_get(network, "sites")))
+        return "config.network.sites";
+    if (json_get(network, "load_balancer") && json_get_bool(network, "load_balancer", true))
+        return "config.network.load_balancer";
+
+    /* A service named web gets a gateway without a key of its own. */
+    return json_get(config, "workload") ? "config.workload" : "config";
+}
+
 int64_t gateway_drain_s(json_object *spec, json_object *choices)
 {
     int64_t chosen_s = json_get_int(json_get(choices, "load_balancer"), "drain_s", GATEWAY_DRAIN_S);

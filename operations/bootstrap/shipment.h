@@ -67,6 +67,9 @@ void shipments_strip(json_object *spec);
 /* Whether a node of a spec asks for a gateway that it has not got yet. */
 bool gateway_is_wanted(json_object *node);
 
+/* For errors: the key of the configuration that asks for a gateway, such as "config.network.domain". */
+const char *gateway_config_key(json_object *config);
+
 /* After shipments_place_stand_ins: adds the gateways to the nodes' shipments. 0 or MEMORIES_NO_MEMORY. */
 int gateways_place(json_object *spec, json_object *choices);
 

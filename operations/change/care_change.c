@@ -3,6 +3,7 @@
 
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "operations/blueprint/omitted_parts.h"
 #include "operations/change/last_good.h"
 #include "operations/change/releases.h"
 #include "operations/config/care_keys.h"
@@ -34,6 +35,8 @@ int care_change_design(struct session *session, const struct update *update, str
                                      .config = update->config,
                                      .secrets = update->secrets };
     int failed = blueprint_with_care(session->topology, session->provider, record, &config, blueprint, error);
+    if (!failed)
+        failed = omitted_parts_check_agent(session->context, session->topology, session->provider, blueprint, error);
     if (failed)
         return failed;
     AUTO_JSON json_object *design = blueprint_design(blueprint);

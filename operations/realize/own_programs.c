@@ -6,6 +6,7 @@
 
 #include "common/product/architecture.h"
 #include "common/product/installation.h"
+#include "common/product/omission.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/bootstrap/shipment.h"
@@ -29,6 +30,11 @@ static int pack_once(struct own_programs *programs, const char *path, memories_c
 static int pack_for_node(struct own_programs *programs, memories_context *context, json_object *choices,
                          const char *node, const char *name, memories_error **error)
 {
+    struct omission omission;
+    if (omission_of_program(name, &omission))
+        return error_with_hint(error, MEMORIES_UNSUPPORTED, omission.hint, "%s, which %s needs", omission.problem,
+                               node);
+
     const char *architecture = json_get_string(json_get(json_get(choices, "nodes"), node), "architecture");
     AUTO_FREE char *path = architecture_path(architecture, name);
     if (path && access(path, F_OK) && errno == ENOENT) {

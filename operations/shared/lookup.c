@@ -270,7 +270,7 @@ bool shared_knows(memories_context *context, const char *id)
     return context->shared && team_find(context->shared->team, id, &log);
 }
 
-bool shared_is_configured(memories_context *context)
+bool shared_is_configured(const memories_context *context)
 {
     AUTO_FREE char *address = NULL;
     return context->shared || state_address(context, &address, NULL) || address;

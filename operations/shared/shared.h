@@ -23,7 +23,7 @@ int shared_place_new(memories_context *context, json_object *record, struct stor
 /* These send no request. shared_store: that of a deployment that the context has read or made, or NULL. */
 struct store *shared_store(memories_context *context, const char *id);
 bool shared_knows(memories_context *context, const char *id);
-bool shared_is_configured(memories_context *context);
+bool shared_is_configured(const memories_context *context);
 void shared_close(memories_context *context);
 /* Until it is taken back, transactions without a lease are notes that their writer repeats anyway, and whose loss does
  * no harm. An idle agent (idle.c) writes these without listing the log. Any store may be given. */

@@ -11,7 +11,6 @@ include server/worker/stac/stac.mk
 include server/worker/vector/vector.mk
 worker_cflags = $(server_cflags) $(CURL_CFLAGS) $(GDAL_CFLAGS)
 worker_libs = server/worker/libworker.a $(server_libs) $(CURL_LIBS) $(GDAL_LIBS)
-noinst_LIBRARIES += server/worker/libworker.a
 server_worker_libworker_a_AR = $(AR) cr
 server_worker_libworker_a_SOURCES = $(worker_sources)
 server_worker_libworker_a_CFLAGS = $(worker_cflags)
@@ -19,12 +18,10 @@ if HAVE_GDAL
 server_worker_libworker_a_SOURCES += $(worker_gdal_sources)
 endif
 
-pkglibexec_PROGRAMS += server/worker/memories-worker
 include server/worker/main/main.mk
 server_worker_memories_worker_SOURCES = $(worker_main_sources)
 server_worker_memories_worker_CFLAGS = $(worker_cflags)
 server_worker_memories_worker_LDADD = $(worker_libs)
-dist_man_MANS += docs/man/memories-worker.1
 
 # The folder that is brought to nodes (docs/server/worker.md). A build with sanitizers makes it only when asked to.
 EXTRA_DIST += server/worker/run.in server/worker/tree.sh
@@ -32,9 +29,6 @@ worker_tree = server/image/memories-worker
 $(worker_tree)/run: server/worker/memories-worker$(EXEEXT) $(image_haproxy) server/worker/tree.sh server/worker/run.in server/gather.sh
 	$(AM_V_GEN)$(SHELL) $(srcdir)/server/worker/tree.sh $(addprefix --with ,$(image_haproxy)) $(addprefix --proj ,$(PROJ_DATA_DIR)) \
 	  server/worker/memories-worker$(EXEEXT) $(worker_tree)
-if !INSTRUMENTED
-noinst_DATA = $(worker_tree)/run
-endif
 
 # The same for the other architecture, from the libraries of a sysroot (server/cross.mk).
 worker_trees = memories-worker
@@ -55,12 +49,12 @@ $(cross_worker): $(cross_of_worker) server/cross/libserver.a $(CROSS_ROOT)
 $(cross_worker_tree)/run: $(cross_worker) server/worker/tree.sh server/worker/run.in server/gather.sh
 	$(AM_V_GEN)$(SHELL) $(srcdir)/server/worker/tree.sh --sysroot $(CROSS_ROOT) --with $(CROSS_ROOT)/usr/sbin/haproxy \
 	  $(addprefix --proj ,$(PROJ_DATA_DIR)) $(cross_worker) $(cross_worker_tree)
-all-local: $(cross_worker_tree)/run
 CLEANFILES += $(cross_of_worker) server/cross/libserver.a $(cross_worker)
 endif
 
-install-data-local: install-worker-tree
-uninstall-local: uninstall-worker-tree
+all-local: $(cross_worker_tree:%=%/run)
+install-data-local: $(worker_installs)
+uninstall-local: $(worker_installs:%=un%)
 clean-local: clean-worker-tree
 install-worker-tree: $(worker_trees:%=server/image/%/run) uninstall-worker-tree
 	$(MKDIR_P) '$(DESTDIR)$(imagedir)'
@@ -70,3 +64,13 @@ uninstall-worker-tree:
 clean-worker-tree:
 	rm -rf $(worker_trees:%=server/image/%)
 .PHONY: install-worker-tree uninstall-worker-tree clean-worker-tree
+
+if WITH_SERVER
+noinst_LIBRARIES += server/worker/libworker.a
+pkglibexec_PROGRAMS += server/worker/memories-worker
+dist_man_MANS += docs/man/memories-worker.1
+worker_installs = install-worker-tree
+if !INSTRUMENTED
+noinst_DATA = $(worker_tree)/run
+endif
+endif

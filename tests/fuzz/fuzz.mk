@@ -27,8 +27,13 @@ EXTRA_DIST += tests/fuzz/corpus-ini tests/fuzz/corpus-gcp_url tests/fuzz/corpus-
 fuzz_gcp_sources = tests/fuzz/fuzz_host.c tests/fuzz/fuzz_host.h \
 	tests/unit/plugins/providers/gcp/curl_url.c tests/unit/plugins/providers/gcp/curl_url.h
 fuzz_gcp_libs = plugins/providers/gcp/libgcp.la $(gcp_libs) $(CURL_LIBS)
-check_PROGRAMS += tests/fuzz/replay_ini tests/fuzz/replay_gcp_url tests/fuzz/replay_gcp_credentials \
-	tests/fuzz/replay_gcp_failure tests/fuzz/replay_tar
+check_PROGRAMS += tests/fuzz/replay_tar
+if WITH_CLOUD
+check_PROGRAMS += tests/fuzz/replay_ini
+endif
+if WITH_GCP
+check_PROGRAMS += tests/fuzz/replay_gcp_url tests/fuzz/replay_gcp_credentials tests/fuzz/replay_gcp_failure
+endif
 tests_fuzz_replay_tar_SOURCES = tests/fuzz/fuzz_tar.c tests/fuzz/replay.c
 tests_fuzz_replay_tar_CPPFLAGS = $(AM_CPPFLAGS) -DCORPUS='"corpus-tar"'
 tests_fuzz_replay_tar_CFLAGS = $(fuzz_cflags)
@@ -52,7 +57,9 @@ tests_fuzz_replay_gcp_failure_LDADD = $(fuzz_gcp_libs)
 
 # What a server reads from its primary or from etcd
 EXTRA_DIST += tests/fuzz/corpus-server_log
+if WITH_SERVER
 check_PROGRAMS += tests/fuzz/replay_server_log
+endif
 tests_fuzz_replay_server_log_SOURCES = tests/fuzz/fuzz_server_log.c tests/fuzz/replay.c
 tests_fuzz_replay_server_log_CPPFLAGS = $(AM_CPPFLAGS) -DCORPUS='"corpus-server_log"'
 tests_fuzz_replay_server_log_CFLAGS = $(fuzz_cflags)
@@ -60,7 +67,9 @@ tests_fuzz_replay_server_log_LDADD = $(server_libs)
 
 # What the server reads of its clients.
 EXTRA_DIST += tests/fuzz/corpus-notes
+if WITH_SERVER
 check_PROGRAMS += tests/fuzz/replay_notes
+endif
 tests_fuzz_replay_notes_SOURCES = tests/fuzz/fuzz_notes.c tests/fuzz/replay.c
 tests_fuzz_replay_notes_CPPFLAGS = $(AM_CPPFLAGS) -DCORPUS='"corpus-notes"'
 tests_fuzz_replay_notes_CFLAGS = $(fuzz_cflags)
@@ -117,7 +126,9 @@ endif
 
 # The terms of the server's search
 EXTRA_DIST += tests/fuzz/corpus-words
+if WITH_SERVER
 check_PROGRAMS += tests/fuzz/replay_words
+endif
 tests_fuzz_replay_words_SOURCES = tests/fuzz/fuzz_words.c tests/fuzz/replay.c
 tests_fuzz_replay_words_CPPFLAGS = $(AM_CPPFLAGS) -DCORPUS='"corpus-words"'
 tests_fuzz_replay_words_CFLAGS = $(server_cflags)
@@ -132,7 +143,9 @@ endif
 
 # The files and manifests of the server's index
 EXTRA_DIST += tests/fuzz/corpus-segment
+if WITH_SERVER
 check_PROGRAMS += tests/fuzz/replay_segment
+endif
 tests_fuzz_replay_segment_SOURCES = tests/fuzz/fuzz_segment.c tests/fuzz/replay.c
 tests_fuzz_replay_segment_CPPFLAGS = $(AM_CPPFLAGS) -DCORPUS='"corpus-segment"'
 tests_fuzz_replay_segment_CFLAGS = $(server_cflags)
@@ -147,7 +160,9 @@ endif
 
 # The arguments of the tool look
 EXTRA_DIST += tests/fuzz/corpus-look
+if WITH_SERVER
 check_PROGRAMS += tests/fuzz/replay_look
+endif
 tests_fuzz_replay_look_SOURCES = tests/fuzz/fuzz_look.c tests/fuzz/replay.c
 tests_fuzz_replay_look_CPPFLAGS = $(AM_CPPFLAGS) -DCORPUS='"corpus-look"'
 tests_fuzz_replay_look_CFLAGS = $(server_cflags)
@@ -162,7 +177,9 @@ endif
 
 # The server's tokens and addresses
 EXTRA_DIST += tests/fuzz/corpus-server_tokens
+if WITH_SERVER
 check_PROGRAMS += tests/fuzz/replay_server_tokens
+endif
 tests_fuzz_replay_server_tokens_SOURCES = tests/fuzz/fuzz_server_tokens.c tests/fuzz/replay.c
 tests_fuzz_replay_server_tokens_CPPFLAGS = $(AM_CPPFLAGS) -DCORPUS='"corpus-server_tokens"'
 tests_fuzz_replay_server_tokens_CFLAGS = $(server_cflags)
@@ -177,7 +194,9 @@ endif
 
 # The settings of a node's gateway
 EXTRA_DIST += tests/fuzz/corpus-routes
+if WITH_INGRESS
 check_PROGRAMS += tests/fuzz/replay_routes
+endif
 tests_fuzz_replay_routes_SOURCES = tests/fuzz/fuzz_routes.c tests/fuzz/replay.c
 tests_fuzz_replay_routes_CPPFLAGS = $(AM_CPPFLAGS) -DCORPUS='"corpus-routes"'
 tests_fuzz_replay_routes_CFLAGS = $(service_cflags)
@@ -192,7 +211,9 @@ endif
 
 # What a node's gateway reads from DNS
 EXTRA_DIST += tests/fuzz/corpus-dns
+if WITH_INGRESS
 check_PROGRAMS += tests/fuzz/replay_dns
+endif
 tests_fuzz_replay_dns_SOURCES = tests/fuzz/fuzz_dns.c tests/fuzz/replay.c
 tests_fuzz_replay_dns_CPPFLAGS = $(AM_CPPFLAGS) -DCORPUS='"corpus-dns"'
 tests_fuzz_replay_dns_CFLAGS = $(service_cflags)
@@ -207,7 +228,9 @@ endif
 
 # What a node's gateway reads of certificates: from its disk, its peers and lego
 EXTRA_DIST += tests/fuzz/corpus-acme
+if WITH_INGRESS
 check_PROGRAMS += tests/fuzz/replay_acme
+endif
 tests_fuzz_replay_acme_SOURCES = tests/fuzz/fuzz_acme.c tests/fuzz/replay.c
 tests_fuzz_replay_acme_CPPFLAGS = $(AM_CPPFLAGS) -DCORPUS='"corpus-acme"'
 tests_fuzz_replay_acme_CFLAGS = $(service_cflags)
@@ -239,7 +262,9 @@ endif
 
 # The URLs and addresses that the worker may fetch from
 EXTRA_DIST += tests/fuzz/corpus-reach
+if WITH_SERVER
 check_PROGRAMS += tests/fuzz/replay_reach
+endif
 tests_fuzz_replay_reach_SOURCES = tests/fuzz/fuzz_reach.c tests/fuzz/replay.c
 tests_fuzz_replay_reach_CPPFLAGS = $(AM_CPPFLAGS) -DCORPUS='"corpus-reach"'
 tests_fuzz_replay_reach_CFLAGS = $(worker_cflags)
@@ -254,7 +279,9 @@ endif
 
 # What the endpoints of models reply, and the messages of a chat
 EXTRA_DIST += tests/fuzz/corpus-models
+if WITH_SERVER
 check_PROGRAMS += tests/fuzz/replay_models
+endif
 tests_fuzz_replay_models_SOURCES = tests/fuzz/fuzz_models.c tests/fuzz/replay.c
 tests_fuzz_replay_models_CPPFLAGS = $(AM_CPPFLAGS) -DCORPUS='"corpus-models"'
 tests_fuzz_replay_models_CFLAGS = $(worker_cflags)
@@ -270,7 +297,9 @@ endif
 # etcd's database, as a backup compacts it
 EXTRA_DIST += tests/fuzz/corpus-bolt
 fuzz_bolt_libs = plugins/topologies/consensus/libconsensus.la $(plugin_libs) $(OPENSSL_LIBS)
+if WITH_CONSENSUS
 check_PROGRAMS += tests/fuzz/replay_bolt
+endif
 tests_fuzz_replay_bolt_SOURCES = tests/fuzz/fuzz_bolt.c tests/fuzz/replay.c
 tests_fuzz_replay_bolt_CPPFLAGS = $(AM_CPPFLAGS) -DCORPUS='"corpus-bolt"'
 tests_fuzz_replay_bolt_CFLAGS = $(fuzz_cflags)

@@ -5,21 +5,37 @@ dist_noinst_DATA =
 if HAVE_CHECK
 
 include %D%/support/support.mk
+if WITH_AGENT
 include %D%/agent/agent.mk
+endif
 include %D%/common/common.mk
 include %D%/core/core.mk
+if WITH_INGRESS
 include %D%/node/node.mk
+endif
 include %D%/operations/operations.mk
 include %D%/plugins/common/common.mk
+if WITH_AWS
 include %D%/plugins/providers/aws/aws.mk
+endif
+if WITH_AZURE
 include %D%/plugins/providers/azure/azure.mk
+endif
+if WITH_GCP
 include %D%/plugins/providers/gcp/gcp.mk
+endif
+if WITH_LOCAL
 include %D%/plugins/providers/local/local.mk
+endif
+if WITH_SSH
 include %D%/plugins/providers/ssh/preflight.mk
+endif
 include %D%/plugins/topologies/topologies.mk
 include %D%/sdk/sdk.mk
+if WITH_SERVER
 include %D%/server/server.mk
 include %D%/server/worker/worker.mk
+endif
 
 check_PROGRAMS += %D%/cli/test_cli %D%/cli/test_moment
 %C%_cli_test_moment_LDADD = cli/libcli.la $(CHECK_LIBS) -lm

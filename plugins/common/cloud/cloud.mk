@@ -1,5 +1,7 @@
 # What the providers of clouds share. Apart from libcommon, since nothing else needs OpenSSL and zlib.
+if WITH_CLOUD
 noinst_LTLIBRARIES += plugins/common/cloud/libcloud.la
+endif
 plugins_common_cloud_libcloud_la_SOURCES = \
 	plugins/common/cloud/names.c \
 	plugins/common/cloud/names.h \

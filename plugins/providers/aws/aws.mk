@@ -1,6 +1,5 @@
 # The provider of nodes on Amazon Web Services; the objects apart, for tests that look inside.
 aws_json = plugins/providers/aws/aws.json
-noinst_LTLIBRARIES += plugins/providers/aws/libaws.la
 plugins_providers_aws_libaws_la_SOURCES = \
 	plugins/providers/aws/aws.c \
 	plugins/providers/aws/aws.h \
@@ -87,9 +86,13 @@ nodist_plugins_providers_aws_libaws_la_SOURCES = $(aws_json:.json=.description.c
 plugins_providers_aws_libaws_la_CFLAGS = $(cloud_cflags) $(XML2_CFLAGS)
 aws_libs = $(cloud_libs) $(XML2_LIBS)
 
-in_tree_plugins += plugins/providers/aws/provider-aws.la
 plugins_providers_aws_provider_aws_la_SOURCES =
 plugins_providers_aws_provider_aws_la_LDFLAGS = $(plugin_ldflags)
 plugins_providers_aws_provider_aws_la_LIBADD = plugins/providers/aws/libaws.la $(aws_libs)
 CLEANFILES += $(aws_json:.json=.description.c)
 EXTRA_DIST += $(aws_json) docs/providers/aws.md docs/providers/aws-policy.json
+
+if WITH_AWS
+noinst_LTLIBRARIES += plugins/providers/aws/libaws.la
+in_tree_plugins += plugins/providers/aws/provider-aws.la
+endif

@@ -1,6 +1,5 @@
 # The provider of nodes on Microsoft Azure; the objects apart, for tests that look inside.
 azure_json = plugins/providers/azure/azure.json
-noinst_LTLIBRARIES += plugins/providers/azure/libazure.la
 plugins_providers_azure_libazure_la_SOURCES = \
 	plugins/providers/azure/azure.c \
 	plugins/providers/azure/azure.h \
@@ -78,7 +77,6 @@ nodist_plugins_providers_azure_libazure_la_SOURCES = $(azure_json:.json=.descrip
 plugins_providers_azure_libazure_la_CFLAGS = $(cloud_cflags)
 azure_libs = $(cloud_libs)
 
-in_tree_plugins += plugins/providers/azure/provider-azure.la
 plugins_providers_azure_provider_azure_la_SOURCES =
 plugins_providers_azure_provider_azure_la_LDFLAGS = $(plugin_ldflags)
 plugins_providers_azure_provider_azure_la_LIBADD = plugins/providers/azure/libazure.la $(azure_libs)
@@ -90,3 +88,8 @@ EXTRA_DIST += docs/providers/azure-role.json
 CLEANFILES += plugins/providers/azure/role.c
 plugins/providers/azure/role.c: docs/providers/azure-role.json
 	$(call embed,azure_role)
+
+if WITH_AZURE
+noinst_LTLIBRARIES += plugins/providers/azure/libazure.la
+in_tree_plugins += plugins/providers/azure/provider-azure.la
+endif

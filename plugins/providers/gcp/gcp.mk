@@ -1,6 +1,5 @@
 # The provider of nodes on Google Cloud; the objects apart, for tests that look inside.
 gcp_json = plugins/providers/gcp/gcp.json
-noinst_LTLIBRARIES += plugins/providers/gcp/libgcp.la
 plugins_providers_gcp_libgcp_la_SOURCES = \
 	plugins/providers/gcp/gcp.c \
 	plugins/providers/gcp/gcp.h \
@@ -85,7 +84,6 @@ nodist_plugins_providers_gcp_libgcp_la_SOURCES = $(gcp_json:.json=.description.c
 plugins_providers_gcp_libgcp_la_CFLAGS = $(cloud_cflags)
 gcp_libs = $(cloud_libs)
 
-in_tree_plugins += plugins/providers/gcp/provider-gcp.la
 plugins_providers_gcp_provider_gcp_la_SOURCES =
 plugins_providers_gcp_provider_gcp_la_LDFLAGS = $(plugin_ldflags)
 plugins_providers_gcp_provider_gcp_la_LIBADD = plugins/providers/gcp/libgcp.la $(gcp_libs)
@@ -97,3 +95,8 @@ EXTRA_DIST += docs/providers/gcp-role.json
 CLEANFILES += plugins/providers/gcp/role.c
 plugins/providers/gcp/role.c: docs/providers/gcp-role.json
 	$(call embed,gcp_role)
+
+if WITH_GCP
+noinst_LTLIBRARIES += plugins/providers/gcp/libgcp.la
+in_tree_plugins += plugins/providers/gcp/provider-gcp.la
+endif

@@ -2,6 +2,7 @@
 
 #include "sdk/kit/doctor.h"
 #include "common/base/cleanup.h"
+#include "common/product/omission.h"
 #include "plugins/providers/local/fabric.h"
 #include "plugins/providers/local/local.h"
 #include "plugins/providers/local/node/base.h"
@@ -67,7 +68,10 @@ static int32_t examine(struct doctor *doctor, void *local)
     check_isolations(doctor);
     for (size_t i = 0; i < ARRAY_COUNT(programs); i++) {
         AUTO_FREE char *path = local_program_find(programs[i].program, search_path);
-        if (path)
+        struct omission omission;
+        if (omission_of_program(programs[i].program, &omission))
+            doctor_add(doctor, programs[i].program, "warning", omission.problem, omission.hint);
+        else if (path)
             doctor_add(doctor, programs[i].program, "ok", path, NULL);
         else
             doctor_add(doctor, programs[i].program, "warning",

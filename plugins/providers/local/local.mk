@@ -2,7 +2,6 @@ include plugins/providers/local/node/node.mk
 include plugins/providers/local/rootless/rootless.mk
 
 # The provider of nodes on this machine; the objects apart, for tests that look inside.
-noinst_LTLIBRARIES += plugins/providers/local/liblocal.la
 plugins_providers_local_liblocal_la_SOURCES = $(local_node_client_sources) \
 	plugins/providers/local/addresses.c \
 	common/product/haproxy_cli.c \
@@ -67,11 +66,14 @@ plugins_providers_local_liblocal_la_SOURCES = $(local_node_client_sources) \
 plugins_providers_local_liblocal_la_LIBADD = common/product/libinstallation.la
 plugins_providers_local_liblocal_la_CFLAGS = $(plugin_cflags)
 
-in_tree_plugins += plugins/providers/local/provider-local.la
 plugins_providers_local_provider_local_la_SOURCES =
 plugins_providers_local_provider_local_la_LDFLAGS = $(plugin_ldflags)
 plugins_providers_local_provider_local_la_LIBADD = plugins/providers/local/liblocal.la $(plugin_libs)
 EXTRA_DIST += docs/providers/local.md
 
+if WITH_LOCAL
+noinst_LTLIBRARIES += plugins/providers/local/liblocal.la
+in_tree_plugins += plugins/providers/local/provider-local.la
 # The root file system of nodes that are machines.
 dist_pkglibexec_SCRIPTS = plugins/providers/local/machine/memories-machine-root
+endif

@@ -39,14 +39,17 @@ ssh_sources += %D%/preflight.h
 ssh_scripts = %D%/ssh_guard.sh %D%/ssh_metrics.sh %D%/ssh_router.sh %D%/ssh_sampler.sh %D%/ssh_facts.sh
 ssh_scripts += %D%/ssh_objects.sh %D%/ssh_web_servers.sh
 
-noinst_LTLIBRARIES += plugins/providers/ssh/libssh.la
 plugins_providers_ssh_libssh_la_SOURCES = $(ssh_sources)
 nodist_plugins_providers_ssh_libssh_la_SOURCES = %D%/ssh.description.c $(ssh_scripts:.sh=.sh.c)
 plugins_providers_ssh_libssh_la_CFLAGS = $(plugin_cflags)
 CLEANFILES += %D%/ssh.description.c $(ssh_scripts:.sh=.sh.c)
 EXTRA_DIST += %D%/ssh.json $(ssh_scripts)
 
-in_tree_plugins += plugins/providers/ssh/provider-ssh.la
 plugins_providers_ssh_provider_ssh_la_SOURCES =
 plugins_providers_ssh_provider_ssh_la_LDFLAGS = $(plugin_ldflags)
 plugins_providers_ssh_provider_ssh_la_LIBADD = plugins/providers/ssh/libssh.la sdk/kit/libkit.la $(JSON_C_LIBS)
+
+if WITH_SSH
+noinst_LTLIBRARIES += plugins/providers/ssh/libssh.la
+in_tree_plugins += plugins/providers/ssh/provider-ssh.la
+endif

@@ -1,5 +1,4 @@
 consensus_json = plugins/topologies/consensus/consensus.json
-noinst_LTLIBRARIES += plugins/topologies/consensus/libconsensus.la
 plugins_topologies_consensus_libconsensus_la_SOURCES = \
 	plugins/topologies/consensus/backup.c \
 	plugins/topologies/consensus/change.c \
@@ -34,9 +33,13 @@ plugins_topologies_consensus_libconsensus_la_SOURCES = \
 nodist_plugins_topologies_consensus_libconsensus_la_SOURCES = $(consensus_json:.json=.description.c)
 plugins_topologies_consensus_libconsensus_la_CFLAGS = $(plugin_cflags) $(OPENSSL_CFLAGS)
 
-in_tree_plugins += plugins/topologies/consensus/topology-consensus.la
 plugins_topologies_consensus_topology_consensus_la_SOURCES =
 plugins_topologies_consensus_topology_consensus_la_LDFLAGS = $(plugin_ldflags)
 plugins_topologies_consensus_topology_consensus_la_LIBADD = plugins/topologies/consensus/libconsensus.la $(plugin_libs) $(OPENSSL_LIBS)
 CLEANFILES += $(consensus_json:.json=.description.c)
 EXTRA_DIST += $(consensus_json) docs/topologies/consensus.md
+
+if WITH_CONSENSUS
+noinst_LTLIBRARIES += plugins/topologies/consensus/libconsensus.la
+in_tree_plugins += plugins/topologies/consensus/topology-consensus.la
+endif

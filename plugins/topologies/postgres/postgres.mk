@@ -1,7 +1,6 @@
 postgres_json = plugins/topologies/postgres/postgres.json
 postgres_scripts = node/postgresql_launcher.py node/postgresql_adopting_launcher.py node/postgresql/fetch_launcher.py \
 	node/postgresql/loader.py
-noinst_LTLIBRARIES += plugins/topologies/postgres/libpostgres.la
 plugins_topologies_postgres_libpostgres_la_SOURCES = \
 	plugins/topologies/postgres/accounts.c \
 	plugins/topologies/postgres/backup.c \
@@ -27,10 +26,14 @@ plugins_topologies_postgres_libpostgres_la_SOURCES = \
 nodist_plugins_topologies_postgres_libpostgres_la_SOURCES = $(postgres_json:.json=.description.c) $(postgres_scripts:=.c)
 plugins_topologies_postgres_libpostgres_la_CFLAGS = $(plugin_cflags)
 
-in_tree_plugins += plugins/topologies/postgres/topology-postgres.la
 plugins_topologies_postgres_topology_postgres_la_SOURCES =
 plugins_topologies_postgres_topology_postgres_la_LDFLAGS = $(plugin_ldflags)
 plugins_topologies_postgres_topology_postgres_la_LIBADD = plugins/topologies/postgres/libpostgres.la \
 	plugins/common/libpostgresql.la $(plugin_libs)
 CLEANFILES += $(postgres_json:.json=.description.c)
 EXTRA_DIST += $(postgres_json)
+
+if WITH_POSTGRES
+noinst_LTLIBRARIES += plugins/topologies/postgres/libpostgres.la
+in_tree_plugins += plugins/topologies/postgres/topology-postgres.la
+endif

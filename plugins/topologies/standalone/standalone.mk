@@ -1,6 +1,5 @@
 standalone_json = plugins/topologies/standalone/standalone.json
 static_site_conf = plugins/topologies/standalone/static_site.conf
-noinst_LTLIBRARIES += plugins/topologies/standalone/libstandalone.la
 plugins_topologies_standalone_libstandalone_la_SOURCES = \
 	plugins/topologies/standalone/backup.c \
 	plugins/topologies/standalone/balancing.c \
@@ -23,10 +22,14 @@ $(static_site_conf:.conf=_conf.c): $(static_site_conf)
 	$(call embed,static_site_conf)
 plugins_topologies_standalone_libstandalone_la_CFLAGS = $(plugin_cflags)
 
-in_tree_plugins += plugins/topologies/standalone/topology-standalone.la
 plugins_topologies_standalone_topology_standalone_la_SOURCES =
 plugins_topologies_standalone_topology_standalone_la_LDFLAGS = $(plugin_ldflags)
 plugins_topologies_standalone_topology_standalone_la_LIBADD = plugins/topologies/standalone/libstandalone.la \
 	plugins/common/libpostgresql.la $(plugin_libs)
 CLEANFILES += $(standalone_json:.json=.description.c) $(static_site_conf:.conf=_conf.c)
 EXTRA_DIST += $(standalone_json) $(static_site_conf) docs/topologies/standalone.md
+
+if WITH_STANDALONE
+noinst_LTLIBRARIES += plugins/topologies/standalone/libstandalone.la
+in_tree_plugins += plugins/topologies/standalone/topology-standalone.la
+endif

@@ -1,5 +1,4 @@
 swarmed_json = plugins/topologies/swarmed/swarmed.json
-noinst_LTLIBRARIES += plugins/topologies/swarmed/libswarmed.la
 plugins_topologies_swarmed_libswarmed_la_SOURCES = \
 	plugins/topologies/swarmed/check.c \
 	plugins/topologies/swarmed/converge.c \
@@ -67,10 +66,14 @@ nodist_plugins_topologies_swarmed_libswarmed_la_SOURCES = $(swarmed_json:.json=.
 plugins_topologies_swarmed_libswarmed_la_LIBADD = common/product/libinstallation.la
 plugins_topologies_swarmed_libswarmed_la_CFLAGS = $(plugin_cflags) $(OPENSSL_CFLAGS)
 
-in_tree_plugins += plugins/topologies/swarmed/topology-swarmed.la
 plugins_topologies_swarmed_topology_swarmed_la_SOURCES =
 plugins_topologies_swarmed_topology_swarmed_la_LDFLAGS = $(plugin_ldflags)
 plugins_topologies_swarmed_topology_swarmed_la_LIBADD = plugins/topologies/swarmed/libswarmed.la $(plugin_libs) \
 	$(OPENSSL_LIBS)
 CLEANFILES += $(swarmed_json:.json=.description.c) %D%/volumes/recreate.py.c
 EXTRA_DIST += $(swarmed_json) %D%/volumes/recreate.py docs/topologies/swarmed.md
+
+if WITH_SWARMED
+noinst_LTLIBRARIES += plugins/topologies/swarmed/libswarmed.la
+in_tree_plugins += plugins/topologies/swarmed/topology-swarmed.la
+endif

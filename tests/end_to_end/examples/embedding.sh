@@ -3,6 +3,7 @@
 # and a program that loads the library while it runs stays as it was
 . "${srcdir:-.}/tests/env.sh"
 . "$srcdir/tests/end_to_end/lib/guide.sh"
+command -v python3 >/dev/null || skip "python3 is not installed, whose web server the page deploys"
 
 # The page's compiler is this build's, and is strict.
 cc() {

@@ -54,7 +54,7 @@ function flush() { if (command != "") print "shown " at " works " quoted(command
     next
 }
 /^```$/ && name { print "END_OF_BLOCK"; name = ""; next }
-/^```[a-z]+ [a-z0-9.~\/-]+$/ {
+/^```[a-z]+ [A-Za-z0-9.~\/-]+$/ {
     name = $2
     print (/^```diff/ ? "edited " : "cat >>") name " <<\x27END_OF_BLOCK\x27"
     next

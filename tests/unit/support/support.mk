@@ -11,7 +11,9 @@ check_LTLIBRARIES += %D%/libfakehost.la
 fake_host_libs = %D%/libfakehost.la common/base/libbase.la $(CHECK_LIBS) $(JSON_C_LIBS) -lpthread
 
 # What the tests of all clouds need besides.
+if WITH_CLOUD
 check_LTLIBRARIES += %D%/libcloudfixture.la
+endif
 %C%_libcloudfixture_la_SOURCES = %D%/cloud_fixture.c %D%/cloud_fixture.h %D%/shared.c %D%/shared.h
 cloud_test_libs = %D%/libcloudfixture.la $(cloud_libs) $(fake_host_libs)
 

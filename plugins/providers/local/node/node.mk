@@ -22,7 +22,9 @@ local_node_client_sources = \
 	plugins/providers/local/rootless/holder.c \
 	plugins/providers/local/rootless/holder.h
 
+if WITH_LOCAL
 pkglibexec_PROGRAMS += plugins/providers/local/node/memories-node
+endif
 plugins_providers_local_node_memories_node_SOURCES = $(local_node_client_sources) \
 	plugins/providers/local/node/accounts.c \
 	plugins/providers/local/node/accounts.h \

@@ -1,5 +1,7 @@
 # What keeps a deployment's namespaces where nobody is root.
+if WITH_LOCAL
 pkglibexec_PROGRAMS += plugins/providers/local/rootless/memories-rootless
+endif
 plugins_providers_local_rootless_memories_rootless_SOURCES = $(local_node_client_sources) \
 	plugins/providers/local/node/namespace.c \
 	plugins/providers/local/node/namespace.h \

@@ -9,6 +9,7 @@
 #include "common/base/json.h"
 #include "common/product/architecture.h"
 #include "common/product/installation.h"
+#include "common/product/omission.h"
 #include "plugins/topologies/swarmed/gateways/gateways.h"
 #include "plugins/topologies/swarmed/images/images.h"
 #include "plugins/topologies/swarmed/plan/plan.h"
@@ -101,12 +102,28 @@ static int32_t require_lego(struct memories_call *call, json_object *request, js
         ".tar)");
 }
 
+static int32_t refuse_omitted_images(struct memories_call *call, json_object *services)
+{
+    json_each(services, service) {
+        struct omission omission;
+        bool is_builtin = image_is_archive(service) && !json_get(service, "image_archive");
+        if (is_builtin && omission_of_program(builtin_package(service), &omission))
+            return plugin_fail(call, MEMORIES_UNSUPPORTED, "config", omission.hint, "%s, which service %s needs",
+                               omission.problem, json_get_string(service, "name"));
+    }
+    return MEMORIES_OK;
+}
+
 int32_t swarm_pin(struct memories_call *call, json_object *request)
 {
     json_object *services = json_get_array(json_get_object(request, "spec"), "services");
     int32_t code = files_check_sources(call, request);
     if (code)
         return code;
+    code = refuse_omitted_images(call, services);
+    if (code)
+        return code;
+
     AUTO_JSON json_object *result = json_object_new_object();
     const char *programs = NULL;
     int failed = 0;

@@ -1,5 +1,7 @@
 /* test_base64.c - any bytes come back from each form, and any text is judged as nettle judges it */
+#ifdef HAVE_NETTLE
 #include <nettle/base64.h>
+#endif
 
 #include "common/base/base64.h"
 #include "tests/unit/common/service/fixture.h"
@@ -80,6 +82,7 @@ START_TEST(any_bytes_come_back)
 }
 END_TEST
 
+#ifdef HAVE_NETTLE
 START_TEST(any_text_is_judged_as_by_nettle)
 {
     static const char characters[] = "AAQQgw+/9z== \n\t\r-*";
@@ -101,6 +104,7 @@ START_TEST(any_text_is_judged_as_by_nettle)
     }
 }
 END_TEST
+#endif
 
 int main(void)
 {
@@ -109,6 +113,10 @@ int main(void)
     tcase_add_loop_test(tests, each_liberty_needs_its_flag, 0, ARRAY_COUNT(liberties));
     tcase_add_loop_test(tests, no_flag_lets_broken_text_pass, 0, ARRAY_COUNT(broken));
     tcase_add_test(tests, any_bytes_come_back);
+#ifdef HAVE_NETTLE
     tcase_add_test(tests, any_text_is_judged_as_by_nettle);
+#else
+    puts("skipped: the comparison with nettle, which this build does not use");
+#endif
     return run_tests(tests);
 }

@@ -1,0 +1,35 @@
+#!/bin/sh
+# minimal.sh - builds, installs and tests the minimal build as docs/building.md says, and follows the first pages with it
+#
+# It installs packages, and memories into /usr/local. So run it only through `make fresh-minimal`, which starts it in the
+# tarball's sources, as root of a Debian with nothing but its minimum.
+srcdir=$PWD
+. "$srcdir/tests/assert.sh"
+. "$srcdir/tests/end_to_end/lib/first_pages.sh"
+
+for program in python3 g++; do
+    if command -v $program; then
+        fail "this system has $program, so it proves nothing: run make fresh-minimal"
+    fi
+done
+
+export DEBIAN_FRONTEND=noninteractive
+echo 'APT::Get::Assume-Yes "true";' >"$test_dir/apt.conf"
+export APT_CONFIG="$test_dir/apt.conf"
+sudo() { "$@"; }
+
+sed -n '/^```sh$/,/^```$/{/^```/!p}' docs/building.md >"$test_dir/commands"
+# shellcheck disable=SC1091 # it was just written
+. "$test_dir/commands"
+follow_first_plugin
+
+apt-get install --no-install-recommends check
+./config.status --recheck
+make -j "$(nproc)" CFLAGS=-O0 check
+
+# The first program deploys Python's web server.
+apt-get install --no-install-recommends python3
+follow_first_program
+
+apt-get install --no-install-recommends cmake meson
+follow_cmake_and_meson

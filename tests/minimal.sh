@@ -1,0 +1,106 @@
+#!/bin/sh
+# minimal.sh - the minimal build of docs/building.md needs no further library, works, and refuses what needs an omitted part
+#
+# To be cheap, it takes over the objects of this build. `make fresh-minimal` builds from nothing, in a bare Debian.
+. "${srcdir:-.}/tests/env.sh"
+. "$srcdir/tests/end_to_end/lib/first_pages.sh"
+[ ! -f "$srcdir/config.status" ] || skip "the sources are configured in place, which rules out a second build"
+umask 022
+unset MAKEFLAGS MFLAGS MAKELEVEL MAKEOVERRIDES
+prefix=$test_dir/prefix
+mkdir "$test_dir/build"
+cd "$test_dir/build"
+
+# ---- Wrong switches ----
+
+expect 1 "$srcdir/configure" --with-plugins=local,standalon
+contains "$err" '"standalon" is not a plugin of memories; list some of aws,azure,'
+expect 1 "$srcdir/configure" --with-plugins=,
+contains "$err" 'the list is empty'
+expect 1 "$srcdir/configure" --enable-server=maybe
+contains "$err" '--enable-server takes yes or no'
+
+# ---- The libraries that configure looks for, and those that make and `make check` link ----
+
+switches=$(sed -n 's,^\./configure ,,p' "$srcdir/docs/building.md")
+# shellcheck disable=SC2086 # a list of words
+expect 0 "$srcdir/configure" $switches --prefix="$prefix" CFLAGS=-O0
+words() { LC_ALL=C sort -u | paste -s -d ' '; }
+equal "$(sed -n 's/^pkg_cv_\(.*\)_LIBS=.*/\1/p' config.log | grep -vx CHECK | words)" 'CURL JSON_C OPENSSL SQLITE YAML'
+lacks -E 'checking for .*(stemmer|utf8proc|microhttpd)' config.log
+
+# The sources are shared with other tests, so make must not regenerate anything there.
+build() { make -o Makefile -o "$srcdir/configure" AM_MAKEFLAGS="-o Makefile -o $srcdir/configure" "$@"; }
+build -n V=1 for-tests programs='$(check_PROGRAMS)' >"$test_dir/commands"
+finds -e ' -o core/libmemories-core.la' "$test_dir/commands"
+omitted='agent|server|common/service|node/(acme|ingress)|plugins/[a-z]*/(cloud|aws|azure|gcp|ssh|consensus|postgres|swarmed)'
+equal "$(matching -oE -e " -o ($omitted)/[^ ]*" "$test_dir/commands")" ''
+
+# ---- Building and installing ----
+
+(cd "$builddir" && find cli common core operations plugins sdk \( -name '*.o' -o -name '*.lo' -o -name .dirstamp \) \
+    ! -path '*/libinstallation*' -exec cp -p --parents -t "$test_dir/build" {} +)
+expect 0 build -s install
+equal "$(find "$prefix/bin" "$prefix/lib/memories" -type f -printf '%f\n' | words)" \
+    'memories memories-plugin omitted provider-local.so topology-standalone.so'
+
+# The tarball is complete. That test skips outside of a checkout.
+env builddir="$test_dir/build" sh "$srcdir/tests/tarball.sh" || [ $? = 77 ]
+
+complete_plugins=$MEMORIES_PLUGIN_PATH
+unset MEMORIES_PLUGIN_PATH MEMORIES_LIBEXEC_DIR MEMORIES_IMAGE_DIR MEMORIES_EXAMPLE_DIR
+export PATH="$prefix/bin:$PATH" LD_LIBRARY_PATH="$prefix/lib" PKG_CONFIG_PATH="$prefix/lib/pkgconfig"
+follow_first_plugin
+follow_first_program
+follow_cmake_and_meson
+
+# ---- What needs an omitted part ----
+
+cd "$test_dir"
+write() { printf 'topology: %s\nprovider: %s\nconfig: %s\n' "$@" >site.yaml; }
+# refused PART COMMAND…
+refused() {
+    part=$1
+    shift
+    if memories "$@" >"$test_dir/output" 2>&1; then
+        fail "memories $* works without $part"
+    fi
+    contains "$(tr -s ' \n' ' ' <"$test_dir/output")" "memories was built without $part"
+}
+# refused_at_first PART TOPOLOGY PROVIDER CONFIG
+refused_at_first() {
+    write "$2" "$3" "$4"
+    for verb in validate plan deploy; do refused "$1" $verb site.yaml; done
+    equal "$(memories list --json)" '[]'
+}
+server='the Memories Server (--disable-server)' gateway='the node gateway (--disable-gateway)' agent='the agent (--disable-agent)'
+idle='workload: {command: [sleep, infinity]}'
+web='workload: {services: {web: sleep infinity}}, network: {load_balancer: true}'
+
+refused "$agent" agent --link
+refused_at_first "$server" standalone local '{}'
+refused_at_first "$server" standalone local '{server: {}}'
+refused_at_first "$gateway" standalone local "{$web}"
+refused_at_first "$agent" standalone local "{$idle, backup: {every: 1h, to: backups}}"
+refused_at_first 'the topology consensus (--with-plugins)' consensus local '{}'
+refused_at_first 'the provider ssh (--with-plugins)' standalone ssh '{}'
+
+write standalone local "{$idle, healing: false}"
+expect 0 memories deploy site.yaml --name idle
+before=$(memories export idle)
+refused "$agent" update idle --set healing=true
+write standalone local "{$web}"
+refused "$gateway" update idle site.yaml
+equal "$(memories export idle)" "$before"
+expect 0 memories delete idle
+
+# Plugins that are installed separately work, and know what the installation lacks.
+export MEMORIES_PLUGIN_PATH="$prefix/lib/memories/plugins-1:$complete_plugins"
+write consensus local '{}'
+expect 0 memories validate site.yaml
+write swarmed local '{services: [{name: shop, image: shop, ports: [80]}], network: {load_balancer: true}}'
+refused "$gateway" validate site.yaml
+
+# A complete build that is installed over this one takes the list away.
+expect 0 build -n -C "$builddir" -o all-am install-data-local imagedir="$prefix/lib/memories/images"
+contains "$out" "rm -f '$prefix/lib/memories/images/omitted'"
