@@ -10,6 +10,7 @@ core_sources += \
 	%D%/leases.c \
 	%D%/lineages.c \
 	%D%/members.h \
+	%D%/resource.h \
 	%D%/memo.c %D%/memo.h \
 	%D%/releases.c \
 	%D%/replica.c %D%/replica.h \

@@ -15,6 +15,10 @@
 #include "operations/bundle/bundle.h"
 #include "operations/node/node_command.h"
 #include "operations/record/care.h"
+#include "operations/session/cancel.h"
+#include "operations/session/events.h"
+#include "operations/session/options.h"
+#include "operations/session/resources.h"
 #include "operations/session/topology_request.h"
 
 #define SHORT_LOGIN_MS 15000
@@ -64,7 +68,7 @@ static int run_insisting(struct archiver_step *step, memories_error **error)
 {
     for (int tries = 1;; tries++) {
         AUTO_ERROR memories_error *problem = NULL;
-        if (archiver_step_run(step, &problem) != MEMORIES_TRANSIENT || step->session->reason != FOR_DEPLOY ||
+        if (archiver_step_run(step, &problem) != MEMORIES_TRANSIENT || step->session->options.reason != FOR_DEPLOY ||
             tries == LOGIN_TRIES)
             return error_move(error, STEAL(problem));
         session_wait(step->session, AGAIN_MS);
@@ -99,7 +103,7 @@ static int run_on_nodes(struct session *session, const char *name, bool is_stric
 
 int archiver_note_release(struct session *session, memories_error **error)
 {
-    if (json_get(layout_of(session), "files") && session->reason != FOR_DEPLOY &&
+    if (json_get(layout_of(session), "files") && session->options.reason != FOR_DEPLOY &&
         pending_get(session->record, PENDING_UNTRIED))
         run_on_nodes(session, "release", false, NULL);
     return 0;
@@ -109,8 +113,7 @@ int archiver_supply(struct session *session, memories_error **error)
 {
     if (!layout_of(session))
         return 0;
-    bool is_strict = (session->reason == FOR_DEPLOY || session->reason == FOR_UPDATE) &&
-                     !pending_get(session->record, PENDING_RESTORING);
+    bool is_strict = session_traits(session)->is_untried && !pending_get(session->record, PENDING_RESTORING);
     session_say(session, MEMORIES_EVENT_PHASE, "archive", "waiting until the archive is up to date");
     int outcome = run_on_nodes(session, "supply", is_strict, error);
     return MIN(outcome, 0);

@@ -9,6 +9,7 @@
 #include "operations/backup/node_data.h"
 #include "operations/bootstrap/archive_service.h"
 #include "operations/node/node_command.h"
+#include "operations/session/filter.h"
 
 #define SAID "memories: "
 #define LINE_BYTES_MAX (16u << 20)

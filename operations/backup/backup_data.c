@@ -13,6 +13,9 @@
 #include "operations/backup/restore_record.h"
 #include "operations/node/enter.h"
 #include "operations/node/node_command.h"
+#include "operations/session/events.h"
+#include "operations/session/lease.h"
+#include "operations/session/recording.h"
 #include "operations/session/topology_request.h"
 
 /* How many of the files that have changed while they were read are named. */
@@ -187,7 +190,7 @@ int backup_data_read_held(struct session *session, struct backup_output *output,
     failed = FIRST_FAILURE(begin_holding(session, status, &way, error), archive(session, true, output, error),
                            way_back_confirm(way, error));
     /* the workload must go on, even if the caller has cancelled the backup */
-    if (!atomic_load(&session->lease_lost))
+    if (!session_has_lost_lease(session))
         context_hold_cancel(session->context);
     memories_error *problem = NULL;
     int unended = FIRST_FAILURE(hooks_end(session, way, &problem), session_settle(session, status, &problem));

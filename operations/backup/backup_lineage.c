@@ -9,6 +9,7 @@
 #include "operations/data/data_check.h"
 #include "operations/record/lineage.h"
 #include "operations/session/lineages.h"
+#include "operations/session/resources.h"
 #include "operations/status/inspect.h"
 
 /* Whether a backup of this copy has all that the last one of the set had. */
@@ -54,7 +55,7 @@ int backup_lineage_find(struct backup_lineage *lineage, struct session *session,
     if (!status)
         return MEMORIES_FAILED;
     lineage->data = json_object_new_object();
-    lineage->losses = json_get_int(session->lineages, "losses", 0);
+    lineage->losses = json_get_int(session->command.lineages, "losses", 0);
     int failed = !lineage->data;
     json_each_member(json_get_object(status, "data"), name, set)
         failed |= weigh_source(lineage, name, set);

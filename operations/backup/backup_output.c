@@ -13,6 +13,7 @@
 #include "operations/backup/backup_secrets.h"
 #include "operations/bootstrap/shipment.h"
 #include "operations/record/defaults.h"
+#include "operations/session/events.h"
 #include "operations/shared/shared.h"
 
 int backup_output_put_header(struct session *session, json_object *header, memories_error **error)

@@ -6,6 +6,9 @@
 #include "common/base/child.h"
 #include "core/base/error.h"
 #include "operations/node/enter.h"
+#include "operations/session/events.h"
+#include "operations/session/filter.h"
+#include "operations/session/recording.h"
 
 #define TIMEOUT_S 300
 /* How many seconds `after` may wait for `before` to end, see run_alone. */

@@ -16,6 +16,10 @@
 #include "operations/bootstrap/archive_service.h"
 #include "operations/node/node_command.h"
 #include "operations/node/units.h"
+#include "operations/session/cancel.h"
+#include "operations/session/events.h"
+#include "operations/session/options.h"
+#include "operations/session/resources.h"
 
 /* How long is waited for machines that boot and install their packages, unless the caller or the environment sets a
  * limit; and for a connection that was lost, unless the caller's is sooner. */
@@ -314,7 +318,7 @@ static void say_problem(struct session *session, char **said, const memories_err
 static int give_up(struct session *session, json_object *node, memories_error *problem, memories_error **error)
 {
     error_set(error, MEMORIES_TIMEOUT, "%s of %s could not be used within %lld s", json_get_string(node, "name"),
-              session->id, (long long)(session->timeout_ms / 1000));
+              session->id, (long long)(session->options.timeout_ms / 1000));
     error_deployment_hint(error, "go on with: memories resume %s", session->id);
     error_chain(error, problem);
     return MEMORIES_TIMEOUT;
@@ -331,8 +335,8 @@ struct retries {
 
 static int retry(struct session *session, json_object *node, const struct retries *retries, memories_error **error)
 {
-    int64_t own_ms = clock_monotonic_ms() + retries->own_ms, callers_ms = session->began_ms + session->timeout_ms;
-    bool is_callers = session->timeout_ms && (retries->may_take_longer || callers_ms < own_ms);
+    int64_t own_ms = clock_monotonic_ms() + retries->own_ms, callers_ms = session_deadline_ms(session);
+    bool is_callers = session->options.timeout_ms && (retries->may_take_longer || callers_ms < own_ms);
     int64_t deadline_ms = is_callers ? callers_ms : own_ms, denied_since_ms = 0;
     AUTO_FREE char *said = NULL;
     for (;;) {

@@ -8,7 +8,9 @@
 #include "core/base/error.h"
 #include "operations/archive/source.h"
 #include "operations/backup/restore_record.h"
+#include "operations/session/events.h"
 #include "operations/session/lineages.h"
+#include "operations/session/options.h"
 #include "operations/team/sharing.h"
 
 bool restore_is_live(const struct plugin *topology)
@@ -57,7 +59,7 @@ int restore_begin(struct session *session, memories_error **error)
     json_object *state = pending_get(session->record, PENDING_RESTORING);
     /* The topology is told the same when another command goes on with the restore. */
     if (state && !json_get_string(state, "file") && !pending_is_restoring(session->record, "read"))
-        session->reason = FOR_RESTORE;
+        session_set_reason(session, FOR_RESTORE);
     return failed;
 }
 
@@ -87,7 +89,7 @@ static bool may_undo(const struct session *session, int failed)
     bool is_put = pending_is_restoring(session->record, "put") || pending_is_restoring(session->record, "save") ||
                   pending_is_restoring(session->record, "fill") || pending_is_restoring(session->record, "check");
     bool goes_on = failed == MEMORIES_CANCELLED || failed == MEMORIES_BUSY || failed == MEMORIES_NO_MEMORY ||
-                   (failed == MEMORIES_TIMEOUT && session->timeout_ms);
+                   (failed == MEMORIES_TIMEOUT && session->options.timeout_ms);
     return is_put && !goes_on && !restore_lacks_files(session) &&
            !json_get_string(pending_get(session->record, PENDING_RESTORING), "file");
 }
@@ -115,7 +117,7 @@ bool restore_undo(struct session *session, int failed, memories_error **error)
     if (!may_undo(session, failed))
         return false;
     session_say(session, MEMORIES_EVENT_PHASE, "undo", "the restored data do not work: putting back what was there");
-    session->has_undone_restore = true;
+    session->command.has_undone_restore = true;
     if (!restore_method_of(session)->undo(session, &problem))
         return true;
     error_chain(error, STEAL(problem));

@@ -28,6 +28,10 @@
 #include "operations/converge/run.h"
 #include "operations/node/enter.h"
 #include "operations/node/watchdog.h"
+#include "operations/session/events.h"
+#include "operations/session/lease.h"
+#include "operations/session/recording.h"
+#include "operations/session/resources.h"
 #include "operations/session/topology_request.h"
 
 #define EMPTY_TAR_BYTES 1024
@@ -148,7 +152,7 @@ static int fetch(struct session *session, const struct backup_file *file, const 
  * stays, and the next work on the deployment tries again. */
 static void clean_up(struct session *session)
 {
-    if (!atomic_load(&session->lease_lost))
+    if (!session_has_lost_lease(session))
         context_hold_cancel(session->context);
     AUTO_ERROR memories_error *problem = NULL;
     if (!node_data_step(session, "forget", &problem))

@@ -23,9 +23,13 @@
 #include "operations/backup/node_data.h"
 #include "operations/backup/restore.h"
 #include "operations/backup/restore_record.h"
+#include "operations/converge/converge.h"
 #include "operations/converge/run.h"
 #include "operations/node/watchdog.h"
+#include "operations/session/cancel.h"
+#include "operations/session/events.h"
 #include "operations/session/lineages.h"
+#include "operations/session/options.h"
 #include "operations/session/topology_request.h"
 
 /* The request for a deployment that has no nodes yet. */
@@ -120,10 +124,10 @@ static int end_former_way_back(struct session *session, memories_error **error)
     if (!record_has_goal(session->record, "running") || !text_equals(record_status(session->record), "stopping"))
         return 0;
     AUTO_ERROR memories_error *problem = NULL;
-    enum reason reason = session->reason;
-    session->reason = FOR_RESUME;
+    enum reason reason = session->options.reason;
+    session_set_reason(session, FOR_RESUME);
     int failed = session_converge(session, &problem);
-    session->reason = reason;
+    session_set_reason(session, reason);
     return failed && !session_can_go_on(session, problem) ? error_move(error, STEAL(problem)) : 0;
 }
 

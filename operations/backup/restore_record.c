@@ -14,6 +14,7 @@
 #include "core/base/json.h"
 #include "operations/archive/source.h"
 #include "operations/record/care.h"
+#include "operations/session/recording.h"
 #include "operations/shared/shared.h"
 #include "operations/team/sharing.h"
 

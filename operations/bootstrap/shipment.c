@@ -30,6 +30,11 @@ bool shipment_has_only_files(json_object *shipment)
     return json_get_bool(shipment, "only_files", false);
 }
 
+bool shipment_prepares_versions(json_object *shipment)
+{
+    return json_get(shipment, "release") || json_get(shipment, "build") || json_get(shipment, "keep");
+}
+
 bool shipment_has_gateway(json_object *shipment)
 {
     return json_get_bool(shipment, "has_gateway", false);

@@ -10,6 +10,8 @@
 #include "operations/preview/differences.h"
 #include "operations/preview/plan_details.h"
 #include "operations/record/care.h"
+#include "operations/session/events.h"
+#include "operations/session/recording.h"
 
 static json_object *other_keys(const struct session *session, json_object *config)
 {

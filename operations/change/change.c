@@ -8,6 +8,9 @@
 #include "operations/realize/realize.h"
 #include "operations/realize/release.h"
 #include "operations/record/record.h"
+#include "operations/session/events.h"
+#include "operations/session/options.h"
+#include "operations/session/recording.h"
 #include "operations/status/report.h"
 
 /* The network and who is let in are the provider's business. */
@@ -36,8 +39,8 @@ static int realize(struct session *session, json_object *former, uint32_t flags,
     int failed = flags & MEMORIES_NO_WAIT ? session_has_leaving(session, &has_leaving, error) : 0;
     if (failed || has_leaving)
         return failed;
-    if (session->passes_unseen ||
-        (session->reason == FOR_UPDATE && record_is_at_rest(former) && has_same_programs(former, session->record)))
+    if (session->command.passes_unseen || (session->options.reason == FOR_UPDATE && record_is_at_rest(former) &&
+                                           has_same_programs(former, session->record)))
         return session_realize_beside_nodes(session, former, !(flags & MEMORIES_NO_WAIT), error);
     return session_realize(session, !(flags & MEMORIES_NO_WAIT), error);
 }
@@ -61,7 +64,7 @@ int change_carry_out(struct session *session, const struct update *update, uint3
     AUTO_JSON json_object *former = json_copy(session->record);
     if (!before || !former)
         return error_no_memory(error);
-    session->reason = update->reason;
+    session_set_reason(session, update->reason);
     AUTO_BLUEPRINT struct blueprint care = { 0 };
     int failed = FIRST_FAILURE(care_change_design(session, update, &care, error),
                                care.only_care ? care_change_record(session, update, &care, error)

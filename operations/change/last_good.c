@@ -4,8 +4,8 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/change/releases.h"
+#include "operations/node/own_programs.h"
 #include "operations/preview/differences.h"
-#include "operations/realize/own_programs.h"
 
 bool last_good_differs(struct session *session)
 {
@@ -80,7 +80,7 @@ static int note_own_programs(const struct session *session, const struct update 
 {
     if (!reasons[update->reason].has_new_config || blueprint->only_care || update->failure)
         return 0;
-    return own_programs_begin_update(changes, session->record, !session->keeps_design && !update->restoring);
+    return own_programs_begin_update(changes, session->record, !session->options.keeps_design && !update->restoring);
 }
 
 static int keep_recorded(struct session *session, const struct update *update, memories_error **error)

@@ -3,6 +3,7 @@
 
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "operations/session/resources.h"
 #include "operations/session/topology_request.h"
 
 /* Adds `name` to {name: names}, with the nodes that exist when it joins, itself last. */

@@ -11,6 +11,7 @@
 #include "operations/bootstrap/notes.h"
 #include "operations/pki/sites.h"
 #include "operations/session/addresses.h"
+#include "operations/session/resources.h"
 
 #define SWITCH "keep_named_addresses"
 

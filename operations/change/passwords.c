@@ -9,6 +9,11 @@
 #include "operations/converge/admit.h"
 #include "operations/pki/tokens.h"
 #include "operations/realize/realize.h"
+#include "operations/session/events.h"
+#include "operations/session/lease.h"
+#include "operations/session/options.h"
+#include "operations/session/recording.h"
+#include "operations/session/resources.h"
 #include "operations/session/topology_request.h"
 #include "operations/shared/shared.h"
 #include "operations/team/sharing.h"
@@ -56,7 +61,7 @@ static int update_user(memories_context *context, json_object *record, memories_
         (!is_settled(user->record) && uses_require_rest(user, error)))
         return MEMORIES_FAILED;
 
-    user->keeps_design = true;
+    session_keep_design(user);
     AUTO_JSON json_object *config = json_ref(record_config(user->record));
     const struct update update = { .reason = FOR_UPDATE, .config = config, .roll_back = MEMORIES_ROLL_BACK };
     int64_t generation = record_generation(user->record);
@@ -140,7 +145,7 @@ static int plan_round(struct session *used, json_object *spec, memories_error **
 /* Accounts are changed before the record, since users are given what it says. Tokens follow it, on the main path. */
 static int take_round(struct session *used, bool cuts_off, memories_error **error)
 {
-    used->reason = FOR_ROTATE;
+    session_set_reason(used, FOR_ROTATE);
     if (session_enter(used, error) || session_refuse_deleted(used, error) || session_require_running(used, error) ||
         uses_require_rest(used, error) || require_users(used, cuts_off, error))
         return MEMORIES_FAILED;

@@ -25,7 +25,10 @@
 #include "operations/realize/realize.h"
 #include "operations/realize/release.h"
 #include "operations/record/software.h"
+#include "operations/session/events.h"
 #include "operations/session/lineages.h"
+#include "operations/session/recording.h"
+#include "operations/session/resources.h"
 #include "operations/session/secrets.h"
 #include "operations/shared/shared.h"
 #include "operations/team/sharing.h"
@@ -96,7 +99,7 @@ static bool is_asked_config(const struct update *update)
 /* Whether the installed versions design the whole deployment, and not only what the command is about. */
 static bool is_new_design(const struct redesign *redesign)
 {
-    return reasons[redesign->update.reason].has_new_config && !redesign->session->keeps_design;
+    return reasons[redesign->update.reason].has_new_config && !redesign->session->options.keeps_design;
 }
 
 /* Other work, and the rollback of a failed update, leaves the kept addresses as they were. */
@@ -113,7 +116,7 @@ static int plan(const struct redesign *redesign, json_object *membership, struct
     const struct update *update = &redesign->update;
     memories_config config = { .file = (char *)update->file, .config = update->config, .secrets = update->secrets };
     blueprint->secrets = json_ref(update->former_secrets ? update->former_secrets : record_secrets(session->record));
-    blueprint->reason = session->keeps_design ? "rotate" : reasons[update->reason].word;
+    blueprint->reason = session->options.keeps_design ? "rotate" : reasons[update->reason].word;
     /* A configuration that an earlier version has kept without its spec is designed like a new one. */
     blueprint->is_new_config = is_new_design(redesign) && !update->former_spec;
     blueprint->preserved = is_new_design(redesign) ? NULL : session->record;
@@ -314,7 +317,7 @@ static int add_pending(const struct redesign *redesign, json_object *changes)
            pending_put(changes, record, PENDING_ACTION, json_ref(pending_get(record, PENDING_ACTION))) ||
            pending_put(changes, record, PENDING_REFERENCES, json_ref(pending_get(record, PENDING_REFERENCES))) ||
            pending_put(changes, record, PENDING_REPLACING, json_ref(update->replaced)) ||
-           pending_put(changes, record, PENDING_FORGETTING, json_ref(redesign->session->forgetting)) ||
+           pending_put(changes, record, PENDING_FORGETTING, json_ref(redesign->session->options.forgetting)) ||
            pending_put(changes, record, PENDING_SURVIVOR, json_ref(survivor)) ||
            (update->restoring && (pending_put(changes, record, PENDING_RESTORING, json_ref(update->restoring)) ||
                                   record_set_goal(changes, "running"))) ||
@@ -446,8 +449,8 @@ int redesign_record(struct session *session, const struct update *update, uint32
     struct redesign redesign = { .session = session, .update = *update };
     bool runs = record_has_goal(session->record, "running");
     bool is_allowed = flags & MEMORIES_ALLOW_DATA_LOSS;
-    session->may_lose_data = is_allowed;
-    session->forgetting = update->forgets ? update->replaced : NULL;
+    session->options.may_lose_data = is_allowed;
+    session->options.forgetting = update->forgets ? update->replaced : NULL;
     int failed =
         FIRST_FAILURE(restore_refuse_pending(session, error), runs ? session_refuse_lost_secrets(session, error) : 0,
                       runs ? renew_if_expired(session, error) : 0, design_with_members(&redesign, error));
@@ -468,7 +471,7 @@ int redesign_record(struct session *session, const struct update *update, uint32
                                runs ? prepare_certificates(&redesign, error) : 0, put_on_record(&redesign, error));
     if (!failed && (flags & MEMORIES_ALLOW_DOWNGRADE))
         failed = sharing_accept_downgrade(session, error);
-    session->forgetting = NULL;
+    session->options.forgetting = NULL;
     redesign_clear(&redesign);
     return failed;
 }

@@ -15,6 +15,9 @@
 #include "operations/change/releases.h"
 #include "operations/change/way_back.h"
 #include "operations/preview/service_changes.h"
+#include "operations/session/events.h"
+#include "operations/session/options.h"
+#include "operations/session/resources.h"
 
 /* Whether the provider has failed for good, and has left a node off or broken: for example because there is no quota
  * for its new size, or its new program can't be executed. in_update: only nodes whose update is unfinished count. */
@@ -142,8 +145,8 @@ void rollback_if_due(struct session *session, bool wants_nodes_on, memories_erro
     memories_error *problem = NULL;
     AUTO_JSON json_object *working = way_back_last_good(session, &problem);
     /* The way back gets as much time as the update had. If that time was too short, it gets as much as it needs. */
-    bool is_limited = session->timeout_ms && !session_is_out_of_time(session);
-    session_set_timeout(session, is_limited ? clock_monotonic_ms() - session->began_ms + session->timeout_ms : 0);
+    bool is_limited = session->options.timeout_ms && !session_is_out_of_time(session);
+    session_set_timeout(session, is_limited ? session_elapsed_ms(session) + session->options.timeout_ms : 0);
     if (working && !go_back(session, working, memories_error_message(*error), 0, &problem))
         advise_corrected(session, error);
     else

@@ -7,6 +7,8 @@
 #include "operations/node/enter.h"
 #include "operations/node/node_command.h"
 #include "operations/record/names.h"
+#include "operations/session/events.h"
+#include "operations/session/recording.h"
 
 /* ---- What can be restarted ---- */
 

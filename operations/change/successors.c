@@ -6,6 +6,9 @@
 #include "operations/converge/copies.h"
 #include "operations/data/data_disks.h"
 #include "operations/realize/release.h"
+#include "operations/session/cancel.h"
+#include "operations/session/events.h"
+#include "operations/session/resources.h"
 #include "operations/status/inspect.h"
 
 int successors_weigh(struct session *session, json_object *names, const char *survivor, json_object *losses,

@@ -5,6 +5,7 @@
 #include "core/base/json.h"
 #include "operations/change/last_good.h"
 #include "operations/packing/packing.h"
+#include "operations/session/events.h"
 #include "operations/session/topology_request.h"
 
 static json_object *request_of(struct session *session, json_object *wanted, memories_error **error)

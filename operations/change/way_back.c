@@ -8,6 +8,7 @@
 #include "operations/blueprint/secret_values.h"
 #include "operations/change/releases.h"
 #include "operations/config/config.h"
+#include "operations/session/events.h"
 
 /* ---- What stays ---- */
 

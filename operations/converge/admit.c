@@ -14,6 +14,12 @@
 #include "operations/blueprint/used.h"
 #include "operations/converge/run.h"
 #include "operations/session/addresses.h"
+#include "operations/session/cancel.h"
+#include "operations/session/events.h"
+#include "operations/session/lease.h"
+#include "operations/session/options.h"
+#include "operations/session/recording.h"
+#include "operations/session/resources.h"
 #include "operations/team/sharing.h"
 
 /* Counts how often a value contains one of the CIDRs. */
@@ -343,7 +349,7 @@ bool session_admit_reader(struct session *session)
     AUTO_ERROR memories_error *problem = NULL;
     AUTO_SESSION struct session *worker = session_for_record(session->context, session->record, &problem);
     if (worker)
-        worker->reason = FOR_UPDATE;
+        session_set_reason(worker, FOR_UPDATE);
     if (worker && !session_lock(worker, &problem) && !admit_machine(worker, &problem))
         session_say(session, MEMORIES_EVENT_WARNING, "note", "the nodes' firewall lets this machine in from now on");
     warn_left_out(session, problem);

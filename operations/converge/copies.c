@@ -7,7 +7,11 @@
 #include "operations/converge/replacement.h"
 #include "operations/data/data_check.h"
 #include "operations/record/lineage.h"
+#include "operations/session/cancel.h"
+#include "operations/session/events.h"
 #include "operations/session/lineages.h"
+#include "operations/session/options.h"
+#include "operations/session/resources.h"
 #include "operations/session/topology_request.h"
 #include "operations/status/inspect.h"
 
@@ -178,7 +182,7 @@ static int weigh_within(struct session *session, json_object *spec, json_object 
 int copies_weigh(struct session *session, json_object *spec, json_object *replaced, bool gives_up_lost,
                  struct copies_risk *risk, memories_error **error)
 {
-    session->has_weighed = true;
+    session->command.has_weighed = true;
     return weigh_within(session, spec, replaced, gives_up_lost, ELECTION_MS, risk, error);
 }
 
@@ -198,7 +202,7 @@ int copies_require_consent(json_object *losses, const char *otherwise, memories_
 
 int copies_await(struct session *session, memories_error **error)
 {
-    if (session->has_weighed || !session->has_leaving)
+    if (session->command.has_weighed || !session->pass.has_leaving)
         return 0;
     AUTO_COPIES_RISK struct copies_risk risk = { 0 };
     return FIRST_FAILURE(weigh_within(session, record_spec(session->record),
@@ -277,7 +281,7 @@ static json_object *look_before_switching_off(struct session *session)
 {
     if (any_set_has(session, "best"))
         return look(session, 0, NULL);
-    bool matters = session->reason == FOR_STOP || record_own_program(session->record);
+    bool matters = session->options.reason == FOR_STOP || record_own_program(session->record);
     bool runs = record_has_goal(session->record, "running");
     return matters && runs && any_set_has(session, "revision") ? look_briefly(session) : NULL;
 }
@@ -285,7 +289,8 @@ static json_object *look_before_switching_off(struct session *session)
 int copies_require_saved(struct session *session, const char *const *nodes, memories_error **error)
 {
     /* Only the topology can say whether the last copy of lost data survives a stop. */
-    int failed = session->missing && any_set_has(session, "best") ? session_require_open(session, true, error) : 0;
+    int failed =
+        session->plugins.missing && any_set_has(session, "best") ? session_require_open(session, true, error) : 0;
     if (failed)
         return failed;
 

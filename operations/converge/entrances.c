@@ -9,6 +9,7 @@
 #include "operations/blueprint/kept.h"
 #include "operations/pki/sites.h"
 #include "operations/session/addresses.h"
+#include "operations/session/events.h"
 
 /* A name with a CNAME can have no other record, and a host's own name has its record already. */
 static int add_records(json_object *records, const char *name, json_object *hosts)

@@ -6,6 +6,8 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/converge/repeat.h"
+#include "operations/session/recording.h"
+#include "operations/session/resources.h"
 #include "operations/session/topology_request.h"
 #include "operations/status/programs.h"
 #include "operations/status/report.h"

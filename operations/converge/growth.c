@@ -9,6 +9,11 @@
 #include "core/base/json.h"
 #include "core/engine/effect.h"
 #include "operations/node/node_command.h"
+#include "operations/session/cancel.h"
+#include "operations/session/events.h"
+#include "operations/session/options.h"
+#include "operations/session/recording.h"
+#include "operations/session/resources.h"
 
 /* How long a machine may take to let a login in, and to see its disk's new size. */
 #define LOGIN_MS 90000
@@ -92,7 +97,7 @@ static int grow_once(struct session *session, json_object *resources, const char
 static bool is_patient(const struct session *session, int code, int64_t began_ms)
 {
     int64_t waited_ms = clock_monotonic_ms() - began_ms;
-    if (session->timeout_ms && waited_ms >= (session->began_ms + session->timeout_ms - began_ms) / 2)
+    if (session->options.timeout_ms && waited_ms >= (session_deadline_ms(session) - began_ms) / 2)
         return false;
     return waited_ms < (code == MEMORIES_CONFLICT ? SEEING_MS : code == MEMORIES_TRANSIENT ? LOGIN_MS : 0);
 }

@@ -5,6 +5,7 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/blueprint/certificates.h"
+#include "operations/session/recording.h"
 #include "operations/session/secrets.h"
 
 /* Whether the operation creates a node that replaces an earlier one. A creation that was begun before a crash does not

@@ -5,6 +5,9 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/node/listeners.h"
+#include "operations/session/cancel.h"
+#include "operations/session/options.h"
+#include "operations/session/resources.h"
 
 /* Most clusters have formed by then, and need no login. */
 #define PEERS_AFTER_MS 8000

@@ -9,6 +9,7 @@
 #include "core/base/json.h"
 #include "operations/node/listeners.h"
 #include "operations/session/addresses.h"
+#include "operations/session/events.h"
 
 /* Enough for a lost packet to be sent again. */
 #define CONNECT_MS 2500

@@ -13,6 +13,12 @@
 #include "operations/logs/consoles.h"
 #include "operations/record/names.h"
 #include "operations/session/addresses.h"
+#include "operations/session/cancel.h"
+#include "operations/session/events.h"
+#include "operations/session/filter.h"
+#include "operations/session/login.h"
+#include "operations/session/options.h"
+#include "operations/session/resources.h"
 
 /* How many seconds a topology may take to converge, if the provider's node type does not say. */
 #define CONVERGE_S 300
@@ -41,9 +47,9 @@ struct limit {
 
 static struct limit find_limit(struct session *session, int64_t now_ms, int64_t extra_ms)
 {
-    int64_t own_ms = default_limit_ms(session) + extra_ms, all_ms = session->timeout_ms;
+    int64_t own_ms = default_limit_ms(session) + extra_ms, all_ms = session->options.timeout_ms;
     if (all_ms)
-        return (struct limit){ session->began_ms + all_ms, all_ms, session->began_ms + all_ms < now_ms + own_ms };
+        return (struct limit){ session_deadline_ms(session), all_ms, session_deadline_ms(session) < now_ms + own_ms };
     return (struct limit){ now_ms + own_ms, own_ms, false };
 }
 
@@ -138,7 +144,7 @@ static int refuse_standstill(struct session *session, const struct session_steps
                              memories_error **error)
 {
     if (!waiting->message || clock_monotonic_ms() - waiting->since_ms < (waiting->searches + 1) * STANDSTILL_MS ||
-        (!steps->needed_service && (steps->ask || steps->amend || session->reason == FOR_HEAL)))
+        (!steps->needed_service && (steps->ask || steps->amend || session_traits(session)->repairs)))
         return 0;
     waiting->searches++;
 
@@ -152,7 +158,7 @@ static int refuse_standstill(struct session *session, const struct session_steps
 /* For a topology that does not tell its needs. One that also sends requests may get on without its commands. */
 static int refuse_without_login(struct session *session, memories_error **error)
 {
-    if (!session->has_wanted_login || session->provider->ops.provider.enter || session->admission.has_asked ||
+    if (!session->command.has_wanted_login || session->provider->ops.provider.enter || session->admission.has_asked ||
         json_get(session->topology->description, "needs"))
         return 0;
     return error_with_hint(error, MEMORIES_UNSUPPORTED, "use a provider that has the slot `enter`",
@@ -175,7 +181,7 @@ int session_repeat(struct session *session, const struct session_steps *steps, j
                    memories_error **error)
 {
     session_say(session, MEMORIES_EVENT_PHASE, steps->slot_name, steps->doing);
-    session->seen_ms = 0; /* time has passed, and nodes may have changed */
+    session_mark_stale(session); /* time has passed, and nodes may have changed */
     int64_t began = clock_monotonic_ms();
     struct limit limit = find_limit(session, began, steps->extra_ms);
     AUTO_WAITING struct waiting waiting = { 0 };
@@ -186,7 +192,8 @@ int session_repeat(struct session *session, const struct session_steps *steps, j
         if (json_fill(steps->request, JSON_INT("elapsed_ms", now - began), JSON_TEXT("waiting_for", waiting.message),
                       JSON_INT("waiting_ms", waiting.message ? now - waiting.since_ms : 0)))
             return error_no_memory(error);
-        session->has_wanted_login = session->admission.has_asked = false;
+        login_forget_attempts(session);
+        session->admission.has_asked = false;
         int failed = take_step(session, steps, &answer, &waiting, error);
         if (failed)
             return failed;

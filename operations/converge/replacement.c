@@ -8,6 +8,9 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/data/data_disks.h"
+#include "operations/session/events.h"
+#include "operations/session/recording.h"
+#include "operations/session/resources.h"
 
 /* ---- What is lost ---- */
 
@@ -77,7 +80,7 @@ static const char *disk_taken_from(struct session *session, json_object *staying
     const char *node = operation->recorded ? engine_data_disk_node(session->provider, operation->recorded) : NULL;
     bool is_dropped = node && operation->kind == OPERATION_DELETE && operation->why == REASON_UNWANTED &&
                       !json_has_string(pending_get(session->record, PENDING_REPLACING), node);
-    bool has_data = node && json_get(staying, node) && !json_get(session->blank_disks, operation->key);
+    bool has_data = node && json_get(staying, node) && !json_get(session->command.blank_disks, operation->key);
     return has_data && (operation->replaces || is_dropped) ? node : NULL;
 }
 
@@ -243,13 +246,12 @@ int replacement_allow(struct session *session, memories_error **error)
     return names ? session_set_pending(session, PENDING_REPLACING, names, error) : error_no_memory(error);
 }
 
-int replacement_approve(const struct plan *plan, void *user_data, memories_error **error)
+int replacement_approve(struct session *session, const struct plan *plan, const struct engine_exceptions *except,
+                        memories_error **error)
 {
-    struct session *session = user_data;
     /* Running nodes are changed in turns, each when the whole works again, and without the lost ones it will not. Those
      * whose certificates have ended are changed all at once. */
-    const struct engine_exceptions *except = &session->engine.except;
-    if (except->nodes && !except->are_not_lost && plan->unit_count && !session->certificates_ended)
+    if (except->nodes && !except->are_not_lost && plan->unit_count && !session->command.certificates_ended)
         return error_set(error, MEMORIES_CONFLICT, "nodes of %s are lost", session->id);
     /* If the deployment has never worked, its nodes have stored nothing yet. `delete` is meant to take all data. */
     if (!record_has_worked(session->record) || record_has_goal(session->record, "deleted"))

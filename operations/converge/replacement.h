@@ -39,6 +39,7 @@ json_object *replacement_holders(struct session *session, json_object *names);
 int replacement_allow(struct session *session, memories_error **error);
 
 /* The engine's `approve`: refuses a plan that loses data. */
-int replacement_approve(const struct plan *plan, void *user_data, memories_error **error);
+int replacement_approve(struct session *session, const struct plan *plan, const struct engine_exceptions *except,
+                        memories_error **error);
 
 #endif

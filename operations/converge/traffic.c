@@ -12,6 +12,10 @@
 #include "operations/converge/repeat.h"
 #include "operations/node/receiver.h"
 #include "operations/session/addresses.h"
+#include "operations/session/cancel.h"
+#include "operations/session/events.h"
+#include "operations/session/options.h"
+#include "operations/session/resources.h"
 #include "operations/session/topology_request.h"
 #include "operations/status/report.h"
 
@@ -243,7 +247,7 @@ int traffic_drain(struct session *session, json_object *nodes, memories_error **
 
 static int let_rest(struct session *session, json_object *nodes, memories_error **error)
 {
-    AUTO_JSON json_object *request = session_topology_request(session, reasons[session->reason].word, NULL, error);
+    AUTO_JSON json_object *request = session_topology_request(session, session_traits(session)->word, NULL, error);
     AUTO_JSON json_object *answer = NULL;
     if (!request)
         return MEMORIES_FAILED;
@@ -331,7 +335,7 @@ static int64_t fault_patience_ms(const struct session *session)
 
 static int give_up(struct session *session, const char *fault, json_object **answer, memories_error **error)
 {
-    if (session->reason != FOR_ROLL_BACK && pending_get(session->record, PENDING_UNTRIED)) {
+    if (session->options.reason != FOR_ROLL_BACK && pending_get(session->record, PENDING_UNTRIED)) {
         error_set(error, MEMORIES_FAILED, "%s", fault);
         error_hint(error, "let the program listen there, and answer the port's `check`; if it only needs more time, "
                           "raise network.load_balancer.hold_s; if nothing is to listen there, leave the port out of "
@@ -380,18 +384,18 @@ static int64_t address_patience_ms(const struct session *session)
 {
     bool is_near = json_get_bool(balancer_of(session->record), "direct", false) ||
                    json_get_bool(session->provider->description, "cheap_read", false);
-    bool may_be_new = !is_near && (session->reason == FOR_DEPLOY || session->reason == FOR_UPDATE);
+    bool may_be_new = !is_near && session_traits(session)->is_untried;
     return !balancer_of(session->record) ? START_MS : may_be_new ? SPREAD_MS : START_MS + drain_ms(session);
 }
 
 json_object *traffic_await_addresses(struct session *session, memories_error **error)
 {
     AUTO_JSON json_object *resources = NULL;
-    json_object *awaited = json_get_object(session->converged, "awaited");
+    json_object *awaited = json_get_object(session->command.converged, "awaited");
     struct port_watch watch = { 0 };
     if ((awaited || balancer_of(session->record)) && !(resources = session_recorded(session, error)))
         return NULL;
-    AUTO_JSON json_object *ports = addresses_list(session, resources, session->converged);
+    AUTO_JSON json_object *ports = addresses_list(session, resources, session->command.converged);
     int64_t deadline_ms = clock_monotonic_ms() + address_patience_ms(session);
     if (!ports)
         return error_null(error);

@@ -6,6 +6,8 @@
 #include "core/base/json.h"
 #include "operations/node/enter.h"
 #include "operations/node/units.h"
+#include "operations/session/events.h"
+#include "operations/session/options.h"
 #include "operations/session/topology_request.h"
 #include "operations/status/programs.h"
 
@@ -70,14 +72,14 @@ static int64_t patience_ms(const struct session *session, const memories_error *
         return 0;
     int64_t own_ms = problem->is_login_denied ? KEYS_MS : BOOT_MS;
     /* The caller's time limit must not end for this. */
-    int64_t half_left_ms = (session->began_ms + session->timeout_ms - clock_monotonic_ms()) / 2;
-    return session->timeout_ms && half_left_ms < own_ms ? half_left_ms : own_ms;
+    int64_t half_left_ms = (session_deadline_ms(session) - clock_monotonic_ms()) / 2;
+    return session->options.timeout_ms && half_left_ms < own_ms ? half_left_ms : own_ms;
 }
 
 /* That nobody can ever log in is said only when the programs may be new. */
 static void warn_unchecked(struct session *session, const memories_error *problem)
 {
-    bool may_be_new = session->reason == FOR_DEPLOY || reasons[session->reason].changes_nodes;
+    bool may_be_new = session->options.reason == FOR_DEPLOY || session_traits(session)->changes_nodes;
     if (memories_error_code(problem) == MEMORIES_UNSUPPORTED && !may_be_new)
         return;
     const char *hint = memories_error_hint(problem);
@@ -121,8 +123,9 @@ static int ask_all(struct session *session, json_object *resources, json_object 
         if (!json_count(json_get_array(json_get_object(node, "bootstrap"), "services")))
             continue;
         AUTO_JSON json_object *seen = json_object_new_array();
-        int failed = FIRST_FAILURE(exec_check(session, error), units_ask_node(session, resources, name, 0, seen, error),
-                                   add_counting(programs, seen, pending != NULL) ? error_no_memory(error) : 0);
+        int failed =
+            FIRST_FAILURE(exec_check(session, error), units_ask_node(session, resources, name, 0, NULL, seen, error),
+                          add_counting(programs, seen, pending != NULL) ? error_no_memory(error) : 0);
         if (failed)
             return failed;
         const char *unstarted = pending && !*pending ? find_unstarted(node, programs) : NULL;
@@ -170,7 +173,7 @@ int units_watch_add_unhealthy(struct session *session, json_object *resources, j
         node = node || is_healthy ? node : json_get_string(member, "name");
     }
     AUTO_JSON json_object *seen = json_object_new_array();
-    if (!seen || !node || !has_healthy || units_ask_node(session, resources, node, LAST_LINES, seen, NULL))
+    if (!seen || !node || !has_healthy || units_ask_node(session, resources, node, LAST_LINES, NULL, seen, NULL))
         return seen ? 0 : MEMORIES_NO_MEMORY;
     return add_counting(programs, seen, false);
 }

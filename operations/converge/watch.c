@@ -10,6 +10,8 @@
 #include "operations/data/data_check.h"
 #include "operations/logs/consoles.h"
 #include "operations/node/units.h"
+#include "operations/session/events.h"
+#include "operations/session/resources.h"
 #include "operations/status/programs.h"
 
 /* The pause between two looks while the topology waits. With many nodes it is ten times as long as a look takes. */
@@ -57,7 +59,7 @@ static int take_back(json_object *answer, const char *message, int64_t pause_ms,
 static int advise(const struct watch *watch, memories_error **error)
 {
     const char *id = watch->session->id;
-    bool is_update = watch->session->reason == FOR_UPDATE;
+    bool is_update = watch->session->options.reason == FOR_UPDATE;
     AUTO_FREE char *logs = consoles_log_commands(watch->session);
     error_deployment_hint(error, "look with: %s; correct the configuration with: memories update %s FILE%s%s%s",
                           logs ? logs : "memories logs", id,
@@ -282,7 +284,7 @@ static int watch_version(struct watch *watch, json_object *answer, json_object *
     int64_t watch_ms = json_get_int(answer, "watch_ms", 0), up_ms = json_get_int(program, "up_ms", 0);
     int64_t watched_ms = clock_monotonic_ms() - watch->began_ms;
     if (program && up_ms > watched_ms &&
-        json_says(watch->session->shipped, json_get_string(program, "node"), "overlapped"))
+        json_says(watch->session->pass.shipped, json_get_string(program, "node"), "overlapped"))
         up_ms = watched_ms; /* its supervisor has seen no start */
     if (!program || up_ms >= watch_ms)
         return 0;

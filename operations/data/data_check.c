@@ -8,7 +8,10 @@
 #include "operations/context/care_lock.h"
 #include "operations/data/data_disks.h"
 #include "operations/record/lineage.h"
+#include "operations/session/events.h"
 #include "operations/session/lineages.h"
+#include "operations/session/options.h"
+#include "operations/session/resources.h"
 #include "operations/session/topology_request.h"
 #include "operations/shared/shared.h"
 
@@ -88,7 +91,7 @@ static json_object *find_copies(struct session *session, json_object *resources,
     bool may_create = may_adopt(session, flags) && (!json_get(files, "lineage") || lineage_is_lost(files));
     /* Restored files have no marker. If they got it only with the next backup, a loss before that would go unnoticed.
      */
-    bool is_restored = session->reason == FOR_RESTORE || json_get(session->lineages, "origin");
+    bool is_restored = session->options.reason == FOR_RESTORE || json_get(session->command.lineages, "origin");
     bool may_log_in = flags & DATA_CHECK_LOG_IN || (flags & DATA_CHECK_AFTER_WORK && is_restored);
     json_object *own = json_get_object(status, "data");
     AUTO_JSON json_object *told = own ? json_ref(own) : marker_tell(session, resources, may_create, may_log_in);
@@ -109,7 +112,7 @@ static json_object *find_copies(struct session *session, json_object *resources,
 static void drop_unnamed(const struct session *session, json_object *sets, json_object *by_name)
 {
     json_each_member(sets, name, set) {
-        if (!json_get(by_name, name) && (!lineage_is_lost(set) || reasons[session->reason].has_new_config))
+        if (!json_get(by_name, name) && (!lineage_is_lost(set) || session_traits(session)->has_new_config))
             json_object_object_del(sets, name);
     }
 }
@@ -125,7 +128,7 @@ static int add_set(json_object *lineages, const char *name, json_object *set)
 /* What is to be on record after this look. */
 static json_object *observe(const struct session *session, json_object *by_name, unsigned flags)
 {
-    AUTO_JSON json_object *lineages = json_copy(session->lineages);
+    AUTO_JSON json_object *lineages = json_copy(session->command.lineages);
     json_each_member(by_name, name, copies) {
         json_object *known = json_get_object(json_get(lineages, "sets"), name);
         AUTO_JSON json_object *set = known ? json_ref(known) : json_object_new_object();
@@ -162,7 +165,7 @@ static bool can_wait(const struct session *session, json_object *observed)
         if (revision && json_set(set, "revision", json_ref(revision)))
             return false;
     }
-    return json_equal(unmoved, session->lineages);
+    return json_equal(unmoved, session->command.lineages);
 }
 
 /* Returns what holds. That is `observed` also if it can't be recorded, as on a full disk; but not if somebody has
@@ -172,13 +175,13 @@ static json_object *record(struct session *session, json_object *observed)
     bool is_growth = can_wait(session, observed);
     if (is_growth && !care_lock_is_ours())
         return observed;
-    AUTO_JSON json_object *former = json_ref(session->lineages);
+    AUTO_JSON json_object *former = json_ref(session->command.lineages);
     shared_mark_notes(session->store, is_growth);
     int failed = lineages_keep(session, observed, NULL);
     shared_mark_notes(session->store, false);
     if (!failed)
         audit_losses(session, former);
-    return failed == MEMORIES_BUSY ? session->lineages : observed;
+    return failed == MEMORIES_BUSY ? session->command.lineages : observed;
 }
 
 /* ---- The status ---- */
@@ -234,7 +237,7 @@ int data_check(struct session *session, json_object *resources, json_object *sta
     if (lineages_are_suspended(session))
         return report(session, status, NULL, NULL) ? error_no_memory(error) : 0;
     if (!session->lease && record_is_leased(session->record))
-        return report(session, status, session->lineages, NULL) ? error_no_memory(error) : 0;
+        return report(session, status, session->command.lineages, NULL) ? error_no_memory(error) : 0;
     AUTO_JSON json_object *by_name = find_copies(session, resources, status, flags);
     AUTO_JSON json_object *observed = by_name ? observe(session, by_name, flags) : NULL;
     if (!observed || report(session, status, record(session, observed), by_name))

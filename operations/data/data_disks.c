@@ -5,6 +5,7 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/engine/effect.h"
+#include "operations/session/resources.h"
 #include "operations/session/topology_request.h"
 
 static bool is_gone(json_object *resource)
@@ -55,13 +56,14 @@ int data_disks_judge_status(const struct session *session, json_object *recorded
 int data_disks_note_plan(struct session *session, const struct plan *plan, memories_error **error)
 {
     array_each(plan->operations, plan->count, operation) {
-        session->has_successors |= operation->kind == OPERATION_CREATE && operation->node && operation->generation > 1;
+        session->command.has_successors |=
+            operation->kind == OPERATION_CREATE && operation->node && operation->generation > 1;
         if (operation->kind != OPERATION_CREATE ||
             !json_get_bool(engine_type_of(session->provider, operation->type), "is_data_disk", false))
             continue;
-        if (!session->blank_disks)
-            session->blank_disks = json_object_new_object();
-        if (json_set_bool(session->blank_disks, operation->key, true))
+        if (!session->command.blank_disks)
+            session->command.blank_disks = json_object_new_object();
+        if (json_set_bool(session->command.blank_disks, operation->key, true))
             return error_no_memory(error);
     }
     return 0;

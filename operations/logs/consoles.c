@@ -8,6 +8,8 @@
 #include "common/product/log_header.h"
 #include "core/base/error.h"
 #include "operations/logs/provider_logs.h"
+#include "operations/session/events.h"
+#include "operations/session/resources.h"
 #include "operations/session/topology_request.h"
 
 #define NODES_MAX 3

@@ -14,6 +14,7 @@
 #include "core/base/json.h"
 #include "operations/logs/provider_logs.h"
 #include "operations/logs/service_logs.h"
+#include "operations/session/filter.h"
 #include "operations/session/log_request.h"
 #include "operations/status/programs.h"
 

@@ -8,6 +8,7 @@
 #include "core/base/json.h"
 #include "operations/logs/service_logs.h"
 #include "operations/record/names.h"
+#include "operations/session/resources.h"
 #include "operations/session/topology_request.h"
 
 #define NODE_ID_LENGTH 25 /* in a swarm */

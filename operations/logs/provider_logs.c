@@ -2,6 +2,8 @@
 #include "operations/logs/provider_logs.h"
 
 #include "core/base/error.h"
+#include "operations/session/events.h"
+#include "operations/session/resources.h"
 
 int logs_of_nodes(struct session *session, const struct call_environment *environment, const struct log_request *wanted,
                   memories_error **error)

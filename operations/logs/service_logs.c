@@ -7,6 +7,8 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/bootstrap/legacy.h"
+#include "operations/session/cancel.h"
+#include "operations/session/resources.h"
 #include "operations/session/topology_request.h"
 
 /* The topology is asked for this many nodes in one call. It keeps everything that it reads in memory until it returns.

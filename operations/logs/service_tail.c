@@ -9,6 +9,7 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/logs/service_logs.h"
+#include "operations/session/filter.h"
 #include "operations/session/log_request.h"
 
 #define LINES_SHOWN 10

@@ -9,6 +9,7 @@
 #include "core/loader/schemas.h"
 #include "operations/bootstrap/shipment.h"
 #include "operations/record/names.h"
+#include "operations/session/resources.h"
 #include "operations/session/topology_request.h"
 
 /* Run when the caller gives no command. */

@@ -3,6 +3,8 @@ operations_sources += \
 	%D%/enter.c %D%/enter.h \
 	%D%/listeners.c %D%/listeners.h \
 	%D%/node_command.c %D%/node_command.h \
+	%D%/node_rules.c %D%/node_rules.h \
+	%D%/own_programs.c %D%/own_programs.h \
 	%D%/reach.c \
 	%D%/receiver.c %D%/receiver.h \
 	%D%/unit_logs.c %D%/unit_logs.h \

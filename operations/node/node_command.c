@@ -6,6 +6,8 @@
 #include "common/base/buffer.h"
 #include "common/base/child.h"
 #include "core/base/error.h"
+#include "operations/session/cancel.h"
+#include "operations/session/filter.h"
 
 #define OUTPUT_BYTES_MAX (1u << 20)
 

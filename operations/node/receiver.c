@@ -14,6 +14,9 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/bundle/bundle.h"
+#include "operations/session/events.h"
+#include "operations/session/filter.h"
+#include "operations/session/options.h"
 
 /* A receiver answers within seconds, also while it works; but it may have to sync a large bundle first. */
 #define ANSWER_MS 120000
@@ -61,7 +64,7 @@ static void tell_build_lines(struct session *session, json_object *lines)
 
 static uint32_t answer_limit_ms(const struct session *session)
 {
-    int64_t left_ms = session->timeout_ms ? session->began_ms + session->timeout_ms - clock_monotonic_ms() : ANSWER_MS;
+    int64_t left_ms = session->options.timeout_ms ? session_deadline_ms(session) - clock_monotonic_ms() : ANSWER_MS;
     return left_ms > ANSWER_MS ? ANSWER_MS : left_ms < LATE_ANSWER_MS ? LATE_ANSWER_MS : (uint32_t)left_ms;
 }
 

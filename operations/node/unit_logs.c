@@ -10,6 +10,9 @@
 #include "operations/node/enter.h"
 #include "operations/node/node_command.h"
 #include "operations/node/units.h"
+#include "operations/session/cancel.h"
+#include "operations/session/events.h"
+#include "operations/session/resources.h"
 
 /* Nodes are read one after the other. */
 #define NODES_MAX 10

@@ -10,6 +10,8 @@
 #include "core/base/json.h"
 #include "operations/context/care_lock.h"
 #include "operations/node/node_command.h"
+#include "operations/session/events.h"
+#include "operations/session/resources.h"
 
 /* A firewall that drops the login's packets delays a status by this much. */
 #define TIMEOUT_MS 10000
@@ -103,11 +105,10 @@ int units_parse(char *output, const char *node, json_object *programs)
 
 /* ---- Asking ---- */
 
-/* New string. Directories on this machine are measured here. */
-static char *script_of(const struct session *session)
+/* New string. */
+static char *script_with(const struct units_extra *extra)
 {
-    bool measures = session->space_script && !json_get_bool(session->provider->description, "local_data", false);
-    return text_format("%s%s", measures ? session->space_script : "", script_units);
+    return text_format("%s%s", extra ? extra->script : "", script_units);
 }
 
 /* Whether a login that only asks this node may be the first one. */
@@ -133,11 +134,12 @@ int units_query(struct session *session, json_object *resources, const char *nod
     return node_command_run(session, &command, error);
 }
 
-json_object *units_refresh(struct session *session, uint32_t lines, memories_error **error)
+json_object *units_refresh(struct session *session, uint32_t lines, const struct units_extra *extra,
+                           memories_error **error)
 {
     if (!units_are_used(session) || !json_get_bool(session->provider->description, "read_probes", false))
         return session_refresh(session, error);
-    AUTO_FREE char *script = script_of(session);
+    AUTO_FREE char *script = script_with(extra);
     if (!script)
         return error_null(error);
     const char *const words[] = { "sh", "-c", script, "sh", units_log_directory(session), units_prefix(session) };
@@ -161,7 +163,7 @@ static const char *find_probe_output(json_object *resources, const char *node)
 }
 
 int units_ask_node(struct session *session, json_object *resources, const char *node, uint32_t lines,
-                   json_object *programs, memories_error **error)
+                   const struct units_extra *extra, json_object *programs, memories_error **error)
 {
     const char *probed = find_probe_output(resources, node);
     if (probed) {
@@ -170,14 +172,14 @@ int units_ask_node(struct session *session, json_object *resources, const char *
     }
     const char *count = SHORT_TEXT(16, "%u", lines);
     const char *logs = units_log_directory(session);
-    AUTO_FREE char *script = script_of(session);
+    AUTO_FREE char *script = script_with(extra);
     const char *const words[] = { "sh", "-c", script, "sh", logs, units_prefix(session), count, NULL };
     struct buffer text = { 0 };
     int failed = script ? units_query(session, resources, node, words, "tell the state of its programs", &text, error)
                         : error_no_memory(error);
     AUTO_FREE char *output = buffer_take(&text);
-    if (session->told)
-        json_set_string(session->told, node, output);
+    if (extra)
+        json_set_string(extra->outputs, node, output);
     if (failed)
         return failed;
     return !output || units_parse(output, node, programs) ? error_no_memory(error) : 0;
@@ -211,13 +213,13 @@ static json_object *find_unready(const struct session *session, json_object *res
 /* Asks `count` of `nodes`: the first one, the last one, and some between them. They all get the same packages at about
  * the same time, and restart in this order. */
 static void ask_some(struct session *session, json_object *resources, json_object *nodes, size_t count,
-                     json_object *programs)
+                     const struct units_extra *extra, json_object *programs)
 {
     size_t total = json_count(nodes);
     count = count < total ? count : total;
     for (size_t i = 0; i < count; i++) {
         json_object *node = json_object_array_get_idx(nodes, i ? i * (total - 1) / (count - 1) : 0);
-        if (units_ask_node(session, resources, json_object_get_string(node), 0, programs, NULL))
+        if (units_ask_node(session, resources, json_object_get_string(node), 0, extra, programs, NULL))
             return;
     }
 }
@@ -236,7 +238,7 @@ static int add_unstarted(const struct session *session, const char *node, json_o
 }
 
 json_object *units_ask(struct session *session, json_object *resources, json_object *status, uint32_t lines,
-                       json_object *others)
+                       json_object *others, const struct units_extra *extra)
 {
     json_object *members = json_get_array(status, "members");
     AUTO_JSON json_object *programs = json_object_new_array(), *unready = find_unready(session, resources);
@@ -251,18 +253,19 @@ json_object *units_ask(struct session *session, json_object *resources, json_obj
             continue;
         if (is_healthy && json_count(members) > 1) {
             bool has_told = others && find_probe_output(resources, node);
-            if (has_told ? units_ask_node(session, resources, node, 0, others, NULL) : json_add_string(healthy, node))
+            if (has_told ? units_ask_node(session, resources, node, 0, extra, others, NULL)
+                         : json_add_string(healthy, node))
                 return NULL;
             continue;
         }
         asked++;
         AUTO_JSON json_object *told = json_object_new_array();
-        if (units_ask_node(session, resources, node, lines, told, &problem) && !is_healthy)
+        if (units_ask_node(session, resources, node, lines, extra, told, &problem) && !is_healthy)
             warn(session, node, problem);
         if (!told || add_unstarted(session, node, told) || json_add_all(programs, told))
             return NULL;
     }
     if (others && !problem && !care_lock_is_ours()) /* It is not worth logins each minute. */
-        ask_some(session, resources, healthy, UNITS_NODES_MAX - asked, others);
+        ask_some(session, resources, healthy, UNITS_NODES_MAX - asked, extra, others);
     return unready ? STEAL(programs) : NULL;
 }

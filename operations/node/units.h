@@ -11,6 +11,12 @@
 
 #define UNITS_NODES_MAX 3
 
+/* A script that shares the logins of a query, and runs before units.sh. Each `extra` below may be NULL. */
+struct units_extra {
+    const char *script;
+    json_object *outputs; /* gets {node: all that it has printed}, unless a probe has run the script */
+};
+
 /* Whether the deployment's services are units of systemd. */
 bool units_are_used(const struct session *session);
 /* If so: how their names begin, and where their logs are. */
@@ -22,11 +28,12 @@ const char *units_log_directory(const struct session *session);
  * warning says why. New reference; NULL without memory. others: NULL, or an array that gets the programs of the
  * healthy members that have answered a probe; for a person also of further ones, up to UNITS_NODES_MAX logins. */
 json_object *units_ask(struct session *session, json_object *resources, json_object *status, uint32_t lines,
-                       json_object *others);
+                       json_object *others, const struct units_extra *extra);
 
 /* session_refresh. A provider that logs in to read is given the question of units_ask too, which then needs no login of
  * its own with these resources. */
-json_object *units_refresh(struct session *session, uint32_t lines, memories_error **error);
+json_object *units_refresh(struct session *session, uint32_t lines, const struct units_extra *extra,
+                           memories_error **error);
 
 /* Runs a short command that only adds detail. The arguments are as in struct node_command. */
 int units_query(struct session *session, json_object *resources, const char *node, const char *const *words,
@@ -34,7 +41,7 @@ int units_query(struct session *session, json_object *resources, const char *nod
 
 /* Adds the programs of one node to an array. */
 int units_ask_node(struct session *session, json_object *resources, const char *node, uint32_t lines,
-                   json_object *programs, memories_error **error);
+                   const struct units_extra *extra, json_object *programs, memories_error **error);
 
 /* Adds the programs in the output of units.sh to an array. Lines that have another form are skipped: a login may print
  * anything. `output` is changed. 0 or MEMORIES_NO_MEMORY. */

@@ -6,6 +6,9 @@
 
 #include "common/product/installation.h"
 #include "core/base/error.h"
+#include "operations/session/cancel.h"
+#include "operations/session/lease.h"
+#include "operations/session/recording.h"
 
 /* In the background, because the program waits for this session to end. */
 #define IN_BACKGROUND "{ \"$@\" </dev/null >/dev/null 2>&1 & }\n"
@@ -41,7 +44,7 @@ int watchdog_open(struct session *session, enum watchdog_task task, struct way_b
 bool watchdog_close(struct session *session, struct way_back *way, bool has_started)
 {
     struct child_result result;
-    bool is_due = way && !has_started && (atomic_load(&session->lease_lost) || session_has_lost_lease(session));
+    bool is_due = way && !has_started && (session_has_lost_lease(session) || session_detect_lease_loss(session));
     if (is_due)
         way_back_leave(way);
     way_back_take(way, 0, &result);
@@ -78,8 +81,7 @@ void watchdog_hand_over(struct session *session, int64_t suspended_ms, memories_
 {
     if (!record_has_goal(session->record, "running") || !(watchdog_is_for_all(session) || restores_over_data(session)))
         return;
-    bool is_stopped =
-        atomic_load(atomic_load(&session->lease_lost) ? &session->was_cancelled : &session->context->cancel);
+    bool is_stopped = session_is_cancelled_by_caller(session);
     bool goes_on = suspended_ms <= SLEEP_MS && !is_stopped && !watchdog_open(session, WATCHDOG_FINISH, NULL, NULL);
     memories_error *outage = NULL;
     error_set(&outage, MEMORIES_BUSY, "%s may not serve until this work is finished%s", session->id,

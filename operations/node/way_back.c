@@ -13,6 +13,8 @@
 #include "common/base/condition.h"
 #include "core/base/error.h"
 #include "operations/node/node_command.h"
+#include "operations/session/cancel.h"
+#include "operations/session/lease.h"
 
 #define SIGN_EVERY_MS 3000
 /* After so much silence the script has gone on (way_back.sh). */
@@ -91,7 +93,7 @@ enum wait_end { WAIT_ANSWERED, WAIT_OVER, WAIT_LATE, WAIT_CANCELLED };
 /* A lease that is lost cancels the work, but not the way back. */
 static bool is_cancelled(const struct session *session, enum wait_for what)
 {
-    return atomic_load(&session->context->cancel) && (what == FOR_ANSWER || !atomic_load(&session->lease_lost));
+    return atomic_load(&session->context->cancel) && (what == FOR_ANSWER || !session_has_lost_lease(session));
 }
 
 /* timeout_ms: 0 for no limit. */

@@ -13,6 +13,8 @@
 #include "operations/preview/differences.h"
 #include "operations/preview/service_changes.h"
 #include "operations/preview/version_changes.h"
+#include "operations/session/events.h"
+#include "operations/session/resources.h"
 
 /* ---- Values ---- */
 
@@ -259,7 +261,7 @@ void plan_details_say(struct session *session, const struct blueprint *blueprint
                                     blueprint, session->context->reveals, &shown, NULL);
     AUTO_JSON json_object *details = is_shown ? plan_details(session, blueprint, &shown, recorded, NULL) : NULL;
     json_object *operations = json_get_array(details, "operations"), *services = json_get_array(details, "services");
-    if (!session->keeps_design)
+    if (!session->options.keeps_design)
         say_software(session, json_get_array(details, "software_changes"));
     say_keys(&saying, json_get_array(details, "config_changes"));
     json_each(json_get_array(json_get(details, "defaults"), "changes"), change)

@@ -5,6 +5,7 @@
 
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "operations/session/events.h"
 
 typedef int name_fn(const char *name, json_object *before, json_object *after, void *user_data);
 

@@ -6,6 +6,12 @@
 #include "operations/backup/restore_record.h"
 #include "operations/converge/repeat.h"
 #include "operations/realize/action_order.h"
+#include "operations/session/cancel.h"
+#include "operations/session/events.h"
+#include "operations/session/filter.h"
+#include "operations/session/options.h"
+#include "operations/session/recording.h"
+#include "operations/session/resources.h"
 #include "operations/session/topology_request.h"
 
 /* Neither arguments nor result are in the audit trail: they may be secret. */

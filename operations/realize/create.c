@@ -5,13 +5,18 @@
 #include "core/base/json.h"
 #include "operations/config/config.h"
 #include "operations/converge/admit.h"
+#include "operations/converge/converge.h"
 #include "operations/converge/replacement.h"
 #include "operations/converge/run.h"
+#include "operations/converge/shipping.h"
 #include "operations/data/data_disks.h"
 #include "operations/realize/release.h"
 #include "operations/realize/revive.h"
-#include "operations/realize/ship.h"
 #include "operations/session/addresses.h"
+#include "operations/session/events.h"
+#include "operations/session/options.h"
+#include "operations/session/recording.h"
+#include "operations/session/resources.h"
 #include "operations/session/secrets.h"
 
 static int record_design(struct session *session, const struct blueprint *blueprint, memories_error **error)
@@ -71,7 +76,7 @@ static int run_engine(struct session *session, json_object *nodes, memories_erro
  * hangs, if the others wait for it with their turns. nodes: as in create_all_except. */
 static int make_where_room_is(struct session *session, json_object *nodes, memories_error **error)
 {
-    for (bool may_revive = session->reason == FOR_HEAL;;) {
+    for (bool may_revive = session_traits(session)->repairs;;) {
         AUTO_ERROR memories_error *problem = NULL;
         int failed = run_engine(session, nodes, &problem);
         if (failed == MEMORIES_CAPACITY && problem->is_from_creation && choose_elsewhere(session)) {
@@ -147,17 +152,22 @@ static int add_next_nodes(struct session *session, json_object *unaware, bool *h
 {
     AUTO_JSON json_object *left_out = json_copy(unaware);
     int failed = left_out ? add_later_nodes(session, left_out, has_later, error) : error_no_memory(error);
-    return FIRST_FAILURE(failed, create_all_except(session, left_out, error),
-                         session->reason == FOR_HEAL ? session_revive(session, error) : 0, ship_early(session, error),
-                         session_converge(session, error));
+    if (!failed)
+        failed = create_all_except(session, left_out, error);
+    if (!failed && session_traits(session)->repairs)
+        failed = session_revive(session, error);
+    if (failed)
+        return failed;
+
+    return FIRST_FAILURE(ship_early(session, error), session_converge(session, error));
 }
 
 /* No working node restarts for a revocation list before the cluster is whole again: it may be needed for the majority.
  * Only an update that removes no node does not wait for that, because its change may be what repairs the cluster. */
 static bool repairs_first(const struct session *session)
 {
-    return (!reasons[session->reason].changes_nodes || session->has_leaving) && !session->certificates_ended &&
-           old_keys_are_revoked(session);
+    return (!session_traits(session)->changes_nodes || session->pass.has_leaving) &&
+           !session->command.certificates_ended && old_keys_are_revoked(session);
 }
 
 /* {name: true} of the nodes whose revocation list has to wait; it may be empty. New reference. */

@@ -6,12 +6,16 @@
 #include "operations/archiver/archiver.h"
 #include "operations/backup/restore_record.h"
 #include "operations/context/unwell.h"
+#include "operations/converge/power.h"
 #include "operations/converge/run.h"
 #include "operations/packing/packing.h"
 #include "operations/realize/forget_resources.h"
 #include "operations/realize/orphans.h"
-#include "operations/realize/power.h"
 #include "operations/record/warnings.h"
+#include "operations/session/cancel.h"
+#include "operations/session/events.h"
+#include "operations/session/options.h"
+#include "operations/session/resources.h"
 #include "operations/tunnel/forwarder.h"
 
 #define KEYS_NAMED_MAX 20

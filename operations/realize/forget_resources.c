@@ -13,6 +13,10 @@
 #include "operations/converge/run.h"
 #include "operations/record/care.h"
 #include "operations/record/find.h"
+#include "operations/session/events.h"
+#include "operations/session/options.h"
+#include "operations/session/recording.h"
+#include "operations/session/resources.h"
 
 /* ---- Who may ---- */
 
@@ -211,7 +215,8 @@ static int forget_failed(const struct forgetting *work, const memories_error *pr
     AUTO_FREE char *reason = error_reason(problem);
     if (!tried)
         return MEMORIES_FAILED;
-    bool is_hopeless = problem->locks_out || session->unopened || (!is_first && !json_object_object_length(tried));
+    bool is_hopeless =
+        problem->locks_out || session->plugins.unopened || (!is_first && !json_object_object_length(tried));
     if (!entries || !reason || add_remains(session, entries, left, tried, is_hopeless ? reason : NULL))
         return error_no_memory(error);
     *is_done = json_count(entries) == json_count(left);
@@ -262,9 +267,8 @@ static int attempt_until_gone(struct forgetting *work, session_step *first, memo
             return problem ? error_move(error, STEAL(problem)) : error_no_memory(error);
         failed = forget_failed(work, problem, first, &is_done, error);
         /* A resource that does not answer may use up the caller's time, and the others must still have theirs. */
-        if (work->session->timeout_ms)
-            session_set_timeout(work->session,
-                                clock_monotonic_ms() - work->session->began_ms + work->session->context->patience_ms);
+        if (work->session->options.timeout_ms)
+            session_set_timeout(work->session, session_elapsed_ms(work->session) + work->session->context->patience_ms);
     }
     return failed;
 }

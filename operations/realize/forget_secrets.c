@@ -5,6 +5,8 @@
 
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "operations/session/events.h"
+#include "operations/session/resources.h"
 #include "operations/session/topology_request.h"
 
 /* Whether the service shows a node's secrets, and the provider can end that while the nodes run, or are off. */
@@ -45,7 +47,7 @@ static json_object *list_inputs(json_object *nodes)
 
 void forget_learn(struct session *session, bool stopped)
 {
-    json_object_put(STEAL(session->bootstrapped));
+    json_object_put(STEAL(session->command.bootstrapped));
     if (!session->provider->ops.provider.forget_secrets || !session->topology->ops.topology.status)
         return;
     AUTO_JSON json_object *nodes = find_nodes(session, stopped, "ready", NULL);
@@ -59,7 +61,7 @@ void forget_learn(struct session *session, bool stopped)
         if (its_inputs && json_set(known, name, json_ref(its_inputs)))
             return;
     }
-    session->bootstrapped = STEAL(known);
+    session->command.bootstrapped = STEAL(known);
 }
 
 static void tell_failure(struct session *session, bool stopped, const memories_error *problem)
@@ -80,13 +82,14 @@ void forget_secrets(struct session *session, bool stopped)
 {
     AUTO_ERROR memories_error *problem = NULL;
     AUTO_JSON json_object *nodes =
-        session->bootstrapped ? find_nodes(session, stopped, stopped ? "stopped" : "ready", session->bootstrapped)
-                              : NULL;
+        session->command.bootstrapped
+            ? find_nodes(session, stopped, stopped ? "stopped" : "ready", session->command.bootstrapped)
+            : NULL;
     if (!nodes)
         return;
     session_say(session, MEMORIES_EVENT_PHASE, "forget",
                 "taking the nodes' secrets out of what the cloud tells of them");
-    session_fill_engine(session);
-    if (engine_forget(&session->engine, nodes, stopped, &problem))
+    struct engine engine = session_engine(session);
+    if (engine_forget(&engine, nodes, stopped, &problem))
         tell_failure(session, stopped, problem);
 }

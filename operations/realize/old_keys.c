@@ -7,6 +7,8 @@
 #include "core/base/json.h"
 #include "core/base/true_clock.h"
 #include "operations/blueprint/certificates.h"
+#include "operations/session/events.h"
+#include "operations/session/resources.h"
 #include "operations/session/secrets.h"
 #include "operations/shared/shared.h"
 

@@ -7,7 +7,12 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/converge/run.h"
+#include "operations/session/cancel.h"
 #include "operations/session/discover.h"
+#include "operations/session/events.h"
+#include "operations/session/options.h"
+#include "operations/session/recording.h"
+#include "operations/session/resources.h"
 
 /* The pause between two looks for objects that are in doubt. */
 #define LOOK_MS 2000
@@ -181,7 +186,7 @@ static int look(struct search *search, memories_error **error)
 {
     struct session *session = search->session;
     AUTO_JSON json_object *answer = NULL;
-    session->seen_ms = 0;                               /* objects that were hidden a moment ago may be shown now */
+    session_mark_stale(session);                        /* objects that were hidden a moment ago may be shown now */
     search->recorded = session_refresh(session, error); /* this also ends the doubts about everything that is seen */
     search->doubts = search->recorded ? store_doubt_list(session->store, session->id, error) : NULL;
     if (!search->doubts)
@@ -306,7 +311,7 @@ static int has_doubts(struct session *session, bool *has, memories_error **error
 static int still_in_doubt(struct session *session, const char *keys, memories_error **error)
 {
     error_set(error, MEMORIES_TIMEOUT, "after %lld s it is still unknown whether %s was created",
-              (long long)(session->timeout_ms / 1000), keys ? keys : "something");
+              (long long)(session->options.timeout_ms / 1000), keys ? keys : "something");
     error_deployment_hint(error, "go on with: memories delete %s", session->id);
     return MEMORIES_TIMEOUT;
 }

@@ -5,18 +5,18 @@ operations_sources += \
 	%D%/deletion.c %D%/deletion.h \
 	%D%/forget_resources.c %D%/forget_resources.h \
 	%D%/forget_secrets.c %D%/forget_secrets.h \
-	%D%/node_rules.c %D%/node_rules.h \
+	%D%/leaving.c %D%/leaving.h \
 	%D%/old_keys.c \
 	%D%/orphans.c %D%/orphans.h \
-	%D%/own_programs.c %D%/own_programs.h \
-	%D%/power.c %D%/power.h \
+	%D%/paths.c %D%/paths.h \
 	%D%/realize.c %D%/realize.h \
 	%D%/release.c %D%/release.h \
 	%D%/renew.c \
 	%D%/reservation.c \
 	%D%/restarts.c %D%/restarts.h \
 	%D%/revive.c %D%/revive.h \
+	%D%/settle.c %D%/settle.h \
 	%D%/ship.c %D%/ship.h \
-	%D%/switching.c \
+	%D%/switching.c %D%/switching.h \
 	%D%/turns.c %D%/turns.h \
 	%D%/unseen.c

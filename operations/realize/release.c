@@ -17,6 +17,10 @@
 #include "operations/converge/run.h"
 #include "operations/converge/traffic.h"
 #include "operations/realize/forget_resources.h"
+#include "operations/session/cancel.h"
+#include "operations/session/options.h"
+#include "operations/session/recording.h"
+#include "operations/session/resources.h"
 #include "operations/session/topology_request.h"
 #include "operations/status/programs.h"
 
@@ -62,7 +66,7 @@ static json_object *request_of(struct session *session, json_object *recorded, j
 {
     AUTO_JSON json_object *resources = present(recorded, leaving);
     AUTO_JSON json_object *request =
-        resources ? session_topology_request(session, reasons[session->reason].word, resources, error) : NULL;
+        resources ? session_topology_request(session, session_traits(session)->word, resources, error) : NULL;
     json_object *names = json_object_new_array();
     json_object *forced = pending_get(session->record, PENDING_SURVIVOR);
     int failed = json_set(request, "leaving", names);
@@ -302,10 +306,15 @@ static bool has_young_program(struct session *session)
     return false;
 }
 
+void release_expect_reunion(struct session *session, bool is_expected)
+{
+    session->command.reunites = is_expected;
+}
+
 /* Members that were restarted a moment ago, and so found no majority yet, are asked again for a while. */
 static int ask_whether(struct session *session, json_object *request, json_object *losses, memories_error **error)
 {
-    bool waits = session->certificates_ended || session->reunites;
+    bool waits = session->command.certificates_ended || session->command.reunites;
     int64_t began_ms = clock_monotonic_ms();
     for (int64_t now_ms = began_ms;; now_ms = clock_monotonic_ms()) {
         AUTO_ERROR memories_error *problem = NULL;

@@ -13,6 +13,8 @@ int session_has_leaving(struct session *session, bool *has, memories_error **err
  * data are lost with them. losses (may be NULL) gets {"node", "reason"} for what is lost. Changes nothing. */
 int session_release_check(struct session *session, json_object *spec, json_object *replaced,
                           const char *force_new_cluster, bool keep_data, json_object *losses, memories_error **error);
+/* Sets whether that check retries while the cluster has no majority, because nodes were just switched on. */
+void release_expect_reunion(struct session *session, bool is_expected);
 /* For an error that advises to replace lost nodes: if the topology can never release them, its advice takes the place
  * of that. */
 void session_advise_on_lost(struct session *session, memories_error **error);

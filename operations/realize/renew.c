@@ -2,11 +2,14 @@
 #include "operations/realize/realize.h"
 
 #include "core/base/error.h"
+#include "operations/converge/converge.h"
+#include "operations/converge/power.h"
 #include "operations/converge/run.h"
 #include "operations/pki/sites.h"
 #include "operations/realize/create.h"
-#include "operations/realize/power.h"
 #include "operations/realize/ship.h"
+#include "operations/session/events.h"
+#include "operations/session/resources.h"
 #include "operations/session/secrets.h"
 
 int renew_staying(struct session *session, bool *all, memories_error **error)
@@ -40,10 +43,27 @@ int renew_if_expired(struct session *session, memories_error **error)
 {
     bool all = false;
     int failed = session_judge_certificates(session, error);
-    if (failed || !session->certificates_ended)
+    if (failed || !session->command.certificates_ended)
         return failed;
     failed = FIRST_FAILURE(session_prepare_secrets(session, error), renew_staying(session, &all, error));
     return !failed && all ? settle_renewal(session, error) : failed;
+}
+
+static int distribute_round(struct session *session, memories_error **error)
+{
+    session_say(session, MEMORIES_EVENT_PHASE, "rotate",
+                secrets_rotation(session->secrets) == ROTATION_SIGN
+                    ? "all nodes get certificates of the new authority"
+                    : "the old certificate authority is trusted no longer");
+    int failed = FIRST_FAILURE(session_prepare_secrets(session, error), create_all(session, error),
+                               session_certify_gateways(session, error), session_converge(session, error));
+
+    ship_mark_outdated(session); /* the shipments have the certificate of the previous round */
+    if (!failed)
+        failed = ship_late(session, error);
+    if (!failed && !session->pass.shipped && sites_in(record_spec(session->record)))
+        failed = ship_all(session, error);
+    return failed;
 }
 
 int renew_finish_rotation(struct session *session, memories_error **error)
@@ -54,19 +74,8 @@ int renew_finish_rotation(struct session *session, memories_error **error)
             failed = sites_rotate_keys(session->secrets, record_spec(session->record), error);
         if (!failed)
             failed = session_advance_rotation(session, error);
-        enum rotation step = secrets_rotation(session->secrets);
-        if (failed || step == ROTATION_NONE)
-            break;
-        session_say(session, MEMORIES_EVENT_PHASE, "rotate",
-                    step == ROTATION_SIGN ? "all nodes get certificates of the new authority"
-                                          : "the old certificate authority is trusted no longer");
-        failed = FIRST_FAILURE(session_prepare_secrets(session, error), create_all(session, error),
-                               session_certify_gateways(session, error), session_converge(session, error));
-        json_object_put(STEAL(session->shipped)); /* they have the certificate of the round before */
-        if (!failed)
-            failed = ship_late(session, error);
-        if (!failed && !session->shipped && sites_in(record_spec(session->record)))
-            failed = ship_all(session, error);
+        if (!failed && secrets_rotation(session->secrets) != ROTATION_NONE)
+            failed = distribute_round(session, error);
     }
     return failed;
 }

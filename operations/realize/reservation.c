@@ -8,6 +8,8 @@
 #include "core/engine/graph.h"
 #include "operations/converge/run.h"
 #include "operations/session/addresses.h"
+#include "operations/session/events.h"
+#include "operations/session/resources.h"
 #include "operations/session/secrets.h"
 
 /* A desired state that creates the missing addresses, and changes nothing that exists. */

@@ -3,12 +3,14 @@
 
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "operations/converge/restart.h"
 #include "operations/converge/traffic.h"
 #include "operations/node/enter.h"
 #include "operations/node/node_command.h"
-#include "operations/realize/revive.h"
 #include "operations/realize/turns.h"
 #include "operations/record/names.h"
+#include "operations/session/events.h"
+#include "operations/session/recording.h"
 
 /* Takes the nodes in `done` ({name: true}) off the record. */
 static int note_done(struct session *session, json_object *done, memories_error **error)

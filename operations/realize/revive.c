@@ -5,11 +5,13 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/converge/gate.h"
-#include "operations/converge/run.h"
+#include "operations/converge/restart.h"
 #include "operations/node/units.h"
-#include "operations/node/watchdog.h"
-#include "operations/realize/power.h"
+#include "operations/realize/release.h"
 #include "operations/realize/turns.h"
+#include "operations/session/cancel.h"
+#include "operations/session/events.h"
+#include "operations/session/resources.h"
 #include "operations/status/inspect.h"
 #include "operations/status/programs.h"
 #include "operations/status/report.h"
@@ -73,54 +75,6 @@ static json_object *await_silence(struct session *session, memories_error **erro
     return silent;
 }
 
-typedef int switch_fn(struct session *session, json_object *chosen, bool stopped, memories_error **error);
-
-/* What was switched off is switched on again also after a request to stop, and by the watchdog after a kill. */
-static int restart(struct session *session, json_object *chosen, switch_fn *switch_chosen, const char *doing,
-                   memories_error **error)
-{
-    AUTO_JSON json_object *names = json_keys(chosen);
-    AUTO_FREE char *listed = names ? json_join(names, NULL, ", ", SIZE_MAX) : NULL;
-    if (!listed)
-        return error_no_memory(error);
-    session_printf(session, MEMORIES_EVENT_PHASE, "restart", "%s: %s", doing, listed);
-    session_audit(session, "restart", json_ref(chosen));
-    struct way_back *way = NULL;
-    int failed =
-        FIRST_FAILURE(watchdog_open(session, WATCHDOG_START, &way, error), switch_chosen(session, chosen, true, error),
-                      switch_chosen(session, chosen, false, error));
-    if (failed && atomic_load(&session->context->cancel) && !atomic_load(&session->lease_lost)) {
-        memories_error *problem = NULL;
-        context_hold_cancel(session->context);
-        if (switch_chosen(session, chosen, false, &problem))
-            error_chain(error, problem);
-        context_release_cancel(session->context);
-    }
-    watchdog_close(session, way, !failed);
-    return failed;
-}
-
-/* Unlike power_switch_only, this also brings the nodes to their desired state. */
-static int switch_as_desired(struct session *session, json_object *chosen, bool stopped, memories_error **error)
-{
-    AUTO_JSON json_object *nodes = json_except(record_nodes(session->record), "name", chosen);
-    AUTO_JSON json_object *others = nodes ? json_name_set(nodes, "name") : NULL;
-    const struct engine_exceptions exceptions = { .nodes = others, .stops_only_nodes = true };
-    return others ? session_run_engine_except(session, record_resources(session->record), stopped, &exceptions, error)
-                  : error_no_memory(error);
-}
-
-int session_restart_nodes(struct session *session, json_object *chosen, const char *doing, memories_error **error)
-{
-    return restart(session, chosen, switch_as_desired, doing, error);
-}
-
-int session_restart_at_once(struct session *session, json_object *chosen, memories_error **error)
-{
-    int failed = power_require_switchable(session, chosen, error);
-    return failed ? failed : restart(session, chosen, power_switch_only, "restarting", error);
-}
-
 int session_revive_halted(struct session *session, json_object *replaced, memories_error **error)
 {
     if (!json_count(replaced) && !units_are_used(session))
@@ -135,7 +89,7 @@ int session_revive_halted(struct session *session, json_object *replaced, memori
         return error_no_memory(error);
     if (!json_count(names) || gate_next_turn(session, &(struct gate){ .waiting = names }, &turn, NULL))
         return 0;
-    session->reunites = true;
+    release_expect_reunion(session, true);
     return session_restart_at_once(session, turn, error);
 }
 
@@ -154,7 +108,7 @@ int session_revive(struct session *session, memories_error **error)
     bool can_tell = json_count(programs) || json_count(json_get_array(report, "silent"));
     AUTO_JSON json_object *chosen = programs ? find_halted(programs) : NULL;
     /* The programs of a successor may keep ending until the topology has taken it in. */
-    if (chosen && !json_object_object_length(chosen) && !has_young(programs) && !session->has_leaving && can_tell)
+    if (chosen && !json_object_object_length(chosen) && !has_young(programs) && !session->pass.has_leaving && can_tell)
         json_replace(&chosen, await_silence(session, error));
     if (atomic_load(&session->context->cancel))
         return session_cancelled(session, error);
@@ -201,6 +155,5 @@ int session_revive_others(struct session *session, memories_error **error)
     AUTO_JSON json_object *hung = await_hung(session, error);
     if (!hung)
         return atomic_load(&session->context->cancel) ? MEMORIES_CANCELLED : MEMORIES_FAILED;
-    return json_object_object_length(hung) ? restart(session, hung, power_switch_keys, "restarting what hangs", error)
-                                           : 0;
+    return json_object_object_length(hung) ? session_restart_keys(session, hung, "restarting what hangs", error) : 0;
 }

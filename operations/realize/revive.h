@@ -12,12 +12,6 @@ int session_revive(struct session *session, memories_error **error);
 /* The same for what belongs to no node, such as a load balancer, if its provider says that it hangs. */
 int session_revive_others(struct session *session, memories_error **error);
 
-/* Switches these nodes ({name: true}) off and on again, and says so in an event: "restarting: node1". */
-int session_restart_nodes(struct session *session, json_object *chosen, const char *doing, memories_error **error);
-
-/* The same with the machines as they are: it creates, updates and deletes nothing. */
-int session_restart_at_once(struct session *session, json_object *chosen, memories_error **error);
-
 /* Before a healing replaces nodes (an array of names): restarts the others whose programs are halted, since their votes
  * may be needed. Unlike session_revive, this also sees the programs of a node's own systemd. */
 int session_revive_halted(struct session *session, json_object *replaced, memories_error **error);

@@ -18,11 +18,10 @@ int ship_foresee(struct session *session, memories_error **error);
  * stand-in it only replaces programs that have arrived, which may keep the topology from converging. */
 int ship_all(struct session *session, memories_error **error);
 
-/* Whenever the topology has to work before all nodes are created or updated: brings the files that services wait for
- * (`only_files`) to the nodes that are. */
-int ship_early(struct session *session, memories_error **error);
-
 /* When it has converged, and the nodes are known to be up: brings what has a stand-in, and lets it converge again. */
 int ship_late(struct session *session, memories_error **error);
+
+/* Lets these steps ship again in the same pass. */
+void ship_mark_outdated(struct session *session);
 
 #endif

@@ -1,23 +1,27 @@
-/* switching.c - the steps that switch nodes on and off, see power.h */
-#include "operations/realize/power.h"
+/* switching.c - the steps that switch nodes on and off, see switching.h */
+#include "operations/realize/switching.h"
 
 #include <string.h>
 
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "operations/converge/power.h"
 #include "operations/realize/create.h"
 #include "operations/realize/release.h"
+#include "operations/session/cancel.h"
+#include "operations/session/events.h"
+#include "operations/session/resources.h"
 
 /* Waits until members that were switched on are a majority again. Whether nodes can go was decided before. */
 static int await_reunion(struct session *session, memories_error **error)
 {
     const char *survivor = json_object_get_string(pending_get(session->record, PENDING_SURVIVOR));
     AUTO_ERROR memories_error *problem = NULL;
-    session->reunites = true;
+    release_expect_reunion(session, true);
     int failed =
         session_release_check(session, record_spec(session->record), pending_get(session->record, PENDING_REPLACING),
                               survivor, false, NULL, &problem);
-    session->reunites = false;
+    release_expect_reunion(session, false);
     return failed == MEMORIES_CANCELLED || failed == MEMORIES_BUSY ? error_move(error, STEAL(problem)) : 0;
 }
 
@@ -95,7 +99,7 @@ int switch_off_all(struct session *session, memories_error **error)
     int failed = make_stopped(session, &problem);
     if (!failed)
         return 0;
-    if (!session->winds_down || !session_can_go_on(session, problem) ||
+    if (!session->command.winds_down || !session_can_go_on(session, problem) ||
         power_switch_rest(session, NULL, true, &problem) || !power_is_all_off(session)) {
         error_move(error, STEAL(problem));
         return failed;

@@ -3,8 +3,9 @@
 
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "operations/converge/converge.h"
 #include "operations/converge/gate.h"
-#include "operations/converge/run.h"
+#include "operations/session/resources.h"
 
 static int next_turn(struct session *session, json_object *names, enum turns_pace pace, json_object **turn,
                      memories_error **error)

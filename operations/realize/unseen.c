@@ -5,6 +5,9 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/converge/run.h"
+#include "operations/session/events.h"
+#include "operations/session/recording.h"
+#include "operations/session/resources.h"
 #include "operations/session/topology_request.h"
 
 static bool must_change_nodes(struct session *session, json_object *resources)
@@ -17,7 +20,7 @@ static bool must_change_nodes(struct session *session, json_object *resources)
     bool must = !plan;
     array_each_while(plan->operations, plan->count, operation, !must)
         must = operation->node &&
-               !(operation->kind == OPERATION_START && json_get_bool(session->unseen, operation->key, false));
+               !(operation->kind == OPERATION_START && json_get_bool(session->command.unseen, operation->key, false));
     return must;
 }
 
@@ -26,7 +29,7 @@ static size_t warn_of_unseen(struct session *session, json_object *resources)
     size_t count = 0;
     json_each(resources, node) {
         if (!session_type_is(session, node, "is_node") ||
-            !json_get_bool(session->unseen, json_get_string(node, "key"), false))
+            !json_get_bool(session->command.unseen, json_get_string(node, "key"), false))
             continue;
         count++;
         session_printf(session, MEMORIES_EVENT_WARNING, "update",
@@ -75,14 +78,14 @@ int unseen_pass_by(struct session *session, json_object *former, memories_error 
     AUTO_JSON json_object *resources = session_refresh(session, error);
     if (!resources)
         return memories_error_code(*error);
-    session->passes_unseen = !must_change_nodes(session, resources) && warn_of_unseen(session, resources);
-    if (!session->passes_unseen)
+    session->command.passes_unseen = !must_change_nodes(session, resources) && warn_of_unseen(session, resources);
+    if (!session->command.passes_unseen)
         return 0;
     AUTO_JSON json_object *nodes = json_index(resources, "node");
     if (!nodes)
         return error_no_memory(error);
     AUTO_JSON json_object *before =
-        session->reason == FOR_UPDATE ? session_topology_status(session, resources, NULL, NULL) : NULL;
+        session->options.reason == FOR_UPDATE ? session_topology_status(session, resources, NULL, NULL) : NULL;
     const struct engine_exceptions except = { .nodes = nodes };
     int failed = session_set_pending(session, PENDING_SHIPPED, json_ref(pending_get(former, PENDING_SHIPPED)), error);
     if (!failed)

@@ -1,21 +1,27 @@
 /* reason.c - why a deployment is worked on, see reason.h */
 #include "operations/record/reason.h"
 
-#include <stddef.h>
-
 const struct reason_traits reasons[] = {
-    /* word, status, unseen, has_new_config, changes_nodes */
-    [FOR_NOTHING] = { NULL, NULL, NULL, false, false },
-    [FOR_DEPLOY] = { "deploy", NULL, "starting", false, false },
-    [FOR_UPDATE] = { "update", "updating", "starting", true, true },
-    [FOR_ROLL_BACK] = { "update", "updating", "starting", true, true },
-    [FOR_SCALE] = { "scale", "scaling", "scaling", false, false },
-    [FOR_HEAL] = { "heal", "healing", "healing", false, false },
-    [FOR_ROTATE] = { "update", NULL, "starting", false, true },
-    [FOR_START] = { "start", NULL, "starting", false, false },
-    [FOR_RESTART] = { "restart", NULL, "starting", false, false },
-    [FOR_RESTORE] = { "restore", NULL, "starting", false, false },
-    [FOR_RESUME] = { "resume", NULL, "starting", false, false },
-    [FOR_STOP] = { "stop", NULL, NULL, false, false },
-    [FOR_DELETE] = { "delete", NULL, NULL, false, false },
+    [FOR_NOTHING] = { 0 },
+    [FOR_DEPLOY] = { .word = "deploy", .unseen = "starting", .is_untried = true },
+    [FOR_UPDATE] = { .word = "update",
+                     .status = "updating",
+                     .unseen = "starting",
+                     .has_new_config = true,
+                     .changes_nodes = true,
+                     .is_untried = true },
+    [FOR_ROLL_BACK] = { .word = "update",
+                        .status = "updating",
+                        .unseen = "starting",
+                        .has_new_config = true,
+                        .changes_nodes = true },
+    [FOR_SCALE] = { .word = "scale", .status = "scaling", .unseen = "scaling" },
+    [FOR_HEAL] = { .word = "heal", .status = "healing", .unseen = "healing", .repairs = true },
+    [FOR_ROTATE] = { .word = "update", .unseen = "starting", .changes_nodes = true },
+    [FOR_START] = { .word = "start", .unseen = "starting" },
+    [FOR_RESTART] = { .word = "restart", .unseen = "starting" },
+    [FOR_RESTORE] = { .word = "restore", .unseen = "starting" },
+    [FOR_RESUME] = { .word = "resume", .unseen = "starting" },
+    [FOR_STOP] = { .word = "stop", .is_urgent = true },
+    [FOR_DELETE] = { .word = "delete", .is_urgent = true },
 };

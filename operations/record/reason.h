@@ -26,6 +26,9 @@ struct reason_traits {
     const char *unseen;  /* the status when the resources exist, and nobody has waited for the deployment to work */
     bool has_new_config; /* the caller has given another configuration, which the topology checks */
     bool changes_nodes;  /* nodes may get other programs or files, which may be what repairs a cluster */
+    bool is_untried;     /* the configuration has not worked before, so it may be the cause of a failure */
+    bool repairs;        /* hung programs are restarted, and builds are checked again */
+    bool is_urgent;      /* interrupts automated work instead of waiting for it */
 };
 
 extern const struct reason_traits reasons[];

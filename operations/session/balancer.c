@@ -7,6 +7,7 @@
 #include "common/base/text.h"
 #include "core/base/json.h"
 #include "operations/bootstrap/shipment.h"
+#include "operations/session/resources.h"
 
 json_object *balancer_of(json_object *record)
 {

@@ -11,6 +11,7 @@
 #include "core/base/secret.h"
 #include "operations/pki/client_links.h"
 #include "operations/pki/tokens.h"
+#include "operations/session/resources.h"
 #include "operations/session/topology_request.h"
 
 struct environment {

@@ -1,25 +1,26 @@
-/* filter.c - takes a deployment's secrets out of the text that comes from its nodes, see session.h */
+/* filter.c - takes a deployment's secrets out of the text that comes from its nodes, see filter.h */
+#include "operations/session/filter.h"
+
 #include "common/base/json_walk.h"
 #include "common/base/mask.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "operations/pki/tokens.h"
-#include "operations/session/session.h"
 
 int filter_learn(struct session *session, json_object *more)
 {
     json_object *tokens = tokens_of(record_spec(session->record));
     LOCK_SCOPE(&session->context->event_lock);
-    int failed = !session->mask && !(session->mask = json_object_new_array());
+    int failed = !session->filter.mask && !(session->filter.mask = json_object_new_array());
     json_each_member(record_secrets(session->record), name, value)
-        failed |= value && mask_add(session->mask, json_object_get_string(value), MASK_BYTES_MIN);
+        failed |= value && mask_add(session->filter.mask, json_object_get_string(value), MASK_BYTES_MIN);
     for (size_t i = 0; i < json_count(more); i++)
-        failed |= mask_add(session->mask, json_string_at(more, i), 1);
+        failed |= mask_add(session->filter.mask, json_string_at(more, i), 1);
     for (size_t i = 0; i < json_count(tokens); i++) { /* not by the cache: another process may yet replace them */
         AUTO_FREE char *path =
             text_format("%s/" TOKENS_DIRECTORY "/%s", secrets_directory(session->secrets), json_string_at(tokens, i));
         AUTO_FREE char *token = path ? file_read(path, BUFSIZ, &(size_t){ 0 }, NULL) : NULL;
-        failed |= !path || (token && mask_add(session->mask, token, MASK_BYTES_MIN));
+        failed |= !path || (token && mask_add(session->filter.mask, token, MASK_BYTES_MIN));
     }
     return failed;
 }
@@ -32,7 +33,7 @@ int filter_learn_former(struct session *session, memories_error **error)
         AUTO_JSON json_object *release = NULL; /* one that can't be read must not keep anybody from the logs */
         store_release_find(session->store, session->id, json_get_int(origin, "number", 0), &release, NULL);
         json_each_member(record_secrets(release), name, value)
-            failed |= value && mask_add(session->mask, json_object_get_string(value), MASK_BYTES_MIN);
+            failed |= value && mask_add(session->filter.mask, json_object_get_string(value), MASK_BYTES_MIN);
     }
     return failed ? error_no_memory(error) : 0;
 }
@@ -40,7 +41,7 @@ int filter_learn_former(struct session *session, memories_error **error)
 size_t filter_bytes(const struct session *session, char *bytes, size_t count)
 {
     LOCK_SCOPE(&session->context->event_lock);
-    return bytes && json_count(session->mask) ? mask_apply(session->mask, bytes, count) : count;
+    return bytes && json_count(session->filter.mask) ? mask_apply(session->filter.mask, bytes, count) : count;
 }
 
 char *filter_text(const struct session *session, char *text)

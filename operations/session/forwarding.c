@@ -6,7 +6,9 @@
 #include "common/base/buffer.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "operations/session/events.h"
 #include "operations/session/login.h"
+#include "operations/session/resources.h"
 #include "operations/session/topology_request.h"
 #include "operations/tunnel/forwarder.h"
 

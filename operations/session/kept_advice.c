@@ -4,6 +4,8 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/blueprint/kept.h"
+#include "operations/session/events.h"
+#include "operations/session/resources.h"
 #include "operations/session/topology_request.h"
 
 #define LISTED_MAX 5

@@ -1,8 +1,14 @@
-/* lease.c - a session takes the lease of its deployment, see session.h */
+/* lease.c - a session takes the lease of its deployment, see lease.h */
+#include "operations/session/lease.h"
+
 #include "common/base/clock.h"
 #include "core/base/error.h"
 #include "operations/record/find.h"
-#include "operations/session/session.h"
+#include "operations/session/cancel.h"
+#include "operations/session/events.h"
+#include "operations/session/lease_renewer.h"
+#include "operations/session/options.h"
+#include "operations/session/recording.h"
 #include "operations/shared/shared.h"
 
 #define BUSY_LOOK_MS 100 /* the pause between two looks whether another process still works on the deployment */
@@ -14,26 +20,33 @@ static void end_work(enum lease_end end, void *user_data)
 {
     struct session *session = user_data;
     if (end == LEASE_LOST) {
-        if (!atomic_exchange(&session->lease_lost, 1))
-            atomic_store(&session->was_cancelled, atomic_load(&session->context->cancel));
+        if (!atomic_exchange(&session->renewal.is_lost, 1))
+            atomic_store(&session->renewal.was_cancelled, atomic_load(&session->context->cancel));
         context_release_cancel(session->context);
     }
+
     memories_cancel(session->context);
 }
 
-bool session_has_lost_lease(struct session *session)
+bool session_has_lost_lease(const struct session *session)
+{
+    return atomic_load(&session->renewal.is_lost);
+}
+
+bool session_detect_lease_loss(struct session *session)
 {
     if (!store_has_lost_lease(session->store))
         return false;
+
     end_work(LEASE_LOST, session);
     return true;
 }
 
 static int keep_lease(struct session *session, memories_error **error)
 {
-    session->renewer =
+    session->renewal.renewer =
         lease_renewer_new(session->store, session->lease, store_lease_ms(session->store), end_work, session, error);
-    return session->renewer ? 0 : MEMORIES_NO_MEMORY;
+    return session->renewal.renewer ? 0 : MEMORIES_NO_MEMORY;
 }
 
 /* Work with a purpose gives way to work without one (memories_context_set_purpose). Returns whether the holder of
@@ -42,7 +55,8 @@ static bool claim_way(struct session *session, json_object *holder, bool is_firs
 {
     if (session->context->purpose.remark || !json_get(holder, "reason"))
         return false;
-    bool interrupts = session->reason == FOR_STOP || session->reason == FOR_DELETE;
+
+    bool interrupts = session_traits(session)->is_urgent;
     if (is_first)
         session_printf(session, MEMORIES_EVENT_WARNING, "wait", "%s the %s, which is %s",
                        interrupts ? "interrupting" : "waiting for", json_get_string(holder, "program"),
@@ -55,7 +69,7 @@ static bool claim_way(struct session *session, json_object *holder, bool is_firs
 static int take_lease(struct session *session, memories_error **error)
 {
     struct lease_purpose any_revision = { .remark = session->context->purpose.remark };
-    struct lease_purpose *purpose = session->is_on_behalf ? &any_revision : &session->context->purpose;
+    struct lease_purpose *purpose = session->options.is_on_behalf ? &any_revision : &session->context->purpose;
     int64_t began_ms = clock_monotonic_ms();
     for (bool has_claimed = false;;) {
         AUTO_ERROR memories_error *problem = NULL;
@@ -84,6 +98,7 @@ static int explain_conflict(struct session *session, json_object *record, memori
     AUTO_JSON json_object *other = name ? find_record(session->context, name, NULL) : NULL;
     if (!other || !record_is_interrupted(other))
         return error_move(error, problem);
+
     error_set(error, MEMORIES_CONFLICT, "%s", memories_error_message(problem));
     error_hint(error, "it was interrupted: finish it with memories resume %s", name);
     memories_error_free(problem);
@@ -100,6 +115,7 @@ int session_begin(struct session *session, json_object *record, memories_error *
         return explain_conflict(session, record, STEAL(problem), error);
     if (failed)
         return error_move(error, STEAL(problem));
+
     session->admission.is_new = true;
     failed = FIRST_FAILURE(session_use_record(session, json_ref(record), error), keep_lease(session, error));
     if (failed)
@@ -107,23 +123,54 @@ int session_begin(struct session *session, json_object *record, memories_error *
     return failed;
 }
 
-int session_lock(struct session *session, memories_error **error)
+/* The previous holder of the lease may have changed the record, the secrets and the configuration. */
+static int reload(struct session *session, memories_error **error)
 {
-    int failed = take_lease(session, error);
-    if (failed)
-        shared_offer_cache(session->store, error);
-    if (failed || (failed = keep_lease(session, error)) || (failed = shared_note_offline(session->store, error)))
-        return failed;
-    if (session->context->purpose.remark)
-        session_audit(session, "remark", json_ref(session->context->purpose.remark));
     json_object *record = store_deployment_find(session->store, session->id, error);
     if (!record)
         return MEMORIES_NOT_FOUND;
+
     json_object *config = record_config(record);
-    bool is_stale = session->follows_record && !json_object_equal(config, record_config(session->record));
-    if ((failed = session_use_record(session, record, error)) || (failed = pending_refuse_moving(record, error)) ||
-        (failed = shared_load_secrets(session->store, error)))
+    bool is_stale = session->plugins.follows_record && !json_object_equal(config, record_config(session->record));
+    int failed = FIRST_FAILURE(session_use_record(session, record, error), pending_refuse_moving(record, error),
+                               shared_load_secrets(session->store, error));
+    if (failed)
         return failed;
-    secrets_forget(session->secrets); /* the former holder may have replaced them */
+
+    secrets_forget(session->secrets);
     return is_stale ? session_use_config(session, config, error) : 0;
+}
+
+int session_lock(struct session *session, memories_error **error)
+{
+    int failed = take_lease(session, error);
+    if (failed) {
+        shared_offer_cache(session->store, error);
+        return failed;
+    }
+
+    failed = FIRST_FAILURE(keep_lease(session, error), shared_note_offline(session->store, error));
+    if (failed)
+        return failed;
+
+    if (session->context->purpose.remark)
+        session_audit(session, "remark", json_ref(session->context->purpose.remark));
+    return reload(session, error);
+}
+
+void session_unlock(struct session *session)
+{
+    lease_renewer_free(STEAL(session->renewal.renewer));
+    if (session->lease)
+        store_lease_release(session->store, STEAL(session->lease));
+}
+
+int session_unlock_with(struct session *session, json_object *changes, memories_error **error)
+{
+    lease_renewer_free(STEAL(session->renewal.renewer));
+
+    int failed = store_deployment_settle(session->store, session->lease, changes, error);
+    if (!failed)
+        session->lease = NULL;
+    return failed;
 }

@@ -4,6 +4,7 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/record/lineage.h"
+#include "operations/session/events.h"
 
 bool lineages_are_suspended(const struct session *session)
 {
@@ -12,13 +13,13 @@ bool lineages_are_suspended(const struct session *session)
 
 static int load(struct session *session, memories_error **error)
 {
-    json_replace(&session->lineages, store_lineages_find(session->store, session->id, error));
-    return session->lineages ? 0 : MEMORIES_FAILED;
+    json_replace(&session->command.lineages, store_lineages_find(session->store, session->id, error));
+    return session->command.lineages ? 0 : MEMORIES_FAILED;
 }
 
 json_object *lineages_sets(const struct session *session)
 {
-    return json_get_object(session->lineages, "sets");
+    return json_get_object(session->command.lineages, "sets");
 }
 
 int lineages_tell(struct session *session, json_object *request, memories_error **error)
@@ -36,12 +37,13 @@ int lineages_tell(struct session *session, json_object *request, memories_error 
 
 int lineages_keep(struct session *session, json_object *changed, memories_error **error)
 {
-    if (json_equal(changed, session->lineages))
+    if (json_equal(changed, session->command.lineages))
         return 0;
     int64_t revision = session->lease ? lease_revision(session->lease->fence) : record_revision(session->record);
-    int failed = store_lineages_replace(session->store, session->id, revision, session->lineages, changed, error);
+    int failed =
+        store_lineages_replace(session->store, session->id, revision, session->command.lineages, changed, error);
     if (!failed)
-        json_replace(&session->lineages, json_ref(changed));
+        json_replace(&session->command.lineages, json_ref(changed));
     return failed;
 }
 
@@ -49,7 +51,7 @@ json_object *lineages_edit(struct session *session, memories_error **error)
 {
     if (load(session, error))
         return NULL;
-    json_object *copy = json_copy(session->lineages);
+    json_object *copy = json_copy(session->command.lineages);
     return copy ? copy : error_null(error);
 }
 

@@ -12,16 +12,16 @@
 /* Whether the data are being replaced by a backup's, so that what is on record says nothing about them. */
 bool lineages_are_suspended(const struct session *session);
 
-/* Reads session->lineages, and adds them to a request to the topology. So they are older than its answer, and a
+/* Reads session->command.lineages, and adds them to a request to the topology. So they are older than its answer, and a
  * revision in them that the answer lacks is a loss. */
 int lineages_tell(struct session *session, json_object *request, memories_error **error);
-/* The sets in session->lineages. Borrowed; NULL if there are none. */
+/* The sets in session->command.lineages. Borrowed; NULL if there are none. */
 json_object *lineages_sets(const struct session *session);
 
-/* Reads session->lineages, and returns a copy. */
+/* Reads session->command.lineages, and returns a copy. */
 json_object *lineages_edit(struct session *session, memories_error **error);
-/* Records `changed`, an edited copy of session->lineages, if it differs. MEMORIES_BUSY: somebody has begun to work on
- * the deployment since its record was read. MEMORIES_CONFLICT: another process has looked at the same time. */
+/* Records `changed`, an edited copy of session->command.lineages, if it differs. MEMORIES_BUSY: somebody has begun to
+ * work on the deployment since its record was read. MEMORIES_CONFLICT: another process has looked at the same time. */
 int lineages_keep(struct session *session, json_object *changed, memories_error **error);
 
 /* After a restore, whose data the next look adopts. with_lost: also for those sets that were lost. origin: the

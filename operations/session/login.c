@@ -137,16 +137,22 @@ int login_add_words(json_object *words, bool is_shipped, const char *const *comm
 bool login_is_new_machine(const struct session *session, json_object *node)
 {
     bool is_young = json_get_int(json_get_object(node, "outputs"), "created_ms", 0) > clock_now_ms() - NEW_FOR_MS;
-    return session->reason != FOR_NOTHING && session->lease && (is_young || session->reason == FOR_DEPLOY);
+    return session->options.reason != FOR_NOTHING && session->lease &&
+           (is_young || session->options.reason == FOR_DEPLOY);
+}
+
+void login_forget_attempts(struct session *session)
+{
+    session->command.has_wanted_login = false;
 }
 
 int login_for_topology(struct session *session, json_object *node, json_object *planned,
                        const struct memories_command *command, struct login *login, memories_error **error)
 {
     json_object *services = json_get_array(json_get_object(planned, "bootstrap"), "services");
-    session->has_wanted_login = true;
-    if (session->unopened)
-        return error_set(error, MEMORIES_UNSUPPORTED, "%s", memories_error_message(session->unopened));
+    session->command.has_wanted_login = true;
+    if (session->plugins.unopened)
+        return error_set(error, MEMORIES_UNSUPPORTED, "%s", memories_error_message(session->plugins.unopened));
     if (!json_says(node, "state", "ready"))
         return error_set(error, MEMORIES_TRANSIENT, "%s does not run", command->node);
     if (planned && command->service && !json_find(services, "name", command->service))

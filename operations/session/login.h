@@ -29,4 +29,7 @@ bool login_is_new_machine(const struct session *session, json_object *node);
 /* The command with which a forwarder runs the relay on a node. New reference. */
 json_object *login_for_forwarder(struct session *session, json_object *node, memories_error **error);
 
+/* Clears command.has_wanted_login. */
+void login_forget_attempts(struct session *session);
+
 #endif

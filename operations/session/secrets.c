@@ -13,6 +13,9 @@
 #include "operations/pki/sites.h"
 #include "operations/pki/tokens.h"
 #include "operations/session/addresses.h"
+#include "operations/session/events.h"
+#include "operations/session/recording.h"
+#include "operations/session/resources.h"
 #include "operations/shared/shared.h"
 
 /* Clients refuse certificates that are much longer. */
@@ -56,7 +59,8 @@ static json_object *list_addresses(json_object *nodes, json_object *resources)
 static bool keeps_addresses(const struct session *session)
 {
     bool restarts_service = pending_get(session->record, PENDING_RESTART) && !pending_restarts_nodes(session->record);
-    return json_get(record_spec(session->record), "services") && (session->reason == FOR_SCALE || restarts_service);
+    return json_get(record_spec(session->record), "services") &&
+           (session->options.reason == FOR_SCALE || restarts_service);
 }
 
 static int certify_gateways(struct session *session, enum secrets_renewal renewal, memories_error **error)
@@ -112,15 +116,15 @@ int session_refuse_lost_secrets(struct session *session, memories_error **error)
 int session_judge_certificates(struct session *session, memories_error **error)
 {
     AUTO_JSON json_object *recorded = session_recorded(session, error);
-    session->certificates_ended = secrets_rotation(session->secrets) == ROTATION_AT_ONCE ||
-                                  certificates_end_ms(session->secrets, recorded) <= clock_true_ms();
+    session->command.certificates_ended = secrets_rotation(session->secrets) == ROTATION_AT_ONCE ||
+                                          certificates_end_ms(session->secrets, recorded) <= clock_true_ms();
     return recorded ? 0 : MEMORIES_FAILED;
 }
 
 static int record_renewal(struct session *session, json_object *resources, memories_error **error)
 {
     AUTO_JSON json_object *changes = json_object_new_object();
-    if (session->reason != FOR_DEPLOY) /* its inputs only get the fingerprint of the first login key */
+    if (session->options.reason != FOR_DEPLOY) /* its inputs only get the fingerprint of the first login key */
         session_say(session, MEMORIES_EVENT_PHASE, "renew", "renewing the nodes' certificates or passwords");
     return record_set_resources(changes, json_ref(resources)) ? error_no_memory(error)
                                                               : session_update(session, STEAL(changes), error);

@@ -13,7 +13,7 @@ int session_issue_certificates(struct session *session, json_object *spec, json_
                                enum secrets_renewal renewal, memories_error **error);
 /* Makes the missing certificates for the nodes of the recorded spec, and renews those that end soon. */
 int session_prepare_secrets(struct session *session, memories_error **error);
-/* Sets session->certificates_ended. */
+/* Sets session->command.certificates_ended. */
 int session_judge_certificates(struct session *session, memories_error **error);
 /* Brings the certificate of a spec's `own_program` up to the addresses that the nodes have on record. */
 int session_certify_gateways(struct session *session, memories_error **error);

@@ -5,6 +5,7 @@
 
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "operations/session/resources.h"
 
 json_object *static_ips_holders(json_object *choices)
 {

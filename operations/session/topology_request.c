@@ -7,7 +7,10 @@
 #include "operations/blueprint/secret_values.h"
 #include "operations/packing/packing.h"
 #include "operations/session/addresses.h"
+#include "operations/session/filter.h"
 #include "operations/session/lineages.h"
+#include "operations/session/options.h"
+#include "operations/session/resources.h"
 #include "operations/session/secrets.h"
 
 static json_object *topology_node(const struct session *session, json_object *resource, json_object *by_name)
@@ -15,7 +18,7 @@ static json_object *topology_node(const struct session *session, json_object *re
     const char *name = json_get_string(resource, "node");
     json_object *outputs = json_get(resource, "outputs");
     bool is_unseen = json_get(resource, "unseen") || json_get(resource, "unread") ||
-                     json_get_bool(session->unseen, json_get_string(resource, "key"), false);
+                     json_get_bool(session->command.unseen, json_get_string(resource, "key"), false);
     AUTO_JSON json_object *node = json_build(
         JSON_TEXT("name", name), JSON_TEXT("role", json_get_string(json_get_object(by_name, name), "role")),
         JSON_TEXT("state", json_get_string(resource, "state")), JSON_TEXT("key", json_get_string(resource, "key")));
@@ -60,7 +63,7 @@ json_object *session_topology_request_of(struct session *session, json_object *r
     AUTO_JSON json_object *whole = values ? secret_values_put(spec, values) : NULL;
     if (!nodes || json_set(request, "nodes", nodes) || json_set_int(request, "version", 1) ||
         json_set_string(request, "deployment", session->id) || json_set_string(request, "reason", reason) ||
-        json_set_int(request, "elapsed_ms", clock_monotonic_ms() - session->began_ms) || !whole ||
+        json_set_int(request, "elapsed_ms", session_elapsed_ms(session)) || !whole ||
         json_set(request, "spec", json_ref(whole)) || (mtu && json_set(request, "mtu", json_ref(mtu))) ||
         balancer_tell(session, record, resources, request) || packing_tell_files(session->context, request))
         return error_null(error);
@@ -122,7 +125,7 @@ json_object *session_topology_ask(struct session *session, json_object *resource
         (depth & STATUS_VERIFY && json_set_bool(request, "verify", true)) ||
         (depth & STATUS_THOROUGH && json_set_bool(request, "thorough", true)))
         return error_null(error);
-    if (session->missing && session_require_open(session, true, error))
+    if (session->plugins.missing && session_require_open(session, true, error))
         return NULL;
     if (!session->topology->ops.topology.status) {
         error_set(error, MEMORIES_UNSUPPORTED, "topology %s has no status", session->topology->name);

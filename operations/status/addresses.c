@@ -7,6 +7,8 @@
 #include "core/base/json.h"
 #include "core/validator/address.h"
 #include "operations/session/addresses.h"
+#include "operations/session/cancel.h"
+#include "operations/session/resources.h"
 #include "operations/session/topology_request.h"
 
 /* Enough for a lost packet to be sent again. */

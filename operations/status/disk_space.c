@@ -1,5 +1,5 @@
-/* disk_space.c - the nodes' free space in a status, with its warnings and alerts, see report.h */
-#include "operations/status/report.h"
+/* disk_space.c - the nodes' free space in a status, with its warnings and alerts, see disk_space.h */
+#include "operations/status/disk_space.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -14,6 +14,7 @@
 #include "operations/record/care.h"
 #include "operations/record/warnings.h"
 #include "operations/session/topology_request.h"
+#include "operations/status/report.h"
 
 #define LOGINS_MS 10000
 #define OUTPUT_BYTES_MAX 65536
@@ -23,48 +24,74 @@
 
 extern const char script_space[];
 
-int disk_space_begin(struct session *session)
+static bool has_local_data(const struct session *session)
 {
-    const char *enough = text_of_variable("MEMORIES_SPACE_ENOUGH_MIB");
-    const char *places = json_get_bool(session->provider->description, "local_data", false)
-                             ? "data=$3 only=$3 configuration=${3%/*}/config logs=${3%/*}/log"
-                         : units_are_used(session) ? "data=/var/lib/${2%-} only= configuration=/etc/${2%-} logs=$1"
-                                                   : "data=. only= configuration= logs=";
-    session->space_script = text_format("(low_percent=85 kept_min=10 enough_kib=%lld %s\n%s)\n",
-                                        1024LL * (enough ? atoi(enough) : INT32_MAX), places, script_space);
-    return !session->space_script || !(session->told = json_object_new_object());
+    return json_get_bool(session->provider->description, "local_data", false);
 }
 
-#define SCRIPT_WORDS(session, directory)                                          \
+/* The variables that tell space.sh which directories to measure. */
+static const char *directories_of(const struct session *session)
+{
+    if (has_local_data(session))
+        return "data=$3 only=$3 configuration=${3%/*}/config logs=${3%/*}/log";
+    if (units_are_used(session))
+        return "data=/var/lib/${2%-} only= configuration=/etc/${2%-} logs=$1";
+    return "data=. only= configuration= logs=";
+}
+
+int disk_space_begin(struct disk_space *space, const struct session *session)
+{
+    const char *enough_mib = text_of_variable("MEMORIES_SPACE_ENOUGH_MIB");
+    long long enough_kib = 1024LL * (enough_mib ? atoi(enough_mib) : INT32_MAX);
+
+    space->script = text_format("(low_percent=85 kept_min=10 enough_kib=%lld %s\n%s)\n", enough_kib,
+                                directories_of(session), script_space);
+    space->outputs = json_object_new_object();
+    return space->script && space->outputs ? 0 : MEMORIES_NO_MEMORY;
+}
+
+void disk_space_clear(struct disk_space *space)
+{
+    free(space->script);
+    json_object_put(space->outputs);
+}
+
+/* Directories on this machine are measured without a login. */
+struct units_extra disk_space_extra(const struct disk_space *space, const struct session *session)
+{
+    return (struct units_extra){ .script = has_local_data(session) ? "" : space->script, .outputs = space->outputs };
+}
+
+#define SCRIPT_WORDS(space, session, directory)                                   \
     {                                                                             \
-        "sh", "-c", (session)->space_script, "sh", units_log_directory(session),  \
+        "sh", "-c", (space)->script, "sh", units_log_directory(session),          \
             units_are_used(session) ? units_prefix(session) : "", directory, NULL \
     }
 
 /* For a node whose data are on this machine. The script runs once for each file system. */
-static const char *measure_here(struct session *session, json_object *resource)
+static const char *measure_here(struct disk_space *space, struct session *session, json_object *resource)
 {
     const char *data = json_get_string(json_get(resource, "outputs"), "data_directory");
     struct stat info;
     AUTO_FREE char *device = data && !stat(data, &info) ? text_format("/%ju", (uintmax_t)info.st_dev) : NULL;
-    if (device && !json_get(session->told, device)) {
-        const char *const words[] = SCRIPT_WORDS(session, data);
+    if (device && !json_get(space->outputs, device)) {
+        const char *const words[] = SCRIPT_WORDS(space, session, data);
         AUTO_BUFFER struct buffer text = { 0 };
         node_command_run(
             session,
             &(struct node_command){
                 .words = words, .is_here = true, .doing = "run df", .output = &text, .timeout_ms = LOGINS_MS },
             NULL);
-        json_set_string(session->told, device, buffer_text(&text));
+        json_set_string(space->outputs, device, buffer_text(&text));
     }
-    return json_get_string(session->told, device);
+    return json_get_string(space->outputs, device);
 }
 
 /* What a node has printed when the status asked it for its programs; or NULL. */
-static const char *told_by(const struct session *session, json_object *resource)
+static const char *told_by(const struct disk_space *space, json_object *resource)
 {
     const char *probed = json_get_string(resource, "probe_output");
-    return probed ? probed : json_get_string(session->told, json_get_string(resource, "node"));
+    return probed ? probed : json_get_string(space->outputs, json_get_string(resource, "node"));
 }
 
 /* kept: {node: {"output", "time_ms"}} of logins that were made only for this. */
@@ -79,9 +106,9 @@ static bool is_seen_running(json_object *resource)
 }
 
 /* Logs in to the next of the nodes that have not told, side by side. Returns to how many. */
-static size_t ask_others(struct session *session, json_object *resources, json_object *kept)
+static size_t ask_others(struct disk_space *space, struct session *session, json_object *resources, json_object *kept)
 {
-    const char *const words[] = SCRIPT_WORDS(session, NULL), *nodes[CHILDREN_AT_ONCE];
+    const char *const words[] = SCRIPT_WORDS(space, session, NULL), *nodes[CHILDREN_AT_ONCE];
     struct login logins[CHILDREN_AT_ONCE] = { 0 };
     struct buffer outputs[CHILDREN_AT_ONCE] = { 0 };
     struct child children[CHILDREN_AT_ONCE];
@@ -89,7 +116,7 @@ static size_t ask_others(struct session *session, json_object *resources, json_o
     size_t count = 0;
     json_each_while(resources, resource, results && count < CHILDREN_AT_ONCE) {
         nodes[count] = json_get_string(resource, "node");
-        if (!nodes[count] || !is_seen_running(resource) || told_by(session, resource) ||
+        if (!nodes[count] || !is_seen_running(resource) || told_by(space, resource) ||
             age_ms(kept, resource) < AGAIN_MS(session))
             continue;
         const struct node_command command = { nodes[count], resources, words, .is_optional = true };
@@ -113,11 +140,12 @@ static size_t ask_others(struct session *session, json_object *resources, json_o
 }
 
 /* What the script has printed for a node; NULL or "": unknown. */
-static const char *output_of(struct session *session, json_object *resource, json_object *kept)
+static const char *output_of(struct disk_space *space, struct session *session, json_object *resource,
+                             json_object *kept)
 {
-    if (json_get_bool(session->provider->description, "local_data", false))
-        return measure_here(session, resource);
-    const char *told = told_by(session, resource);
+    if (has_local_data(session))
+        return measure_here(space, session, resource);
+    const char *told = told_by(space, resource);
     if (told || !is_seen_running(resource) || age_ms(kept, resource) >= 3 * AGAIN_MS(session))
         return told;
     return json_get_string(json_get(kept, json_get_string(resource, "node")), "output");
@@ -162,7 +190,7 @@ static int warn(json_object *status, json_object *low)
     return verdict_warn(status, warning) || json_set_string(disk, "warning", warning);
 }
 
-int disk_space_report(struct session *session, json_object *resources, json_object *status)
+int disk_space_report(struct disk_space *space, struct session *session, json_object *resources, json_object *status)
 {
     AUTO_FREE char *name = text_format("%s" WARNINGS_SPACE, session->id);
     AUTO_JSON json_object *file = name ? warnings_read(session->context->state_dir, name) : NULL;
@@ -170,12 +198,11 @@ int disk_space_report(struct session *session, json_object *resources, json_obje
     json_object *kept = file ? json_at(file, 0) : json_add_new_object(file = json_object_new_array());
     int failed = !name || !kept || !rules;
     bool measures = !failed && record_has_goal(session->record, "running");
-    if (measures && !json_get_bool(session->provider->description, "local_data", false) &&
-        ask_others(session, resources, kept))
+    if (measures && !has_local_data(session) && ask_others(space, session, resources, kept))
         warnings_write(session->context->state_dir, name, file, NULL); /* or else the nodes are asked sooner */
     json_each_while(resources, resource, measures && !failed) {
         const char *node = json_get_string(resource, "node");
-        failed = node && add_disks(json_ensure_array(status, "space"), node, output_of(session, resource, kept));
+        failed = node && add_disks(json_ensure_array(status, "space"), node, output_of(space, session, resource, kept));
     }
     json_each(json_get(status, "space"), disk) {
         if (json_get(disk, "low"))

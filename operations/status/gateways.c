@@ -10,6 +10,7 @@
 #include "core/base/true_clock.h"
 #include "operations/bootstrap/shipment.h"
 #include "operations/session/addresses.h"
+#include "operations/session/resources.h"
 #include "operations/session/topology_request.h"
 
 #define ANSWER_MS 3000

@@ -8,6 +8,7 @@
 #include "operations/context/care_lock.h"
 #include "operations/data/data_check.h"
 #include "operations/data/data_disks.h"
+#include "operations/session/resources.h"
 #include "operations/session/topology_request.h"
 #include "operations/status/programs.h"
 #include "operations/status/report.h"
@@ -40,6 +41,12 @@ static int doubt_cut_off(const struct session *session, json_object *resources)
 
 json_object *inspect_status(struct session *session, json_object *resources, unsigned flags, memories_error **error)
 {
+    return inspect_status_with(session, resources, flags, NULL, error);
+}
+
+json_object *inspect_status_with(struct session *session, json_object *resources, unsigned flags,
+                                 const struct units_extra *extra, memories_error **error)
+{
     AUTO_JSON json_object *report = NULL;
     AUTO_JSON json_object *programs = programs_ask(session, resources, 0, &report);
     AUTO_JSON json_object *answer = session_topology_ask(session, resources, programs, depth_of(flags), NULL, error);
@@ -62,7 +69,7 @@ json_object *inspect_status(struct session *session, json_object *resources, uns
     else
         failed = programs_judge_status(session, resources, programs, status, error);
     if (!failed && flags & INSPECT_UNITS)
-        failed = programs_judge_units(session, resources, status, error);
+        failed = programs_judge_units(session, resources, extra, status, error);
     if (!failed)
         failed = data_check(session, resources, status, data_check_flags_of(flags), error);
     if (!failed && data_disks_judge_status(session, resources, status))

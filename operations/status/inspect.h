@@ -2,6 +2,7 @@
 #ifndef OPERATIONS_STATUS_INSPECT_H
 #define OPERATIONS_STATUS_INSPECT_H
 
+#include "operations/node/units.h"
 #include "operations/session/session.h"
 
 enum inspect_flags {
@@ -13,5 +14,8 @@ enum inspect_flags {
 };
 /* The same document as of memories_status, without the certificates. New reference. */
 json_object *inspect_status(struct session *session, json_object *resources, unsigned flags, memories_error **error);
+/* The same with a script for the logins of INSPECT_UNITS. */
+json_object *inspect_status_with(struct session *session, json_object *resources, unsigned flags,
+                                 const struct units_extra *extra, memories_error **error);
 
 #endif

@@ -7,6 +7,8 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/node/units.h"
+#include "operations/session/filter.h"
+#include "operations/session/resources.h"
 #include "operations/session/topology_request.h"
 #include "operations/status/report.h"
 
@@ -225,17 +227,18 @@ int programs_judge_status(struct session *session, json_object *resources, json_
     return failed ? error_no_memory(error) : 0;
 }
 
-json_object *programs_refresh(struct session *session, memories_error **error)
+json_object *programs_refresh(struct session *session, const struct units_extra *extra, memories_error **error)
 {
-    return units_refresh(session, LINES_SHOWN, error);
+    return units_refresh(session, LINES_SHOWN, extra, error);
 }
 
-int programs_judge_units(struct session *session, json_object *resources, json_object *status, memories_error **error)
+int programs_judge_units(struct session *session, json_object *resources, const struct units_extra *extra,
+                         json_object *status, memories_error **error)
 {
     if (!units_are_used(session))
         return 0;
     AUTO_JSON json_object *asked = json_object_new_array();
-    AUTO_JSON json_object *programs = asked ? units_ask(session, resources, status, LINES_SHOWN, asked) : NULL;
+    AUTO_JSON json_object *programs = asked ? units_ask(session, resources, status, LINES_SHOWN, asked, extra) : NULL;
     if (!programs || json_add_all(asked, programs) || host_changes_report(status, session->id, asked) ||
         due_restarts_warn(status, session->id, asked) || path_check(session, resources, programs, status))
         return error_no_memory(error);
@@ -248,7 +251,7 @@ json_object *programs_of_unhealthy_units(struct session *session, uint32_t lines
 {
     AUTO_JSON json_object *resources = exec_check(session, NULL) ? NULL : session_recorded(session, NULL);
     AUTO_JSON json_object *status = resources ? session_topology_status(session, resources, NULL, NULL) : NULL;
-    return status ? units_ask(session, resources, status, lines, NULL) : NULL;
+    return status ? units_ask(session, resources, status, lines, NULL, NULL) : NULL;
 }
 
 json_object *programs_of_failed_units(struct session *session, const memories_error *problem, uint32_t lines)

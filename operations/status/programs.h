@@ -8,6 +8,7 @@
 #ifndef OPERATIONS_STATUS_PROGRAMS_H
 #define OPERATIONS_STATUS_PROGRAMS_H
 
+#include "operations/node/units.h"
 #include "operations/session/session.h"
 
 /* A program that does not answer so soon after its start may yet do so. */
@@ -47,7 +48,8 @@ int programs_judge_status(struct session *session, json_object *resources, json_
                           memories_error **error);
 
 /* The same with what the nodes' own systemd knows. */
-int programs_judge_units(struct session *session, json_object *resources, json_object *status, memories_error **error);
+int programs_judge_units(struct session *session, json_object *resources, const struct units_extra *extra,
+                         json_object *status, memories_error **error);
 /* The programs of the nodes that are not healthy, as their own systemd knows them. New reference; NULL if they can't be
  * asked in this way. */
 json_object *programs_of_unhealthy_units(struct session *session, uint32_t lines);
@@ -58,6 +60,6 @@ json_object *programs_of_failed_units(struct session *session, const memories_er
 void programs_explain(struct session *session, memories_error **error);
 
 /* session_refresh, for resources that programs_judge_units will get. */
-json_object *programs_refresh(struct session *session, memories_error **error);
+json_object *programs_refresh(struct session *session, const struct units_extra *extra, memories_error **error);
 
 #endif

@@ -15,13 +15,6 @@ int alerts_put_space(json_object *status, json_object *rules, json_object *disk)
 /* Puts "silent_nodes" into it, whose alerts are not known, if the spec has any. silent: as that slot has them. */
 int alerts_put_silent(json_object *status, json_object *spec, json_object *silent);
 
-/* ---- disk_space.c: how full the nodes' disks are, which says nothing of health; 0 or non-zero ---- */
-
-/* Before the nodes are asked. space.sh then runs with units.sh: only the agent logs in just to measure. */
-int disk_space_begin(struct session *session);
-/* Adds "space", with its warnings and alerts. */
-int disk_space_report(struct session *session, json_object *resources, json_object *status);
-
 /* ---- due_restarts.c: the nodes whose updates take effect only with a restart ---- */
 
 /* Nodes do not restart by themselves, because those of a cluster would do so at the same time. */

@@ -1,7 +1,7 @@
 operations_sources += \
 	%D%/addresses.c \
 	%D%/alerts.c \
-	%D%/disk_space.c \
+	%D%/disk_space.c %D%/disk_space.h \
 	%D%/due_restarts.c \
 	%D%/gateways.c \
 	%D%/host_changes.c \

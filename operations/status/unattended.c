@@ -11,6 +11,7 @@
 #include "operations/context/care_lock.h"
 #include "operations/record/care.h"
 #include "operations/record/warnings.h"
+#include "operations/session/events.h"
 #include "operations/session/topology_request.h"
 #include "operations/team/sharing.h"
 

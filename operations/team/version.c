@@ -4,6 +4,9 @@
 #include "core/loader/name.h"
 #include "core/store/replica.h"
 #include "operations/record/software.h"
+#include "operations/session/events.h"
+#include "operations/session/options.h"
+#include "operations/session/recording.h"
 #include "operations/team/sharing.h"
 
 /* The version of the nodes' programs is in this file of a shared state, where released versions read it. Other
@@ -131,7 +134,7 @@ int sharing_note_version(struct session *session, memories_error **error)
 
 int sharing_note_design(struct session *session, memories_error **error)
 {
-    bool is_new = session->reason == FOR_DEPLOY || (session->reason == FOR_UPDATE && !session->keeps_design);
+    bool is_new = session_traits(session)->is_untried && !session->options.keeps_design;
     return is_new ? sharing_note_version(session, error) : 0;
 }
 

@@ -3,6 +3,7 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/converge/repeat.h"
+#include "operations/session/events.h"
 #include "operations/session/topology_request.h"
 #include "operations/uses/uses.h"
 

@@ -3,6 +3,12 @@
 #include "core/base/json.h"
 #include "operations/converge/admit.h"
 #include "operations/record/find.h"
+#include "operations/session/cancel.h"
+#include "operations/session/events.h"
+#include "operations/session/lease.h"
+#include "operations/session/options.h"
+#include "operations/session/recording.h"
+#include "operations/session/resources.h"
 #include "operations/team/sharing.h"
 #include "operations/uses/uses.h"
 
@@ -148,8 +154,8 @@ static int remember_name(struct session *other, const struct pass *pass, memorie
 /* A rule without an account would pass for that of an earlier release, so the account comes first and goes last. */
 static int change(struct session *other, const struct pass *pass, memories_error **error)
 {
-    other->reason = FOR_UPDATE;
-    other->is_on_behalf = true;
+    session_set_reason(other, FOR_UPDATE);
+    session_act_on_behalf(other);
     if ((needs_account(other->record, pass) ? session_enter : session_lock)(other, error) ||
         sharing_check_version(other, error))
         return MEMORIES_FAILED;
@@ -221,7 +227,7 @@ int uses_enter(struct session *session, memories_error **error)
         AUTO_ERROR memories_error *problem = admit(session, id, blocks, json_get(json_get(used, "accounts"), id));
         if (problem && atomic_load(&session->context->cancel))
             return session_cancelled(session, error);
-        if (problem && (session->reason == FOR_DEPLOY || session->reason == FOR_UPDATE))
+        if (problem && session_traits(session)->is_untried)
             return refuse(id, problem, error);
         if (problem)
             session_printf(session, MEMORIES_EVENT_WARNING, "admit",

@@ -6,6 +6,8 @@
 #include "core/base/json.h"
 #include "operations/pki/tokens.h"
 #include "operations/record/find.h"
+#include "operations/session/events.h"
+#include "operations/session/resources.h"
 #include "operations/session/session.h"
 #include "operations/uses/uses.h"
 
@@ -189,7 +191,7 @@ static void warn_of_user(struct session *session, json_object *user)
 
 int uses_warn_of_users(struct session *session, memories_error **error)
 {
-    if (!json_get(record_spec(session->record), "client_ports") || session->reason == FOR_DEPLOY)
+    if (!json_get(record_spec(session->record), "client_ports") || session->options.reason == FOR_DEPLOY)
         return 0;
     AUTO_JSON json_object *users = uses_find_users(session);
     json_each(users, user)

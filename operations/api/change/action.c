@@ -9,6 +9,7 @@
 #include "operations/realize/action_order.h"
 #include "operations/record/find.h"
 #include "operations/session/recorded_plugin.h"
+#include "operations/session/recording.h"
 #include "operations/session/secrets.h"
 
 char *memories_actions(memories_context *context, const char *id, memories_error **error)

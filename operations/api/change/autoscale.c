@@ -16,6 +16,7 @@
 #include "core/base/json.h"
 #include "operations/api/change/scale.h"
 #include "operations/api/inspect/metrics.h"
+#include "operations/session/cancel.h"
 
 #define INTERVAL_S 15
 #define PERIOD_S 60

@@ -13,9 +13,14 @@
 #include "operations/backup/restore_record.h"
 #include "operations/change/last_good.h"
 #include "operations/converge/admit.h"
+#include "operations/converge/converge.h"
 #include "operations/converge/run.h"
 #include "operations/node/watchdog.h"
 #include "operations/realize/realize.h"
+#include "operations/session/events.h"
+#include "operations/session/lease.h"
+#include "operations/session/options.h"
+#include "operations/session/recording.h"
 
 static int refuse_stopped(const struct session *session, memories_error **error)
 {
@@ -50,12 +55,12 @@ static int explain_off(struct session *session, const char *remedy, memories_err
  * off, which may be another backup. */
 static int start_again(struct session *session, const char *status, memories_error **error)
 {
-    if (!session->stopped || record_is_under_way(status)) {
-        json_object_put(STEAL(session->stopped));
+    if (!session->command.stopped || record_is_under_way(status)) {
+        session_forget_stopped(session);
         return session_realize(session, true, error);
     }
     int failed = session_start_stopped(session, error);
-    if (failed && !atomic_load(&session->lease_lost))
+    if (failed && !session_has_lost_lease(session))
         session_settle(session, "failed", NULL);
     return failed ? failed : session_settle(session, status, error);
 }
@@ -91,7 +96,7 @@ static int write_at_rest(struct session *session, struct backup_output *output, 
     if (!is_live && hooks_are_given(session))
         return backup_data_read_held(session, output, error);
     const struct restore_method *method = restore_method_of(session);
-    session->reason = is_live ? FOR_RESUME : FOR_START;
+    session_set_reason(session, is_live ? FOR_RESUME : FOR_START);
     AUTO_FREE char *status = strdup(record_status(session->record));
     failed = FIRST_FAILURE(status ? method->check_halt(session, error) : error_no_memory(error),
                            session_set_goal(session, NULL, "stopping", error));
@@ -100,7 +105,7 @@ static int write_at_rest(struct session *session, struct backup_output *output, 
     struct way_back *way = NULL;
     failed = FIRST_FAILURE(method->halt(session, &way, error), backup_data_read(session, way, output, error));
     /* the deployment must start again, even if the caller has cancelled the backup */
-    if (!atomic_load(&session->lease_lost))
+    if (!session_has_lost_lease(session))
         context_hold_cancel(session->context);
     int unfinished = go_on(session, way, status, error);
     context_release_cancel(session->context);

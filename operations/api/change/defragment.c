@@ -12,6 +12,8 @@
 #include "operations/backup/restore_record.h"
 #include "operations/converge/admit.h"
 #include "operations/converge/repeat.h"
+#include "operations/session/events.h"
+#include "operations/session/recording.h"
 #include "operations/session/secrets.h"
 #include "operations/session/topology_request.h"
 

@@ -20,6 +20,10 @@
 #include "operations/realize/deletion.h"
 #include "operations/realize/realize.h"
 #include "operations/record/defaults.h"
+#include "operations/session/events.h"
+#include "operations/session/lease.h"
+#include "operations/session/options.h"
+#include "operations/session/recording.h"
 #include "operations/shared/shared.h"
 #include "operations/status/report.h"
 #include "operations/team/sharing.h"
@@ -173,7 +177,7 @@ static struct session *design(memories_context *context, memories_config *config
         !(config->backup && backup_secrets_adopt(context, id, config, blueprint->secrets, error)))
         session = session_new(context, id, config->name, config->topology, config->provider, config->config, error);
     if (session) {
-        session->reason = FOR_DEPLOY;
+        session_set_reason(session, FOR_DEPLOY);
         if (!sharing_put_machine(session, blueprint, error) &&
             !blueprint_lower(provider, session->instance, &session->environment, NULL, blueprint, error) &&
             !(config->backup && check_restore(session, config, blueprint, error)))

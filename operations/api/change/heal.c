@@ -10,11 +10,17 @@
 #include "operations/converge/admit.h"
 #include "operations/converge/copies.h"
 #include "operations/converge/replacement.h"
+#include "operations/converge/shipping.h"
 #include "operations/realize/create.h"
 #include "operations/realize/forget_resources.h"
 #include "operations/realize/orphans.h"
+#include "operations/realize/release.h"
 #include "operations/realize/revive.h"
-#include "operations/realize/ship.h"
+#include "operations/session/cancel.h"
+#include "operations/session/events.h"
+#include "operations/session/options.h"
+#include "operations/session/recording.h"
+#include "operations/session/resources.h"
 #include "operations/session/secrets.h"
 
 static int no_such_node(json_object *record, const char *name, memories_error **error)
@@ -202,14 +208,14 @@ static int bring_back_first(struct healing *healing, memories_error **error)
     struct session *session = healing->session;
     if (!json_count(healing->emptied) || !session->topology->ops.topology.release)
         return 0;
-    session->reason = FOR_HEAL;
+    session_set_reason(session, FOR_HEAL);
     if (json_first_entry(healing->rebuilt)) {
         AUTO_JSON json_object *left_out = json_name_set(healing->emptied, NULL);
         int failed = left_out ? session_prepare_secrets(session, error) : error_no_memory(error);
         if (failed || (failed = create_all_except(session, left_out, error)))
             return failed;
         json_object_put(STEAL(healing->rebuilt));
-        session->reunites = true;
+        release_expect_reunion(session, true);
     }
     AUTO_ERROR memories_error *problem = NULL; /* if it matters, the topology will say what it lacks */
     return !ship_early(session, &problem) || session_can_go_on(session, problem) ? 0
@@ -267,7 +273,7 @@ char *memories_plan_heal(memories_context *context, const char *id, const struct
         healing_choose(&healing, MEMORIES_ALLOW_DATA_LOSS, error))
         return NULL;
     struct session *session = healing.session;
-    session->reason = FOR_HEAL;
+    session_set_reason(session, FOR_HEAL);
     if (successors_weigh(session, healing.emptied, healing.options.force_new_cluster, healing.losses, error))
         return NULL;
     AUTO_JSON json_object *plan =

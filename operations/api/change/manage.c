@@ -14,6 +14,10 @@
 #include "operations/realize/forget_secrets.h"
 #include "operations/realize/realize.h"
 #include "operations/record/find.h"
+#include "operations/session/events.h"
+#include "operations/session/lease.h"
+#include "operations/session/options.h"
+#include "operations/session/recording.h"
 #include "operations/uses/uses.h"
 
 struct change {
@@ -62,7 +66,7 @@ static int require_plugins(struct session *session, const struct change *change,
 
 static int carry_out(struct session *session, const struct change *change, uint32_t flags, memories_error **error)
 {
-    session->reason = change->reason;
+    session_set_reason(session, change->reason);
     bool deletes = change->goal ? change->reason == FOR_DELETE : record_has_goal(session->record, "deleted");
     int failed = FIRST_FAILURE(require_plugins(session, change, error), require_power(session, change, error),
                                deletes || change->reason == FOR_STOP ? session_lock(session, error)
@@ -80,7 +84,7 @@ static int carry_out(struct session *session, const struct change *change, uint3
         return failed;
     const char *goal = change->goal ? change->goal : record_goal(session->record);
     /* Nodes that are restarted get as much time from the topology as after a start. */
-    session->reason = !change->goal && pending_restarts_nodes(session->record) ? FOR_START : change->reason;
+    session_set_reason(session, !change->goal && pending_restarts_nodes(session->record) ? FOR_START : change->reason);
     if (flags & MEMORIES_ALLOW_DATA_LOSS && !strcmp(goal, "running"))
         failed = replacement_allow(session, error);
     if (!failed && !strcmp(goal, "stopped") && !strcmp(record_status(session->record), "running"))

@@ -15,6 +15,7 @@
 #include "core/base/argument.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/engine/adopt.h"
 #include "operations/api/export.h"
 #include "operations/api/outcome.h"
 #include "operations/blueprint/certificates.h"
@@ -28,6 +29,8 @@
 #include "operations/record/defaults.h"
 #include "operations/record/find.h"
 #include "operations/session/discover.h"
+#include "operations/session/events.h"
+#include "operations/session/resources.h"
 #include "operations/shared/shared.h"
 #include "operations/uses/uses.h"
 
@@ -38,6 +41,7 @@ struct recovery {
     const memories_config *config;
     struct blueprint blueprint;
     json_object *adopted;      /* the resources that were found, in the form of store.h */
+    uint32_t generation_floor; /* with which they were adopted */
     bool is_whole;             /* all resources exist */
     size_t differences;        /* inputs that are not what the blueprint says */
     const char *secrets_known; /* see recover_secrets */
@@ -131,8 +135,13 @@ static int find(struct recovery *recovery)
                                           json_get_object(answer, "choices"), &recovery->blueprint, recovery->error));
     if (failed)
         return failed;
+
+    /* The time in seconds is larger than any earlier generation, so no old token is used again. */
+    struct engine engine = session_engine(session);
+    engine.generation_floor = (uint32_t)(clock_now_ms() / 1000);
+    recovery->generation_floor = engine.generation_floor;
     recovery->adopted =
-        session_adopt(session, recovery->blueprint.resources, json_get_array(answer, "resources"), recovery->error);
+        engine_adopt(&engine, recovery->blueprint.resources, json_get_array(answer, "resources"), recovery->error);
     return recovery->adopted ? 0 : MEMORIES_FAILED;
 }
 
@@ -461,7 +470,7 @@ static json_object *new_record(const struct recovery *recovery)
                                                          recovery->is_whole ? goal : "interrupted");
     json_object *recovered = json_object_new_object();
     if (record_set_recovered(record, recovered) || json_set_int(recovered, "at_ms", clock_now_ms()) ||
-        json_set_int(recovered, "generation", session->engine.generation_floor) ||
+        json_set_int(recovered, "generation", recovery->generation_floor) ||
         json_set_string(recovered, "secrets", recovery->secrets_known) || record_set_goal(record, goal) ||
         record_set_created_at_ms(record, created_at(session->id, recovery->config)) ||
         (!record_config(record) && record_set_config(record, json_object_new_object())))

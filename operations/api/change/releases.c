@@ -9,6 +9,7 @@
 #include "operations/converge/admit.h"
 #include "operations/packing/packing.h"
 #include "operations/record/find.h"
+#include "operations/session/recording.h"
 
 char *memories_releases(memories_context *context, const char *id, memories_error **error)
 {

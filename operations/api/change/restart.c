@@ -1,4 +1,5 @@
 /* restart.c - memories_restart: switches nodes off and on again in turns, or restarts one service */
+#include "operations/converge/restart.h"
 #include "core/base/argument.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
@@ -13,6 +14,8 @@
 #include "operations/realize/revive.h"
 #include "operations/realize/turns.h"
 #include "operations/record/names.h"
+#include "operations/session/options.h"
+#include "operations/session/recording.h"
 
 /* The given names, or the names of all nodes in the order of the spec. New reference. */
 static json_object *choose_nodes(struct session *session, const char *const *given, memories_error **error)
@@ -70,7 +73,7 @@ static int restart_at_once(struct session *session, const char *const *nodes, me
     if (!names)
         return MEMORIES_FAILED;
     AUTO_JSON json_object *chosen = json_name_set(names, NULL);
-    session->reason = FOR_START;
+    session_set_reason(session, FOR_START);
     return chosen ? session_restart_at_once(session, chosen, error) : error_no_memory(error);
 }
 
@@ -102,7 +105,7 @@ static int restart(struct session *session, const struct memories_restart_option
     if (failed || flags & MEMORIES_NO_WAIT)
         return failed;
     /* The topology gives nodes and their programs as much time as after a start. */
-    session->reason = pending_restarts_nodes(session->record) ? FOR_START : FOR_RESTART;
+    session_set_reason(session, pending_restarts_nodes(session->record) ? FOR_START : FOR_RESTART);
     /* Whole nodes go first: one that is off then has its turn by being switched on. */
     failed = options->service ? 0 : restarts_take_turns(session, error);
     return failed ? failed : session_realize(session, true, error);

@@ -17,7 +17,12 @@
 #include "operations/converge/admit.h"
 #include "operations/packing/packing.h"
 #include "operations/realize/realize.h"
+#include "operations/session/events.h"
+#include "operations/session/lease.h"
 #include "operations/session/lineages.h"
+#include "operations/session/options.h"
+#include "operations/session/recording.h"
+#include "operations/session/resources.h"
 #include "operations/uses/uses.h"
 
 /* Refuses if a node is lost: it would get no data, and the other nodes might go on without it, or not work at all. */
@@ -82,7 +87,7 @@ static int put_on_record_with_release(struct session *session, json_object *stat
     const struct update update = {
         .reason = FOR_UPDATE, .config = wanted, .former_secrets = secrets, .restoring = state
     };
-    session->reason = FOR_UPDATE;
+    session_set_reason(session, FOR_UPDATE);
     session_say(session, MEMORIES_EVENT_PHASE, "restore", "going back to the release that ran then");
     int failed = FIRST_FAILURE(packing_replace_paths(session->context, &config, session->topology->name,
                                                      session->provider->name, session->record, error),
@@ -96,7 +101,7 @@ static int put_on_record_with_release(struct session *session, json_object *stat
 static void take_release_back(struct session *session, memories_error **error)
 {
     memories_error *problem = NULL;
-    if (!session->has_undone_restore || pending_get(session->record, PENDING_RESTORING))
+    if (!session->command.has_undone_restore || pending_get(session->record, PENDING_RESTORING))
         return;
     bool is_locked = session->lease || !session_lock(session, &problem);
     AUTO_JSON json_object *release = is_locked ? way_back_last_good(session, &problem) : NULL;
@@ -128,7 +133,7 @@ static int give_again(struct session *session, const memories_backup_file *sourc
     int failed = FIRST_FAILURE(restore_check(session->topology, session->provider, source, error),
                                restore_put_wanted(session, draft, source, error),
                                put_on_record(session, pending_get(draft, PENDING_RESTORING), error));
-    session->reason = FOR_RESUME;
+    session_set_reason(session, FOR_RESUME);
     return failed || flags & MEMORIES_NO_WAIT ? failed : session_realize(session, true, error);
 }
 

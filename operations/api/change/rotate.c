@@ -10,10 +10,14 @@
 #include "operations/change/passwords.h"
 #include "operations/converge/admit.h"
 #include "operations/converge/copies.h"
+#include "operations/converge/power.h"
 #include "operations/pki/login_key.h"
 #include "operations/pki/sites.h"
-#include "operations/realize/power.h"
 #include "operations/realize/realize.h"
+#include "operations/session/events.h"
+#include "operations/session/options.h"
+#include "operations/session/recording.h"
+#include "operations/session/resources.h"
 #include "operations/session/secrets.h"
 #include "operations/shared/shared.h"
 #include "operations/status/inspect.h"
@@ -102,7 +106,7 @@ static int check(struct session *session, bool authority, memories_error **error
     failed = FIRST_FAILURE(session_require_running(session, error), require_authority(session, error),
                            session_judge_certificates(session, error));
     /* when certificates have ended, no node can be reached, and all are changed at once */
-    return !failed && !session->certificates_ended ? require_healthy(session, error) : failed;
+    return !failed && !session->command.certificates_ended ? require_healthy(session, error) : failed;
 }
 
 static void say_at_once(struct session *session)
@@ -177,7 +181,7 @@ memories_deployment *memories_rotate(memories_context *context, const char *id,
     AUTO_SESSION struct session *session = session_find(context, id, error);
     if (!session)
         return NULL;
-    session->reason = FOR_ROTATE;
+    session_set_reason(session, FOR_ROTATE);
     int failed = session_enter(session, error) || session_refuse_deleted(session, error) ||
                  restore_refuse_pending(session, error) || copies_require_saved(session, NULL, error) ||
                  check(session, options.flags & MEMORIES_ROTATE_AUTHORITY, error) ||

@@ -10,6 +10,7 @@
 #include "operations/config/config.h"
 #include "operations/converge/admit.h"
 #include "operations/record/find.h"
+#include "operations/session/recording.h"
 
 static json_object *groups_of(json_object *record)
 {

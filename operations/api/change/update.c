@@ -13,6 +13,8 @@
 #include "operations/packing/packing.h"
 #include "operations/preview/service_changes.h"
 #include "operations/record/find.h"
+#include "operations/session/lease.h"
+#include "operations/session/recording.h"
 #include "operations/team/sharing.h"
 
 static int check_fixed(json_object *record, const memories_config *config, memories_error **error)

@@ -22,6 +22,7 @@
 #include "operations/logs/provider_logs.h"
 #include "operations/logs/service_logs.h"
 #include "operations/node/unit_logs.h"
+#include "operations/session/filter.h"
 #include "operations/session/log_request.h"
 
 /* A longer line comes in parts: a node can't fill this process's memory. */
@@ -84,7 +85,8 @@ static void end_line(struct reader *reader, struct sender *sender, bool is_whole
     struct buffer *line = &sender->line;
     line->length =
         skipped + filter_bytes(reader->session, line->length ? line->data + skipped : NULL, line->length - skipped);
-    size_t kept = json_count(reader->session->mask) && line->length > 2 * MASK_OVERLAP_BYTES ? MASK_OVERLAP_BYTES : 0;
+    size_t kept =
+        json_count(reader->session->filter.mask) && line->length > 2 * MASK_OVERLAP_BYTES ? MASK_OVERLAP_BYTES : 0;
     size_t length = is_whole ? line->length : utf8_uncut_bytes(line->data, line->length - kept);
     bool wanted = !reader->stopped && is_wanted(reader, sender);
     reader->has_lines |= wanted;

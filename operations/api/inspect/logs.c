@@ -14,6 +14,7 @@
 #include "operations/logs/provider_logs.h"
 #include "operations/logs/service_logs.h"
 #include "operations/node/unit_logs.h"
+#include "operations/session/filter.h"
 #include "operations/session/log_request.h"
 
 /* ---- One reader for both ---- */
@@ -60,7 +61,7 @@ static int send(struct listener *listener, const char *node, const char *bytes, 
 {
     if (is_header(bytes, count) || (count && strcmp(node, listener->held_node)))
         release(listener, 0);
-    if (is_header(bytes, count) || !count || !json_count(listener->session->mask))
+    if (is_header(bytes, count) || !count || !json_count(listener->session->filter.mask))
         return pass(listener, node, bytes, count);
     snprintf(listener->held_node, sizeof listener->held_node, "%s", node);
     buffer_add_bytes(&listener->held, bytes, count);

@@ -15,6 +15,7 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/api/outcome.h"
+#include "operations/session/resources.h"
 
 static const struct metric {
     const char *name;

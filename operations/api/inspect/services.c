@@ -5,6 +5,9 @@
 #include "core/base/json.h"
 #include "operations/api/outcome.h"
 #include "operations/node/units.h"
+#include "operations/session/cancel.h"
+#include "operations/session/filter.h"
+#include "operations/session/resources.h"
 #include "operations/session/topology_request.h"
 #include "operations/status/programs.h"
 
@@ -76,7 +79,7 @@ static json_object *describe_programs(json_object *spec, json_object *status, js
 static json_object *list_programs(struct session *session, json_object *resources, json_object *status,
                                   memories_error **error)
 {
-    AUTO_JSON json_object *programs = units_are_used(session) ? units_ask(session, resources, status, 0, NULL)
+    AUTO_JSON json_object *programs = units_are_used(session) ? units_ask(session, resources, status, 0, NULL, NULL)
                                                               : programs_ask(session, resources, 0, NULL);
     AUTO_JSON json_object *services = describe_programs(record_spec(session->record), status, programs);
     if (json_count(services))

@@ -17,7 +17,10 @@
 #include "operations/logs/service_tail.h"
 #include "operations/record/find.h"
 #include "operations/session/addresses.h"
+#include "operations/session/filter.h"
 #include "operations/session/recorded_plugin.h"
+#include "operations/session/resources.h"
+#include "operations/status/disk_space.h"
 #include "operations/status/inspect.h"
 #include "operations/status/programs.h"
 #include "operations/status/report.h"
@@ -73,16 +76,16 @@ static const char *unconfirmed(const char *status)
 /* For `list`. What is seen while work goes on does not count. */
 static void note_status(const struct session *session, const char *word)
 {
-    if (word && !session->missing && !record_is_leased(session->record))
+    if (word && !session->plugins.missing && !record_is_leased(session->record))
         unwell_note(session->context->state_dir, session->id,
                     strcmp(word, "running") != 0 && record_has_goal(session->record, "running"));
 }
 
 /* session_refresh. Of a provider that `list` does not ask, it notes what does not run. That all is well takes the
- * members' answer too. */
-static json_object *ask_provider(struct session *session, unsigned flags, memories_error **error)
+ * members' answer too. extra: NULL unless the nodes' programs will be queried. */
+static json_object *ask_provider(struct session *session, const struct units_extra *extra, memories_error **error)
 {
-    json_object *resources = flags & INSPECT_UNITS ? programs_refresh(session, error) : session_refresh(session, error);
+    json_object *resources = extra ? programs_refresh(session, extra, error) : session_refresh(session, error);
     const char *word = resources && !json_get_bool(session->provider->description, "cheap_read", false)
                            ? observed_status("running", resources)
                            : NULL;
@@ -92,14 +95,15 @@ static json_object *ask_provider(struct session *session, unsigned flags, memori
 }
 
 /* The status of the members, of their gateways, and of the addresses for clients. */
-static json_object *ask_members(struct session *session, json_object *resources, unsigned flags, memories_error **error)
+static json_object *ask_members(struct session *session, json_object *resources, unsigned flags,
+                                const struct units_extra *extra, memories_error **error)
 {
     AUTO_SITE_PROBE struct site_probe sites = { .session = session };
     AUTO_JSON json_object *ports = addresses_list(session, resources, NULL);
     bool runs = text_equals(observed_status("running", resources), "running");
     if (!ports || (runs && addresses_begin(&sites, ports)))
         return error_null(error);
-    AUTO_JSON json_object *status = inspect_status(session, resources, flags, error);
+    AUTO_JSON json_object *status = inspect_status_with(session, resources, flags, extra, error);
     if (!status || gateways_report(session, resources, status, error) ||
         addresses_report(session, resources, runs ? &sites : NULL, status, error))
         return NULL;
@@ -116,7 +120,7 @@ static json_object *ask_members(struct session *session, json_object *resources,
 static const char *judged_status(struct session *session, json_object *resources)
 {
     const char *shown = shown_status(session->record, resources);
-    if (session->missing)
+    if (session->plugins.missing)
         return unconfirmed(shown);
 
     bool is_near = json_get_bool(session->provider->description, "cheap_read", false) ||
@@ -124,7 +128,7 @@ static const char *judged_status(struct session *session, json_object *resources
     if (!resources || strcmp(shown, "running") != 0 || !session->topology->ops.topology.status ||
         !(is_near || unwell_is_noted(session->context->state_dir, session->id)))
         return shown;
-    AUTO_JSON json_object *status = ask_members(session, resources, 0, NULL);
+    AUTO_JSON json_object *status = ask_members(session, resources, 0, NULL, NULL);
     const char *judged = json_get_string(status, "status");
     return !judged || !strcmp(judged, "running") ? shown : !strcmp(judged, "starting") ? "starting" : "degraded";
 }
@@ -134,7 +138,7 @@ static const char *judged_status(struct session *session, json_object *resources
  * or another process keeps asking them. */
 static bool seems_well(struct session *session, json_object *resources)
 {
-    if (session->missing)
+    if (session->plugins.missing)
         return false;
 
     return (json_get_bool(session->topology->description, "programs_tell_health", false) ||
@@ -144,7 +148,7 @@ static bool seems_well(struct session *session, json_object *resources)
 
 memories_deployment *show_deployment(struct session *session, memories_error **error)
 {
-    AUTO_JSON json_object *resources = ask_provider(session, 0, error);
+    AUTO_JSON json_object *resources = ask_provider(session, NULL, error);
     if (!resources || record_note_client(session->record, session->secrets, error))
         return NULL;
     return outcome_details(session->record, judged_status(session, resources), resources, error);
@@ -172,7 +176,7 @@ memories_deployment *memories_show(memories_context *context, const char *id, me
         return NULL;
 
     session_warn_missing(session);
-    return session->unopened ? show_record(session, error) : show_deployment(session, error);
+    return session->plugins.unopened ? show_record(session, error) : show_deployment(session, error);
 }
 
 /* The entry of a deployment in the list. The provider is asked only if that costs nothing. Otherwise the entry
@@ -187,7 +191,7 @@ static json_object *list_entry(memories_context *context, json_object *record)
     if (provider && json_get_bool(provider->description, "cheap_read", false)) {
         AUTO_JSON json_object *whole = find_record(context, record_id(record), NULL);
         session = whole ? session_partial(context, whole, NULL) : NULL;
-        AUTO_JSON json_object *observed = session && !session->unopened ? session_refresh(session, NULL) : NULL;
+        AUTO_JSON json_object *observed = session && !session->plugins.unopened ? session_refresh(session, NULL) : NULL;
         if (observed)
             shown = seems_well(session, observed) ? shown_status(session->record, observed)
                                                   : judged_status(session, observed);
@@ -215,22 +219,44 @@ memories_deployment_list *memories_list(memories_context *context, memories_erro
     return deployment_list_new(STEAL(list), error);
 }
 
+static int add_work(json_object *status, json_object *record)
+{
+    int failed = outcome_put_work(status, record);
+    if (!failed && pending_changes_programs(record))
+        failed = json_set_bool(status, "untried", true);
+    if (!failed && record_is_interrupted(record))
+        failed = json_set_bool(status, "interrupted", true);
+    return failed;
+}
+
 static json_object *gather_status(struct session *session, unsigned flags, memories_error **error)
 {
-    AUTO_JSON json_object *resources =
-        disk_space_begin(session) ? error_null(error) : ask_provider(session, INSPECT_UNITS, error);
-    AUTO_JSON json_object *status = resources ? ask_members(session, resources, INSPECT_UNITS | flags, error) : NULL;
-    int failed = !status || service_tail_report(session, status, error) ||
-                 given_secrets_report(session->record, status, error) || unattended_report(session, status, error) ||
-                 uses_report(session, status, error) || jobs_report(session, resources, status, error) ||
-                 certificates_report(session->secrets, session->id, resources, status, error);
-    if (!failed && (members_add_states(session, resources, status) || members_add_missing(session, resources, status) ||
-                    disk_space_report(session, resources, status) || archiver_report(session, resources, status) ||
-                    outcome_put_work(status, session->record) ||
-                    (pending_changes_programs(session->record) && json_set_bool(status, "untried", true)) ||
-                    (record_is_interrupted(session->record) && json_set_bool(status, "interrupted", true))))
-        failed = error_no_memory(error);
-    return failed ? NULL : STEAL(status);
+    AUTO_DISK_SPACE struct disk_space space = { 0 };
+    if (disk_space_begin(&space, session))
+        return error_null(error);
+
+    const struct units_extra extra = disk_space_extra(&space, session);
+    AUTO_JSON json_object *resources = ask_provider(session, &extra, error);
+    if (!resources)
+        return NULL;
+
+    AUTO_JSON json_object *status = ask_members(session, resources, INSPECT_UNITS | flags, &extra, error);
+    if (!status)
+        return NULL;
+
+    int failed =
+        FIRST_FAILURE(service_tail_report(session, status, error), given_secrets_report(session->record, status, error),
+                      unattended_report(session, status, error), uses_report(session, status, error),
+                      jobs_report(session, resources, status, error),
+                      certificates_report(session->secrets, session->id, resources, status, error));
+    if (failed)
+        return NULL;
+
+    failed =
+        FIRST_FAILURE(members_add_states(session, resources, status), members_add_missing(session, resources, status),
+                      disk_space_report(&space, session, resources, status),
+                      archiver_report(session, resources, status), add_work(status, session->record));
+    return failed ? error_null(error) : STEAL(status);
 }
 
 static bool may_be_left_out(struct session *session, json_object *status)

@@ -9,6 +9,7 @@
 #include "operations/api/inspect/show.h"
 #include "operations/api/outcome.h"
 #include "operations/record/find.h"
+#include "operations/session/events.h"
 
 /* The pause between two looks. It is longer if each look calls a cloud. */
 #define LOOK_EVERY_MS 500

@@ -3,6 +3,7 @@
 
 #include "common/base/clock.h"
 #include "core/base/error.h"
+#include "operations/session/lease_renewer.h"
 
 #define BUSY_LOOK_MS 200
 

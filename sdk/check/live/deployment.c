@@ -10,6 +10,7 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/loader/search.h"
+#include "operations/session/filter.h"
 #include "operations/session/topology_request.h"
 #include "sdk/check/watch/probe.h"
 

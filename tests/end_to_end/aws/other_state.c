@@ -9,6 +9,8 @@
 
 #include "core/base/json.h"
 #include "operations/pki/pki.h"
+#include "operations/session/lease.h"
+#include "operations/session/recording.h"
 #include "operations/session/session.h"
 
 static int drop_revision(struct session *session, memories_error **error)

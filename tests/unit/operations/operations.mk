@@ -72,13 +72,15 @@ check_PROGRAMS += %D%/pki/test_pki %D%/pki/test_revocation %D%/pki/test_sites
 check_PROGRAMS += %D%/preview/test_differences
 %C%_preview_test_differences_LDADD = $(unit_libs)
 
-check_PROGRAMS += %D%/realize/test_crash %D%/realize/test_static_ips %D%/realize/test_orphans %D%/realize/test_own_programs
+check_PROGRAMS += %D%/realize/test_crash %D%/realize/test_static_ips %D%/realize/test_orphans %D%/realize/test_paths
+check_PROGRAMS += %D%/node/test_own_programs
 %C%_realize_test_crash_SOURCES = %D%/realize/test_crash.c $(crash_points)
 %C%_realize_test_crash_CPPFLAGS = $(crash_cppflags)
 %C%_realize_test_crash_CFLAGS = $(unit_cflags) $(SQLITE_CFLAGS)
 %C%_realize_test_crash_LDADD = $(unit_libs)
 %C%_realize_test_static_ips_LDADD = $(api_test_libs)
-%C%_realize_test_own_programs_LDADD = $(api_test_libs)
+%C%_realize_test_paths_LDADD = $(unit_libs)
+%C%_node_test_own_programs_LDADD = $(api_test_libs)
 %C%_realize_test_orphans_LDADD = $(api_test_libs)
 
 check_PROGRAMS += %D%/status/test_addresses %D%/status/test_site_status

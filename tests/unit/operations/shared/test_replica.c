@@ -17,6 +17,8 @@
 #include "operations/backup/backup_secrets.h"
 #include "operations/data/data_check.h"
 #include "operations/record/find.h"
+#include "operations/session/cancel.h"
+#include "operations/session/lease.h"
 #include "operations/session/lease_renewer.h"
 #include "operations/shared/replica.h"
 #include "operations/shared/shared.h"
@@ -437,7 +439,7 @@ START_TEST(work_that_wakes_before_its_renewer_begins_nothing)
     ok(add(ann, "fake", ID, "shop"));
     AUTO_SESSION struct session *session = session_find(ann, "shop", &error);
     ok(!session || session_lock(session, &error));
-    lease_renewer_free(STEAL(session->renewer));
+    lease_renewer_free(STEAL(session->renewal.renewer));
     slots_called = 0;
     for (int i = 0; i < 2; i++) {
         struct plugin topology = *session->topology;
@@ -542,7 +544,7 @@ static bool survey_writes(int revision)
                                        revision);
     AUTO_JSON json_object *status = json_tokener_parse(text);
     ok(!session || json_set_bool(session->topology->description, "tells_data", true));
-    session->lineages = store_lineages_find(session->store, ID, &error);
+    session->command.lineages = store_lineages_find(session->store, ID, &error);
     int64_t before = replica_number(store_replica(session->store));
     ok(data_check(session, NULL, status, 0, &error));
     return replica_number(store_replica(session->store)) > before;

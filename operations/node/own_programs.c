@@ -1,5 +1,5 @@
 /* own_programs.c - the programs of this installation that shipments need, see own_programs.h */
-#include "operations/realize/own_programs.h"
+#include "operations/node/own_programs.h"
 
 #include <errno.h>
 #include <unistd.h>

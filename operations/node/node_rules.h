@@ -1,6 +1,6 @@
 /* node_rules.h - what a deployment's rules (docs/defaults.md) add to the settings that a node is sent */
-#ifndef OPERATIONS_REALIZE_NODE_RULES_H
-#define OPERATIONS_REALIZE_NODE_RULES_H
+#ifndef OPERATIONS_NODE_NODE_RULES_H
+#define OPERATIONS_NODE_NODE_RULES_H
 
 #include "operations/session/session.h"
 

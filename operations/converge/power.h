@@ -1,6 +1,6 @@
 /* power.h - switches the machines of a deployment on and off, also when some are lost or not wanted any more */
-#ifndef OPERATIONS_REALIZE_POWER_H
-#define OPERATIONS_REALIZE_POWER_H
+#ifndef OPERATIONS_CONVERGE_POWER_H
+#define OPERATIONS_CONVERGE_POWER_H
 
 #include "operations/session/session.h"
 
@@ -32,15 +32,5 @@ int power_switch_rest(struct session *session, json_object *left_out, bool stopp
 
 /* Whether all machines are off, by the record. */
 bool power_is_all_off(struct session *session);
-
-/* ---- switching.c: the steps that switch nodes on and off (power.h), with what follows for a cluster ---- */
-
-/* The nodes may have been switched off since it was decided that some leave. All have to run to release them. */
-int switch_on_members(struct session *session, memories_error **error);
-/* What has failed with *error does not keep the other nodes off. If one is lost, heal needs them to release it. */
-void switch_on_others(struct session *session, memories_error **error);
-/* A stop is done when all machines are off. What else has failed, such as the rest of an update, waits for the next
- * start. */
-int switch_off_all(struct session *session, memories_error **error);
 
 #endif

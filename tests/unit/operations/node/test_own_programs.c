@@ -8,7 +8,7 @@
 #include "core/base/json.h"
 #include "operations/bootstrap/legacy.h"
 #include "operations/bootstrap/shipment.h"
-#include "operations/realize/own_programs.h"
+#include "operations/node/own_programs.h"
 #include "tests/unit/support/api_fixture.h"
 
 #define BOOTSTRAP "'bootstrap': {'shipment': {'files': [{'path': '%c/helper', 'program': 'helper'}]}}"

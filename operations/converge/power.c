@@ -1,11 +1,13 @@
 /* power.c - switches the machines of a deployment on and off, see power.h */
-#include "operations/realize/power.h"
+#include "operations/converge/power.h"
 
 #include <string.h>
 
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/converge/run.h"
+#include "operations/session/events.h"
+#include "operations/session/resources.h"
 
 /* ---- Nodes that are left out ---- */
 
@@ -125,10 +127,10 @@ int power_switch_others(struct session *session, bool stopped, memories_error **
 int power_switch_rest(struct session *session, json_object *left_out, bool stopped, memories_error **error)
 {
     memories_error *problem = NULL;
-    session_fill_engine(session);
-    session->engine.except.nodes = left_out;
-    session->seen_ms = 0;
-    int failed = engine_switch_rest(&session->engine, stopped, &problem);
+    struct engine engine = session_engine(session);
+    engine.except.nodes = left_out;
+    session_mark_stale(session);
+    int failed = engine_switch_rest(&engine, stopped, &problem);
     error_chain(error, problem);
     return failed;
 }
@@ -136,8 +138,9 @@ int power_switch_rest(struct session *session, json_object *left_out, bool stopp
 bool power_is_all_off(struct session *session)
 {
     AUTO_JSON json_object *recorded = session_recorded(session, NULL);
+    const struct engine engine = session_engine(session);
     json_each(recorded, resource)
-        if (engine_may_run(&session->engine, resource))
+        if (engine_may_run(&engine, resource))
             return false;
     return recorded != NULL;
 }

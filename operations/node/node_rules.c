@@ -1,5 +1,5 @@
 /* node_rules.c - what a deployment's rules add to the settings that a node is sent, see node_rules.h */
-#include "operations/realize/node_rules.h"
+#include "operations/node/node_rules.h"
 
 #include <string.h>
 

@@ -5,8 +5,8 @@
  * (node/updater/own_programs.py). PENDING_PROGRAMS is true from the start of an update until all nodes have their
  * shipments, so the command that finishes the update replaces them too.
  */
-#ifndef OPERATIONS_REALIZE_OWN_PROGRAMS_H
-#define OPERATIONS_REALIZE_OWN_PROGRAMS_H
+#ifndef OPERATIONS_NODE_OWN_PROGRAMS_H
+#define OPERATIONS_NODE_OWN_PROGRAMS_H
 
 #include "operations/session/session.h"
 

@@ -1,0 +1,52 @@
+/* options.c - what the caller has asked of a session, see options.h */
+#include "operations/session/options.h"
+
+#include "common/base/clock.h"
+
+void session_set_reason(struct session *session, enum reason reason)
+{
+    session->options.reason = reason;
+}
+
+const struct reason_traits *session_traits(const struct session *session)
+{
+    return &reasons[session->options.reason];
+}
+
+void session_act_on_behalf(struct session *session)
+{
+    session->options.is_on_behalf = true;
+}
+
+void session_keep_design(struct session *session)
+{
+    session->options.keeps_design = true;
+}
+
+json_object *session_forgetting(const struct session *session)
+{
+    if (session->context->purpose.remark)
+        return NULL;
+    return session->options.forgetting ? session->options.forgetting : pending_get(session->record, PENDING_FORGETTING);
+}
+
+void session_set_timeout(struct session *session, int64_t timeout_ms)
+{
+    session->options.timeout_ms = timeout_ms;
+    session->environment.deadline_ms = timeout_ms ? session_deadline_ms(session) : 0;
+}
+
+int64_t session_elapsed_ms(const struct session *session)
+{
+    return clock_monotonic_ms() - session->command.began_ms;
+}
+
+int64_t session_deadline_ms(const struct session *session)
+{
+    return session->command.began_ms + session->options.timeout_ms;
+}
+
+bool session_is_out_of_time(const struct session *session)
+{
+    return session->options.timeout_ms && clock_monotonic_ms() >= session_deadline_ms(session);
+}

@@ -1,0 +1,26 @@
+/* options.h - what the caller has asked of a session */
+#ifndef OPERATIONS_SESSION_OPTIONS_H
+#define OPERATIONS_SESSION_OPTIONS_H
+
+#include "operations/session/session.h"
+
+/* Must be called before a change begins. */
+void session_set_reason(struct session *session, enum reason reason);
+const struct reason_traits *session_traits(const struct session *session);
+
+/* Marks the call as made for another deployment, so that the revision which the caller expects does not apply. */
+void session_act_on_behalf(struct session *session);
+/* Limits an update to reading `uses` again. */
+void session_keep_design(struct session *session);
+
+/* PENDING_FORGETTING, or NULL in an automated call. Borrowed. */
+json_object *session_forgetting(const struct session *session);
+
+/* Sets the time limit, counted from the beginning of the call; 0: none. */
+void session_set_timeout(struct session *session, int64_t timeout_ms);
+int64_t session_elapsed_ms(const struct session *session);
+/* The end of the time limit on the monotonic clock. Meaningful only if there is a limit. */
+int64_t session_deadline_ms(const struct session *session);
+bool session_is_out_of_time(const struct session *session);
+
+#endif

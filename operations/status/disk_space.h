@@ -1,0 +1,24 @@
+/* disk_space.h - how full the nodes' disks are, which says nothing of health */
+#ifndef OPERATIONS_STATUS_DISK_SPACE_H
+#define OPERATIONS_STATUS_DISK_SPACE_H
+
+#include "operations/node/units.h"
+
+/* One measurement of all nodes. */
+struct disk_space {
+    char *script;
+    json_object *outputs; /* {node or local device: what the script has printed} */
+};
+
+/* 0 or MEMORIES_NO_MEMORY. */
+int disk_space_begin(struct disk_space *space, const struct session *session);
+void disk_space_clear(struct disk_space *space);
+#define AUTO_DISK_SPACE __attribute__((cleanup(disk_space_clear)))
+
+/* Lets the measurement share the logins that query the nodes' programs. */
+struct units_extra disk_space_extra(const struct disk_space *space, const struct session *session);
+
+/* Measures the remaining nodes, and adds "space" with its warnings and alerts to the status. 0 or non-zero. */
+int disk_space_report(struct disk_space *space, struct session *session, json_object *resources, json_object *status);
+
+#endif
