@@ -73,6 +73,12 @@ static inline bool resource_is_unseen(json_object *resource)
     return json_get_bool(resource, "unseen", false);
 }
 
+/* Whether reading it failed while the deployment is stopped or deleted. */
+static inline bool resource_is_unread(json_object *resource)
+{
+    return json_get_bool(resource, "unread", false);
+}
+
 /* What the node printed for the probe of the last refresh, or NULL. */
 static inline const char *resource_probe_output(json_object *resource)
 {

@@ -4,6 +4,7 @@
 #include "common/base/clock.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/record/defaults.h"
 #include "operations/record/names.h"
 #include "operations/record/pending.h"
@@ -76,7 +77,7 @@ static int put_resource(json_object *target, json_object *resource)
 {
     static const char *const members[] = { "key", "type", "node", "state", "outputs", NULL };
     return json_take_members(target, resource, members) ||
-           (json_get_bool(resource, "unseen", false) && json_set_string(target, "state", "unknown"));
+           (resource_is_unseen(resource) && json_set_string(target, "state", "unknown"));
 }
 
 /* These fields are newer than some topologies, which keep a result of the same name. */

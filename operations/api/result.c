@@ -6,6 +6,7 @@
 #include "core/base/error.h"
 #include "core/base/holder.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 
 /* A document and its text. json-c changes an object when it makes its text, and several threads may read one result. So
  * the text is made at once. */

@@ -6,6 +6,7 @@
 #include "common/base/clock.h"
 #include "common/base/path.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/data/data_check.h"
 #include "operations/record/lineage.h"
 #include "operations/session/lineages.h"

@@ -9,6 +9,7 @@
 #include "common/base/path.h"
 #include "common/base/variadic.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/archive/bundles.h"
 #include "operations/backup/backup_secrets.h"
 #include "operations/bootstrap/shipment.h"

@@ -12,6 +12,7 @@
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/backup/restore_record.h"
 #include "operations/bootstrap/archive_service.h"
 #include "operations/node/node_command.h"
@@ -55,8 +56,8 @@ json_object *node_data_paths(struct session *session, const char *suffix, memori
     json_object *nodes = record_nodes(session->record);
     int failed = !resources || !paths;
     json_each_while(resources, resource, !failed) {
-        const char *node = json_get_string(resource, "node");
-        const char *directory = json_get_string(json_get(resource, "outputs"), "data_directory");
+        const char *node = resource_node(resource);
+        const char *directory = json_get_string(resource_outputs(resource), "data_directory");
         failed = node && directory && json_set_string(directories, node, directory);
     }
     for (size_t i = 0; !failed && i < json_count(nodes); i++) {
@@ -100,7 +101,7 @@ int node_data_sync(struct session *session, memories_error **error)
     int failed = resources ? 0 : MEMORIES_FAILED;
     dev_t synced = 0; /* the nodes share one file system, as a rule */
     json_each_while(resources, resource, !failed) {
-        const char *directory = json_get_string(json_get_object(resource, "outputs"), "data_directory");
+        const char *directory = json_get_string(resource_outputs(resource), "data_directory");
         /* its parent, because it may belong to the node's own user */
         AUTO_FREE char *copy = directory ? strdup(directory) : NULL;
         const char *parent = copy ? dirname(copy) : NULL;

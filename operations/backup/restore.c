@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "core/base/error.h"
+#include "core/store/resource.h"
 #include "operations/archive/source.h"
 #include "operations/backup/restore_record.h"
 #include "operations/session/events.h"

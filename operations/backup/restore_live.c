@@ -18,6 +18,7 @@
 #include "common/base/io.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
+#include "core/store/resource.h"
 #include "operations/archive/backup_file.h"
 #include "operations/archive/source.h"
 #include "operations/backup/node_data.h"

@@ -12,6 +12,7 @@
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/archive/source.h"
 #include "operations/record/care.h"
 #include "operations/session/recording.h"

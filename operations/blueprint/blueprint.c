@@ -9,6 +9,7 @@
 #include "core/base/json.h"
 #include "core/base/secret.h"
 #include "core/loader/schemas.h"
+#include "core/store/resource.h"
 #include "core/validator/schema.h"
 #include "core/validator/schema_node.h"
 #include "operations/blueprint/checks.h"

@@ -6,6 +6,7 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/base/secret.h"
+#include "core/store/resource.h"
 #include "operations/bootstrap/notes.h"
 #include "operations/config/care_keys.h"
 #include "operations/place/place.h"

@@ -6,6 +6,7 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/base/true_clock.h"
+#include "core/store/resource.h"
 #include "operations/pki/login_key.h"
 #include "operations/pki/tokens.h"
 
@@ -111,9 +112,9 @@ int certificates_date(const struct plugin *provider, struct secrets *secrets, js
     json_object *types = json_get_object(provider->description, "resource_types");
     int failed = known ? 0 : MEMORIES_NO_MEMORY;
     json_each_while(resources, resource, !failed && provider->ops.provider.update) {
-        json_object *inputs = json_get_object(resource, "inputs");
-        json_object *type = json_get_object(types, json_get_string(resource, "type"));
-        if (!inputs || !json_get_string(resource, "node"))
+        json_object *inputs = resource_inputs(resource);
+        json_object *type = json_get_object(types, resource_type(resource));
+        if (!inputs || !resource_node(resource))
             continue;
         json_each_member(inputs, name, value) {
             if (!failed && !json_has_string(json_get_array(type, "replace_on"), name))
@@ -134,7 +135,7 @@ static int read_number(json_object *file, const char *reference, void *user_data
 int64_t certificates_list_number(json_object *resource)
 {
     int64_t number = 0;
-    each_certificate(json_get(resource, "inputs"), read_number, &number);
+    each_certificate(resource_inputs(resource), read_number, &number);
     return number;
 }
 
@@ -179,8 +180,8 @@ bool certificates_are_changeable(const struct plugin *provider, json_object *res
     if (!provider->ops.provider.update)
         return false;
     json_each(resources, resource) {
-        json_object *inputs = json_get_object(resource, "inputs");
-        json_object *type = json_get_object(types, json_get_string(resource, "type"));
+        json_object *inputs = resource_inputs(resource);
+        json_object *type = json_get_object(types, resource_type(resource));
         json_each_string(json_get_array(type, "replace_on"), name)
             if (each_certificate(json_get(inputs, name), refuse_any, NULL))
                 return false;
@@ -191,7 +192,7 @@ bool certificates_are_changeable(const struct plugin *provider, json_object *res
 bool certificates_are_used(json_object *resources)
 {
     json_each(resources, resource)
-        if (each_certificate(json_get(resource, "inputs"), refuse_any, NULL))
+        if (each_certificate(resource_inputs(resource), refuse_any, NULL))
             return true;
     return false;
 }
@@ -228,7 +229,7 @@ int64_t certificates_end_ms(const struct secrets *secrets, json_object *resource
     struct search search = { secrets, seen, INT64_MAX };
     struct dates client;
     json_each(resources, resource)
-        each_certificate(json_get(resource, "inputs"), find_end, &search);
+        each_certificate(resource_inputs(resource), find_end, &search);
     bool has_any = search.end_ms != INT64_MAX;
     if (has_any && secrets_dates(secrets, "secret:client/certificate", &client) && client.until_ms < search.end_ms)
         search.end_ms = client.until_ms;

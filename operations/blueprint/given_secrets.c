@@ -8,6 +8,7 @@
 #include "core/base/json.h"
 #include "core/base/secret.h"
 #include "core/base/true_clock.h"
+#include "core/store/resource.h"
 #include "operations/blueprint/secret_values.h"
 #include "operations/bootstrap/notes.h"
 #include "operations/pki/gateway.h"

@@ -2,6 +2,7 @@
 #include "operations/blueprint/kept.h"
 
 #include "core/base/json.h"
+#include "core/store/resource.h"
 
 #define ON_NODES "sites_on_nodes"
 
@@ -30,7 +31,7 @@ int kept_add_resources(json_object *spec, json_object *resources)
 {
     int failed = 0;
     json_each_while(kept_get(spec, "resources"), resource, !failed)
-        if (!json_find(resources, "key", json_get_string(resource, "key")))
+        if (!json_find(resources, "key", resource_key(resource)))
             failed = json_add(resources, json_ref(resource));
     return failed;
 }

@@ -3,6 +3,7 @@
 
 #include "common/product/rules.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/pki/login_key.h"
 
 #define SSH_RULE "memories-ssh"

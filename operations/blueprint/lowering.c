@@ -4,6 +4,7 @@
 #include "core/base/json.h"
 #include "core/engine/graph.h"
 #include "core/loader/schemas.h"
+#include "core/store/resource.h"
 #include "operations/blueprint/certificates.h"
 #include "operations/blueprint/checks.h"
 #include "operations/blueprint/given_secrets.h"

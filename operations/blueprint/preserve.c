@@ -5,6 +5,7 @@
 
 #include "core/base/error.h"
 #include "core/engine/graph.h"
+#include "core/store/resource.h"
 #include "operations/blueprint/merge.h"
 #include "operations/bootstrap/notes.h"
 #include "operations/config/config.h"
@@ -286,7 +287,7 @@ static int add_dependency(const char *key, void *user_data)
 static int add_unknown(const struct resources *resources, json_object *spec)
 {
     json_each_member(resources->recorded, key, resource) {
-        const char *node = json_get_string(resource, "node");
+        const char *node = resource_node(resource);
         if (json_get(resources->baseline, key) || json_get(resources->lowered, key))
             continue;
         if (node && !json_find(nodes_of(spec), "name", node))

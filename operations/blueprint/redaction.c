@@ -3,6 +3,7 @@
 #include "core/base/json.h"
 #include "core/engine/effect.h"
 #include "core/engine/engine.h"
+#include "core/store/resource.h"
 #include "core/validator/schema.h"
 #include "core/validator/schema_node.h"
 #include "operations/blueprint/steps.h"
@@ -34,12 +35,12 @@ static int show_sizes(const struct plugin *provider, json_object *resources, jso
     AUTO_JSON json_object *by_key = json_index(resources, "key");
     int failed = !by_key;
     json_each(shown, resource) {
-        json_object *real = json_get(by_key, json_get_string(resource, "key"));
-        json_object *paths = json_get_array(engine_type_of(provider, json_get_string(resource, "type")), "grows");
+        json_object *real = json_get(by_key, resource_key(resource));
+        json_object *paths = json_get_array(engine_type_of(provider, resource_type(resource)), "grows");
         json_each_string(paths, path) {
             const char *name;
             json_object *from = effect_holder_of(json_get(real, "inputs"), path, &name);
-            json_object *to = effect_holder_of(json_get(resource, "inputs"), path, &name);
+            json_object *to = effect_holder_of(resource_inputs(resource), path, &name);
             if (json_get(from, name) && to)
                 failed |= json_set(to, name, json_ref(json_get(from, name)));
         }

@@ -5,6 +5,7 @@
 #include "common/base/text.h"
 #include "common/product/gateway.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/bootstrap/notes.h"
 #include "operations/pki/sites.h"
 

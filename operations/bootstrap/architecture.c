@@ -10,6 +10,7 @@
 #include "common/product/gateway.h"
 #include "common/product/installation.h"
 #include "core/base/error.h"
+#include "core/store/resource.h"
 #include "operations/bootstrap/shipment.h"
 
 struct knowledge {

@@ -11,6 +11,7 @@
 #include "common/base/text.h"
 #include "common/product/gateway.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/bootstrap/shipment.h"
 
 #define MEMBER "memories_explicit"

@@ -9,6 +9,7 @@
 #include "common/product/rules.h"
 #include "common/product/site_defaults.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 
 #define MEMBER "memories_gateway"
 #define PROGRAM_PATH "%c/gateway/" GATEWAY_PROGRAM

@@ -5,6 +5,7 @@
 #include "common/product/names.h"
 #include "common/product/notes.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/bootstrap/shipment.h"
 
 #define SERVER "memories-server" /* the package, the program and the service */

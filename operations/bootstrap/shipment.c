@@ -7,6 +7,7 @@
 #include "common/product/specifiers.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/bootstrap/archive_service.h"
 
 #define PLACE "%c/shipping/"

@@ -8,6 +8,7 @@
 #include "common/base/text.h"
 #include "common/product/notes.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/bootstrap/shipment.h"
 
 #define GATEWAY_PAIR "secret:gateway/"

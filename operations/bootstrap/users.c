@@ -10,6 +10,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/text.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/bootstrap/bootstrap.h"
 #include "operations/bootstrap/notes.h"
 

@@ -3,6 +3,7 @@
 
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/change/releases.h"
 #include "operations/node/own_programs.h"
 #include "operations/preview/differences.h"

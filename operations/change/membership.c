@@ -3,6 +3,7 @@
 
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/session/resources.h"
 #include "operations/session/topology_request.h"
 

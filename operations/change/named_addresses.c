@@ -7,6 +7,7 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/engine/graph.h"
+#include "core/store/resource.h"
 #include "operations/blueprint/kept.h"
 #include "operations/bootstrap/notes.h"
 #include "operations/pki/sites.h"
@@ -122,7 +123,7 @@ static int find_holders(struct judge *judge)
     int failed =
         !by_node || !(judge->holders = json_object_new_object()) || !(judge->addresses = json_object_new_array());
     json_each_while(judge->recorded, resource, !failed) {
-        const char *key = json_get_string(resource, "key");
+        const char *key = resource_key(resource);
         if (session_type_is(judge->session, resource, "is_balancer") || json_find(kept, "key", key))
             failed = json_set(judge->holders, key, NULL);
     }

@@ -3,6 +3,7 @@
 
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/blueprint/certificates.h"
 #include "operations/change/change.h"
 #include "operations/change/rollback.h"

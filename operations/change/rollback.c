@@ -8,6 +8,7 @@
 #include "common/base/clock.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/backup/restore_record.h"
 #include "operations/change/change.h"
 #include "operations/change/last_good.h"
@@ -26,9 +27,9 @@ static bool leaves_node_down(struct session *session, const memories_error *prob
     bool may_pass = memories_error_retryable(problem) && memories_error_code(problem) != MEMORIES_CAPACITY;
     AUTO_JSON json_object *resources = may_pass ? NULL : session_refresh(session, NULL);
     json_each(resources, resource) {
-        const char *state = json_get_string(resource, "state"), *doubt = json_get_string(resource, "doubt");
-        bool is_down = json_get_string(resource, "node") && (!strcmp(state, "stopped") || !strcmp(state, "broken"));
-        if (is_down && (!in_update || (doubt && !strcmp(doubt, "update"))))
+        enum resource_state state = resource_state(resource);
+        bool is_down = resource_node(resource) && (state == RESOURCE_STOPPED || state == RESOURCE_BROKEN);
+        if (is_down && (!in_update || text_equals(resource_doubt(resource), operation_name(OPERATION_UPDATE))))
             return true;
     }
     return false;

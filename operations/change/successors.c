@@ -3,6 +3,7 @@
 
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/converge/copies.h"
 #include "operations/data/data_disks.h"
 #include "operations/realize/release.h"
@@ -30,9 +31,9 @@ static int add_ailing(struct session *session, json_object *recorded, json_objec
 {
     AUTO_JSON json_object *status = NULL;
     json_each(recorded, machine) {
-        const char *node = json_get_string(machine, "node");
+        const char *node = resource_node(machine);
         if (!node || !json_get(kept, node) || !session_type_is(session, machine, "is_node") ||
-            !json_says(machine, "state", "ready"))
+            resource_state(machine) != RESOURCE_READY)
             continue;
         if (!status && !(status = inspect_status(session, recorded, INSPECT_UNITS, error)))
             return MEMORIES_FAILED;
@@ -146,10 +147,10 @@ int successors_put(struct session *session, json_object *nodes, json_object *cha
         return MEMORIES_FAILED;
     int failed = !machines || json_set_all(machines, pending_get(session->record, PENDING_REBUILDING));
     json_each_while(recorded, machine, !failed) {
-        const char *node = json_get_string(machine, "node");
+        const char *node = resource_node(machine);
         if (!node || !json_get(nodes, node) || !session_type_is(session, machine, "is_node"))
             continue;
-        failed = json_set_int(machines, json_get_string(machine, "key"), json_get_int(machine, "generation", 1));
+        failed = json_set_int(machines, resource_key(machine), resource_generation(machine));
         session_printf(session, MEMORIES_EVENT_PHASE, "replace", "%s gets a new machine, and keeps its data disk",
                        node);
     }

@@ -3,6 +3,7 @@
 
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/change/last_good.h"
 #include "operations/packing/packing.h"
 #include "operations/session/events.h"

@@ -5,6 +5,7 @@
 
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/blueprint/secret_values.h"
 #include "operations/change/releases.h"
 #include "operations/config/config.h"

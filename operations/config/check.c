@@ -9,6 +9,7 @@
 #include "common/product/sites.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "core/validator/address.h"
 #include "core/validator/protocol.h"
 #include "core/validator/schema.h"

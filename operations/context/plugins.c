@@ -8,6 +8,7 @@
 #include "core/loader/isolate.h"
 #include "core/loader/name.h"
 #include "core/loader/schemas.h"
+#include "core/store/resource.h"
 #include "operations/config/config.h"
 #include "operations/context/answers.h"
 #include "operations/context/context.h"

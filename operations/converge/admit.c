@@ -11,6 +11,7 @@
 #include "common/product/rules.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/blueprint/used.h"
 #include "operations/converge/run.h"
 #include "operations/session/addresses.h"
@@ -39,14 +40,14 @@ static bool is_firewall(json_object *types, json_object *resource)
 {
     json_each_member(types, name, type) {
         if (json_get_bool(type, "admits", false))
-            return json_get_bool(json_get(types, json_get_string(resource, "type")), "admits", false);
+            return json_get_bool(json_get(types, resource_type(resource)), "admits", false);
     }
-    return !json_get(resource, "node");
+    return !resource_node(resource);
 }
 
 static bool can_be_made(json_object *resource, json_object *there)
 {
-    json_each_string(json_get_array(resource, "depends_on"), dependency)
+    json_each_string(resource_dependencies(resource), dependency)
         if (!json_get(there, dependency))
             return false;
     return true;
@@ -66,12 +67,12 @@ struct admission_change {
  * interrupted. */
 static bool is_opening(const struct admission_change *change, json_object *resource, json_object *there)
 {
-    json_object *inputs = json_get(resource, "inputs");
-    json_object *present = json_get(json_get(there, json_get_string(resource, "key")), "inputs");
+    json_object *inputs = resource_inputs(resource);
+    json_object *present = json_get(json_get(there, resource_key(resource)), "inputs");
     size_t count = is_firewall(change->types, resource) ? count_mentions(inputs, change->blocks) : 0;
     if (!count || (there && !can_be_made(resource, there)))
         return false;
-    if (change->team && json_get(json_get(there, json_get_string(resource, "key")), "doubt"))
+    if (change->team && json_get(json_get(there, resource_key(resource)), "doubt"))
         return true; /* the provider may have refused its recorded inputs */
     return change->is_new ? !json_equal(inputs, present) : count > count_mentions(present, change->blocks);
 }
@@ -84,8 +85,7 @@ static json_object *find_openings(const struct admission_change *change, json_ob
     if (recorded && !there)
         return NULL;
     json_each(change->designed, resource)
-        if (is_opening(change, resource, there) &&
-            json_set(openings, json_get_string(resource, "key"), json_ref(resource)))
+        if (is_opening(change, resource, there) && json_set(openings, resource_key(resource), json_ref(resource)))
             return NULL;
     return STEAL(openings);
 }
@@ -98,7 +98,7 @@ static json_object *with_openings(json_object *resources, json_object *openings)
     AUTO_JSON json_object *present = json_index(resources, "key");
     int failed = !wanted || !present;
     json_each_while(resources, resource, !failed) {
-        json_object *opening = json_get(openings, json_get_string(resource, "key"));
+        json_object *opening = json_get(openings, resource_key(resource));
         failed = json_add(wanted, json_ref(opening ? opening : resource));
     }
     json_each_member(openings, key, opening) {
@@ -122,11 +122,11 @@ static int renew_creation_inputs(json_object *resources, const struct admission_
     AUTO_JSON json_object *designed = json_index(change->designed, "key");
     int failed = !designed;
     json_each_while(resources, resource, !failed) {
-        json_object *names = json_get(json_get(change->types, json_get_string(resource, "type")), "creation_only");
-        json_object *inputs = json_get(json_get(designed, json_get_string(resource, "key")), "inputs");
+        json_object *names = json_get(json_get(change->types, resource_type(resource)), "creation_only");
+        json_object *inputs = json_get(json_get(designed, resource_key(resource)), "inputs");
         json_each_string_while(names, name, !failed) {
             json_object *value = json_get(inputs, name);
-            failed = value && json_set(json_get(resource, "inputs"), name, json_ref(value));
+            failed = value && json_set(resource_inputs(resource), name, json_ref(value));
         }
     }
     return failed;
@@ -261,8 +261,8 @@ int session_admit_nodes(struct session *session, bool *is_changed, memories_erro
         failed |= uses_add_block(blocks, json_get_string(choice, "access_address")) ||
                   uses_add_block(blocks, json_get_string(choice, "second_address"));
     json_each(there, resource)
-        if (json_get(choice_nodes(choices), json_get_string_or(resource, "node", "")))
-            failed |= uses_add_block(blocks, json_get_string(json_get(resource, "outputs"), "public_ip"));
+        if (json_get(choice_nodes(choices), resource_node(resource) ?: ""))
+            failed |= uses_add_block(blocks, json_get_string(resource_outputs(resource), "public_ip"));
     if (failed)
         return there ? error_no_memory(error) : MEMORIES_FAILED;
     *is_changed = !json_equal(blocks, uses_get(record_spec(session->record), "nodes"));

@@ -3,6 +3,7 @@
 
 #include "common/base/clock.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/blueprint/certificates.h"
 #include "operations/converge/repeat.h"
 #include "operations/converge/run.h"

@@ -4,6 +4,7 @@
 #include "common/base/clock.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/converge/replacement.h"
 #include "operations/data/data_check.h"
 #include "operations/record/lineage.h"
@@ -63,7 +64,7 @@ static json_object *find_leaving(struct session *session, json_object *spec, jso
     AUTO_JSON json_object *leaving = json_object_new_object();
     int failed = !resources || !wanted || !leaving;
     json_each(resources, resource) {
-        const char *node = json_get_string(resource, "node");
+        const char *node = resource_node(resource);
         failed |= node && !json_get(wanted, node) ? json_set_bool(leaving, node, false) : 0;
     }
     for (size_t i = 0; i < json_count(replaced); i++)
@@ -219,9 +220,9 @@ int copies_add_doubts(struct session *session, json_object *replaced, json_objec
     AUTO_JSON json_object *holders = resources ? replacement_holders(session, replaced) : NULL;
     int failed = !holders;
     json_each_while(resources, resource, !failed) {
-        const char *node = json_get_string(resource, "node");
+        const char *node = resource_node(resource);
         if (!json_has_string(holders, node) || !session_type_is(session, resource, "is_node") ||
-            json_says(resource, "state", "lost") || json_find(losses, "node", node))
+            resource_state(resource) == RESOURCE_LOST || json_find(losses, "node", node))
             continue;
         failed = json_add_object(losses, JSON_TEXT("node", node),
                                  JSON_TEXT("reason", "its topology does not tell whether another node has its data"));

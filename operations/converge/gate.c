@@ -5,6 +5,7 @@
 #include "common/product/majority.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/converge/repeat.h"
 #include "operations/session/recording.h"
 #include "operations/session/resources.h"

@@ -4,6 +4,7 @@
 #include "common/base/clock.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/node/listeners.h"
 #include "operations/session/cancel.h"
 #include "operations/session/options.h"

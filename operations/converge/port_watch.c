@@ -7,6 +7,7 @@
 #include "common/base/clock.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/node/listeners.h"
 #include "operations/session/addresses.h"
 #include "operations/session/events.h"
@@ -133,8 +134,8 @@ static const char *address_of(json_object *resources, const char *node)
 {
     const char *address = NULL;
     json_each_while(resources, resource, !address)
-        if (json_says(resource, "node", node) && json_says(resource, "state", "ready"))
-            address = json_get_string(json_get(resource, "outputs"), "address");
+        if (text_equals(resource_node(resource), node) && resource_state(resource) == RESOURCE_READY)
+            address = json_get_string(resource_outputs(resource), "address");
     return address;
 }
 

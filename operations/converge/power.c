@@ -1,10 +1,9 @@
 /* power.c - switches the machines of a deployment on and off, see power.h */
 #include "operations/converge/power.h"
 
-#include <string.h>
-
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/converge/run.h"
 #include "operations/session/events.h"
 #include "operations/session/resources.h"
@@ -13,20 +12,25 @@
 
 int session_add_unwanted(struct session *session, json_object *nodes, memories_error **error)
 {
-    AUTO_JSON json_object *there = session_recorded(session, error);
+    AUTO_JSON json_object *existing = session_recorded(session, error);
+    if (!existing)
+        return MEMORIES_FAILED;
+
     AUTO_JSON json_object *wanted = json_name_set(record_resources(session->record), "node");
-    AUTO_JSON json_object *others = wanted ? json_except(there, "node", wanted) : NULL;
+    AUTO_JSON json_object *others = wanted ? json_except(existing, "node", wanted) : NULL;
     AUTO_JSON json_object *unwanted = others ? json_name_set(others, "node") : NULL;
-    return !there ? MEMORIES_FAILED : !unwanted || json_set_all(nodes, unwanted) ? error_no_memory(error) : 0;
+    if (!unwanted || json_set_all(nodes, unwanted))
+        return error_no_memory(error);
+    return 0;
 }
 
 /* ---- Switching ---- */
 
 static bool is_switchable(struct session *session, json_object *resource)
 {
-    const char *state = json_get_string(resource, "state");
-    return engine_is_machine(session->provider, resource) && state &&
-           (!strcmp(state, "ready") || !strcmp(state, "stopped")) && !json_get_string(resource, "doubt");
+    enum resource_state state = resource_state(resource);
+    return engine_is_machine(session->provider, resource) && (state == RESOURCE_READY || state == RESOURCE_STOPPED) &&
+           !resource_doubt(resource);
 }
 
 /* Adds the recorded machine unchanged and without dependencies, so that only its power changes. */
@@ -58,7 +62,7 @@ static int switch_machines(struct session *session, json_object *wanted, const s
     if (!recorded)
         return MEMORIES_FAILED;
     json_each_while(recorded, resource, !failed) {
-        const char *key = json_get_string(resource, "key");
+        const char *key = resource_key(resource);
         bool is_switched = is_switchable(session, resource) && (!only || is_chosen(resource, only));
         if (!json_get(known, key))
             failed = is_switched ? add_as_it_is(desired, resource) : json_set_bool(keys, key, true);
@@ -87,9 +91,9 @@ int power_switch_keys(struct session *session, json_object *keys, bool stopped, 
 
 static int refuse_switching(const struct session *session, json_object *machine, memories_error **error)
 {
-    const char *state = json_get_string(machine, "doubt") ? "being changed" : json_get_string(machine, "state");
-    error_set(error, MEMORIES_CONFLICT, "%s of %s can't be switched off and on: it is %s",
-              json_get_string(machine, "node"), session->id, state);
+    const char *state = resource_doubt(machine) ? "being changed" : resource_state_name(machine);
+    error_set(error, MEMORIES_CONFLICT, "%s of %s can't be switched off and on: it is %s", resource_node(machine),
+              session->id, state);
     error_hint(error, "bring it back with: memories heal %s", session->id);
     return MEMORIES_CONFLICT;
 }

@@ -7,6 +7,7 @@
 #include "common/base/clock.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/bootstrap/bootstrap.h"
 #include "operations/converge/port_watch.h"
 #include "operations/converge/watch.h"

@@ -7,6 +7,7 @@
 #include "common/base/buffer.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/data/data_disks.h"
 #include "operations/session/events.h"
 #include "operations/session/recording.h"

@@ -6,6 +6,7 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/engine/graph.h"
+#include "core/store/resource.h"
 #include "operations/bootstrap/shipment.h"
 #include "operations/converge/converge.h"
 #include "operations/converge/delivery.h"
@@ -64,7 +65,7 @@ static int64_t sum_generations(json_object *resources)
 {
     int64_t sum = 0;
     json_each(resources, resource)
-        sum += json_get(resource, "node") ? json_get_int(resource, "generation", 1) : 0;
+        sum += resource_node(resource) ? resource_generation(resource) : 0;
     return sum;
 }
 
@@ -281,8 +282,7 @@ static int is_reference(const char *key, void *user_data)
 static bool has_inputs(json_object *resource, json_object *inputs)
 {
     json_each_member(inputs, name, value) {
-        if (!reference_each(value, is_reference, NULL) &&
-            !json_equal(value, json_get(json_get(resource, "inputs"), name)))
+        if (!reference_each(value, is_reference, NULL) && !json_equal(value, json_get(resource_inputs(resource), name)))
             return false;
     }
     return inputs != NULL;
@@ -296,9 +296,10 @@ static json_object *find_changed(const struct session *session, json_object *res
     AUTO_JSON json_object *wanted = json_index(record_resources(session->record), "key");
     AUTO_JSON json_object *names = wanted ? json_object_new_object() : NULL;
     json_each_while(resources, resource, names) {
-        const char *key = json_get_string(resource, "key"), *node = json_get_string(resource, "node");
-        bool stays = json_get_int(outworn, key, -1) != json_get_int(resource, "generation", 1);
-        if (node && stays && !json_get(session->pass.shipped_early, node) && json_says(resource, "state", "ready") &&
+        const char *key = resource_key(resource), *node = resource_node(resource);
+        bool stays = json_get_int(outworn, key, -1) != resource_generation(resource);
+        if (node && stays && !json_get(session->pass.shipped_early, node) &&
+            resource_state(resource) == RESOURCE_READY &&
             has_inputs(resource, json_get(json_get(wanted, key), "inputs")) && json_set_bool(names, node, true))
             return NULL;
     }

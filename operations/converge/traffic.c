@@ -7,6 +7,7 @@
 #include "common/product/gateway.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/bootstrap/shipment.h"
 #include "operations/converge/port_watch.h"
 #include "operations/converge/repeat.h"
@@ -137,8 +138,8 @@ static bool has_just_joined(const struct session *session, json_object *resource
 {
     json_each(resources, resource)
         if (session_type_is(session, resource, "is_member") &&
-            json_says(json_get(resource, "inputs"), "node", json_get_string(entry, "node")))
-            return clock_now_ms() - json_get_int(json_get(resource, "outputs"), "created_ms", 0) < drain_ms(session);
+            json_says(resource_inputs(resource), "node", json_get_string(entry, "node")))
+            return clock_now_ms() - json_get_int(resource_outputs(resource), "created_ms", 0) < drain_ms(session);
     return false;
 }
 

@@ -7,6 +7,7 @@
 #include "common/base/clock.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/data/data_check.h"
 #include "operations/logs/consoles.h"
 #include "operations/node/units.h"

@@ -5,6 +5,7 @@
 
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/context/care_lock.h"
 #include "operations/data/data_disks.h"
 #include "operations/record/lineage.h"
@@ -47,13 +48,14 @@ json_object *data_check_emptied_nodes(const struct session *session, json_object
 }
 
 /* Adds the nodes whose machines are in this state, unless a data disk has outlived them. */
-static int add_nodes_in(const struct session *session, json_object *resources, const char *state, json_object *nodes)
+static int add_nodes_in(const struct session *session, json_object *resources, enum resource_state state,
+                        json_object *nodes)
 {
     AUTO_JSON json_object *disks = data_disks_sound(session, resources);
     int failed = nodes && disks ? 0 : MEMORIES_NO_MEMORY;
     json_each(resources, resource) {
-        const char *node = json_get_string(resource, "node");
-        if (node && !json_get(disks, node) && json_says(resource, "state", state) &&
+        const char *node = resource_node(resource);
+        if (node && !json_get(disks, node) && resource_state(resource) == state &&
             session_type_is(session, resource, "is_node"))
             failed |= json_set_bool(nodes, node, true);
     }
@@ -98,8 +100,9 @@ static json_object *find_copies(struct session *session, json_object *resources,
     AUTO_JSON json_object *bare =
         data_check_emptied_nodes(session, status); /* they can't tell that they have no data */
     AUTO_JSON json_object *gone = json_object_new_object(), *by_name = json_object_new_object();
-    if (add_nodes_in(session, resources, "lost", bare) || add_nodes_in(session, resources, "lost", gone) ||
-        add_nodes_in(session, resources, "broken", gone))
+    if (add_nodes_in(session, resources, RESOURCE_LOST, bare) ||
+        add_nodes_in(session, resources, RESOURCE_LOST, gone) ||
+        add_nodes_in(session, resources, RESOURCE_BROKEN, gone))
         return NULL;
     json_each_member(told, name, set) {
         if (json_set_new(by_name, name, complete(json_get_array(set, "copies"), bare, gone)))

@@ -5,12 +5,13 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/engine/effect.h"
+#include "core/store/resource.h"
 #include "operations/session/resources.h"
 #include "operations/session/topology_request.h"
 
 static bool is_gone(json_object *resource)
 {
-    return json_says(resource, "state", "lost") || json_says(resource, "state", "broken");
+    return resource_state(resource) == RESOURCE_LOST || resource_state(resource) == RESOURCE_BROKEN;
 }
 
 json_object *data_disks_sound(const struct session *session, json_object *recorded)
@@ -27,10 +28,10 @@ json_object *data_disks_sound(const struct session *session, json_object *record
 
 static int judge_attachment(const struct session *session, json_object *machine, json_object *status)
 {
-    if (json_get_bool(json_get(machine, "outputs"), "data_disk_attached", true))
+    if (json_get_bool(resource_outputs(machine), "data_disk_attached", true))
         return 0;
     AUTO_FREE char *why = text_format("the data disk of %s is not attached to it, which `memories update %s` does",
-                                      json_get_string(machine, "node"), session->id);
+                                      resource_node(machine), session->id);
     return verdict_lower(status, "degraded", why);
 }
 
@@ -39,7 +40,7 @@ int data_disks_judge_status(const struct session *session, json_object *recorded
     AUTO_JSON json_object *disks = data_disks_sound(session, recorded), *nodes = json_object_new_array();
     int failed = disks && nodes ? 0 : MEMORIES_NO_MEMORY;
     json_each_while(recorded, machine, !failed) {
-        const char *node = json_get_string(machine, "node");
+        const char *node = resource_node(machine);
         if (node && json_get(disks, node) && session_type_is(session, machine, "is_node"))
             failed = is_gone(machine) ? json_add_string(nodes, node) : judge_attachment(session, machine, status);
     }
@@ -84,7 +85,7 @@ static int keep_size(struct blueprint *blueprint, const char *node, json_object 
                      const char *path)
 {
     const char *name;
-    json_object *before = effect_holder_of(json_get(recorded, "inputs"), path, &name);
+    json_object *before = effect_holder_of(resource_inputs(recorded), path, &name);
     json_object *after = effect_holder_of(json_get(wanted, "inputs"), path, &name);
     int64_t present = json_get_int(before, name, 0), size = json_get_int(after, name, present);
     return size < present ? json_set_int(after, name, present) | note_kept_size(blueprint, node, present, size) : 0;
@@ -105,7 +106,7 @@ int data_disks_keep_sizes(struct session *session, struct blueprint *blueprint, 
         const char *of_disk = engine_data_disk_node(session->provider, wanted),
                    *node = of_disk ? of_disk : json_get_string(wanted, "node");
         bool is_certain =
-            json_get(recorded, "outputs") && !json_get(recorded, "doubt") && !json_says(recorded, "state", "lost");
+            resource_outputs(recorded) && !resource_doubt(recorded) && resource_state(recorded) != RESOURCE_LOST;
         if (!node || json_get(asked, node) || !is_certain)
             continue;
         json_each_string(paths, path)

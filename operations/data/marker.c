@@ -18,6 +18,7 @@
 #include "common/base/io.h"
 #include "core/base/crypto.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/archive/archive.h"
 #include "operations/node/node_command.h"
 
@@ -144,8 +145,8 @@ static struct lineage find(struct session *session, json_object *resources, json
         return may_log_in ? find_there(session, resources, node, may_create) : (struct lineage){ 0 };
     const char *directory = NULL, *below = text_after(json_string_at(json_get_array(holder, "data"), 0), "%d");
     json_each_while(resources, resource, !directory)
-        if (json_says(resource, "node", node))
-            directory = json_get_string(json_get(resource, "outputs"), "data_directory");
+        if (text_equals(resource_node(resource), node))
+            directory = json_get_string(resource_outputs(resource), "data_directory");
     AUTO_FREE char *path = directory && below ? text_format("%s%s", directory, below) : NULL;
     return path ? find_here(path, may_create) : (struct lineage){ 0 };
 }

@@ -6,6 +6,7 @@
 
 #include "common/base/json.h"
 #include "common/base/shell.h"
+#include "core/store/resource.h"
 #include "operations/record/lineage.h"
 
 #define NODES_NAMED 3

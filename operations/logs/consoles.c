@@ -7,6 +7,7 @@
 #include "common/base/clock.h"
 #include "common/product/log_header.h"
 #include "core/base/error.h"
+#include "core/store/resource.h"
 #include "operations/logs/provider_logs.h"
 #include "operations/session/events.h"
 #include "operations/session/resources.h"
@@ -69,8 +70,8 @@ static void tell_unhealthy(struct session *session, json_object *resources)
 static void tell_uncreated(struct session *session, json_object *resources, const memories_error *failure)
 {
     json_object *resource = failure->where ? json_find(resources, "key", failure->where) : NULL;
-    const char *node = json_get_string(resource, "node");
-    if (node && session_type_is(session, resource, "is_node") && json_get_object(resource, "outputs"))
+    const char *node = resource_node(resource);
+    if (node && session_type_is(session, resource, "is_node") && resource_outputs(resource))
         tell_node(session, node);
 }
 

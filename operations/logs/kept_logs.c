@@ -12,6 +12,7 @@
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/logs/provider_logs.h"
 #include "operations/logs/service_logs.h"
 #include "operations/session/filter.h"

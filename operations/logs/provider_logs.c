@@ -2,6 +2,7 @@
 #include "operations/logs/provider_logs.h"
 
 #include "core/base/error.h"
+#include "core/store/resource.h"
 #include "operations/session/events.h"
 #include "operations/session/resources.h"
 

@@ -8,6 +8,7 @@
 #include "common/product/log_header.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/logs/service_logs.h"
 #include "operations/session/filter.h"
 #include "operations/session/log_request.h"

@@ -8,6 +8,7 @@
 #include "common/base/shell.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/context/care_lock.h"
 #include "operations/node/node_command.h"
 #include "operations/session/events.h"
@@ -115,7 +116,7 @@ static char *script_with(const struct units_extra *extra)
 static enum exec_trust units_trust(const struct session *session, json_object *resources, const char *node)
 {
     json_each(resources, resource)
-        if (json_says(resource, "node", node) && login_is_new_machine(session, resource))
+        if (text_equals(resource_node(resource), node) && login_is_new_machine(session, resource))
             return EXEC_NEW_MACHINE;
     return login_is_new_machine(session, NULL) ? EXEC_NEW_MACHINE : EXEC_KNOWN_MACHINE;
 }
@@ -157,8 +158,8 @@ static const char *find_probe_output(json_object *resources, const char *node)
 {
     const char *output = NULL;
     json_each_while(resources, resource, !output)
-        if (json_says(resource, "node", node))
-            output = json_get_string(resource, "probe_output");
+        if (text_equals(resource_node(resource), node))
+            output = resource_probe_output(resource);
     return output;
 }
 
@@ -202,9 +203,9 @@ static json_object *find_unready(const struct session *session, json_object *res
     bool probes = json_get_bool(session->provider->description, "read_probes", false);
     AUTO_JSON json_object *nodes = json_object_new_object();
     json_each(resources, resource) {
-        const char *node = json_get_string(resource, "node"), *state = json_get_string(resource, "state");
-        bool is_silent = probes && json_get_bool(resource, "unseen", false);
-        if (node && (is_silent || !state || strcmp(state, "ready")) && json_set_bool(nodes, node, true))
+        const char *node = resource_node(resource);
+        bool is_silent = probes && resource_is_unseen(resource);
+        if (node && (is_silent || resource_state(resource) != RESOURCE_READY) && json_set_bool(nodes, node, true))
             return NULL;
     }
     return STEAL(nodes);

@@ -11,6 +11,7 @@
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "core/validator/schema.h"
 #include "core/validator/schema_node.h"
 #include "operations/archive/backup_file.h"

@@ -4,6 +4,7 @@
 
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/pki/login_key.h"
 #include "operations/pki/pki.h"
 #include "operations/pki/sites.h"

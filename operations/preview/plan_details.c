@@ -7,6 +7,7 @@
 #include "common/base/buffer.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/blueprint/secret_values.h"
 #include "operations/bootstrap/shipment.h"
 #include "operations/converge/replacement.h"
@@ -22,7 +23,7 @@ json_object *plan_details_inputs(json_object *resources)
 {
     AUTO_JSON json_object *index = json_object_new_object();
     json_each(resources, resource)
-        if (json_set(index, json_get_string(resource, "key"), json_ref(json_get(resource, "inputs"))))
+        if (json_set(index, resource_key(resource), json_ref(resource_inputs(resource))))
             return NULL;
     return STEAL(index);
 }

@@ -2,6 +2,7 @@
 
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/preview/plan_details.h"
 
 /* The request of `estimate`: the operations with their new inputs, and for an update also with the present ones. */

@@ -3,6 +3,7 @@
 
 #include "common/base/array.h"
 #include "core/loader/name.h"
+#include "core/store/resource.h"
 #include "operations/blueprint/login_plan.h"
 #include "operations/blueprint/used.h"
 #include "operations/bundle/bundle.h"

@@ -4,6 +4,7 @@
 #include "core/base/crypto.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "core/validator/schema.h"
 #include "operations/config/config.h"
 

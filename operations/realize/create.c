@@ -3,6 +3,7 @@
 
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/config/config.h"
 #include "operations/converge/admit.h"
 #include "operations/converge/converge.h"
@@ -117,9 +118,9 @@ int create_interrupted(struct session *session, memories_error **error)
     if (!resources || !others)
         return resources ? error_no_memory(error) : MEMORIES_FAILED;
     json_each(resources, resource) {
-        const char *node = json_get_string(resource, "node");
-        bool is_off = json_says(resource, "state", "stopped") || json_says(resource, "state", "pending");
-        if (node && (is_off || json_get_string(resource, "doubt")))
+        const char *node = resource_node(resource);
+        bool is_off = resource_state(resource) == RESOURCE_STOPPED || resource_state(resource) == RESOURCE_PENDING;
+        if (node && (is_off || resource_doubt(resource)))
             json_object_object_del(others, node);
     }
     return create_all_except(session, others, error);

@@ -9,6 +9,7 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/base/secret.h"
+#include "core/store/resource.h"
 #include "operations/config/care_keys.h"
 #include "operations/converge/run.h"
 #include "operations/record/care.h"
@@ -118,8 +119,8 @@ static int remove_from_record(struct session *session, json_object *entries, mem
  * object, so these are all outputs that are text. */
 static void add_identity(struct buffer *text, json_object *resource)
 {
-    buffer_add(text, json_get_string(resource, "type"));
-    json_each_member(json_get_object(resource, "outputs"), name, value) {
+    buffer_add(text, resource_type(resource));
+    json_each_member(resource_outputs(resource), name, value) {
         if (json_object_is_type(value, json_type_string) && json_object_get_string_len(value))
             buffer_printf(text, ", %s %s", name, json_object_get_string(value));
     }
@@ -158,7 +159,7 @@ static void add_contents(struct buffer *text, const struct session *session, jso
 static char *describe(const struct session *session, json_object *resource, const char *reason, json_object *secrets)
 {
     struct buffer text = { 0 };
-    buffer_printf(&text, "%s (", json_get_string(resource, "key"));
+    buffer_printf(&text, "%s (", resource_key(resource));
     add_identity(&text, resource);
     buffer_printf(&text, ") is forgotten, not deleted: %s. ", reason);
     if (secrets)
@@ -175,8 +176,8 @@ static json_object *remains_of(const struct session *session, json_object *resou
     static const char *const members[] = { "key", "type", "node", "outputs", NULL };
     static const char *const contents[] = { "programs", "data", "keys", "secrets" };
     /* Without the provider's description, whatever belongs to a node may be its machine. */
-    bool has_contents = json_get_string(resource, "node") &&
-                        (!session->provider->description || session_type_is(session, resource, "is_node"));
+    bool has_contents =
+        resource_node(resource) && (!session->provider->description || session_type_is(session, resource, "is_node"));
     AUTO_JSON json_object *secrets = has_contents ? secrets_of_nodes(session) : NULL;
     AUTO_FREE char *message = describe(session, resource, reason, secrets);
     AUTO_JSON json_object *entry = json_object_new_object();
@@ -196,7 +197,7 @@ static int add_remains(struct session *session, json_object *entries, json_objec
                        const char *otherwise)
 {
     json_each(left, resource) {
-        const char *own = json_get_string(tried, json_get_string(resource, "key"));
+        const char *own = json_get_string(tried, resource_key(resource));
         json_object *entry = own || otherwise ? remains_of(session, resource, own ? own : otherwise) : NULL;
         if ((own || otherwise) && (!entry || json_add(entries, entry)))
             return MEMORIES_NO_MEMORY;

@@ -5,6 +5,7 @@
 
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/session/events.h"
 #include "operations/session/resources.h"
 #include "operations/session/topology_request.h"
@@ -13,22 +14,22 @@
 static bool can_forget(const struct session *session, json_object *resource, bool stopped)
 {
     json_object *types = json_get_object(session->provider->description, "resource_types");
-    const char *when = json_get_string(json_get_object(types, json_get_string(resource, "type")), "forgets_secrets");
+    const char *when = json_get_string(json_get_object(types, resource_type(resource)), "forgets_secrets");
     return when && (stopped || !strcmp(when, "running")) &&
-           json_get_bool(json_get_object(resource, "outputs"), "holds_secrets", false);
+           json_get_bool(resource_outputs(resource), "holds_secrets", false);
 }
 
 /* The recorded nodes that are in this state. If `known` ({node: inputs}) is not NULL, only nodes that still have these
  * inputs count: the others have not stored their new files yet. New reference; NULL: there are none, or the store can't
  * be read now. */
-static json_object *find_nodes(struct session *session, bool stopped, const char *state, json_object *known)
+static json_object *find_nodes(struct session *session, bool stopped, enum resource_state state, json_object *known)
 {
     AUTO_JSON json_object *recorded = session_recorded(session, NULL);
     AUTO_JSON json_object *nodes = json_object_new_array();
     json_each(recorded, resource) {
-        const char *node = json_get_string(resource, "node");
-        if (node && can_forget(session, resource, stopped) && !strcmp(json_get_string(resource, "state"), state) &&
-            (!known || json_equal(json_get(known, node), json_get(resource, "inputs"))) &&
+        const char *node = resource_node(resource);
+        if (node && can_forget(session, resource, stopped) && resource_state(resource) == state &&
+            (!known || json_equal(json_get(known, node), resource_inputs(resource))) &&
             json_add(nodes, json_ref(resource)))
             return NULL;
     }
@@ -41,7 +42,7 @@ static json_object *list_inputs(json_object *nodes)
     AUTO_JSON json_object *inputs = json_object_new_object();
     int failed = !inputs;
     json_each_while(nodes, resource, !failed)
-        failed = json_set(inputs, json_get_string(resource, "node"), json_ref(json_get(resource, "inputs")));
+        failed = json_set(inputs, resource_node(resource), json_ref(resource_inputs(resource)));
     return failed ? NULL : STEAL(inputs);
 }
 
@@ -50,7 +51,7 @@ void forget_learn(struct session *session, bool stopped)
     json_object_put(STEAL(session->command.bootstrapped));
     if (!session->provider->ops.provider.forget_secrets || !session->topology->ops.topology.status)
         return;
-    AUTO_JSON json_object *nodes = find_nodes(session, stopped, "ready", NULL);
+    AUTO_JSON json_object *nodes = find_nodes(session, stopped, RESOURCE_READY, NULL);
     AUTO_JSON json_object *recorded = nodes ? session_recorded(session, NULL) : NULL;
     AUTO_JSON json_object *status = recorded ? session_topology_status(session, recorded, NULL, NULL) : NULL;
     AUTO_JSON json_object *inputs = status ? list_inputs(nodes) : NULL;
@@ -80,16 +81,18 @@ static void tell_failure(struct session *session, bool stopped, const memories_e
 
 void forget_secrets(struct session *session, bool stopped)
 {
-    AUTO_ERROR memories_error *problem = NULL;
-    AUTO_JSON json_object *nodes =
-        session->command.bootstrapped
-            ? find_nodes(session, stopped, stopped ? "stopped" : "ready", session->command.bootstrapped)
-            : NULL;
+    if (!session->command.bootstrapped)
+        return;
+
+    enum resource_state state = stopped ? RESOURCE_STOPPED : RESOURCE_READY;
+    AUTO_JSON json_object *nodes = find_nodes(session, stopped, state, session->command.bootstrapped);
     if (!nodes)
         return;
+
     session_say(session, MEMORIES_EVENT_PHASE, "forget",
                 "taking the nodes' secrets out of what the cloud tells of them");
     struct engine engine = session_engine(session);
+    AUTO_ERROR memories_error *problem = NULL;
     if (engine_forget(&engine, nodes, stopped, &problem))
         tell_failure(session, stopped, problem);
 }

@@ -6,6 +6,7 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/base/true_clock.h"
+#include "core/store/resource.h"
 #include "operations/blueprint/certificates.h"
 #include "operations/session/events.h"
 #include "operations/session/resources.h"
@@ -78,9 +79,9 @@ json_object *old_keys_unaware_nodes(struct session *session, memories_error **er
     AUTO_JSON json_object *nodes = json_object_new_object();
     int failed = !wanted || !nodes;
     json_each_while(recorded, present, !failed) {
-        const char *node = json_get_string(present, "node"), *state = json_get_string(present, "state");
-        int64_t number = certificates_list_number(json_get(wanted, json_get_string(present, "key")));
-        if (node && state && !strcmp(state, "ready") && certificates_list_number(present) != number)
+        const char *node = resource_node(present);
+        int64_t number = certificates_list_number(json_get(wanted, resource_key(present)));
+        if (node && resource_state(present) == RESOURCE_READY && certificates_list_number(present) != number)
             failed = json_set_bool(nodes, node, true);
     }
     return failed ? error_null(error) : STEAL(nodes);

@@ -6,6 +6,7 @@
 #include "common/base/buffer.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/converge/run.h"
 #include "operations/session/cancel.h"
 #include "operations/session/discover.h"
@@ -41,11 +42,11 @@ static bool same_token(const char *token, const char *mark)
 /* Whether the object is on record. A recorded resource that is still in doubt is looked for by its own token. */
 static bool is_recorded(json_object *recorded, json_object *found)
 {
-    json_object *resource = json_get(recorded, json_get_string(found, "key")), *outputs = json_get(resource, "outputs");
+    json_object *resource = json_get(recorded, json_get_string(found, "key")), *outputs = resource_outputs(resource);
     const char *mark = json_get_string(found, "token");
     if (outputs)
         return same_outputs(outputs, json_get(found, "outputs"));
-    return resource && (!mark || same_token(json_get_string(resource, "token"), mark));
+    return resource && (!mark || same_token(resource_token(resource), mark));
 }
 
 static json_object *doubt_about(json_object *doubts, json_object *found)
@@ -241,7 +242,7 @@ static json_object *resource_called(json_object *recorded, json_object *wanted, 
 static int hold_below(json_object *held, json_object *recorded, json_object *wanted, json_object *resource)
 {
     int failed = 0;
-    json_each_string_while(json_get_array(resource, "depends_on"), key, !failed) {
+    json_each_string_while(resource_dependencies(resource), key, !failed) {
         json_object *below = json_get(held, key) ? NULL : resource_called(recorded, wanted, key);
         if (below)
             failed = json_set_bool(held, key, true) || hold_below(held, recorded, wanted, below);
@@ -254,7 +255,7 @@ static int hold_all_but_nodes(json_object *held, json_object *recorded)
 {
     int failed = 0;
     json_each_member(recorded, key, resource) {
-        if (!failed && !json_get_string(resource, "node"))
+        if (!failed && !resource_node(resource))
             failed = json_set_bool(held, key, true);
     }
     return failed;
@@ -262,7 +263,7 @@ static int hold_all_but_nodes(json_object *held, json_object *recorded)
 
 static bool is_unseen(json_object *resource)
 {
-    return resource && !json_get(resource, "outputs");
+    return resource && !resource_outputs(resource);
 }
 
 /* {key: true} of the resources that have to stay as long as something is in doubt. If an object in doubt depends on one
@@ -295,7 +296,7 @@ static int remove_certain(struct session *session, memories_error **error)
         return error_no_memory(error);
     size_t others = 0;
     json_each(resources, resource)
-        others += !json_get(held, json_get_string(resource, "key"));
+        others += !json_get(held, resource_key(resource));
     if (!others)
         return 0;
     return session_run_engine_except(session, NULL, false, &(struct engine_exceptions){ .keys = held }, error);

@@ -13,6 +13,7 @@
 #include "common/base/clock.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/converge/repeat.h"
 #include "operations/converge/run.h"
 #include "operations/converge/traffic.h"
@@ -52,7 +53,7 @@ static json_object *present(json_object *recorded, json_object *leaving)
 {
     AUTO_JSON json_object *list = json_object_new_array();
     json_each(recorded, resource) {
-        const char *node = json_get_string(resource, "node");
+        const char *node = resource_node(resource);
         bool is_gone = node && json_get(leaving, node) && !is_leaving(leaving, node);
         if (!is_gone && json_add(list, json_ref(resource)))
             return NULL;
@@ -79,7 +80,7 @@ static json_object *request_of(struct session *session, json_object *recorded, j
 
 static bool depends_on_any(json_object *resource, json_object *keys)
 {
-    json_each_string(json_get_array(resource, "depends_on"), dependency)
+    json_each_string(resource_dependencies(resource), dependency)
         if (json_get(keys, dependency))
             return true;
     return false;
@@ -89,10 +90,10 @@ static bool depends_on_any(json_object *resource, json_object *keys)
  * leave. */
 static bool goes_now(json_object *resource, json_object *leaving)
 {
-    const char *node = json_get_string(resource, "node"), *state = json_get_string(resource, "state");
+    const char *node = resource_node(resource);
     if (!node || !json_get(leaving, node))
         return false;
-    return !is_leaving(leaving, node) || !strcmp(state, "lost") || !strcmp(state, "broken");
+    return !is_leaving(leaving, node) || resource_is_lost_or_broken(resource);
 }
 
 /* The recorded resources as a desired state, without the nodes that go now, the resources that depend on them, and the
@@ -105,7 +106,7 @@ static json_object *desired_without(const struct session *session, json_object *
         const char *owner = engine_data_disk_node(session->provider, resource);
         bool goes = goes_now(resource, leaving) || depends_on_any(resource, gone) ||
                     (owner && json_get(leaving, owner) && !is_leaving(leaving, owner));
-        if (goes ? json_set_bool(gone, json_get_string(resource, "key"), true) : json_add(kept, json_ref(resource)))
+        if (goes ? json_set_bool(gone, resource_key(resource), true) : json_add(kept, json_ref(resource)))
             return NULL;
     }
     return kept ? desired_as_recorded(kept) : NULL;
@@ -129,7 +130,7 @@ static json_object *find_going_now(json_object *recorded, json_object *leaving)
 {
     AUTO_JSON json_object *going = json_object_new_object();
     json_each(recorded, resource)
-        if (goes_now(resource, leaving) && json_set_bool(going, json_get_string(resource, "node"), true))
+        if (goes_now(resource, leaving) && json_set_bool(going, resource_node(resource), true))
             return NULL;
     return STEAL(going);
 }

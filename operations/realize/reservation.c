@@ -6,6 +6,7 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/engine/graph.h"
+#include "core/store/resource.h"
 #include "operations/converge/run.h"
 #include "operations/session/addresses.h"
 #include "operations/session/events.h"
@@ -35,13 +36,12 @@ static int add_needed(const char *key, void *user_data)
 {
     struct reservation *reservation = user_data;
     json_object *wanted = json_get(reservation->wanted, key), *present = json_get(reservation->there, key);
-    const char *state = json_get_string(present, "state");
     if (!wanted || json_get(reservation->seen, key))
         return 0;
     if (json_set_bool(reservation->seen, key, true))
         return MEMORIES_NO_MEMORY;
     json_object_object_del(reservation->others, key);
-    if (state && !strcmp(state, "ready"))
+    if (resource_state(present) == RESOURCE_READY)
         return json_add(reservation->desired, json_ref(present));
     reservation->is_due = true;
     int failed = graph_each_dependency(wanted, add_needed, reservation);

@@ -3,6 +3,7 @@
 
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/converge/restart.h"
 #include "operations/converge/traffic.h"
 #include "operations/node/enter.h"

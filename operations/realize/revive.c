@@ -4,6 +4,7 @@
 #include "common/base/clock.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/converge/gate.h"
 #include "operations/converge/restart.h"
 #include "operations/node/units.h"
@@ -125,7 +126,7 @@ static json_object *find_hung(json_object *resources)
 {
     AUTO_JSON json_object *keys = json_object_new_object();
     json_each(resources, resource)
-        if (resource_hang(resource) && json_set_bool(keys, json_get_string(resource, "key"), true))
+        if (resource_hang(resource) && json_set_bool(keys, resource_key(resource), true))
             return NULL;
     return STEAL(keys);
 }

@@ -3,6 +3,7 @@
 
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/context/unwell.h"
 #include "operations/converge/copies.h"
 #include "operations/converge/traffic.h"

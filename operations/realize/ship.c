@@ -3,6 +3,7 @@
 
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/bootstrap/shipment.h"
 #include "operations/converge/converge.h"
 #include "operations/converge/delivery.h"

@@ -1,10 +1,9 @@
 /* switching.c - the steps that switch nodes on and off, see switching.h */
 #include "operations/realize/switching.h"
 
-#include <string.h>
-
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/converge/power.h"
 #include "operations/realize/create.h"
 #include "operations/realize/release.h"
@@ -59,8 +58,8 @@ int switch_on_members(struct session *session, memories_error **error)
     if (!recorded)
         return MEMORIES_FAILED;
     json_each(recorded, resource) {
-        const char *node = json_get_string(resource, "node"), *state = json_get_string(resource, "state");
-        is_off = is_off || (node && state && !json_get(left_off, node) && !strcmp(state, "stopped"));
+        const char *node = resource_node(resource);
+        is_off = is_off || (node && !json_get(left_off, node) && resource_state(resource) == RESOURCE_STOPPED);
     }
     if (!is_off)
         return 0;

@@ -4,6 +4,7 @@
 #include "common/base/array.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/converge/run.h"
 #include "operations/session/events.h"
 #include "operations/session/recording.h"
@@ -29,12 +30,12 @@ static size_t warn_of_unseen(struct session *session, json_object *resources)
     size_t count = 0;
     json_each(resources, node) {
         if (!session_type_is(session, node, "is_node") ||
-            !json_get_bool(session->command.unseen, json_get_string(node, "key"), false))
+            !json_get_bool(session->command.unseen, resource_key(node), false))
             continue;
         count++;
         session_printf(session, MEMORIES_EVENT_WARNING, "update",
                        "%s is down or out of reach; this update changes no node, and does not wait for it",
-                       json_get_string(node, "node"));
+                       resource_node(node));
     }
     return count;
 }

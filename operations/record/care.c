@@ -8,6 +8,7 @@
 #include "common/product/specifiers.h"
 #include "core/base/json.h"
 #include "core/base/secret.h"
+#include "core/store/resource.h"
 #include "operations/config/care_keys.h"
 #include "operations/record/record.h"
 

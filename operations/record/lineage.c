@@ -3,6 +3,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
+#include "core/store/resource.h"
 
 #define NO_REVISION (-1)
 

@@ -2,6 +2,7 @@
 #include "operations/record/pending.h"
 
 #include "core/base/error.h"
+#include "core/store/resource.h"
 #include "operations/record/record.h"
 
 /* The names are part of the store's format. */

@@ -6,6 +6,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/text.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/bootstrap/shipment.h"
 #include "operations/session/resources.h"
 
@@ -33,9 +34,9 @@ int64_t balancer_drain_s(json_object *record)
 const char *balancer_address(const struct session *session, json_object *resources)
 {
     json_each(resources, resource) {
-        const char *state = json_get_string(resource, "state");
-        if (session_type_is(session, resource, "is_balancer") && state && strcmp(state, "lost"))
-            return json_get_string(json_get(resource, "outputs"), "address");
+        enum resource_state state = resource_state(resource);
+        if (session_type_is(session, resource, "is_balancer") && state != RESOURCE_NO_STATE && state != RESOURCE_LOST)
+            return json_get_string(resource_outputs(resource), "address");
     }
     return NULL;
 }
@@ -48,9 +49,9 @@ json_object *balancer_entrances(const struct session *session, json_object *reso
         return address && json_add_string(hosts, address) ? NULL : STEAL(hosts);
     json_object *members = json_get_array(balancer_of(session->record), "nodes");
     json_each(resources, resource) {
-        address = json_get_string(json_get(resource, "outputs"), "address");
+        address = json_get_string(resource_outputs(resource), "address");
         if (address && session_type_is(session, resource, "is_node") &&
-            json_has_string(members, json_get_string(resource, "node")) && json_add_string(hosts, address))
+            json_has_string(members, resource_node(resource)) && json_add_string(hosts, address))
             return NULL;
     }
     return STEAL(hosts);

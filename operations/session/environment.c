@@ -9,6 +9,7 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/base/secret.h"
+#include "core/store/resource.h"
 #include "operations/pki/client_links.h"
 #include "operations/pki/tokens.h"
 #include "operations/session/resources.h"
@@ -43,8 +44,8 @@ static const char *host_of(struct environment *environment, const char *node)
 static int read_addresses(struct environment *environment, json_object *resources)
 {
     json_each(resources, resource) {
-        const char *node = json_get_string(resource, "node");
-        const char *address = json_get_string(json_get_object(resource, "outputs"), "address");
+        const char *node = resource_node(resource);
+        const char *address = json_get_string(resource_outputs(resource), "address");
         if (node && address && json_set_string(environment->addresses, node, address))
             return MEMORIES_NO_MEMORY;
     }

@@ -7,6 +7,7 @@
 #include "common/base/text.h"
 #include "common/base/variadic.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/session/filter.h"
 
 #define REMEMBERED_WARNINGS_MAX 4096

@@ -3,6 +3,7 @@
 
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/blueprint/kept.h"
 #include "operations/session/events.h"
 #include "operations/session/resources.h"
@@ -12,11 +13,11 @@
 
 const char *kept_address_of(const struct session *session, json_object *resource)
 {
-    if (!resource || json_says(resource, "state", "lost"))
+    if (!resource || resource_state(resource) == RESOURCE_LOST)
         return NULL;
-    json_object *type = engine_type_of(session->provider, json_get_string(resource, "type"));
+    json_object *type = engine_type_of(session->provider, resource_type(resource));
     const char *output = json_get_bool(type, "is_balancer", false) ? "address" : plan_static_address(type, "output");
-    return json_get_string(json_get(resource, "outputs"), output);
+    return json_get_string(resource_outputs(resource), output);
 }
 
 static int add_target(json_object *targets, const struct session *session, json_object *kept, json_object *holder)

@@ -7,6 +7,7 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/loader/schemas.h"
+#include "core/store/resource.h"
 #include "operations/blueprint/login_plan.h"
 #include "operations/bootstrap/explicit.h"
 #include "operations/bootstrap/shipment.h"

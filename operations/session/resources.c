@@ -3,6 +3,7 @@
 
 #include "common/base/clock.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/session/events.h"
 #include "operations/session/options.h"
 #include "operations/session/topology_request.h"
@@ -137,17 +138,17 @@ json_object *session_find_lost(struct session *session, memories_error **error)
 
 bool session_type_is(const struct session *session, json_object *resource, const char *trait)
 {
-    return json_get_bool(engine_type_of(session->provider, json_get_string(resource, "type")), trait, false);
+    return json_get_bool(engine_type_of(session->provider, resource_type(resource)), trait, false);
 }
 
 static bool is_running_node(const struct session *session, json_object *resource)
 {
-    return json_says(resource, "state", "ready") && session_type_is(session, resource, "is_node");
+    return resource_state(resource) == RESOURCE_READY && session_type_is(session, resource, "is_node");
 }
 
 bool session_is_cut_off(const struct session *session, json_object *resource)
 {
-    const char *address = json_get_string(json_get(resource, "outputs"), "address");
+    const char *address = json_get_string(resource_outputs(resource), "address");
     AUTO_FREE char *problem = tunnels_problem(session->tunnels, address);
     return problem && is_running_node(session, resource);
 }

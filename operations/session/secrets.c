@@ -8,6 +8,7 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/base/true_clock.h"
+#include "core/store/resource.h"
 #include "operations/blueprint/certificates.h"
 #include "operations/pki/gateway.h"
 #include "operations/pki/sites.h"
@@ -43,9 +44,9 @@ static json_object *list_addresses(json_object *nodes, json_object *resources)
     AUTO_JSON json_object *addresses = json_object_new_array(), *outputs = json_object_new_object();
     int failed = !addresses || !outputs;
     json_each_while(resources, resource, !failed) {
-        json_object *its = json_get(resource, "outputs");
-        if (json_get_string(resource, "node") && json_get(its, "address"))
-            failed = json_set(outputs, json_get_string(resource, "node"), json_ref(its));
+        json_object *its = resource_outputs(resource);
+        if (resource_node(resource) && json_get(its, "address"))
+            failed = json_set(outputs, resource_node(resource), json_ref(its));
     }
     for (size_t i = 0; !failed && i < json_count(nodes) && i < CERTIFIED_NODES_MAX; i++) {
         json_object *its = json_get(outputs, json_get_string(json_object_array_get_idx(nodes, i), "name"));

@@ -5,6 +5,7 @@
 
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/session/resources.h"
 
 json_object *static_ips_holders(json_object *choices)
@@ -33,7 +34,7 @@ static int add_address(json_object *choice, const char *address)
 /* The output in which a recorded resource tells the address that it holds. */
 static const char *output_of(json_object *types, json_object *holder)
 {
-    return plan_static_address(holder ? json_get(types, json_get_string(holder, "type")) : NULL, "output");
+    return plan_static_address(holder ? json_get(types, resource_type(holder)) : NULL, "output");
 }
 
 static json_object *with_addresses(json_object *types, json_object *choices, json_object *holders,
@@ -44,7 +45,7 @@ static json_object *with_addresses(json_object *types, json_object *choices, jso
         return NULL;
     json_each_member(holders, node, key) {
         json_object *holder = json_get(there, json_object_get_string(key));
-        const char *address = json_get_string(json_get_object(holder, "outputs"), output_of(types, holder));
+        const char *address = json_get_string(resource_outputs(holder), output_of(types, holder));
         if (address && add_address(json_get(choice_nodes(copy), node), address))
             return NULL;
     }
@@ -71,8 +72,8 @@ int static_ips_check(struct session *session, json_object *holders, memories_err
     json_object *types = json_get_object(session->provider->description, "resource_types");
     json_each_member(holders, node, key) {
         json_object *holder = json_get(there, json_object_get_string(key));
-        const char *output = output_of(types, holder), *state = json_get_string(holder, "state");
-        if (!state || strcmp(state, "ready") || json_get_string(json_get_object(holder, "outputs"), output))
+        const char *output = output_of(types, holder);
+        if (resource_state(holder) != RESOURCE_READY || json_get_string(resource_outputs(holder), output))
             continue;
         error_set(error, MEMORIES_INTERNAL, "%s has no output \"%s\" with the address of %s",
                   json_object_get_string(key), output, node);

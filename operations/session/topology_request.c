@@ -4,6 +4,7 @@
 #include "common/base/clock.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/blueprint/secret_values.h"
 #include "operations/packing/packing.h"
 #include "operations/session/addresses.h"
@@ -15,13 +16,13 @@
 
 static json_object *topology_node(const struct session *session, json_object *resource, json_object *by_name)
 {
-    const char *name = json_get_string(resource, "node");
-    json_object *outputs = json_get(resource, "outputs");
-    bool is_unseen = json_get(resource, "unseen") || json_get(resource, "unread") ||
-                     json_get_bool(session->command.unseen, json_get_string(resource, "key"), false);
-    AUTO_JSON json_object *node = json_build(
-        JSON_TEXT("name", name), JSON_TEXT("role", json_get_string(json_get_object(by_name, name), "role")),
-        JSON_TEXT("state", json_get_string(resource, "state")), JSON_TEXT("key", json_get_string(resource, "key")));
+    const char *name = resource_node(resource);
+    json_object *outputs = resource_outputs(resource);
+    bool is_unseen = resource_is_unseen(resource) || resource_is_unread(resource) ||
+                     json_get_bool(session->command.unseen, resource_key(resource), false);
+    AUTO_JSON json_object *node =
+        json_build(JSON_TEXT("name", name), JSON_TEXT("role", json_get_string(json_get_object(by_name, name), "role")),
+                   JSON_TEXT("state", resource_state_name(resource)), JSON_TEXT("key", resource_key(resource)));
     if (!node || (is_unseen && json_set_bool(node, "unseen", true)) ||
         json_set(node, "outputs", outputs ? json_ref(outputs) : json_object_new_object()))
         return NULL;
@@ -35,7 +36,7 @@ json_object *session_topology_nodes(struct session *session, json_object *spec, 
     AUTO_JSON json_object *there = json_object_new_array();
     AUTO_JSON json_object *nodes = json_object_new_array();
     json_each_while(resources, resource, there)
-        if (json_get_string(resource, "node") && session_type_is(session, resource, "is_node") &&
+        if (resource_node(resource) && session_type_is(session, resource, "is_node") &&
             json_add(there, json_ref(resource)))
             return NULL;
     AUTO_JSON json_object *by_node = json_index(there, "node");
@@ -47,8 +48,7 @@ json_object *session_topology_nodes(struct session *session, json_object *spec, 
             return NULL;
     }
     json_each(there, resource)
-        if (!json_get(by_name, json_get_string(resource, "node")) &&
-            json_add(nodes, topology_node(session, resource, by_name)))
+        if (!json_get(by_name, resource_node(resource)) && json_add(nodes, topology_node(session, resource, by_name)))
             return NULL;
     return STEAL(nodes);
 }

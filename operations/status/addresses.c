@@ -5,6 +5,7 @@
 
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "core/validator/address.h"
 #include "operations/session/addresses.h"
 #include "operations/session/cancel.h"
@@ -76,7 +77,7 @@ static bool balancer_is_ready(const struct session *session, json_object *resour
 {
     json_each(resources, resource)
         if (session_type_is(session, resource, "is_balancer"))
-            return json_says(resource, "state", "ready");
+            return resource_state(resource) == RESOURCE_READY;
     return false;
 }
 
@@ -84,7 +85,7 @@ static bool balancer_is_ready(const struct session *session, json_object *resour
 static bool is_indirect(json_object *resources)
 {
     json_each(resources, resource)
-        if (json_get_bool(json_get(resource, "outputs"), "indirect", false))
+        if (json_get_bool(resource_outputs(resource), "indirect", false))
             return true;
     return false;
 }

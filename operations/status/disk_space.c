@@ -9,6 +9,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/node/node_command.h"
 #include "operations/node/units.h"
 #include "operations/record/care.h"
@@ -71,7 +72,7 @@ struct units_extra disk_space_extra(const struct disk_space *space, const struct
 /* For a node whose data are on this machine. The script runs once for each file system. */
 static const char *measure_here(struct disk_space *space, struct session *session, json_object *resource)
 {
-    const char *data = json_get_string(json_get(resource, "outputs"), "data_directory");
+    const char *data = json_get_string(resource_outputs(resource), "data_directory");
     struct stat info;
     AUTO_FREE char *device = data && !stat(data, &info) ? text_format("/%ju", (uintmax_t)info.st_dev) : NULL;
     if (device && !json_get(space->outputs, device)) {
@@ -90,19 +91,19 @@ static const char *measure_here(struct disk_space *space, struct session *sessio
 /* What a node has printed when the status asked it for its programs; or NULL. */
 static const char *told_by(const struct disk_space *space, json_object *resource)
 {
-    const char *probed = json_get_string(resource, "probe_output");
-    return probed ? probed : json_get_string(space->outputs, json_get_string(resource, "node"));
+    const char *probed = resource_probe_output(resource);
+    return probed ? probed : json_get_string(space->outputs, resource_node(resource));
 }
 
 /* kept: {node: {"output", "time_ms"}} of logins that were made only for this. */
 static int64_t age_ms(json_object *kept, json_object *resource)
 {
-    return llabs(clock_now_ms() - json_get_int(json_get(kept, json_get_string(resource, "node")), "time_ms", 0));
+    return llabs(clock_now_ms() - json_get_int(json_get(kept, resource_node(resource)), "time_ms", 0));
 }
 
 static bool is_seen_running(json_object *resource)
 {
-    return json_says(resource, "state", "ready") && !json_get_bool(resource, "unseen", false);
+    return resource_state(resource) == RESOURCE_READY && !resource_is_unseen(resource);
 }
 
 /* Logs in to the next of the nodes that have not told, side by side. Returns to how many. */
@@ -115,7 +116,7 @@ static size_t ask_others(struct disk_space *space, struct session *session, json
     AUTO_FREE struct child_result *results = calloc(CHILDREN_AT_ONCE, sizeof *results);
     size_t count = 0;
     json_each_while(resources, resource, results && count < CHILDREN_AT_ONCE) {
-        nodes[count] = json_get_string(resource, "node");
+        nodes[count] = resource_node(resource);
         if (!nodes[count] || !is_seen_running(resource) || told_by(space, resource) ||
             age_ms(kept, resource) < AGAIN_MS(session))
             continue;
@@ -148,7 +149,7 @@ static const char *output_of(struct disk_space *space, struct session *session, 
     const char *told = told_by(space, resource);
     if (told || !is_seen_running(resource) || age_ms(kept, resource) >= 3 * AGAIN_MS(session))
         return told;
-    return json_get_string(json_get(kept, json_get_string(resource, "node")), "output");
+    return json_get_string(json_get(kept, resource_node(resource)), "output");
 }
 
 /* The widths keep all numbers from overflowing. Some file systems in user space tell no size. */
@@ -201,7 +202,7 @@ int disk_space_report(struct disk_space *space, struct session *session, json_ob
     if (measures && !has_local_data(session) && ask_others(space, session, resources, kept))
         warnings_write(session->context->state_dir, name, file, NULL); /* or else the nodes are asked sooner */
     json_each_while(resources, resource, measures && !failed) {
-        const char *node = json_get_string(resource, "node");
+        const char *node = resource_node(resource);
         failed = node && add_disks(json_ensure_array(status, "space"), node, output_of(space, session, resource, kept));
     }
     json_each(json_get(status, "space"), disk) {

@@ -8,6 +8,7 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/base/true_clock.h"
+#include "core/store/resource.h"
 #include "operations/bootstrap/shipment.h"
 #include "operations/session/addresses.h"
 #include "operations/session/resources.h"
@@ -22,15 +23,15 @@
 
 static int take_resource(const struct session *session, json_object *entries, json_object *resource)
 {
-    json_object *outputs = json_get(resource, "outputs");
-    bool is_node = session_type_is(session, resource, "is_node"), is_ready = json_says(resource, "state", "ready");
-    const char *node = json_get_string(is_node ? resource : json_get(resource, "inputs"), "node");
+    json_object *outputs = resource_outputs(resource);
+    bool is_node = session_type_is(session, resource, "is_node"), is_ready = resource_state(resource) == RESOURCE_READY;
+    const char *node = json_get_string(is_node ? resource : resource_inputs(resource), "node");
     json_object *entry = node ? json_get(entries, node) : NULL;
     if (entry && is_node && is_ready)
         return json_set_string(entry, "address", json_get_string(outputs, "address"));
     if (!entry || !is_ready || !session_type_is(session, resource, "is_member"))
         return 0;
-    const char *health = json_get_bool(resource, "unseen", false) ? NULL : json_get_string(outputs, "health");
+    const char *health = resource_is_unseen(resource) ? NULL : json_get_string(outputs, "health");
     return json_set_string(entry, "health", health ? health : "unknown") ||
            json_set_string(entry, "reason", json_get_string(outputs, "reason"));
 }
@@ -207,7 +208,7 @@ static char *find_balancer_trouble(const struct session *session, json_object *r
         return text_format("its load balancer does not exist; create it with: memories start %s", session->id);
     json_each(resources, resource) {
         bool is_balancer = session_type_is(session, resource, "is_balancer");
-        if (is_balancer && json_says(resource, "state", "stopped"))
+        if (is_balancer && resource_state(resource) == RESOURCE_STOPPED)
             return text_format("its load balancer is off; start it with: memories start %s", session->id);
         if (resource_hang(resource))
             return text_format("%s%s; restart it with: memories heal %s",

@@ -4,6 +4,7 @@
 #include "common/base/clock.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/bootstrap/shipment.h"
 #include "operations/node/receiver.h"
 #include "operations/session/topology_request.h"
@@ -16,8 +17,8 @@ static json_object *ask_node(struct session *session, json_object *resource, jso
 {
     __attribute__((cleanup(shipper_clear))) struct shipper shipper = { 0 };
     const struct receiver receiver = { .session = session,
-                                       .node = json_get_string(resource, "node"),
-                                       .address = json_get_string(json_get(resource, "outputs"), "address"),
+                                       .node = resource_node(resource),
+                                       .address = json_get_string(resource_outputs(resource), "address"),
                                        .port = (int)json_get_int(shipment, "port", 0),
                                        .shipper = &shipper,
                                        .timeout_ms = ANSWER_MS };
@@ -69,7 +70,7 @@ int jobs_report(struct session *session, json_object *resources, json_object *st
     json_object *resource = json_find(resources, "node", json_get_string(node, "name"));
     AUTO_ERROR memories_error *problem = NULL;
     AUTO_JSON json_object *told =
-        json_says(resource, "state", "ready") ? ask_node(session, resource, shipment_of(node), &problem) : NULL;
+        resource_state(resource) == RESOURCE_READY ? ask_node(session, resource, shipment_of(node), &problem) : NULL;
     if (problem && memories_error_code(problem) == MEMORIES_CANCELLED)
         return error_move(error, STEAL(problem));
     AUTO_FREE char *warning =

@@ -4,6 +4,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/text.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/session/resources.h"
 #include "operations/session/topology_request.h"
 #include "operations/status/programs.h"
@@ -89,8 +90,8 @@ int members_doubt(const struct session *session, json_object *resources, json_ob
     AUTO_JSON json_object *unseen = json_object_new_array();
     int failed = !by_name || !unseen;
     json_each_while(resources, resource, !failed) {
-        const char *name = json_get_string(resource, "node");
-        if (name && json_get_bool(resource, "unseen", false) && session_type_is(session, resource, "is_node") &&
+        const char *name = resource_node(resource);
+        if (name && resource_is_unseen(resource) && session_type_is(session, resource, "is_node") &&
             !json_get_bool(json_get(by_name, name), "bootstrapped", false))
             failed = json_add_string(unseen, name);
     }
@@ -120,7 +121,7 @@ static json_object *find_present(const struct session *session, json_object *res
 {
     AUTO_JSON json_object *present = json_index(members, "name");
     json_each_while(resources, resource, present) {
-        const char *name = json_get_string(resource, "node");
+        const char *name = resource_node(resource);
         if (name && session_type_is(session, resource, "is_node") && json_set_bool(present, name, true))
             return NULL;
     }
@@ -153,8 +154,8 @@ int members_add_missing(const struct session *session, json_object *resources, j
 
 const char *resource_hang(json_object *resource)
 {
-    bool is_told = !json_get_string(resource, "node") && json_says(resource, "state", "ready");
-    return is_told ? json_get_string(json_get(resource, "outputs"), "hangs") : NULL;
+    bool is_told = !resource_node(resource) && resource_state(resource) == RESOURCE_READY;
+    return is_told ? json_get_string(resource_outputs(resource), "hangs") : NULL;
 }
 
 static int add_state(const struct session *session, json_object *member, json_object *node)
@@ -186,14 +187,14 @@ int members_add_states(const struct session *session, json_object *resources, js
     json_object *gateways = json_get_array(json_get(status, "load_balancer"), "members");
     int failed = by_name ? 0 : MEMORIES_NO_MEMORY;
     json_each_while(resources, resource, !failed) {
-        const char *name = json_get_string(resource, "node");
+        const char *name = resource_node(resource);
         json_object *member = name && session_type_is(session, resource, "is_node") ? json_get(by_name, name) : NULL;
         if (member)
             failed = add_state(session, member, resource);
-        else if (!name && json_says(resource, "state", "stopped"))
-            failed = json_add_string(json_ensure_array(status, "stopped_resources"), json_get_string(resource, "key"));
+        else if (!name && resource_state(resource) == RESOURCE_STOPPED)
+            failed = json_add_string(json_ensure_array(status, "stopped_resources"), resource_key(resource));
         else if (resource_hang(resource))
-            failed = json_add_string(json_ensure_array(status, "hung"), json_get_string(resource, "key"));
+            failed = json_add_string(json_ensure_array(status, "hung"), resource_key(resource));
     }
     json_each_while(gateways, gateway, !failed)
         failed = add_gateway(json_get(by_name, json_get_string(gateway, "node")), gateway);

@@ -4,6 +4,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/text.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/session/login.h"
 #include "operations/session/topology_request.h"
 #include "operations/status/programs.h"

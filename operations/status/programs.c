@@ -6,6 +6,7 @@
 #include "common/base/buffer.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/node/units.h"
 #include "operations/session/filter.h"
 #include "operations/session/resources.h"
@@ -61,7 +62,7 @@ bool programs_all_run(struct session *session, json_object *resources)
         if (program_is_in_trouble(program) || !json_says(program, "state", "running"))
             return false;
     json_each(resources, resource) {
-        const char *node = json_get_string(resource, "node");
+        const char *node = resource_node(resource);
         if (node && !json_get(by_node, node))
             return false;
     }

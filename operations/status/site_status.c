@@ -5,6 +5,7 @@
 #include "common/base/clock.h"
 #include "common/base/text.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/session/topology_request.h"
 
 /* A renewal is due when a third of the life is left, or earlier. At a sixth it is overdue. */

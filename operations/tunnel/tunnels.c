@@ -8,6 +8,7 @@
 #include "common/base/condition.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/tunnel/proxy.h"
 
 #define CANCEL_LOOK_MS 50

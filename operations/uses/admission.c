@@ -1,6 +1,7 @@
 /* admission.c - lets a deployment in to those that it uses, by their firewalls and accounts, see uses.h */
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/converge/admit.h"
 #include "operations/record/find.h"
 #include "operations/session/cancel.h"
@@ -30,8 +31,8 @@ static json_object *list_blocks(struct session *session, memories_error **error)
     AUTO_JSON json_object *resources = session_recorded(session, error), *blocks = json_object_new_array();
     int failed = !resources || !blocks;
     json_each_while(resources, resource, !failed) {
-        json_object *outputs = json_get(resource, "outputs");
-        const char *node = json_get_string(resource, "node");
+        json_object *outputs = resource_outputs(resource);
+        const char *node = resource_node(resource);
         json_object *choice = node ? json_get(json_get(record_choices(session->record), "nodes"), node) : NULL;
         if (!session_type_is(session, resource, "is_node"))
             continue;

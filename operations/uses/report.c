@@ -4,6 +4,7 @@
 
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/pki/tokens.h"
 #include "operations/record/find.h"
 #include "operations/session/events.h"
@@ -30,7 +31,7 @@ static bool has_moved(struct session *other, json_object *variables)
     AUTO_JSON json_object *resources = session_recorded(other, NULL);
     bool lacks_node = false;
     json_each(resources, resource) {
-        const char *address = json_get_string(json_get(resource, "outputs"), "address");
+        const char *address = json_get_string(resource_outputs(resource), "address");
         if (!address || !*address)
             continue;
         if (session_type_is(other, resource, "is_balancer"))

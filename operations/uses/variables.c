@@ -2,6 +2,7 @@
 #include "common/product/rules.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/bootstrap/notes.h"
 #include "operations/record/find.h"
 #include "operations/session/addresses.h"

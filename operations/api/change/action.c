@@ -4,6 +4,7 @@
 #include "core/base/argument.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/backup/restore_record.h"
 #include "operations/converge/admit.h"
 #include "operations/realize/action_order.h"

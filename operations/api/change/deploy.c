@@ -6,6 +6,7 @@
 #include "common/base/clock.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/api/export.h"
 #include "operations/api/outcome.h"
 #include "operations/backup/backup_secrets.h"

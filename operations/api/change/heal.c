@@ -2,6 +2,7 @@
 #include "core/base/argument.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/api/outcome.h"
 #include "operations/change/change.h"
 #include "operations/change/rollback.h"
@@ -181,7 +182,8 @@ static const char *find_unreached(const struct healing *healing, json_object *re
     json_each(recorded, resource) {
         const char *node = engine_node_of(healing->session->provider, resource);
         if (node && json_has_string(healing->names, node) &&
-            ((is_replacing && json_says(resource, "doubt", "delete")) || (where && json_says(resource, "key", where))))
+            ((is_replacing && text_equals(resource_doubt(resource), operation_name(OPERATION_DELETE))) ||
+             (where && text_equals(resource_key(resource), where))))
             return node;
     }
     return NULL;

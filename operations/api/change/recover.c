@@ -16,6 +16,7 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/engine/adopt.h"
+#include "core/store/resource.h"
 #include "operations/api/export.h"
 #include "operations/api/outcome.h"
 #include "operations/blueprint/certificates.h"
@@ -174,8 +175,8 @@ static int note_missing_and_more(struct recovery *recovery)
 /* Inputs that differ from the configuration are recorded as unknown, so that a plan shows them. */
 static int note_changed(struct recovery *recovery, json_object *resource, json_object *names)
 {
-    const char *key = json_get_string(resource, "key");
-    json_object *inputs = json_copy(json_get(resource, "inputs"));
+    const char *key = resource_key(resource);
+    json_object *inputs = json_copy(resource_inputs(resource));
     int failed = inputs ? json_set(resource, "inputs", inputs) : MEMORIES_NO_MEMORY;
     json_each_string_while(names, name, !failed)
         failed = json_set(inputs, name, NULL) ||
@@ -296,7 +297,7 @@ static int compare(struct recovery *recovery)
     }
     json_object *changed = json_get_object(answer, "changed");
     json_each_while(recovery->adopted, resource, !failed) {
-        json_object *names = json_get_array(changed, json_get_string(resource, "key"));
+        json_object *names = json_get_array(changed, resource_key(resource));
         failed = names ? note_changed(recovery, resource, names) : 0;
         recovery->differences += json_count(names);
     }
@@ -455,9 +456,9 @@ static bool is_stopped(const struct recovery *recovery)
 {
     size_t nodes = 0, stopped = 0;
     json_each(recovery->adopted, resource) {
-        bool is_node = json_get_string(resource, "node");
+        bool is_node = resource_node(resource);
         nodes += is_node;
-        stopped += is_node && !strcmp(json_get_string(resource, "state"), "stopped");
+        stopped += is_node && resource_state(resource) == RESOURCE_STOPPED;
     }
     return nodes && stopped == nodes;
 }

@@ -3,6 +3,7 @@
 #include "core/base/argument.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/api/outcome.h"
 #include "operations/archive/backup_file.h"
 #include "operations/archive/source.h"
@@ -30,10 +31,11 @@ static int refuse_lost(struct session *session, memories_error **error)
 {
     AUTO_JSON json_object *resources = session_refresh(session, error);
     json_each(resources, resource) {
-        const char *node = json_get_string(resource, "node"), *state = json_get_string(resource, "state");
-        if (!node || !state || text_equals(state, "ready") || text_equals(state, "stopped"))
+        const char *node = resource_node(resource);
+        enum resource_state state = resource_state(resource);
+        if (!node || state == RESOURCE_READY || state == RESOURCE_STOPPED)
             continue;
-        error_set(error, MEMORIES_CONFLICT, "%s of %s is %s", node, session->id, state);
+        error_set(error, MEMORIES_CONFLICT, "%s of %s is %s", node, session->id, resource_state_name(resource));
         error_hint(error,
                    "deploy the backup beside it: memories deploy --from FILE --name NEW; or, unless a cluster has lost "
                    "its majority, replace the node first with: memories heal %s --node %s",

@@ -3,6 +3,7 @@
 
 #include "core/base/argument.h"
 #include "core/base/error.h"
+#include "core/store/resource.h"
 #include "operations/api/outcome.h"
 #include "operations/backup/restore_record.h"
 #include "operations/blueprint/certificates.h"

@@ -17,6 +17,7 @@
 #include "common/product/log_header.h"
 #include "core/base/argument.h"
 #include "core/base/error.h"
+#include "core/store/resource.h"
 #include "operations/api/inspect/log_merge.h"
 #include "operations/logs/log_names.h"
 #include "operations/logs/provider_logs.h"

@@ -14,6 +14,7 @@
 #include "common/base/clock.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/api/outcome.h"
 #include "operations/session/resources.h"
 
@@ -130,7 +131,7 @@ static json_object *group_by_node(json_object *resources, size_t nodes_max)
     AUTO_JSON json_object *group_of = json_object_new_object(), *shared = json_object_new_array();
     int failed = !groups || !group_of || !shared;
     json_each_while(resources, resource, !failed) {
-        const char *node = json_get_string(resource, "node");
+        const char *node = resource_node(resource);
         if (!node) {
             failed = json_add(shared, json_ref(resource));
             continue;

@@ -9,6 +9,7 @@
 #include "core/base/argument.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/bootstrap/shipment.h"
 #include "operations/node/enter.h"
 #include "operations/record/names.h"

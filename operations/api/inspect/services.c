@@ -3,6 +3,7 @@
 
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/api/outcome.h"
 #include "operations/node/units.h"
 #include "operations/session/cancel.h"

@@ -6,6 +6,7 @@
 #include "core/base/argument.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/api/outcome.h"
 #include "operations/archiver/archiver.h"
 #include "operations/blueprint/certificates.h"
@@ -32,16 +33,14 @@ static const char *observed_status(const char *recorded, json_object *resources)
     size_t nodes = 0, ready = 0, stopped = 0;
     bool is_whole = true; /* whether all resources except the nodes are ready */
     json_each(resources, resource) {
-        const char *state = json_get_bool(resource, "unseen", false) ? "unknown" : json_get_string(resource, "state");
-        if (!state)
-            continue;
-        if (!json_get_string(resource, "node")) {
-            is_whole = is_whole && !strcmp(state, "ready");
+        enum resource_state state = resource_is_unseen(resource) ? RESOURCE_NO_STATE : resource_state(resource);
+        if (!resource_node(resource)) {
+            is_whole = is_whole && state == RESOURCE_READY;
             continue;
         }
         nodes++;
-        ready += !strcmp(state, "ready");
-        stopped += !strcmp(state, "stopped");
+        ready += state == RESOURCE_READY;
+        stopped += state == RESOURCE_STOPPED;
     }
     if (!nodes)
         return recorded;

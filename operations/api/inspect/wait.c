@@ -6,6 +6,7 @@
 #include "core/base/argument.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/api/inspect/show.h"
 #include "operations/api/outcome.h"
 #include "operations/record/find.h"

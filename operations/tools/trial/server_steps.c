@@ -4,6 +4,7 @@
 #include "common/base/clock.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/tools/trial/trial_steps.h"
 
 #define NOTE_ID "trial"

@@ -10,6 +10,7 @@
 #include "core/base/argument.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/config/config.h"
 #include "operations/context/context.h"
 #include "operations/tools/trial/recorder.h"

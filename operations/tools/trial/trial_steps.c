@@ -16,6 +16,7 @@
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/archive/source.h"
 #include "operations/backup/restore_record.h"
 #include "operations/config/config.h"
@@ -90,7 +91,7 @@ static size_t count_key(json_object *resources, const char *key)
 {
     size_t count = 0;
     json_each(resources, resource)
-        count += json_says(resource, "key", key);
+        count += text_equals(resource_key(resource), key);
     return count;
 }
 
@@ -110,8 +111,8 @@ static char *compare(const struct plugin *provider, json_object *recorded, json_
     json_object *types = json_get_object(provider->description, "resource_types");
     *marked = 0;
     json_each(recorded, resource) {
-        const char *key = json_get_string(resource, "key");
-        if (!json_get_bool(json_get_object(types, json_get_string(resource, "type")), "discovered", true))
+        const char *key = resource_key(resource);
+        if (!json_get_bool(json_get_object(types, resource_type(resource)), "discovered", true))
             continue;
         *marked += 1;
         if (count_key(found, key) != 1)
