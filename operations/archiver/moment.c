@@ -103,8 +103,8 @@ memories_backup_file *archiver_open(memories_context *context, const char *sourc
     AUTO_FD int file = moment ? backup_source_begin_copy(moment, &path, error) : -1;
     struct copy copy = { .path = path, .file = file };
     struct archiver_step step = { "open", request, context, .on_rest = write_copy, .user_data = &copy };
-    int failed = file < 0 || ask(&step, source, options, error) || backup_writer_finish(copy.writer, error) ||
-                 backup_source_settle(moment, path, error);
+    bool failed = file < 0 || ask(&step, source, options, error) || backup_writer_finish(copy.writer, error) ||
+                  backup_source_settle(moment, path, error);
     backup_writer_free(copy.writer);
     json_object_put(step.answer);
     if (!failed && options->passphrase)

@@ -33,10 +33,9 @@ struct blueprint {
     /* Borrowed. The caller sets the names of the nodes that get new machines, and of those among them whose former
      * machines are given up; or NULL. */
     json_object *replaced, *given_up;
-    /* Where the deployments of config.uses are to be read now, and what reads them (uses_read_again); or NULL. */
+    /* Where uses_read has read the deployments of config.uses; or NULL. */
     memories_context *others;
     const char *name; /* with it: this deployment's, or NULL; borrowed */
-    int (*read_used)(struct blueprint *blueprint, const struct plugin *provider, memories_error **error);
     /* Borrowed, for used.h. The caller sets the spec on record, if `earlier` may be a former one. */
     json_object *present;
     /* Borrowed, for `prepare`. The caller sets the configuration on record if this one takes its place; or NULL. */
@@ -63,6 +62,13 @@ json_object *blueprint_known_members(const struct plugin *topology, json_object 
 int blueprint_plan(const memories_context *context, const struct plugin *topology, const struct plugin *provider,
                    const struct call_environment *environment, const memories_config *config, json_object *membership,
                    struct blueprint *blueprint, memories_error **error);
+
+/* The two halves of blueprint_plan, for callers that add to the request in between (uses_read). */
+int blueprint_begin(const memories_context *context, const struct plugin *topology, const struct plugin *provider,
+                    const struct call_environment *environment, const memories_config *config, json_object *membership,
+                    struct blueprint *blueprint, memories_error **error);
+int blueprint_plan_request(const struct call_environment *environment, const memories_config *config,
+                           struct blueprint *blueprint, memories_error **error);
 
 /* Asks only `prepare`, which sets the choices and adds to the notes. */
 int blueprint_prepare(const struct plugin *provider, void *instance, const struct call_environment *environment,

@@ -1,4 +1,5 @@
 operations_sources += \
+	%D%/baseline.c %D%/baseline.h \
 	%D%/blueprint.c %D%/blueprint.h \
 	%D%/care_check.c \
 	%D%/certificates.c %D%/certificates.h \
@@ -11,8 +12,10 @@ operations_sources += \
 	%D%/merge.c %D%/merge.h \
 	%D%/needs.c \
 	%D%/omitted_parts.c %D%/omitted_parts.h \
+	%D%/planning.c \
 	%D%/preserve.c %D%/preserve.h \
 	%D%/redaction.c \
+	%D%/request.c %D%/request.h \
 	%D%/secret_values.c %D%/secret_values.h \
 	%D%/steps.h \
 	%D%/text_check.c \

@@ -166,10 +166,14 @@ static int check_archive(const struct plugin *topology, const struct plugin *pro
                         "the nodes would get the keys of the shared state");
     else
         free(place_normal_address(json_get_string(archive, "to"), error));
-    if (*error)
+    if (*error) {
         error_where(error, "config.backup.archive");
-    return *error || check_url(value_of(archive, "heartbeat", secrets), "config.backup.archive.heartbeat", error) ||
-           check_passphrase(value_of(archive, "passphrase", secrets), "config.backup.archive.passphrase", error);
+        return memories_error_code(*error);
+    }
+
+    return FIRST_FAILURE(
+        check_url(value_of(archive, "heartbeat", secrets), "config.backup.archive.heartbeat", error),
+        check_passphrase(value_of(archive, "passphrase", secrets), "config.backup.archive.passphrase", error));
 }
 
 static bool names_file(const char *word)

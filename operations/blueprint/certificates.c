@@ -32,7 +32,8 @@ static int each_certificate(json_object *json, file_fn *found, void *user_data)
     json_each_while(json, element, !failed)
         failed = each_certificate(element, found, user_data);
     json_each_member(json, name, value)
-        failed = failed ? failed : each_certificate(value, found, user_data);
+        if (!failed)
+            failed = each_certificate(value, found, user_data);
     return failed;
 }
 

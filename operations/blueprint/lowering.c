@@ -4,12 +4,11 @@
 #include "core/base/json.h"
 #include "core/engine/graph.h"
 #include "core/loader/schemas.h"
-#include "core/store/resource.h"
+#include "operations/blueprint/baseline.h"
 #include "operations/blueprint/certificates.h"
 #include "operations/blueprint/checks.h"
 #include "operations/blueprint/given_secrets.h"
 #include "operations/blueprint/kept.h"
-#include "operations/blueprint/preserve.h"
 #include "operations/blueprint/secret_values.h"
 #include "operations/blueprint/steps.h"
 #include "operations/blueprint/used.h"
@@ -18,7 +17,6 @@
 #include "operations/bootstrap/explicit.h"
 #include "operations/bootstrap/notes.h"
 #include "operations/bootstrap/shipment.h"
-#include "operations/record/record.h"
 
 /* Moved ports stay below those that Linux gives to outgoing connections. */
 #define PORT_OFFSET_MAX 20000
@@ -127,9 +125,8 @@ int blueprint_lower_again(const struct plugin *provider, void *instance, const s
     return failed;
 }
 
-/* Completes the planned spec with the choices. */
-static int finish_spec(const struct plugin *provider, struct blueprint *blueprint, json_object *settled,
-                       memories_error **error)
+int blueprint_finish_spec(const struct plugin *provider, struct blueprint *blueprint, json_object *settled,
+                          memories_error **error)
 {
     if (shipments_place_stand_ins(blueprint->spec, blueprint->choices) ||
         gateways_place(blueprint->spec, blueprint->choices) || archive_service_place(blueprint->spec) ||
@@ -154,58 +151,12 @@ static int finish_spec(const struct plugin *provider, struct blueprint *blueprin
     return 0;
 }
 
-static int finish_preserved_spec(const struct plugin *provider, struct blueprint *blueprint, memories_error **error)
-{
-    json_object *record = blueprint->preserved;
-    AUTO_BLUEPRINT struct blueprint baseline = { .spec = json_copy(blueprint->baseline),
-                                                 .earlier = json_ref(record_spec(record)),
-                                                 .choices = json_ref(record_choices(record)),
-                                                 .notes = json_object_new_array() };
-    if (!baseline.spec || !baseline.notes)
-        return error_no_memory(error);
-
-    json_replace(&blueprint->spec, STEAL(blueprint->planned));
-    return FIRST_FAILURE(finish_spec(provider, &baseline, NULL, error), finish_spec(provider, blueprint, NULL, error),
-                         preserve_spec(blueprint, baseline.spec, error));
-}
-
-/* A choice that the record lacks altogether comes from the installed provider's version, not from the command. */
-static int lower_baseline(const struct plugin *provider, void *instance, const struct call_environment *environment,
-                          const struct blueprint *blueprint, struct blueprint *baseline, memories_error **error)
-{
-    json_object *record = blueprint->preserved;
-    baseline->spec = json_ref(record_spec(record));
-    baseline->secrets = json_ref(record_secrets(record));
-    baseline->choices = json_copy(blueprint->choices);
-    if (!baseline->choices || json_set_all(baseline->choices, record_choices(record)))
-        return error_no_memory(error);
-    return blueprint_lower_again(provider, instance, environment, baseline, error);
-}
-
-/* The provider is asked twice as well. */
-static int lower_preserved(const struct plugin *provider, void *instance, const struct call_environment *environment,
-                           struct blueprint *blueprint, memories_error **error)
-{
-    AUTO_BLUEPRINT struct blueprint baseline = { 0 };
-    int failed = FIRST_FAILURE(finish_preserved_spec(provider, blueprint, error),
-                               blueprint_lower_again(provider, instance, environment, blueprint, error),
-                               lower_baseline(provider, instance, environment, blueprint, &baseline, error));
-    if (failed)
-        return failed;
-
-    if (preserve_resources(blueprint, baseline.resources))
-        return error_no_memory(error);
-
-    bool renewed;
-    return certificates_date(provider, environment->secrets, blueprint->resources, &renewed, error);
-}
-
 int blueprint_make_resources(const struct plugin *provider, void *instance, const struct call_environment *environment,
                              struct blueprint *blueprint, json_object *settled, memories_error **error)
 {
     if (blueprint->preserved)
-        return lower_preserved(provider, instance, environment, blueprint, error);
-    return FIRST_FAILURE(finish_spec(provider, blueprint, settled, error),
+        return baseline_make_resources(provider, instance, environment, blueprint, error);
+    return FIRST_FAILURE(blueprint_finish_spec(provider, blueprint, settled, error),
                          blueprint_lower_again(provider, instance, environment, blueprint, error));
 }
 

@@ -37,11 +37,6 @@ static json_object *nodes_of(json_object *spec)
     return json_get_array(spec, "nodes");
 }
 
-static json_object *groups_of(json_object *spec)
-{
-    return json_get_object(json_get(spec, "scaling"), "groups");
-}
-
 /* path: such as "swarm.workers". */
 static int set_unless_given(json_object *config, const char *path, json_object *value)
 {
@@ -75,8 +70,8 @@ int preserve_put_counts(json_object *request, json_object *counts)
 
 int preserve_find_counts(json_object *counts, json_object *recorded, json_object *baseline)
 {
-    json_each_member(groups_of(baseline), role, group) {
-        json_object *count = json_get(json_get(groups_of(recorded), role), "count");
+    json_each_member(spec_scaling_groups(baseline), role, group) {
+        json_object *count = json_get(json_get(spec_scaling_groups(recorded), role), "count");
         const char *path = json_get_string(group, "config");
         if (!path || !count || json_equal(count, json_get(group, "count")))
             continue;

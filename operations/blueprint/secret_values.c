@@ -87,7 +87,8 @@ json_object *secret_values_settle(json_object *texts, json_object *given, json_o
                 failed = error_no_memory(error);
     }
     json_each_member(used, name, yes)
-        failed = failed ? failed : settle_one(values, name, given, error);
+        if (!failed)
+            failed = settle_one(values, name, given, error);
     if (!failed && given)
         failed = refuse_unused(used, given, error);
     return failed ? NULL : STEAL(values);

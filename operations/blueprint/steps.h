@@ -1,4 +1,4 @@
-/* steps.h - the steps that blueprint.c, lowering.c and redaction.c share */
+/* steps.h - the steps that the files behind blueprint.h share */
 #ifndef OPERATIONS_BLUEPRINT_STEPS_H
 #define OPERATIONS_BLUEPRINT_STEPS_H
 
@@ -16,5 +16,9 @@ int blueprint_plan_again(const struct plugin *provider, const struct call_enviro
  * which bootstraps are explicit, to copy that from; NULL: it is decided here. */
 int blueprint_make_resources(const struct plugin *provider, void *instance, const struct call_environment *environment,
                              struct blueprint *blueprint, json_object *settled, memories_error **error);
+
+/* Its first half: completes the planned spec with the choices. */
+int blueprint_finish_spec(const struct plugin *provider, struct blueprint *blueprint, json_object *settled,
+                          memories_error **error);
 
 #endif

@@ -80,7 +80,8 @@ static int check_value(struct blueprint *blueprint, json_object *value, struct b
     json_each_member(json_object_is_type(value, json_type_object) ? value : NULL, key, member) {
         bool takes = takes_secrets || (!has_users_keys && text_is_listed(key, keys));
         buffer_printf(path, ".%s", key);
-        failed = failed ? failed : check_value(blueprint, member, path, takes, error);
+        if (!failed)
+            failed = check_value(blueprint, member, path, takes, error);
         buffer_truncate(path, length);
     }
     return failed;

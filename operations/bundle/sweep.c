@@ -45,7 +45,8 @@ static int sweep_locked(const char *state_dir, const char *directory, json_objec
     AUTO_FREE char *incoming = text_format("%s/incoming", directory);
     int failed = objects && incoming ? 0 : error_no_memory(error);
     json_each_member(bundles, digest, unused) {
-        failed = failed ? failed : manifest_each_object(state_dir, digest, note_object, objects, error);
+        if (!failed)
+            failed = manifest_each_object(state_dir, digest, note_object, objects, error);
     }
     return FIRST_FAILURE(failed, remove_others(directory, "manifests", bundles, error),
                          remove_others(directory, "objects", objects, error), directory_remove(incoming, error));

@@ -278,7 +278,8 @@ int named_addresses_judge(struct session *session, const struct blueprint *bluep
     judge.kept = blueprint->kept ? json_copy(blueprint->kept) : json_object_new_object();
     int failed = !judge.kept || find_holders(&judge) ? error_no_memory(error) : 0;
     json_each_member(judge.holders, key, node)
-        failed = failed ? failed : judge_holder(&judge, key, json_object_get_string(node), error);
+        if (!failed)
+            failed = judge_holder(&judge, key, json_object_get_string(node), error);
     if (!failed && json_count(json_get(judge.kept, "addresses")) > json_count(json_get(blueprint->kept, "addresses")))
         *kept = STEAL(judge.kept);
     return failed;

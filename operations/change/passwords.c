@@ -16,8 +16,8 @@
 #include "operations/session/recording.h"
 #include "operations/session/resources.h"
 #include "operations/session/topology_request.h"
+#include "operations/session/versions.h"
 #include "operations/shared/shared.h"
-#include "operations/team/sharing.h"
 #include "operations/uses/uses.h"
 
 static json_object *passwords_of(json_object *record)
@@ -58,7 +58,7 @@ static bool lags(json_object *user, json_object *used)
 static int update_user(memories_context *context, json_object *record, memories_error **error)
 {
     AUTO_SESSION struct session *user = session_for_record(context, record, error);
-    if (!user || session_lock(user, error) || sharing_check_version(user, error) ||
+    if (!user || session_lock(user, error) || versions_check(user, error) ||
         (!is_settled(user->record) && uses_require_rest(user, error)))
         return MEMORIES_FAILED;
 

@@ -30,6 +30,7 @@
 #include "operations/session/recording.h"
 #include "operations/session/resources.h"
 #include "operations/session/secrets.h"
+#include "operations/session/versions.h"
 #include "operations/shared/shared.h"
 #include "operations/team/sharing.h"
 #include "operations/uses/uses.h"
@@ -120,8 +121,6 @@ static int plan(const struct redesign *redesign, json_object *membership, struct
     /* A configuration that an earlier version has kept without its spec is designed like a new one. */
     blueprint->is_new_config = is_new_design(redesign) && !update->former_spec;
     blueprint->preserved = is_new_design(redesign) ? NULL : session->record;
-    if (blueprint->is_new_config || is_asked_config(update)) /* an old release has old passwords */
-        uses_read_again(blueprint, session->context, session->name);
     blueprint->present = record_spec(session->record);
     blueprint->present_config = reasons[update->reason].has_new_config ? record_config(session->record) : NULL;
     blueprint->revokes = redesign->revokes;
@@ -130,10 +129,16 @@ static int plan(const struct redesign *redesign, json_object *membership, struct
     blueprint->earlier = json_ref(update->former_spec ? update->former_spec : record_spec(session->record));
     blueprint->kept =
         redesign->kept || releases_addresses(redesign) ? redesign->kept : json_get(blueprint->earlier, KEPT);
-    return FIRST_FAILURE(last_good_proven_choices(session, update, &blueprint->proven, error),
-                         shared_fetch_bundles(session->context, update->config, error),
-                         blueprint_plan(session->context, session->topology, session->provider, &session->environment,
-                                        &config, membership, blueprint, error));
+
+    int failed = FIRST_FAILURE(last_good_proven_choices(session, update, &blueprint->proven, error),
+                               shared_fetch_bundles(session->context, update->config, error),
+                               blueprint_begin(session->context, session->topology, session->provider,
+                                               &session->environment, &config, membership, blueprint, error));
+    if (!failed && (blueprint->is_new_config || is_asked_config(update))) /* an old release has old passwords */
+        failed = uses_read(blueprint, session->context, session->name, &config, error);
+    if (!failed)
+        failed = blueprint_plan_request(&session->environment, &config, blueprint, error);
+    return failed;
 }
 
 static bool has_same(json_object *node, json_object *other, const char *path)
@@ -444,33 +449,64 @@ static bool heals_all(const struct redesign *redesign, bool is_allowed)
            json_count(redesign->update.replaced) == json_count(record_nodes(session->record));
 }
 
+/* The nodes are asked about the change, so they need valid certificates and have to admit this machine. */
+static int design_with_access(struct redesign *redesign, bool runs, memories_error **error)
+{
+    struct session *session = redesign->session;
+    if (!runs)
+        return design_with_members(redesign, error);
+
+    return FIRST_FAILURE(session_refuse_lost_secrets(session, error), renew_if_expired(session, error),
+                         design_with_members(redesign, error), session_admit(session, &redesign->blueprint, error));
+}
+
+/* asked: the update as the caller has given it. */
+static int check_safety(struct redesign *redesign, const struct update *asked, bool runs, memories_error **error)
+{
+    struct session *session = redesign->session;
+    bool is_allowed = session->options.may_lose_data;
+
+    int failed = 0;
+    if (!asked->replaced)
+        failed = settle_losses(redesign, is_allowed, error);
+    if (!failed && record_has_worked(session->record))
+        failed = successors_check_left(session, redesign->blueprint.spec, redesign->update.replaced,
+                                       is_allowed || asked->reason == FOR_ROLL_BACK, error);
+    if (!failed && heals_all(redesign, is_allowed))
+        failed = design_abandoned(redesign, error);
+    if (failed)
+        return failed;
+
+    failed = FIRST_FAILURE(check_change(redesign, is_allowed, error), check_leaving(redesign, is_allowed, error),
+                           check_copies(redesign, is_allowed, error));
+    if (!failed && runs)
+        failed = check_joining(redesign, error);
+    return failed;
+}
+
+static int prepare_keys(struct redesign *redesign, bool runs, memories_error **error)
+{
+    int failed = 0;
+    if (replaces_login_key(redesign))
+        failed = replace_login_key(redesign->session, error);
+    if (!failed && runs)
+        failed = prepare_certificates(redesign, error);
+    return failed;
+}
+
 int redesign_record(struct session *session, const struct update *update, uint32_t flags, memories_error **error)
 {
     struct redesign redesign = { .session = session, .update = *update };
     bool runs = record_has_goal(session->record, "running");
-    bool is_allowed = flags & MEMORIES_ALLOW_DATA_LOSS;
-    session->options.may_lose_data = is_allowed;
+    session->options.may_lose_data = flags & MEMORIES_ALLOW_DATA_LOSS;
     session->options.forgetting = update->forgets ? update->replaced : NULL;
-    int failed =
-        FIRST_FAILURE(restore_refuse_pending(session, error), runs ? session_refuse_lost_secrets(session, error) : 0,
-                      runs ? renew_if_expired(session, error) : 0, design_with_members(&redesign, error));
-    /* Before all else, since the other nodes are asked whether a lost one can be replaced. */
-    if (!failed && runs)
-        failed = session_admit(session, &redesign.blueprint, error);
-    if (!failed && !update->replaced)
-        failed = settle_losses(&redesign, is_allowed, error);
-    if (!failed && record_has_worked(session->record))
-        failed = successors_check_left(session, redesign.blueprint.spec, redesign.update.replaced,
-                                       is_allowed || update->reason == FOR_ROLL_BACK, error);
-    if (!failed && heals_all(&redesign, is_allowed))
-        failed = design_abandoned(&redesign, error);
-    if (!failed)
-        failed = FIRST_FAILURE(check_change(&redesign, is_allowed, error), check_leaving(&redesign, is_allowed, error),
-                               check_copies(&redesign, is_allowed, error), runs ? check_joining(&redesign, error) : 0,
-                               replaces_login_key(&redesign) ? replace_login_key(session, error) : 0,
-                               runs ? prepare_certificates(&redesign, error) : 0, put_on_record(&redesign, error));
+
+    int failed = FIRST_FAILURE(restore_refuse_pending(session, error), design_with_access(&redesign, runs, error),
+                               check_safety(&redesign, update, runs, error), prepare_keys(&redesign, runs, error),
+                               put_on_record(&redesign, error));
     if (!failed && (flags & MEMORIES_ALLOW_DOWNGRADE))
-        failed = sharing_accept_downgrade(session, error);
+        failed = versions_accept_downgrade(session, error);
+
     session->options.forgetting = NULL;
     redesign_clear(&redesign);
     return failed;

@@ -209,7 +209,8 @@ static int take_environments(memories_config *config, json_object *environments,
         return fail_type(config, environments, "environments", "a mapping", error);
     int failed = 0;
     json_each_member(environments, name, overlay)
-        failed = failed ? failed : check_environment(config, name, overlay, error);
+        if (!failed)
+            failed = check_environment(config, name, overlay, error);
     config->environments = json_ref(environments);
     return failed;
 }

@@ -21,6 +21,7 @@
 #include "operations/session/options.h"
 #include "operations/session/recording.h"
 #include "operations/session/resources.h"
+#include "operations/session/versions.h"
 #include "operations/team/sharing.h"
 
 /* Counts how often a value contains one of the CIDRs. */
@@ -321,7 +322,7 @@ static void warn_left_out(struct session *session, const memories_error *problem
 int session_enter(struct session *session, memories_error **error)
 {
     AUTO_ERROR memories_error *problem = NULL;
-    int failed = FIRST_FAILURE(session_lock(session, error), sharing_check_version(session, error));
+    int failed = FIRST_FAILURE(session_lock(session, error), versions_check(session, error));
     if (!failed && admit_machine(session, &problem) && !session_can_go_on(session, problem))
         return error_move(error, STEAL(problem));
     warn_left_out(session, problem);

@@ -18,8 +18,8 @@
 #include "operations/session/cancel.h"
 #include "operations/session/events.h"
 #include "operations/session/recording.h"
+#include "operations/session/versions.h"
 #include "operations/status/programs.h"
-#include "operations/team/sharing.h"
 
 #define POLL_MS 20
 /* A machine that boots is asked less often. */
@@ -75,7 +75,7 @@ static void follow_build(struct session *session, json_object *answer)
 
 int delivery_note_version(const struct delivery *delivery, memories_error **error)
 {
-    return json_first_entry(delivery->programs->packed) ? sharing_note_version(delivery->receiver.session, error) : 0;
+    return json_first_entry(delivery->programs->packed) ? versions_note_programs(delivery->receiver.session, error) : 0;
 }
 
 static int send_offer(struct delivery *delivery, json_object **answer, memories_error **error)

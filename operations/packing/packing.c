@@ -421,6 +421,7 @@ int packing_tell_files(const memories_context *context, json_object *request)
     AUTO_JSON json_object *digests = json_object_new_object();
     int failed = digests ? bundle_collect(request, digests) : MEMORIES_NO_MEMORY;
     json_each_member(digests, digest, unused)
-        failed = failed ? failed : tell_bundle(context, digest, request);
+        if (!failed)
+            failed = tell_bundle(context, digest, request);
     return failed;
 }

@@ -72,7 +72,8 @@ static int put_below(json_object *sources, json_object *value, char *place)
     for (size_t i = 0; !failed && i < json_count(value); i++)
         failed = put_below(sources, json_object_array_get_idx(value, i), text_format("%s[%zu]", place, i));
     json_each_member(value, name, member)
-        failed = failed ? failed : put_below(sources, member, text_format("%s.%s", place, name));
+        if (!failed)
+            failed = put_below(sources, member, text_format("%s.%s", place, name));
     return failed;
 }
 

@@ -141,8 +141,9 @@ static int set_token(struct secrets *secrets, const char *name, const char *valu
     AUTO_JSON json_object *digests = read_digests(list, error);
     if (!beside || !sha256_hex(value, strlen(value), digits, sizeof digits) || json_set_string(digests, name, digits))
         return digests ? error_no_memory(error) : MEMORIES_FAILED;
-    return write_digests(list, digests, error) || file_write(beside, digits, FINGERPRINT_DIGITS, 0600, true, error) ||
-           file_write(path, value, strlen(value), 0600, true, error);
+    return FIRST_FAILURE(write_digests(list, digests, error),
+                         file_write(beside, digits, FINGERPRINT_DIGITS, 0600, true, error),
+                         file_write(path, value, strlen(value), 0600, true, error));
 }
 
 /* Gives a token the value that a generation has for `label`. heir: the token that keeps its former one, or NULL. */

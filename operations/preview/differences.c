@@ -153,7 +153,8 @@ static int compare_members(const struct comparison *comparison, const char *path
 {
     int failed = 0;
     json_each_member(before.real, name, value) {
-        failed = failed ? failed : compare_member(comparison, path, in_list, name, before, after);
+        if (!failed)
+            failed = compare_member(comparison, path, in_list, name, before, after);
     }
     json_each_member(after.real, other, unused) {
         if (!failed && !json_object_object_get_ex(before.real, other, NULL))

@@ -42,7 +42,8 @@ static int delete_resources(struct session *session, memories_error **error)
         memories_error *problem = NULL;
         int code = steps[i](session, &problem);
         goes_on = !code || session_can_go_on(session, problem);
-        failed = failed ? failed : code;
+        if (!failed)
+            failed = code;
         error_chain(&problems, problem);
     }
     error_move(error, STEAL(problems));

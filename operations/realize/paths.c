@@ -23,8 +23,8 @@
 #include "operations/session/addresses.h"
 #include "operations/session/recording.h"
 #include "operations/session/secrets.h"
+#include "operations/session/versions.h"
 #include "operations/shared/shared.h"
-#include "operations/team/sharing.h"
 #include "operations/uses/uses.h"
 
 static int fetch_bundles(struct session *session, memories_error **error)
@@ -48,7 +48,7 @@ const struct step path_to_running[] = {
     /* Prepare. Nothing changes at the provider yet. */
     { action_drop_if_moot, ALWAYS, .after = { NULL } },
     { ship_foresee, IF_WAITING, .after = { NULL } },
-    { sharing_note_design, ALWAYS, .after = { NULL } },
+    { versions_note_design, ALWAYS, .after = { NULL } },
     { fetch_bundles, ALWAYS, .after = { NULL } },
     { session_prepare_secrets, ALWAYS, .after = { NULL } },
     { leaving_find, ALWAYS, .after = { NULL } },
@@ -59,7 +59,7 @@ const struct step path_to_running[] = {
 
     /* Change the machines. Older versions are locked out first. The engine deletes what is not wanted, so leaving nodes
        are released before it runs. Static addresses go into the certificates of new nodes. */
-    { leaving_release, ELSE_SWITCH_ON, .after = { leaving_find, session_prepare_secrets, sharing_note_design } },
+    { leaving_release, ELSE_SWITCH_ON, .after = { leaving_find, session_prepare_secrets, versions_note_design } },
     { reservation_make, ELSE_SWITCH_ON, .after = { session_prepare_secrets } },
     { create_before_revoking, ELSE_SWITCH_ON, .after = { leaving_release, reservation_make, fetch_bundles } },
     { create_all, ELSE_SWITCH_ON, .after = { create_before_revoking } },

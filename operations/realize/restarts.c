@@ -62,7 +62,8 @@ static int restart_service(struct session *session, json_object *chosen, memorie
 {
     int failed = traffic_hand_over(session, chosen, error);
     json_each_member(chosen, node, unused) {
-        failed = failed ? failed : restart_service_on(session, node, error);
+        if (!failed)
+            failed = restart_service_on(session, node, error);
     }
     return failed;
 }

@@ -50,6 +50,11 @@ json_object *record_nodes(json_object *record)
     return json_get_array(record_spec(record), "nodes");
 }
 
+json_object *spec_scaling_groups(json_object *spec)
+{
+    return json_get_object(json_get(spec, "scaling"), "groups");
+}
+
 bool record_has_goal(json_object *record, const char *goal)
 {
     return text_equals(record_goal(record), goal);

@@ -27,6 +27,8 @@ json_object *choice_nodes(json_object *choices);
 
 /* The nodes of the recorded spec. Borrowed. */
 json_object *record_nodes(json_object *record);
+/* {name: group} of the groups of nodes that can be scaled. Borrowed; or NULL. */
+json_object *spec_scaling_groups(json_object *spec);
 /* {"name", "title", "cache"} if they run a program of this installation in place of the user's; or NULL. Borrowed. */
 json_object *record_own_program(json_object *record);
 /* goal: "running", "stopped" or "deleted". record may be NULL. */

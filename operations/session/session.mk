@@ -22,4 +22,5 @@ operations_sources += \
 	%D%/state.c %D%/state.h \
 	%D%/static_ips.c \
 	%D%/topology_request.c %D%/topology_request.h \
-	%D%/verdict.c
+	%D%/verdict.c \
+	%D%/versions.c %D%/versions.h

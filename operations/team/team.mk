@@ -1,5 +1,4 @@
 operations_sources += \
 	%D%/care_claim.c \
 	%D%/machine.c \
-	%D%/sharing.h \
-	%D%/version.c
+	%D%/sharing.h

@@ -10,7 +10,7 @@
 #include "operations/session/options.h"
 #include "operations/session/recording.h"
 #include "operations/session/resources.h"
-#include "operations/team/sharing.h"
+#include "operations/session/versions.h"
 #include "operations/uses/uses.h"
 
 /* ---- The user's addresses ---- */
@@ -158,7 +158,7 @@ static int change(struct session *other, const struct pass *pass, memories_error
     session_set_reason(other, FOR_UPDATE);
     session_act_on_behalf(other);
     if ((needs_account(other->record, pass) ? session_enter : session_lock)(other, error) ||
-        sharing_check_version(other, error))
+        versions_check(other, error))
         return MEMORIES_FAILED;
     if (!needs_change(other->record, pass))
         return 0;

@@ -5,9 +5,10 @@
 #include "operations/blueprint/used.h"
 #include "operations/session/session.h"
 
-/* Has the design read the used deployments again, as they are in this context, and the secrets for them. name: of the
- * deployment that is designed, or NULL. */
-void uses_read_again(struct blueprint *blueprint, memories_context *context, const char *name);
+/* After blueprint_begin: reads the used deployments and their secrets into the request, in place of the stored values.
+ * name: of the deployment that is designed, or NULL. */
+int uses_read(struct blueprint *blueprint, memories_context *context, const char *name, const memories_config *config,
+              memories_error **error);
 
 /* Steps of the main path: those that are used let the nodes in, and keep an account; all others cease to. */
 int uses_enter(struct session *session, memories_error **error);

@@ -4,6 +4,7 @@
 #include "core/base/json.h"
 #include "core/store/resource.h"
 #include "operations/bootstrap/notes.h"
+#include "operations/config/config.h"
 #include "operations/record/find.h"
 #include "operations/session/addresses.h"
 #include "operations/uses/uses.h"
@@ -209,9 +210,14 @@ static int read_all(struct blueprint *blueprint, const struct plugin *provider, 
     return replace(blueprint, &reading) ? error_no_memory(error) : 0;
 }
 
-void uses_read_again(struct blueprint *blueprint, memories_context *context, const char *name)
+int uses_read(struct blueprint *blueprint, memories_context *context, const char *name, const memories_config *config,
+              memories_error **error)
 {
     blueprint->others = context;
     blueprint->name = name;
-    blueprint->read_used = read_all;
+
+    int failed = read_all(blueprint, blueprint->provider, error);
+    if (failed && error)
+        config_locate(config, *error);
+    return failed;
 }

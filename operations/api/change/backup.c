@@ -72,13 +72,19 @@ static int go_on(struct session *session, struct way_back *way, const char *stat
     memories_error *problem = NULL;
     struct child_result result;
     bool has_started = is_paused && way_back_take(STEAL(way), 0, &result) && result.end == CHILD_WELL;
-    int failed =
-        FIRST_FAILURE(has_started ? restore_finish(session, &problem) : 0, start_again(session, status, &problem));
+
+    int failed = 0;
+    if (has_started)
+        failed = restore_finish(session, &problem);
+    if (!failed)
+        failed = start_again(session, status, &problem);
+
     bool will_start = watchdog_close(session, way, !failed);
-    const char *remedy = has_started  ? "was started again"
-                         : will_start ? "is being started again in the background"
-                                      : NULL;
-    return failed ? explain_off(session, remedy, problem, error) : 0;
+    if (!failed)
+        return 0;
+    if (has_started)
+        return explain_off(session, "was started again", problem, error);
+    return explain_off(session, will_start ? "is being started again in the background" : NULL, problem, error);
 }
 
 /* Programs may change their data at any time, so they are stopped while the data are read. The file is complete before
@@ -89,17 +95,19 @@ static int write_at_rest(struct session *session, struct backup_output *output, 
     int failed = FIRST_FAILURE(session_lock(session, error), restore_refuse_pending(session, error));
     bool runs = !failed && record_has_goal(session->record, "running");
     bool is_here = !is_live && node_data_are_here(session->provider);
-    if (failed || !runs)
-        return failed    ? failed
-               : is_here ? backup_data_read(session, NULL, output, error)
-                         : refuse_stopped(session, error);
+    if (failed)
+        return failed;
+    if (!runs)
+        return is_here ? backup_data_read(session, NULL, output, error) : refuse_stopped(session, error);
     if (!is_live && hooks_are_given(session))
         return backup_data_read_held(session, output, error);
     const struct restore_method *method = restore_method_of(session);
     session_set_reason(session, is_live ? FOR_RESUME : FOR_START);
     AUTO_FREE char *status = strdup(record_status(session->record));
-    failed = FIRST_FAILURE(status ? method->check_halt(session, error) : error_no_memory(error),
-                           session_set_goal(session, NULL, "stopping", error));
+    if (!status)
+        return error_no_memory(error);
+
+    failed = FIRST_FAILURE(method->check_halt(session, error), session_set_goal(session, NULL, "stopping", error));
     if (failed)
         return failed;
     struct way_back *way = NULL;

@@ -64,14 +64,24 @@ static int require_plugins(struct session *session, const struct change *change,
     return session_require_open(session, !strcmp(goal, "running"), error);
 }
 
+/* Stopping and deleting need only the lease, not access to the nodes. */
+static int lock_for(struct session *session, const struct change *change, memories_error **error)
+{
+    bool deletes = change->goal ? change->reason == FOR_DELETE : record_has_goal(session->record, "deleted");
+    if (deletes)
+        return session_lock(session, error);
+
+    int failed = change->reason == FOR_STOP ? session_lock(session, error) : session_enter(session, error);
+    if (!failed && change->goal)
+        failed = session_refuse_deleted(session, error);
+    return failed;
+}
+
 static int carry_out(struct session *session, const struct change *change, uint32_t flags, memories_error **error)
 {
     session_set_reason(session, change->reason);
-    bool deletes = change->goal ? change->reason == FOR_DELETE : record_has_goal(session->record, "deleted");
     int failed = FIRST_FAILURE(require_plugins(session, change, error), require_power(session, change, error),
-                               deletes || change->reason == FOR_STOP ? session_lock(session, error)
-                                                                     : session_enter(session, error),
-                               change->goal && !deletes ? session_refuse_deleted(session, error) : 0);
+                               lock_for(session, change, error));
     if (!failed && change->reason == FOR_DELETE && !(flags & MEMORIES_ALLOW_DATA_LOSS))
         failed = uses_refuse_deletion(session, error);
     if (!failed) /* the recorded goal may have changed before the lock was taken */

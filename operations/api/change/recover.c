@@ -126,14 +126,15 @@ static int find(struct recovery *recovery)
     AUTO_JSON json_object *answer =
         provider_discover(session->provider, session->instance, &session->environment, NULL, recovery->error);
     int failed = answer ? require_found(recovery, answer) : MEMORIES_FAILED;
-    uses_read_again(&recovery->blueprint, session->context, session->name);
     if (!failed)
-        failed =
-            FIRST_FAILURE(blueprint_plan(session->context, session->topology, session->provider, &session->environment,
-                                         recovery->config, NULL, &recovery->blueprint, recovery->error),
-                          require_secrets(recovery),
-                          blueprint_lower(session->provider, session->instance, &session->environment,
-                                          json_get_object(answer, "choices"), &recovery->blueprint, recovery->error));
+        failed = FIRST_FAILURE(
+            blueprint_begin(session->context, session->topology, session->provider, &session->environment,
+                            recovery->config, NULL, &recovery->blueprint, recovery->error),
+            uses_read(&recovery->blueprint, session->context, session->name, recovery->config, recovery->error),
+            blueprint_plan_request(&session->environment, recovery->config, &recovery->blueprint, recovery->error),
+            require_secrets(recovery),
+            blueprint_lower(session->provider, session->instance, &session->environment,
+                            json_get_object(answer, "choices"), &recovery->blueprint, recovery->error));
     if (failed)
         return failed;
 

@@ -88,8 +88,8 @@ static int check_options(const struct memories_restart_options *options, uint32_
 static int restart(struct session *session, const struct memories_restart_options *options, uint32_t flags,
                    memories_error **error)
 {
-    int failed = session_enter(session, error) || session_refuse_deleted(session, error) ||
-                 session_require_running(session, error);
+    int failed = FIRST_FAILURE(session_enter(session, error), session_refuse_deleted(session, error),
+                               session_require_running(session, error));
     if (!failed && !options->service)
         failed = copies_require_saved(session, options->nodes, error);
     if (!failed && options->flags & MEMORIES_RESTART_AT_ONCE)

@@ -183,10 +183,10 @@ memories_deployment *memories_rotate(memories_context *context, const char *id,
     if (!session)
         return NULL;
     session_set_reason(session, FOR_ROTATE);
-    int failed = session_enter(session, error) || session_refuse_deleted(session, error) ||
-                 restore_refuse_pending(session, error) || copies_require_saved(session, NULL, error) ||
-                 check(session, options.flags & MEMORIES_ROTATE_AUTHORITY, error) ||
-                 begin(session, options.flags & MEMORIES_ROTATE_AUTHORITY, error);
+    int failed = FIRST_FAILURE(session_enter(session, error), session_refuse_deleted(session, error),
+                               restore_refuse_pending(session, error), copies_require_saved(session, NULL, error),
+                               check(session, options.flags & MEMORIES_ROTATE_AUTHORITY, error),
+                               begin(session, options.flags & MEMORIES_ROTATE_AUTHORITY, error));
     /* Each step has to wait until the deployment works, so MEMORIES_NO_WAIT leaves all steps to memories_resume. */
     if (!failed && !record_has_goal(session->record, "stopped") && !(flags & MEMORIES_NO_WAIT))
         failed = session_realize(session, true, error);

@@ -12,11 +12,6 @@
 #include "operations/record/find.h"
 #include "operations/session/recording.h"
 
-static json_object *groups_of(json_object *record)
-{
-    return json_get_object(json_get_object(record_spec(record), "scaling"), "groups");
-}
-
 /* Whether an update can add and remove nodes of this topology. */
 static bool can_update_nodes(memories_context *context, json_object *record)
 {
@@ -26,7 +21,7 @@ static bool can_update_nodes(memories_context *context, json_object *record)
 
 static int no_such_group(memories_context *context, json_object *record, const char *group, memories_error **error)
 {
-    json_object *groups = groups_of(record);
+    json_object *groups = spec_scaling_groups(record_spec(record));
     AUTO_JSON json_object *names = json_keys(groups);
     AUTO_FREE char *listed = json_join(names, NULL, ", ", SIZE_MAX);
     const char *id = record_id(record), *topology = record_topology(record);
@@ -49,7 +44,7 @@ static json_object *scaled_config(memories_context *context, json_object *record
     AUTO_CONFIG memories_config *config = config_copy(&recorded, error);
     int failed = !config;
     for (size_t i = 0; !failed && i < count; i++) {
-        const char *key = json_get_string(json_get(groups_of(record), sizes[i].group), "config");
+        const char *key = json_get_string(json_get(spec_scaling_groups(record_spec(record)), sizes[i].group), "config");
         AUTO_FREE char *assignment = key ? text_format("%s=%u", key, sizes[i].count) : NULL;
         if (!key)
             failed = no_such_group(context, record, sizes[i].group, error);
@@ -63,7 +58,7 @@ static json_object *scale_detail(json_object *record, const struct memories_grou
 {
     AUTO_JSON json_object *detail = json_object_new_object();
     for (size_t i = 0; i < count; i++) {
-        int64_t before = json_get_int(json_get(groups_of(record), sizes[i].group), "count", 0);
+        int64_t before = json_get_int(json_get(spec_scaling_groups(record_spec(record)), sizes[i].group), "count", 0);
         if (json_fill(detail, JSON_OBJECT(sizes[i].group, JSON_INT("from", before), JSON_INT("to", sizes[i].count))))
             return NULL;
     }

@@ -15,7 +15,7 @@
 #include "operations/record/find.h"
 #include "operations/session/lease.h"
 #include "operations/session/recording.h"
-#include "operations/team/sharing.h"
+#include "operations/session/versions.h"
 
 static int check_fixed(json_object *record, const memories_config *config, memories_error **error)
 {
@@ -92,7 +92,7 @@ memories_deployment *memories_update(memories_context *context, const char *id, 
     AUTO_SESSION struct session *session = open_update(context, id, config, &wanted, error);
     if (!session || session_lock(session, error) || session_refuse_deleted(session, error))
         return NULL;
-    if (!(flags & MEMORIES_ALLOW_DOWNGRADE) && sharing_check_version(session, error))
+    if (!(flags & MEMORIES_ALLOW_DOWNGRADE) && versions_check(session, error))
         return NULL;
 
     return update_locked(session, config, wanted, flags, error);

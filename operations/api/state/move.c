@@ -19,11 +19,11 @@
 #include "operations/record/find.h"
 #include "operations/record/pending.h"
 #include "operations/record/record.h"
+#include "operations/session/versions.h"
 #include "operations/shared/bundles.h"
 #include "operations/shared/cache.h"
 #include "operations/shared/secrets.h"
 #include "operations/shared/shared.h"
-#include "operations/team/sharing.h"
 
 #define TOKEN_BYTES 8
 
@@ -163,7 +163,7 @@ static int begin_log(struct move *move, memories_error **error)
     if (name && team_find(move->state->team, name, &other))
         return refuse_taken(place_address(move->state->place), name, error);
     AUTO_JSON json_object *files = shared_secrets_read(move->context, move->id, error);
-    if (files && sharing_add_version(files, error))
+    if (files && versions_add_file(files, error))
         return MEMORIES_FAILED;
     struct replica *replica = files ? replica_new(move->state, move->id, name, error) : NULL;
     if (!replica || convert_releases(move, error) || bundles_upload_all(replica, move->own.store, error))

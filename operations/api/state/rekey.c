@@ -23,7 +23,8 @@ static int rekey_logs(struct state *state, memories_error **error)
     for (size_t i = 0; i < count; i++) {
         memories_error *problem = NULL;
         int code = logs[i].end == LOG_LIVE ? rekey_log(state, logs[i].id, &problem) : 0;
-        failed = failed ? failed : code;
+        if (!failed)
+            failed = code;
         error_chain(error, problem);
         if (code == MEMORIES_CANCELLED || code == MEMORIES_TRANSIENT)
             break;

@@ -1,4 +1,6 @@
-/* version.c - keeps older versions of memories and of plugins from changing a deployment, see sharing.h */
+/* versions.c - keeps older versions of memories and of plugins from changing a deployment, see versions.h */
+#include "operations/session/versions.h"
+
 #include "common/product/shipped_version.h"
 #include "core/base/json.h"
 #include "core/loader/name.h"
@@ -7,7 +9,6 @@
 #include "operations/session/events.h"
 #include "operations/session/options.h"
 #include "operations/session/recording.h"
-#include "operations/team/sharing.h"
 
 /* The version of the nodes' programs is in this file of a shared state, where released versions read it. Other
  * deployments have it in this field of PENDING_SOFTWARE. */
@@ -29,7 +30,7 @@ static int read_programs_version(const struct session *session, json_object **ve
     return files ? 0 : MEMORIES_FAILED;
 }
 
-int sharing_add_version(json_object *files, memories_error **error)
+int versions_add_file(json_object *files, memories_error **error)
 {
     return json_set_string(files, VERSION_FILE, SHIPPED_VERSION) ? error_no_memory(error) : 0;
 }
@@ -37,7 +38,7 @@ int sharing_add_version(json_object *files, memories_error **error)
 static int write_to_file(struct session *session, memories_error **error)
 {
     AUTO_JSON json_object *files = json_object_new_object();
-    return FIRST_FAILURE(sharing_add_version(files, error),
+    return FIRST_FAILURE(versions_add_file(files, error),
                          store_file_change(session->store, session->id, session->lease->fence, files, error));
 }
 
@@ -102,7 +103,7 @@ static int check_plugin(const struct session *session, const struct plugin *plug
     return check_designer(session, what, plugin->version, recorded, error);
 }
 
-int sharing_check_version(const struct session *session, memories_error **error)
+int versions_check(const struct session *session, memories_error **error)
 {
     AUTO_JSON json_object *programs = NULL;
     return FIRST_FAILURE(read_programs_version(session, &programs, error),
@@ -112,7 +113,7 @@ int sharing_check_version(const struct session *session, memories_error **error)
                          check_plugin(session, session->provider, error));
 }
 
-int sharing_note_version(struct session *session, memories_error **error)
+int versions_note_programs(struct session *session, memories_error **error)
 {
     AUTO_JSON json_object *programs = NULL;
     int failed = FIRST_FAILURE(read_programs_version(session, &programs, error),
@@ -132,13 +133,13 @@ int sharing_note_version(struct session *session, memories_error **error)
     return write_to_file(session, error);
 }
 
-int sharing_note_design(struct session *session, memories_error **error)
+int versions_note_design(struct session *session, memories_error **error)
 {
     bool is_new = session_traits(session)->is_untried && !session->options.keeps_design;
-    return is_new ? sharing_note_version(session, error) : 0;
+    return is_new ? versions_note_programs(session, error) : 0;
 }
 
-int sharing_accept_downgrade(struct session *session, memories_error **error)
+int versions_accept_downgrade(struct session *session, memories_error **error)
 {
     if (!store_is_shared(session->store))
         return 0;
