@@ -17,6 +17,7 @@
 #include "common/base/cleanup.h"
 #include "server/index/segment/facets.h"
 #include "server/index/vectors/clusters.h"
+#include "server/search/probe_queue.h"
 
 #define PROBED_NOTES_MIN 1024  /* of a layer: fewer are scanned sooner than its centres are compared */
 #define MARGIN_DEVIATIONS 2.7f /* of notes that only just reach the floor, their signs lose one in 300 */
@@ -27,7 +28,6 @@
 #define NOTES_AT_ONCE 16
 #define SPARSE_NOTES_MAX 3
 #define UNTESTED_MAX 64
-#define GRADES 1024 /* between the cosines -1 and 1 */
 
 /* How far choose_aim moves the aim, in spreads, for each factor e by which a filter reduces the notes. */
 #define THINNING_SHIFT 0.015f
@@ -40,54 +40,6 @@ struct probed_layer {
     float bonus;                /* on all its reaches */
     float reaches[CENTRES_MAX]; /* by the centres' signs; -INFINITY once their codes are compared */
 };
-
-/* A cluster or a note. */
-struct item {
-    struct probed_layer *probed;
-    uint32_t number; /* or slot */
-    float cosine;    /* of the centre; or the most that is likely for the note */
-};
-
-/* ---- A priority queue with a list for each grade. All zero is an empty one. ---- */
-
-struct link {
-    struct item item;
-    uint32_t next; /* an index from 1; or 0 */
-};
-
-struct queue {
-    struct link *links;
-    size_t count, capacity;
-    uint32_t firsts[GRADES + 1];
-    int top; /* the highest grade of an item; 0 if there is none */
-    bool failed;
-};
-
-static int grade_of(double cosine)
-{
-    double grade = (cosine + 1) * (GRADES / 2);
-    return grade > 1 ? (int)MIN(grade, GRADES) : 1;
-}
-
-static void push(struct queue *queue, float priority, struct item item)
-{
-    if (queue->count == queue->capacity && !ARRAY_RESERVE(queue->links, queue->capacity, queue->count + 512)) {
-        queue->failed = true;
-        return;
-    }
-    int grade = grade_of(priority);
-    queue->links[queue->count++] = (struct link){ item, queue->firsts[grade] };
-    queue->firsts[grade] = (uint32_t)queue->count;
-    queue->top = MAX(queue->top, grade);
-}
-
-static struct item pop(struct queue *queue)
-{
-    const struct link *link = &queue->links[queue->firsts[queue->top] - 1];
-    for (queue->firsts[queue->top] = link->next; queue->top && !queue->firsts[queue->top];)
-        queue->top--;
-    return link->item;
-}
 
 /* ---- Notes ---- */
 
@@ -115,7 +67,7 @@ static void test_notes(struct probe *probe)
             continue;
         probe->passed++;
         if (!collector->wants || collector->wants(collector, spot, note->cosine))
-            push(&probe->notes, note->cosine, *note);
+            queue_push(&probe->notes, note->cosine, *note);
     }
     probe->untested_count = 0;
 }
@@ -128,11 +80,12 @@ static bool offer_notes(struct probe *probe)
     size_t count = 0;
     double floor = probe->collector->floor;
     for (int grade = grade_of(floor); count < NOTES_AT_ONCE && probe->notes.top >= grade; count++) {
-        struct item note = pop(&probe->notes);
+        struct item note = queue_pop(&probe->notes);
         const struct vector_layer *layer = note.probed->layer;
         vectors[count] = vector_at(&layer->set, vector_row(&layer->set, note.number));
         spots[count] = (struct spot){ layer->of_view->part, note.number };
     }
+
     comparison_offer(probe->comparison, vectors, spots, count, probe->collector);
     bool has_risen = probe->collector->floor > floor;
     if (has_risen)
@@ -178,15 +131,17 @@ static bool take_if_sparse(struct probe *probe, struct item item, struct cluster
     uint32_t slots[SPARSE_NOTES_MAX + 1], count = 0;
     if (!layer->of_view->passing)
         return false;
+
     for (uint32_t i = 0; i < cluster.count; i++) {
         slots[count] = MIN(cluster.slots[i], layer->set.slot_count - 1);
         if ((count += bits_has(layer->of_view->passing, slots[count])) > SPARSE_NOTES_MAX)
             return false;
     }
+
     probe->tested += cluster.count;
     probe->passed += count;
     array_each(slots, count, slot)
-        push(&probe->notes, 1, (struct item){ item.probed, *slot, 1 });
+        queue_push(&probe->notes, 1, (struct item){ item.probed, *slot, 1 });
     return true;
 }
 
@@ -195,7 +150,12 @@ static bool take_if_sparse(struct probe *probe, struct item item, struct cluster
 static int choose_aim(const struct probe *probe)
 {
     float expected = probe->share * (float)probe->tested, passed = (float)probe->passed;
-    float shift = passed < expected / 2 ? EXCLUDING_SHIFT : passed < 2 * expected ? THINNING_SHIFT : 0;
+    float shift = 0;
+    if (passed < expected / 2)
+        shift = EXCLUDING_SHIFT;
+    else if (passed < 2 * expected)
+        shift = THINNING_SHIFT;
+
     return grade_of(probe->collector->aim - shift * logf(probe->share) * probe->spread);
 }
 
@@ -212,10 +172,11 @@ static void read_clusters(struct probe *probe)
     struct cluster clusters[CLUSTERS_AT_ONCE + 1] = { 0 };
     size_t count = 0;
     for (; count < MIN(probe->read + 1, CLUSTERS_AT_ONCE) && is_promising(probe, probe->clusters.top); count++) {
-        items[count] = pop(&probe->clusters);
+        items[count] = queue_pop(&probe->clusters);
         clusters[count] = clusters_at(&items[count].probed->clusters, items[count].number);
         prefetch_bytes(clusters[count].slots, clusters[count].count * sizeof *clusters[count].slots);
     }
+
     probe->read += count;
     size_t dense = 0;
     for (size_t i = 0; i < count; i++) {
@@ -223,6 +184,7 @@ static void read_clusters(struct probe *probe)
         clusters[dense] = clusters[i];
         dense += !take_if_sparse(probe, items[i], clusters[i]);
     }
+
     for (size_t i = 0; i < dense; i++)
         read_cluster(probe, items[i], clusters[i], clusters[i + 1].blocks ?: clusters[i].blocks);
     test_notes(probe);
@@ -239,7 +201,7 @@ static void push_best_centre(struct probe *probe, struct probed_layer *probed, u
 {
     uint32_t best = first + best_lane(probed->reaches + first);
     if (probed->reaches[best] > -INFINITY)
-        push(&probe->centres, probed->reaches[best] + probed->bonus, (struct item){ probed, .number = best });
+        queue_push(&probe->centres, probed->reaches[best] + probed->bonus, (struct item){ probed, .number = best });
 }
 
 static void compare_centres(struct probe *probe)
@@ -248,17 +210,18 @@ static void compare_centres(struct probe *probe)
     struct coded_vector centres[CENTRES_AT_ONCE] = { 0 };
     size_t count = 0;
     for (; count < CENTRES_AT_ONCE && probe->centres.top; count++) {
-        struct item item = items[count] = pop(&probe->centres);
+        struct item item = items[count] = queue_pop(&probe->centres);
         centres[count] = centre_at(&item.probed->clusters.centres, item.number);
         item.probed->reaches[item.number] = -INFINITY;
         push_best_centre(probe, item.probed, item.number - item.number % LOOKUP_LANES);
     }
+
     struct estimate estimates[CENTRES_AT_ONCE];
     comparison_estimate(probe->comparison, centres, count, estimates);
     for (size_t i = 0; i < count; i++) {
         items[i].cosine = estimates[i].cosine;
         float reach = cluster_reach(&items[i].probed->clusters.headers[items[i].number], items[i].cosine);
-        push(&probe->clusters, reach + items[i].probed->bonus, items[i]);
+        queue_push(&probe->clusters, reach + items[i].probed->bonus, items[i]);
     }
 }
 
@@ -274,7 +237,7 @@ static void begin_layer(struct probe *probe, struct probed_layer *probed, float 
     probe->spread += weight * spread;
     probed->bonus = SMALL_LAYER_SHIFT * spread *
                     fmaxf(0, logf(weight * (float)probe->comparison->view->count / (float)layer->count));
-    push(&probe->clusters, INFINITY, (struct item){ probed, nearest.number, nearest.cosine });
+    queue_push(&probe->clusters, INFINITY, (struct item){ probed, nearest.number, nearest.cosine });
     for (uint32_t first = 0; first < probed->clusters.centres.count; first += LOOKUP_LANES) {
         clusters_reach(probed->clusters.headers + first, probed->reaches + first);
         probed->reaches[nearest.number] = -INFINITY;
@@ -293,11 +256,12 @@ static bool probe_layers(struct comparison *comparison, struct probed_layer *lay
         begin_layer(&probe, probed, 1 / (float)count);
     while (is_promising(&probe, MAX(probe.centres.top, probe.clusters.top)))
         (probe.centres.top > probe.clusters.top ? compare_centres : read_clusters)(&probe);
+
     while (probe.notes.top >= grade_of(collector->floor))
         offer_notes(&probe);
-    free(probe.centres.links);
-    free(probe.clusters.links);
-    free(probe.notes.links);
+    queue_free(&probe.centres);
+    queue_free(&probe.clusters);
+    queue_free(&probe.notes);
     return !probe.centres.failed && !probe.clusters.failed && !probe.notes.failed;
 }
 
@@ -312,6 +276,7 @@ int probe_view(struct comparison *comparison, struct collector *collector, struc
     size_t count = 0;
     if (!layers)
         return problem_no_memory(problem);
+
     array_each(comparison->layers, comparison->layer_count, layer) {
         if (comparison->may_approximate && is_worth_probing(layer) &&
             clusters_open(layer->of_view->segment, &layer->set, &layers[count].clusters))
@@ -319,6 +284,7 @@ int probe_view(struct comparison *comparison, struct collector *collector, struc
         else
             comparison_scan(comparison, layer, collector);
     }
+
     comparison->is_approximate = count;
     return !count || probe_layers(comparison, layers, count, collector) ? 0 : problem_no_memory(problem);
 }

@@ -1,0 +1,59 @@
+/* import_options.c - parses an import's parameters, see import_options.h */
+#include "server/api/import_options.h"
+
+#include <ctype.h>
+#include <string.h>
+
+static const char *const policy_names[] = {
+    [EXISTING_REPLACE] = "replace",
+    [EXISTING_KEEP] = "keep",
+    [EXISTING_BOTH] = "both",
+};
+
+static int read_charset(struct request *request, const char **charset)
+{
+    const char *type = request_header(request, "Content-Type"), *at = type ? strcasestr(type, "charset=") : NULL;
+    if (!at)
+        return 0;
+
+    at += strlen("charset=");
+    at += *at == '"';
+    char *name = arena_copy(&request->arena, at, strcspn(at, "\"; "));
+    if (!name)
+        return problem_no_memory(&request->problem);
+
+    for (*charset = name; *name; name++)
+        *name = (char)tolower((unsigned char)*name);
+    return 0;
+}
+
+int import_read_options(struct import *import)
+{
+    static const char *const names[] = { "text",     "date_column", "time_column", "dates",  "zone",
+                                         "existing", "id_prefix",   "dry_run",     "advice", NULL };
+    struct request *request = import->request;
+    struct input_options *options = &import->bulk.input.options;
+    const char *policy = request_parameter(request, "existing");
+    bool gives_advice = true;
+    if (api_check_parameters(request, names) || read_charset(request, &options->charset) ||
+        api_read_flag(request, "dry_run", &import->is_dry_run) || api_read_flag(request, "advice", &gives_advice))
+        return request->problem.status;
+
+    options->gives_no_advice = !gives_advice;
+    options->text_name = request_parameter(request, "text");
+    options->date_name = request_parameter(request, "date_column");
+    options->time_name = request_parameter(request, "time_column");
+    if ((options->date_name || options->time_name) && import->bulk.format != BULK_CSV)
+        return problem_invalid(&request->problem, NULL, "only a table has columns; in JSON, name the member \"time\"");
+
+    import->id_prefix = text_or_null(request_parameter(request, "id_prefix"));
+    while (import->policy < EXISTING_DEFAULT && !text_equals(policy, policy_names[import->policy]))
+        import->policy++;
+    if (policy && import->policy == EXISTING_DEFAULT)
+        return problem_invalid(&request->problem, "existing", "\"%.60s\" is not replace, keep or both", policy);
+    if (text_equals(options->text_name, ""))
+        return problem_invalid(&request->problem, "text", "name the column or property that has the notes' text");
+
+    return date_style_parse(request_parameter(request, "dates"), request_parameter(request, "zone"), &options->dates,
+                            &request->problem);
+}
