@@ -9,7 +9,10 @@
 #include "common/base/condition.h"
 #include "common/base/fnv.h"
 #include "common/product/gateway.h"
+#include "node/acme/csr.h"
+#include "node/acme/name_choice.h"
 #include "node/acme/peers.h"
+#include "node/acme/seconds.h"
 
 #define FIRST_QUERY_MS 2000 /* a new container's network may need a moment */
 #define FIRST_QUERY_PAUSE_MS 500
@@ -25,10 +28,8 @@ struct work {
     struct rank rank;
     bool is_claimed; /* by a peer */
     struct name_state *names;
-    bool is_unreached;                    /* as in struct preflight, of any name */
-    uint32_t subset;                      /* of the chosen names, as in struct attempt */
-    int64_t candidates_ms;                /* since when the same names may be ordered */
-    uint64_t candidates;                  /* their digest */
+    bool is_unreached; /* as in struct preflight, of any name */
+    struct name_choice choice;
     int64_t checked_ms;                   /* when the preflight has run with these settings; or 0 */
     struct lifetime serving;              /* of the certificate that serves, which may be a former one */
     int64_t life_s;                       /* of this authority's certificates, or 0 */
@@ -45,19 +46,6 @@ void snapshot_release(struct snapshot *snapshot)
         return;
     arena_clear(&snapshot->arena);
     free(snapshot);
-}
-
-static int64_t now_s(void)
-{
-    return clock_now_ms() / 1000;
-}
-
-/* Seconds since *since_ms, which the first call sets. */
-static int64_t seconds_since(int64_t *since_ms)
-{
-    if (!*since_ms)
-        *since_ms = clock_monotonic_ms();
-    return (clock_monotonic_ms() - *since_ms) / 1000;
 }
 
 static void lock(const struct work *work)
@@ -113,6 +101,7 @@ static int64_t survey_names(struct work *work)
         due = serving == own ? due : 0;
         first = first ? first : serving;
     }
+
     work->serving = first ? first->orders.lifetime : (struct lifetime){ 0 };
     work->life_s = first && !strcmp(first->directory, own->directory) ? schedule_life_s(&work->serving) : 0;
     unlock(work);
@@ -130,6 +119,7 @@ static void keep_dropped_names(struct work *work, const struct order_state *next
             items[dropped.names.count++] = names[i];
     if (!dropped.names.count || next->lifetime.validity.not_before < present->lifetime.validity.not_before)
         return;
+
     lock(work);
     struct record *kept = certificate_store_ensure(&work->renewer->context->store, work->record->directory, &dropped);
     struct record draft = *work->record;
@@ -139,6 +129,7 @@ static void keep_dropped_names(struct work *work, const struct order_state *next
         memcpy(draft.id, kept->id, sizeof draft.id);
     }
     unlock(work);
+
     write_record(work, &draft);
 }
 
@@ -180,6 +171,7 @@ static void ask_peers_first(struct work *work)
             break;
         clock_wait(FIRST_QUERY_PAUSE_MS, &work->renewer->cancel);
     }
+
     if (!work->record->orders.chain && work->settings->peers.count > SCHEDULE_LEADERS)
         ask_peers(work, true);
     lock(work);
@@ -192,6 +184,7 @@ static void check_names(struct work *work)
 {
     if (work->checked_ms && seconds_since(&work->checked_ms) < work->pause_s)
         return;
+
     work->is_unreached = false;
     for (size_t i = 0; i < work->record->names.count; i++) {
         struct preflight check = preflight_run(work->settings, work->record->names.items[i], &work->renewer->cancel);
@@ -212,13 +205,16 @@ static void note_circumstances(struct work *work)
         const struct preflight *check = &work->names[i].check;
         facts[i + 2] = check->status << 3 | check->leads_here << 2 | (int)check->finding;
     }
+
     uint32_t digest = (uint32_t)fnv1a_64(work->settings->digest, facts, sizeof facts);
     if (work->renewer->cancel || (digest == record->circumstances && record->changed_at <= now_s()))
         return;
+
     /* A change in the attempt's own second would not count as later, so the next pass records it. */
     const struct attempt *last = attempts_last(&record->orders.attempts);
     if (last && last->at == now_s())
         return;
+
     lock(work);
     record->changed_at = record->circumstances ? now_s() : 0;
     record->circumstances = digest;
@@ -239,6 +235,7 @@ static bool begin_attempt(struct work *work, struct attempt attempt)
     diagnosis_set(&draft.orders.failure, CAUSE_CLIENT, "a gateway has died during the order, which will be repeated");
     if (!write_record(work, &draft))
         return false;
+
     lock(work);
     work->record->orders.attempts = draft.orders.attempts;
     work->record->orders.failure = draft.orders.failure;
@@ -260,12 +257,14 @@ static void end_attempt(struct work *work, struct attempt attempt, struct order_
                  (work->names[i].is_chosen && blames_some && *verdict == VERDICT_REFUSED))
             *verdict = are_refused[i] ? VERDICT_REFUSED : VERDICT_NONE;
     }
+
     if (result->chain)
         order_state_set_chain(orders, result->chain, work->record->key, now_s());
     orders->failure = result->failure;
     attempts_note(&orders->attempts, attempt);
     work->record->is_unsaved = true;
     unlock(work);
+
     save(work);
     if (result->chain)
         log_chain(work, "the authority");
@@ -274,13 +273,17 @@ static void end_attempt(struct work *work, struct attempt attempt, struct order_
 static void order(struct work *work, const struct lego *lego, const char *request)
 {
     const struct wanted_certificate wanted = { .names = work->record->names, .request = request };
-    struct attempt attempt = { .id = arc4random(), .outcome = OUTCOME_UNKNOWN, .at = now_s(), .subset = work->subset };
+    struct attempt attempt = {
+        .id = arc4random(), .outcome = OUTCOME_UNKNOWN, .at = now_s(), .subset = work->choice.subset
+    };
     __attribute__((cleanup(order_state_clear))) struct order_state result = { .failure = work->record->orders.failure };
     bool are_refused[ACME_NAMES_MAX] = { false };
     AUTO_FREE char *chain = NULL;
     if (work->renewer->cancel || !begin_attempt(work, attempt))
         return;
-    acme_log(work->wanted->names.items[0], "is being ordered%s", work->subset ? ", without some of its names" : "");
+
+    acme_log(work->wanted->names.items[0], "is being ordered%s",
+             work->choice.subset ? ", without some of its names" : "");
     attempt.outcome =
         lego_order(lego, work->settings, &wanted, &work->renewer->cancel, &chain, are_refused, &result.failure);
     if (chain && !order_state_set_chain(&result, chain, work->record->key, now_s())) {
@@ -288,6 +291,7 @@ static void order(struct work *work, const struct lego *lego, const char *reques
         diagnosis_set(&result.failure, CAUSE_AUTHORITY,
                       "the certificate authority has sent a chain that is broken, or for another key");
     }
+
     end_attempt(work, attempt, &result, are_refused);
     work->ready_since_ms = work->pause_s = 0;
 }
@@ -306,7 +310,8 @@ static bool find_client(struct work *work, struct lego *lego, char **request)
     for (size_t i = 0; i < work->record->names.count; i++)
         if (work->names[i].is_chosen)
             chosen[count++] = work->record->names.items[i];
-    *request = work->subset ? x509_write_request(work->wanted->key, chosen, count) : strdup(work->wanted->request);
+
+    *request = work->choice.subset ? csr_write(work->wanted->key, chosen, count) : strdup(work->wanted->request);
     work->client_failure = (struct diagnosis){ 0 };
     if (!*request || !x509_request_fits(*request, work->wanted->key))
         return diagnosis_set(&work->client_failure, CAUSE_CLIENT,
@@ -324,6 +329,7 @@ static void claim_and_order(struct work *work)
         work->pause_s = BUSY_PAUSE_S;
         return;
     }
+
     if (find_client(work, &lego, &request)) {
         set_claim(work, clock_now_ms());
         if (ask_peers(work, true) || work->is_claimed)
@@ -333,47 +339,6 @@ static void claim_and_order(struct work *work)
         set_claim(work, 0);
     }
     sem_post(lego_slots);
-}
-
-/* ---- Which names ---- */
-
-/* A name that the check objects to is left to the authority after a while, unless it has no record at all. A mere doubt
- * does not delay a name whose certificate is valid. */
-static bool is_candidate(struct work *work, size_t index)
-{
-    struct name_state *name = &work->names[index];
-    enum finding finding = name->check.finding;
-    bool is_wrong = finding == FOUND_WRONG && work->record->orders.verdicts[index] != VERDICT_OVERRULED;
-    if (finding == FOUND_NO_RECORD)
-        return false;
-    return finding == FOUND_RIGHT || (name->is_valid && !is_wrong) ||
-           seconds_since(&name->found_ms) >= schedule_grace_s(is_wrong ? GRACE_WRONG : GRACE_DOUBTFUL, work->life_s);
-}
-
-/* Chooses the candidates, with or without those that the authority has refused. Returns whether to order them now: a
- * first certificate waits a little for the other names, and a renewal does not. */
-static bool choose_names(struct work *work, bool with_refused)
-{
-    bool is_due = false, is_whole = true, is_renewal = false, can_wait = true;
-    uint64_t chosen = FNV1A_64_START, candidates = FNV1A_64_START;
-    for (size_t i = 0; i < work->record->names.count; i++) {
-        struct name_state *name = &work->names[i];
-        bool may_be_chosen = is_candidate(work, i);
-        name->is_chosen = may_be_chosen && (with_refused || work->record->orders.verdicts[i] != VERDICT_REFUSED);
-        candidates = fnv1a_64(candidates, &may_be_chosen, sizeof may_be_chosen);
-        chosen = fnv1a_64(chosen, &name->is_chosen, sizeof name->is_chosen);
-        is_whole &= name->is_chosen;
-        is_due |= name->is_chosen && name->is_due;
-        bool needs_order = name->is_chosen && name->is_due && !name->is_settled;
-        is_renewal |= needs_order && name->is_valid;
-        can_wait &= !needs_order;
-    }
-    work->subset = is_whole ? 0 : (uint32_t)chosen | 1;
-    work->candidates_ms = candidates == work->candidates ? work->candidates_ms : 0;
-    work->candidates = candidates;
-    int64_t grace_s = schedule_grace_s(can_wait ? GRACE_SERVED : GRACE_SUBSET, work->life_s);
-    bool is_calm = seconds_since(&work->candidates_ms) >= grace_s; /* never, while a name's record flaps */
-    return is_due && (is_whole || is_renewal || is_calm || schedule_is_urgent(&work->serving, now_s()));
 }
 
 /* ---- Whether to order ---- */
@@ -395,6 +360,7 @@ static bool may_order(struct work *work)
 {
     if (schedule_may_order(&work->rank, schedule_is_urgent(&work->serving, now_s())))
         return true;
+
     if (!work->rank.heard && rollout_left_s(work) <= 0)
         diagnosis_set(&work->order_failure, CAUSE_CLIENT,
                       "no other gateway answers, and this one takes its certificate from "
@@ -406,9 +372,10 @@ static bool may_order(struct work *work)
 static bool is_backoff_over(struct work *work, const struct attempts *attempts)
 {
     int64_t retry = schedule_retry(attempts, work->life_s, work->record->changed_at, work->serving.validity.not_after);
-    int64_t rate_limit = schedule_rate_limit(&work->record->orders.attempts, work->subset, work->life_s);
+    int64_t rate_limit = schedule_rate_limit(&work->record->orders.attempts, work->choice.subset, work->life_s);
     if (MAX(retry, rate_limit) <= now_s())
         return true;
+
     if (!work->status.failures)
         diagnosis_set(&work->order_failure, CAUSE_AUTHORITY,
                       "these names were ordered so often lately that the next order "
@@ -439,14 +406,16 @@ static bool should_order(struct work *work)
         wait_until(work, now_s());
         return false;
     }
+
     check_names(work);
     note_circumstances(work);
-    bool has_names = choose_names(work, false) || choose_names(work, true);
-    const struct attempts same = attempts_of_subset(&work->record->orders.attempts, work->subset);
+    bool has_names = name_choice_update(&work->choice, &work->serving, work->life_s);
+    const struct attempts same = attempts_of_subset(&work->record->orders.attempts, work->choice.subset);
     work->status = (struct renewal_status){ now_s() + work->pause_s, attempts_count_failures(&same) };
     work->order_failure = work->status.failures ? work->record->orders.failure : (struct diagnosis){ 0 };
     if (has_names && may_order(work) && is_backoff_over(work, &same))
         return has_turn(work);
+
     work->ready_since_ms = 0;
     return false;
 }
@@ -481,6 +450,7 @@ static void publish(const struct work *work)
         work->names[i].diagnosis = told;
         unlock(work);
     }
+
     lock(work);
     work->renewer->status = work->status;
     unlock(work);
@@ -518,7 +488,13 @@ void *renewer_run(void *argument)
 {
     struct renewer *renewer = argument;
     struct renewer_context *context = renewer->context;
-    struct work work = { .renewer = renewer, .record = renewer->record, .names = renewer->names };
+    struct work work = {
+        .renewer = renewer,
+        .record = renewer->record,
+        .names = renewer->names,
+        .choice = { .record = renewer->record, .names = renewer->names },
+    };
+
     lock(&work);
     while (renewer->wanted) {
         struct snapshot *snapshot = context->snapshot;

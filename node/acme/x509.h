@@ -1,5 +1,5 @@
 /*
- * x509.h - reads certificates (RFC 5280), and reads and writes requests (RFC 2986), as PEM
+ * x509.h - reads certificates (RFC 5280) and signing requests (RFC 2986), as PEM
  *
  * No signature is checked: a chain comes from the authority by TLS, or from a peer with an HMAC.
  */
@@ -23,9 +23,6 @@ bool x509_read_validity(const char *chain, struct validity *validity);
 /* Returns the first certificate's names of DNS as a new string, such as " a.test b.test ". `id` is that of RFC 9773,
  * section 4.1, or empty. NULL: no memory. */
 char *x509_read_names(const char *chain, char id[X509_ID_BYTES]);
-
-/* A new string. NULL unless the key is an EC PRIVATE KEY of P-256. */
-char *x509_write_request(const char *key, const char *const *names, size_t count);
 
 /* Whether the chain or request is for this private key, which has to include its public key, as OpenSSL writes those of
  * EC and RSA. */

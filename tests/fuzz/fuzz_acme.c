@@ -3,6 +3,7 @@
 
 #include "common/base/base64.h"
 #include "common/base/cleanup.h"
+#include "node/acme/csr.h"
 #include "node/acme/peers.h"
 #include "node/acme/renewer.h"
 
@@ -20,7 +21,7 @@ static void read_as_der(const uint8_t *data, size_t size)
     }
     x509_request_fits(pem.data, pem.data);
     free(x509_read_names(pem.data, (char[X509_ID_BYTES]){ 0 }));
-    free(x509_write_request(pem.data, labels, 1));
+    free(csr_write(pem.data, labels, 1));
     if (x509_chain_fits(pem.data, pem.data) && !x509_read_validity(pem.data, &validity))
         abort();
 }

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "common/base/cleanup.h"
+#include "node/acme/csr.h"
 #include "node/acme/peers.h"
 #include "node/acme/record.h"
 
@@ -230,7 +231,7 @@ START_TEST(openssl_accepts_the_requests)
     take_text(bio, key);
     for (int count = 1; count <= ACME_NAMES_MAX; count++) {
         many[count - 1] = names[count % 2];
-        AUTO_FREE char *text = x509_write_request(key, many, (size_t)count);
+        AUTO_FREE char *text = csr_write(key, many, (size_t)count);
         ck_assert(text && x509_request_fits(text, key));
         X509_REQ *request = PEM_read_bio_X509_REQ(bio = BIO_new_mem_buf(text, -1), NULL, NULL, NULL);
         ck_assert(request && X509_REQ_verify(request, ec.pair) == 1);
@@ -242,7 +243,7 @@ START_TEST(openssl_accepts_the_requests)
         X509_REQ_free(request);
         BIO_free(bio);
     }
-    ck_assert_ptr_null(x509_write_request(rsa.pem, many, 1));
+    ck_assert_ptr_null(csr_write(rsa.pem, many, 1));
 }
 END_TEST
 
