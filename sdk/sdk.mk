@@ -43,11 +43,13 @@ sdk_memories_plugin_SOURCES = \
 	sdk/check/scene.c sdk/check/scene.h \
 	sdk/check/slots.c \
 	sdk/check/subject.c sdk/check/run.h \
+	sdk/check/watch/canned.c sdk/check/watch/canned.h \
 	sdk/check/watch/guard.c sdk/check/watch/guard.h \
 	sdk/check/watch/lend.c \
 	sdk/check/watch/libc.c \
 	sdk/check/watch/needles.c \
 	sdk/check/watch/probe.c sdk/check/watch/probe.h \
+	sdk/check/watch/probe_host.c sdk/check/watch/probe_host.h \
 	sdk/check/watch/purity.c \
 	sdk/check/watch/watch.c sdk/check/watch/watch.h \
 	sdk/tool/check.c \

@@ -1,7 +1,7 @@
 /*
  * watch.h - holds every call of every case to the rules on secrets, waiting, retries and cancellation
  *
- * probe.c tells it what the plugin asks of the host, and libc.c what it asks of the C library. It counts and never
+ * probe_host.c tells it what the plugin asks of the host, and libc.c what it asks of the C library. It counts and never
  * measures time, so the machine's load does not change its verdicts. Each rule is reported once for a slot.
  */
 #ifndef SDK_CHECK_WATCH_WATCH_H
