@@ -6,25 +6,9 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
+#include "sdk/kit/machine/minify.h"
 #include "sdk/kit/machine/script.h"
 #include "sdk/kit/quote.h"
-
-/* In large user data our scripts lose their indentation, unless some of it is the user's. Python keeps a quarter. */
-static const char *shorten(struct memories_call *call, const struct cloud_config *config, const char *script,
-                           bool is_python)
-{
-    if (!script || !config->has_short_stand_in ||
-        strstr(json_object_to_json_string(json_get(config->bootstrap, "commands")), "\\n "))
-        return script;
-    struct buffer text = plugin_buffer(call);
-    while (*script) {
-        const char *inner = text_after(script, "python3 -c '"), *end = inner ? strchrnul(inner, '\'') : script + 1;
-        size_t spaces = *script == '\n' ? strspn(end, " ") : 0;
-        buffer_add_bytes(&text, script, (size_t)(end - script) + (is_python ? spaces / 4 : 0));
-        script = end + spaces;
-    }
-    return buffer_text(&text);
-}
 
 static void add_files(struct buffer *text, const struct setup_files *list)
 {
@@ -68,9 +52,9 @@ static void add_login_command(struct buffer *text, const char *user, const char 
     buffer_add(text, "], ");
 }
 
-/* login_key: NULL if the bootstrap has no "login". */
+/* prepare: the script that prepares each boot. login_key: NULL if the bootstrap has no "login". */
 static const char *render(struct memories_call *call, const struct cloud_config *config, const struct setup_files *list,
-                          const char *login_key)
+                          const char *prepare, const char *login_key)
 {
     struct buffer text = plugin_buffer(call);
     buffer_add(&text, "#cloud-config\n{");
@@ -91,7 +75,7 @@ static const char *render(struct memories_call *call, const struct cloud_config 
         add_login_command(&text, json_get_string(json_get(config->bootstrap, "login"), "user"), login_key);
     add_boot_command(&text, cloud_boot_name(call, config));
     buffer_add(&text, ", ");
-    add_boot_command(&text, shorten(call, config, cloud_boot_prepare(call, config), false));
+    add_boot_command(&text, prepare);
     buffer_add(&text,
                "], \"runcmd\": [[\"systemctl\", \"daemon-reload\"], [\"systemctl\", \"enable\", "
                "\"" CLOUD_SCRIPT_UNIT "\"], [\"systemctl\", \"start\", \"--no-block\", \"" CLOUD_SCRIPT_UNIT "\"]]}\n");
@@ -110,18 +94,17 @@ int32_t cloud_config_render(struct memories_call *call, const struct cloud_confi
     int32_t code = setup_list_files(&setup, &list);
     if (code)
         return code;
-    for (struct linux_file *file = list.files; file < list.files + list.count; file++) {
-        bool is_receiver = text_equals(file->path, "/etc/memories/shipping/receiver.py");
-        if ((is_receiver || text_equals(file->path, CLOUD_SCRIPT)) &&
-            !(file->content = shorten(call, config, file->content, is_receiver)))
-            return plugin_no_memory(call);
-    }
+
+    const char *prepare = cloud_boot_prepare(call, &resolved);
+    if (config->has_short_stand_in && !setup_minify(&setup, &list, &prepare))
+        return plugin_no_memory(call);
+
     const char *reference = json_get_string(json_get(bootstrap, "login"), "secret"), *login_key = NULL;
     if (reference)
         login_key = config->stand_in ? config->stand_in(call, reference) : plugin_host->secret(call, reference, NULL);
     if (reference && !login_key)
         return config->stand_in ? plugin_no_memory(call) : MEMORIES_NOT_FOUND; /* the host has told why */
-    *text = render(call, &resolved, &list, login_key);
+    *text = render(call, &resolved, &list, prepare, login_key);
     return *text ? MEMORIES_OK : plugin_no_memory(call);
 }
 
