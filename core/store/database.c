@@ -337,8 +337,15 @@ static int open_in_memory(struct store *store, memories_error **error)
                                    "PRAGMA temp_store = MEMORY; PRAGMA foreign_keys = ON;";
     if (sqlite3_open_v2(":memory:", &store->database, SQLITE_OPEN_READWRITE | SQLITE_OPEN_NOMUTEX, NULL) != SQLITE_OK)
         return database_error(store, "open the store", error);
-    return database_execute(store, settings, "open the store", error) || seal_open(store, NULL, false, error) ||
-           migrate_tables(store, 0, error) || rows_open(store, error);
+
+    int failed = database_execute(store, settings, "open the store", error);
+    if (!failed)
+        failed = seal_open(store, NULL, false, error);
+    if (!failed)
+        failed = migrate_tables(store, 0, error);
+    if (!failed)
+        failed = rows_open(store, error);
+    return failed;
 }
 
 struct store *store_open_replica(const char *name, const struct replica_ops *ops, struct replica *replica,

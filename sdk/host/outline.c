@@ -68,7 +68,8 @@ int32_t executable_plan(struct memories_call *call, const char *request, const c
 {
     AUTO_SPEC struct spec spec;
     int32_t code = spec_begin(&spec, call, request, topology);
-    code = code ? code : add_network(&spec, json_get(outline, "openings"));
+    if (!code)
+        code = add_network(&spec, json_get(outline, "openings"));
     if (code)
         return code;
     json_each(json_get(outline, "nodes"), node)

@@ -179,8 +179,10 @@ int32_t provider_discover(void *instance, struct memories_call *call, const char
     AUTO_JSON json_object *result = json_object_new_object();
     struct hosts hosts;
     int32_t code = hosts_list(call, instance, &hosts);
-    code = code ? code : hosts_visit(call, instance, &hosts, "");
-    code = code ? code : list_nodes(call, instance, &hosts, json_get_string(request, "deployment"), result);
+    if (!code)
+        code = hosts_visit(call, instance, &hosts, "");
+    if (!code)
+        code = list_nodes(call, instance, &hosts, json_get_string(request, "deployment"), result);
     if (!code && json_get_array(request, "resources"))
         code = compare(call, instance, &hosts, json_get_array(request, "resources"), result);
     return code ? code : plugin_result(call, json_ref(result));

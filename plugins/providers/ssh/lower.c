@@ -54,6 +54,7 @@ int32_t provider_lower(void *instance, struct memories_call *call, const char *t
     if (failed)
         return plugin_no_memory(call);
     int32_t code = firewall_lower(call, json_get(request, "spec"), json_get(request, "choices"), resources);
-    code = code ? code : router_lower(call, resources);
+    if (!code)
+        code = router_lower(call, resources);
     return code ? code : plugin_result(call, json_ref(result));
 }

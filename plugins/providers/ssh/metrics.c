@@ -114,6 +114,7 @@ int32_t provider_metrics(void *instance, struct memories_call *call, const char 
         if (json_has_string(json_get(request, "metrics"), columns[column].metric))
             failed |= !json_set_new_array(question.metrics, columns[column].metric);
     int32_t code = failed ? plugin_no_memory(call) : ask(&question, instance, resources, logins);
-    code = code ? code : add_answers(&question, resources, logins);
+    if (!code)
+        code = add_answers(&question, resources, logins);
     return code ? code : plugin_result(call, json_ref(result));
 }

@@ -194,8 +194,10 @@ static int32_t run_round(struct work *work)
     struct memories_command command;
     struct login login = { .ssh = work->ssh };
     int32_t code = login_configure(work->call, work->provider, &login, 1);
-    code = code ? code : write_command(work, &input, &command);
-    code = code ? code : plugin_run(work->call, &command, 1, &login.result);
+    if (!code)
+        code = write_command(work, &input, &command);
+    if (!code)
+        code = plugin_run(work->call, &command, 1, &login.result);
     buffer_clear(&input);
     if (!code)
         code = take_answers(work, &login);

@@ -19,15 +19,25 @@ int32_t provider_prepare(void *instance, struct memories_call *call, const char 
     struct hosts hosts;
     const struct preflight preflight = { call, instance, &hosts, request, layout };
     int32_t code = hosts_list(call, instance, &hosts);
-    code = code ? code : preflight_hosts(&preflight);
-    code = code ? code : placement_choose(call, request, layout, &hosts);
-    code = code ? code : ports_choose(call, request, layout, &hosts, choices);
-    code = code ? code : reach_judge(&preflight, choices);
-    code = code ? code : reach_try(&preflight, choices);
-    code = code ? code : preflight_conclude(&preflight, result);
-    code = code ? code : placement_record(call, request, layout, &hosts, result);
-    code = code ? code : ssh_operators_choose(&preflight, result);
-    code = code ? code : firewall_mark_silent(call, instance, &hosts, choices);
-    code = code ? code : linux_choose(call, layout, choices);
+    if (!code)
+        code = preflight_hosts(&preflight);
+    if (!code)
+        code = placement_choose(call, request, layout, &hosts);
+    if (!code)
+        code = ports_choose(call, request, layout, &hosts, choices);
+    if (!code)
+        code = reach_judge(&preflight, choices);
+    if (!code)
+        code = reach_try(&preflight, choices);
+    if (!code)
+        code = preflight_conclude(&preflight, result);
+    if (!code)
+        code = placement_record(call, request, layout, &hosts, result);
+    if (!code)
+        code = ssh_operators_choose(&preflight, result);
+    if (!code)
+        code = firewall_mark_silent(call, instance, &hosts, choices);
+    if (!code)
+        code = linux_choose(call, layout, choices);
     return code ? code : plugin_result(call, json_ref(result));
 }

@@ -19,9 +19,10 @@ int32_t cluster_write_mark(struct cluster *cluster, int64_t *revision)
 {
     static const char put[] = "{\"success\":[{\"request_txn\":{\"success\":[{\"request_put\":" ETCD_OWN_KEY "}]}}]}";
     const struct memories_http_response *response;
-    int32_t code =
-        FIRST_FAILURE(cluster_post(cluster, cluster->spokesman, "/v3/kv/txn", put, &response),
-                      cluster_post(cluster, cluster->spokesman, "/v3/kv/deleterange", ETCD_OWN_KEY, &response));
+    int32_t code = cluster_post(cluster, cluster->spokesman, "/v3/kv/txn", put, &response);
+    if (!code)
+        code = cluster_post(cluster, cluster->spokesman, "/v3/kv/deleterange", ETCD_OWN_KEY, &response);
+
     AUTO_JSON json_object *answer = !code && response->status == 200 ? json_tokener_parse(response->body) : NULL;
     if (answer && revision)
         *revision = (int64_t)cluster_number(json_get_object(answer, "header"), "revision");

@@ -119,7 +119,8 @@ int32_t command_run(struct memories_call *call, const struct command *command, c
     if (number)
         return plugin_fail_errno(call, number, command->where, NULL, "can't run %s", command->name);
     int32_t code = read_output(child);
-    code = code ? code : wait_for_end(child, &status);
+    if (!code)
+        code = wait_for_end(child, &status);
     if (code)
         stop(child);
     close(child->output);

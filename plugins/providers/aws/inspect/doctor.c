@@ -115,9 +115,16 @@ static int32_t examine(struct doctor *doctor, void *instance)
         doctor_add(doctor, i ? "credentials file" : "config file", "ok",
                    plugin_format(doctor->call, "%s%s", files[i], access(files[i], F_OK) ? " is not there" : ""), NULL);
     const char *region = check_region(doctor, settings, aws->cloud.config);
-    int32_t code = check_endpoints(doctor, settings, region), told = doctor_tell(doctor);
-    code = FIRST_FAILURE(code, told, check_credentials(doctor, aws, region ? region : ANY_REGION),
-                         check_identity(doctor, aws, region ? region : ANY_REGION, &is_identified));
+    int32_t code = check_endpoints(doctor, settings, region);
+    int32_t report_code = doctor_tell(doctor);
+    if (!code)
+        code = report_code;
+
+    const char *signing_region = region ? region : ANY_REGION;
+    if (!code)
+        code = check_credentials(doctor, aws, signing_region);
+    if (!code)
+        code = check_identity(doctor, aws, signing_region, &is_identified);
     if (!code && is_identified && region)
         code = quotas_examine(doctor, aws, region);
     return code ? code : doctor_tell(doctor);

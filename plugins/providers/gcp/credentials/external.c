@@ -1,7 +1,6 @@
 /* external.c - tokens in exchange for those of another identity provider (workload identity federation) */
 #include <string.h>
 
-#include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/providers/gcp/credentials/sources.h"
 
@@ -77,10 +76,17 @@ int32_t credentials_from_external_account(const struct credential_search *search
     const char *impersonation_url = json_get_string(document, "service_account_impersonation_url");
     if (!url || !credential_member(search, document, "audience"))
         return MEMORIES_DENIED; /* reported */
-    int32_t code = FIRST_FAILURE(check_urls(search, url, impersonation_url),
-                                 strcmp(type, AWS_TOKEN) ? subject_from_source(search, document, &subject)
-                                                         : subject_from_aws(search, document, &subject),
-                                 exchange(search, document, url, subject, found));
+
+    int32_t code = check_urls(search, url, impersonation_url);
+    if (code)
+        return code;
+
+    if (!strcmp(type, AWS_TOKEN))
+        code = subject_from_aws(search, document, &subject);
+    else
+        code = subject_from_source(search, document, &subject);
+    if (!code)
+        code = exchange(search, document, url, subject, found);
     if (code)
         return code;
     found->project = project_of(search->call, document);

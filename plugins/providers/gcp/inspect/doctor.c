@@ -79,8 +79,14 @@ static int32_t examine(struct doctor *doctor, void *instance)
     char *region = plugin_copy(doctor->call, check_region(doctor, settings, config));
     if (region)
         name_without_path(region);
-    int32_t code = check_endpoints(doctor, settings), told = doctor_tell(doctor);
-    code = FIRST_FAILURE(code, told, check_identity(doctor, client, &principal));
+
+    int32_t code = check_endpoints(doctor, settings);
+    int32_t report_code = doctor_tell(doctor);
+    if (!code)
+        code = report_code;
+    if (!code)
+        code = check_identity(doctor, client, &principal);
+
     const char *project = code ? NULL : gcp_project(client, doctor->call, &source);
     if (!project)
         return code ? code : MEMORIES_INVALID;

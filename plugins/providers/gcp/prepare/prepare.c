@@ -152,7 +152,8 @@ static int32_t ask_place(struct preparation *preparation)
     if (!code && questions[0].reason == REASON_NOT_FOUND)
         return plugin_fail(preparation->call, MEMORIES_INVALID, "config.region", REGION_HINT,
                            "Google Cloud has no region %s", preparation->region);
-    code = code ? code : answers_check(preparation, questions, count);
+    if (!code)
+        code = answers_check(preparation, questions, count);
     return code || count == 1 ? code : judge_networks(preparation, &questions[1], new_network_name(preparation));
 }
 

@@ -282,7 +282,8 @@ static int32_t put_back(struct swarm *swarm, const struct restore *restore, cons
         for (size_t round = 0, filled = 1; !code && filled; round++)
             code = fill_round(swarm, restore, file, round, &filled);
         int32_t closed = volume_access_close(swarm, list, count);
-        code = code ? code : closed;
+        if (!code)
+            code = closed;
     }
     for (size_t i = 0; list && i < swarm->count; i++)
         json_object_put(list[i].volumes);
