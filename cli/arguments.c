@@ -220,9 +220,9 @@ static int set_option(struct program *program, enum option_id id, const char *va
 static int read_as_before(struct option_set options, bool stop_at_argument, int argc, char **argv)
 {
     int found = OPTIONS_UNKNOWN;
-    for (size_t i = 0; i < added_options_count && found == OPTIONS_UNKNOWN && !optopt; i++) {
+    for (unsigned limit = options_newest_generation(); limit && found == OPTIONS_UNKNOWN && !optopt; limit--) {
         for (int id = 0; id < OPTION_COUNT; id++)
-            options.has[id] &= !added_options[i].has[id];
+            options.has[id] &= option_traits[id].generation < limit;
         optind--;
         found = option_table_next(OPTION_TABLE(options), stop_at_argument, argc, argv);
     }
@@ -252,10 +252,14 @@ static int check_combinations(const struct program *program)
         { OPTION_SPEC, OPTION_CALLS },       { OPTION_RESOURCES, OPTION_CALLS },
         { OPTION_QUIET, OPTION_EVENTS },     { OPTION_TIMEOUT, OPTION_NO_WAIT },
         { OPTION_ROLLBACK, OPTION_NO_ROLLBACK },
-        { OPTION_FOLLOW, OPTION_UNTIL },     { OPTION_RESTARTED_NODE, OPTION_RESTARTED_SERVICE },
-        { OPTION_INSTALL, OPTION_UNINSTALL }, { OPTION_DOWNLOAD, OPTION_REMOVE },
-        { OPTION_CONSOLE, OPTION_FOLLOW },   { OPTION_CONSOLE, OPTION_LOG_SERVICE },
-        { OPTION_CONSOLE, OPTION_SINCE },    { OPTION_CONSOLE, OPTION_UNTIL },
+        { OPTION_LOG_FOLLOW, OPTION_UNTIL },
+        { OPTION_RESTARTED_NODE, OPTION_RESTARTED_SERVICE },
+        { OPTION_INSTALL, OPTION_UNINSTALL },
+        { OPTION_DOWNLOAD, OPTION_REMOVE },
+        { OPTION_CONSOLE, OPTION_LOG_FOLLOW },
+        { OPTION_CONSOLE, OPTION_LOG_SERVICE },
+        { OPTION_CONSOLE, OPTION_SINCE },
+        { OPTION_CONSOLE, OPTION_UNTIL },
     };
     struct option_set taken = command_options(program->command);
     for (size_t i = 0; i < program->settings.sequence_count; i++) {
@@ -303,7 +307,7 @@ int arguments_read(struct program *program, int argc, char **argv)
 {
     program->settings.lines = DEFAULT_LINES;
     program->settings.json_seen = arguments_have(argc, argv, "--json");
-    int code = read_options(program, program_options, true, argc, argv);
+    int code = read_options(program, options_in_scopes(SCOPE_ANY), true, argc, argv);
     if (code != GO_ON)
         return code;
     if (program_has(program, OPTION_VERSION)) {

@@ -13,7 +13,7 @@ bool arguments_have(int argc, char **argv, const char *option);
 bool settings_add(struct settings *settings, enum option_id id, const char *value);
 void settings_free(struct settings *settings);
 
-/* ---- help.c: the texts of --help, from the descriptions in commands.c and options.c ---- */
+/* ---- help.c: the texts of --help, from the descriptions in commands.c and options.def ---- */
 
 void help_program(void);
 void help_command(const struct command *command);

@@ -1,8 +1,8 @@
 /*
  * command.h - the description of commands and options
  *
- * commands.c and options.c describe each of them once. The parser, --help, `memories help --json`, completion, and the
- * test that the man pages are complete all use this description.
+ * commands.c and common/product/options.def describe each of them once. The parser, --help, `memories help --json`,
+ * completion, and the test that the man pages are complete all use this description.
  */
 #ifndef CLI_COMMAND_H
 #define CLI_COMMAND_H
@@ -17,6 +17,7 @@
 #include "cli/progress.h"
 #include "cli/terminal/option_table.h"
 #include "common/base/cleanup.h"
+#include "common/product/options.h"
 
 /* The exit codes of memories(1). After a signal it is 128 + the signal's number. */
 enum exit_code {
@@ -55,111 +56,6 @@ enum words {
     WORDS_STATE,  /* a verb of `state`, and then its argument */
 };
 
-/* In the order in which --help lists them. */
-enum option_id {
-    OPTION_ENV,
-    OPTION_TOPOLOGY,
-    OPTION_PROVIDER,
-    OPTION_NAME,
-    OPTION_SET,
-    OPTION_SECRET,
-    OPTION_SECRET_ARGUMENT,
-    OPTION_ARCHIVE_SECRET,
-    OPTION_DOWNLOAD,
-    OPTION_REMOVE,
-    OPTION_REVEAL,
-    OPTION_REVEAL_VALUES,
-    OPTION_KEEP_ON_FAILURE,
-    OPTION_ALLOW_DATA_LOSS,
-    OPTION_ALLOW_DOWNGRADE,
-    OPTION_FORGET,
-    OPTION_FROM_CACHE,
-    OPTION_ROLLBACK,
-    OPTION_NO_ROLLBACK,
-    OPTION_YES,
-    OPTION_TIMEOUT,
-    OPTION_WAIT,
-    OPTION_NO_WAIT,
-    OPTION_EVENTS,
-    OPTION_SPEC,
-    OPTION_RESOURCES,
-    OPTION_CALLS,
-    OPTION_DEPLOYMENT,
-    OPTION_REGION,
-    OPTION_AUDIT,
-    OPTION_LAST,
-    OPTION_EXIT_CODE,
-    OPTION_VERIFY,
-    OPTION_DETAILED_EXITCODE,
-    OPTION_METRIC,
-    OPTION_START,
-    OPTION_END,
-    OPTION_PERIOD,
-    OPTION_PLOT,
-    OPTION_NODE,
-    OPTION_LINES,
-    OPTION_FOLLOW,
-    OPTION_LOG_SERVICE,
-    OPTION_SINCE,
-    OPTION_UNTIL,
-    OPTION_TIMESTAMPS,
-    OPTION_CONSOLE,
-    OPTION_JSON_LINES,
-    OPTION_WORKER_NODES,
-    OPTION_MANAGER_NODES,
-    OPTION_GROUP,
-    OPTION_ONCE,
-    OPTION_DRY_RUN,
-    OPTION_INTERVAL,
-    OPTION_LOAD_PERIOD,
-    OPTION_LOST_NODE,
-    OPTION_NEW_DISK,
-    OPTION_FORCE_NEW_CLUSTER,
-    OPTION_CA,
-    OPTION_PASSWORDS,
-    OPTION_CUT_OFF,
-    OPTION_FROM,
-    OPTION_AT,
-    OPTION_SEAL,
-    OPTION_PASSPHRASE_FILE,
-    OPTION_STATE_PASSPHRASE_FILE,
-    OPTION_EXEC_NODE,
-    OPTION_RESTARTED_NODE,
-    OPTION_RESTARTED_SERVICE,
-    OPTION_FOR,
-    OPTION_LISTED_TOPOLOGY,
-    OPTION_LISTED_PROVIDER,
-    OPTION_LISTED_NAME,
-    OPTION_LISTED_STATUS,
-    OPTION_SERVICE,
-    OPTION_RUN_SERVICE,
-    OPTION_JOB,
-    OPTION_INTERACTIVE,
-    OPTION_TTY,
-    OPTION_TRIAL,
-    OPTION_STAGE,
-    OPTION_REPORT,
-    OPTION_INSTALL,
-    OPTION_UNINSTALL,
-    OPTION_LISTEN,
-    OPTION_LINK,
-    OPTION_MAIL,
-    OPTION_WEBHOOK_FILE,
-    OPTION_HEARTBEAT_FILE,
-    OPTION_JSON,
-    OPTION_QUIET,
-    OPTION_VERBOSE,
-    OPTION_STATE_DIR,
-    OPTION_PLUGIN_PATH,
-    OPTION_ISOLATE,
-    OPTION_TRACE_PLUGIN,
-    OPTION_TRACE_FILE,
-    OPTION_FAULT,
-    OPTION_HELP,
-    OPTION_VERSION,
-    OPTION_COUNT
-};
-
 /* A constant one is written { OPTION(NODE), OPTION(LINES) }. */
 struct option_set {
     bool has[OPTION_COUNT];
@@ -170,10 +66,9 @@ struct program;
 
 struct command {
     const char *name;
-    const char *arguments; /* "ID [FILE]", "ID...", or "": the parser takes their number from here */
-    const char *summary;   /* one sentence without a full stop */
-    const char *details;   /* more sentences for --help, or NULL */
-    struct option_set options; /* beside the common ones */
+    const char *arguments;       /* "ID [FILE]", "ID...", or "": the parser takes their number from here */
+    const char *summary;         /* one sentence without a full stop */
+    const char *details;         /* more sentences for --help, or NULL */
     unsigned unlisted_arguments; /* so many more get through to `run` */
     enum words words[2];
     bool reads_config; /* an error MEMORIES_INVALID is about the configuration, not about the command line */
@@ -183,24 +78,22 @@ struct command {
 };
 
 extern const struct option_description option_descriptions[OPTION_COUNT];
+extern const struct option_traits option_traits[OPTION_COUNT];
 #define OPTION_TABLE(set) ((struct option_table){ option_descriptions, (set).has, OPTION_COUNT })
 extern const struct command commands[];
 extern const size_t command_count;
-/* The options that can stand before the command. */
-extern const struct option_set program_options;
-/* Those of them that serve authors of plugins. Only the program's own help lists them. */
-extern const struct option_set author_options;
-/* For each release after the first, the options that it has added to existing commands: the newest first. They give
- * way when an abbreviation fits an older option too. */
-extern const struct option_set added_options[];
-extern const size_t added_options_count;
+
+/* The options of these scopes: a combination of enum option_scope. */
+struct option_set options_in_scopes(unsigned scopes);
+unsigned options_newest_generation(void);
 
 /* NULL if there is no such command. */
 const struct command *command_find(const char *name);
 /* How many arguments it takes. UINT_MAX: there is no limit. */
 unsigned command_arguments_min(const struct command *command);
 unsigned command_arguments_max(const struct command *command);
-/* The options that it shares with other commands, and all that it takes. */
+/* Its own options, those that it shares with all commands, and both. */
+struct option_set command_own_options(const struct command *command);
 struct option_set command_common_options(const struct command *command);
 struct option_set command_options(const struct command *command);
 
@@ -247,6 +140,10 @@ static inline const char *const *program_values(const struct program *program, e
 
 /* The last value that an option was given, or NULL. */
 const char *program_value(const struct program *program, enum option_id option);
+
+/* The library's flags that the given options set: see COMMON_FLAG and OWN_FLAG. */
+uint32_t program_common_flags(const struct program *program);
+uint32_t program_own_flags(const struct program *program);
 
 /* Each of these runs one command and returns the exit code. Errors have been printed. */
 int run_deploy(struct program *program);

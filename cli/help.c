@@ -1,4 +1,4 @@
-/* help.c - the texts of --help, from the descriptions in commands.c and options.c */
+/* help.c - the texts of --help, from the descriptions in commands.c and options.def */
 #include "cli/arguments.h"
 
 #include <stdio.h>
@@ -18,7 +18,7 @@ static void print_options(FILE *out, const char *heading, struct option_set opti
 static struct option_set without_author_options(struct option_set options)
 {
     for (int id = 0; id < OPTION_COUNT; id++)
-        options.has[id] &= !author_options.has[id];
+        options.has[id] &= option_traits[id].scope != SCOPE_AUTHOR;
     return options;
 }
 
@@ -32,8 +32,8 @@ void help_program(void)
     fprintf(out, "\n%sCommands:%s\n", screen_colour(stdout, COLOUR_BOLD), screen_colour(stdout, COLOUR_NONE));
     for (size_t i = 0; i < command_count; i++)
         fprintf(out, "  %-10s  %s\n", commands[i].name, commands[i].summary);
-    print_options(out, "Options:", without_author_options(program_options));
-    print_options(out, "Options for authors of plugins:", author_options);
+    print_options(out, "Options:", without_author_options(options_in_scopes(SCOPE_ANY)));
+    print_options(out, "Options for authors of plugins:", options_in_scopes(SCOPE_AUTHOR));
     fputs("\n\"memories COMMAND --help\" explains a command; memories(1) explains everything.\n"
           "ID is a deployment's id, its name, or the beginning of its id.\n",
           out);
@@ -48,7 +48,7 @@ void help_command(const struct command *command)
             command->arguments, command->summary);
     if (command->details)
         fprintf(out, "%s\n", command->details);
-    print_options(out, "Options:", command->options);
+    print_options(out, "Options:", command_own_options(command));
     print_options(out, "Common options:", without_author_options(command_common_options(command)));
     fprintf(out, "\nSee also: man memories-%s\n", command->name);
     wrap_end(&wrap);

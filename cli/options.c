@@ -1,170 +1,72 @@
-/* options.c - the description of every option, and which of them all commands take */
+/* options.c - derives the options of each command, and their flags, from common/product/options.def */
 #include "cli/command.h"
 
 const struct option_description option_descriptions[OPTION_COUNT] = {
-    [OPTION_ENV] = { "env", "NAME", "use this one of the file's environments", WORDS_ENVIRONMENT, 0 },
-    [OPTION_TOPOLOGY] = { "topology", "NAME", "use this topology, whatever the file says", WORDS_TOPOLOGY, 't' },
-    [OPTION_PROVIDER] = { "provider", "NAME", "use this provider, whatever the file says", WORDS_PROVIDER, 'p' },
-    [OPTION_NAME] = { "name", "NAME", "a name for the deployment, usable instead of its id", WORDS_NONE, 'n' },
-    [OPTION_SET] = { "set", "PATH=VALUE", "change one value of the configuration (repeatable)", WORDS_ASSIGNMENT, 's' },
-    [OPTION_SECRET] = { "secret", "NAME=FILE",
-                        "the value of secret:NAME (- is standard input; without =FILE a new random one)", WORDS_SECRET,
-                        0 },
-    [OPTION_SECRET_ARGUMENT] = { "secret", "KEY=FILE", "read an argument from a file (- is standard input; repeatable)",
-                                 WORDS_SECRET, 0 },
-    [OPTION_ARCHIVE_SECRET] = { "secret", "NAME=FILE", "read archive-keys or archive-passphrase from a file",
-                                WORDS_SECRET, 0 },
-    [OPTION_DOWNLOAD] = { "download", "FILE", "copy the backup at this URL into a new file", WORDS_FILE, 0 },
-    [OPTION_REMOVE] = { "remove", NULL, "delete the backup at this URL", WORDS_NONE, 0 },
-    [OPTION_REVEAL] = { "reveal", "NAME", "print the value of this secret, and nothing else", WORDS_NONE, 0 },
-    [OPTION_REVEAL_VALUES] = { "reveal", NULL, "show arguments, variables and files, but never a secret:NAME",
-                               WORDS_NONE, 0 },
-    [OPTION_KEEP_ON_FAILURE] = { "keep-on-failure", NULL, "if it fails, keep what was created, to look at it",
-                                 WORDS_NONE, 'k' },
-    [OPTION_ALLOW_DATA_LOSS] = { "allow-data-loss", NULL, "go on although data are lost, as of nodes that are replaced",
-                                 WORDS_NONE, 0 },
-    [OPTION_ALLOW_DOWNGRADE] = { "allow-downgrade", NULL, "continue with an older version of memories or of a plugin",
-                                 WORDS_NONE, 0 },
-    [OPTION_FORGET] = { "forget", NULL, "give up what can't be deleted, and name what may be left of it", WORDS_NONE,
-                        0 },
-    [OPTION_FROM_CACHE] = { "from-cache", NULL, "go by this machine's cache if the shared state can't be used",
-                            WORDS_NONE, 0 },
-    [OPTION_ROLLBACK] = { "rollback", NULL, "go back after any failure; without a change, go back now", WORDS_NONE, 0 },
-    [OPTION_NO_ROLLBACK] = { "no-rollback", NULL, "keep the new configuration even if it fails", WORDS_NONE, 0 },
-    [OPTION_YES] = { "yes", NULL, "do not ask", WORDS_NONE, 'y' },
-    [OPTION_TIMEOUT] = { "timeout", "SECONDS", "give up waiting after this time, also like 5m", WORDS_NONE, 0 },
-    [OPTION_WAIT] = { "wait", NULL, "return when the work is done (the default)", WORDS_NONE, 0 },
-    [OPTION_NO_WAIT] = { "no-wait", NULL, "return early; the rest of the work goes on in the background", WORDS_NONE,
-                         0 },
-    [OPTION_EVENTS] = { "events", NULL, "report progress on standard error as lines of JSON", WORDS_NONE, 0 },
-    [OPTION_SPEC] = { "spec", NULL, "print the spec: the provider-neutral form, as JSON", WORDS_NONE, 0 },
-    [OPTION_RESOURCES] = { "resources", NULL, "print the resources: the provider's form, as JSON", WORDS_NONE, 0 },
-    [OPTION_CALLS] = { "calls", NULL, "print how many calls of the provider's API it takes", WORDS_NONE, 0 },
-    [OPTION_DEPLOYMENT] = { "deployment", "ID", "show what update would do to this one", WORDS_DEPLOYMENT, 'd' },
-    [OPTION_REGION] = { "region", "NAME", "look in this region", WORDS_NONE, 0 },
-    [OPTION_AUDIT] = { "audit", NULL, "also print what was done to it, when and by whom", WORDS_NONE, 'a' },
-    [OPTION_LAST] = { "last", "N", "print the last N entries of the audit trail", WORDS_NONE, 0 },
-    [OPTION_EXIT_CODE] = { "exit-code", NULL, "exit with 1 unless all of it runs", WORDS_NONE, 0 },
-    [OPTION_VERIFY] = { "verify", NULL, "have the members compare their data first", WORDS_NONE, 0 },
-    [OPTION_DETAILED_EXITCODE] = { "detailed-exitcode", NULL,
-                                   "exit with 0 for no change, 1 for an error, 2 for changes", WORDS_NONE, 0 },
-    [OPTION_METRIC] = { "metric", "NAME", "show this metric only (repeatable)", WORDS_METRIC, 'm' },
-    [OPTION_START] = { "start", "TIME", "from this time on: RFC 3339, or relative like -1h (default: -1h)", WORDS_NONE,
-                       0 },
-    [OPTION_END] = { "end", "TIME", "up to this time (default: now)", WORDS_NONE, 0 },
-    [OPTION_PERIOD] = { "period", "SECONDS", "length of one point, also like 5m (default: 300)", WORDS_NONE, 0 },
-    [OPTION_PLOT] = { "plot", NULL, "draw a chart of each metric", WORDS_NONE, 0 },
-    [OPTION_NODE] = { "node", "NAME", "of this node only", WORDS_NODE, 0 },
-    [OPTION_LINES] = { "lines", "N", "begin with the last N lines of each log, or \"all\" (default: 100)", WORDS_NONE,
-                       'n' },
-    [OPTION_FOLLOW] = { "follow", NULL, "go on with new lines until Ctrl-C", WORDS_NONE, 'f' },
-    [OPTION_LOG_SERVICE] = { "service", "NAME", "of this service only", WORDS_SERVICE, 0 },
-    [OPTION_SINCE] = { "since", "TIME", "from this time on: RFC 3339, or relative like 1h or \"30m ago\"", WORDS_NONE,
-                       0 },
-    [OPTION_UNTIL] = { "until", "TIME", "before this time", WORDS_NONE, 0 },
-    [OPTION_TIMESTAMPS] = { "timestamps", NULL, "print when each line was written", WORDS_NONE, 't' },
-    [OPTION_CONSOLE] = { "console", NULL, "the serial consoles of a cloud's nodes", WORDS_NONE, 0 },
-    [OPTION_JSON_LINES] = { "json-lines", NULL, "print each line as a JSON object on a line of its own", WORDS_NONE,
-                            0 },
-    [OPTION_WORKER_NODES] = { "worker-nodes", "N", "the wanted number of workers", WORDS_NONE, 0 },
-    [OPTION_MANAGER_NODES] = { "manager-nodes", "N", "the wanted number of managers", WORDS_NONE, 0 },
-    [OPTION_GROUP] = { "group", "NAME=N", "the wanted number of nodes of this kind (repeatable)", WORDS_NONE, 0 },
-    [OPTION_ONCE] = { "once", NULL, "end after one decision", WORDS_NONE, 0 },
-    [OPTION_DRY_RUN] = { "dry-run", NULL, "only say what would be done, and why", WORDS_NONE, 0 },
-    [OPTION_INTERVAL] = { "interval", "SECONDS", "time between two decisions, also like 1m (default: 15)", WORDS_NONE,
-                          0 },
-    [OPTION_LOAD_PERIOD] = { "period", "SECONDS", "the load is the mean of this time, also like 5m (default: 60)",
-                             WORDS_NONE, 0 },
-    [OPTION_LOST_NODE] = { "node", "NAME", "replace this node, whatever its state (repeatable)", WORDS_NODE, 0 },
-    [OPTION_NEW_DISK] = { "new-disk", NULL, "the named nodes begin without data, on new data disks", WORDS_NONE, 0 },
-    [OPTION_FORCE_NEW_CLUSTER] = { "force-new-cluster", "NODE",
-                                   "start a new cluster with this node's data; all other data are lost", WORDS_NODE,
-                                   0 },
-    [OPTION_FROM] = { "from", "BACKUP", "begin with the data of this backup or archive; FILE may be left out",
-                      WORDS_FILE, 0 },
-    [OPTION_AT] = { "at", "TIME", "the data of this moment, like 14:05, \"yesterday 2pm\" or \"10m ago\"", WORDS_NONE,
-                    0 },
-    [OPTION_SEAL] = { "seal", NULL, "encrypt the backup with a passphrase, which is asked for", WORDS_NONE, 0 },
-    [OPTION_PASSPHRASE_FILE] = { "passphrase-file", "FILE", "the backup's passphrase is the first line of this file",
-                                 WORDS_FILE, 0 },
-    [OPTION_CA] = { "ca", NULL, "give it a new certificate authority too: nothing signed before is accepted any more",
-                    WORDS_NONE, 0 },
-    [OPTION_PASSWORDS] = { "passwords", NULL, "give a database new passwords instead, and update its users", WORDS_NONE,
-                           0 },
-    [OPTION_CUT_OFF] = { "cut-off", NULL, "with --passwords: go on without users that can't be updated", WORDS_NONE,
-                         0 },
-    [OPTION_STATE_PASSPHRASE_FILE] = { "passphrase-file", "FILE",
-                                       "read the passphrase from this file; for rekey, the new one", WORDS_FILE, 0 },
-    [OPTION_EXEC_NODE] = { "node", "NAME", "on this node (default: the first one that runs)", WORDS_NODE, 0 },
-    [OPTION_RESTARTED_NODE] = { "node", "NAME", "restart this node only (repeatable)", WORDS_NODE, 0 },
-    [OPTION_RESTARTED_SERVICE] = { "service", "NAME", "restart this service, and nothing else", WORDS_SERVICE, 0 },
-    [OPTION_FOR] = { "for", "status=STATUS", "what to wait for (default: status=running)", WORDS_CONDITION, 0 },
-    [OPTION_LISTED_TOPOLOGY] = { "topology", "NAME", "list those of this topology only", WORDS_TOPOLOGY, 't' },
-    [OPTION_LISTED_PROVIDER] = { "provider", "NAME", "list those on this provider only", WORDS_PROVIDER, 'p' },
-    [OPTION_LISTED_NAME] = { "name", "PATTERN", "list only those with such a name, like \"web-*\"", WORDS_NAME, 'n' },
-    [OPTION_LISTED_STATUS] = { "status", "STATUS", "list those with this status only", WORDS_STATUS, 0 },
-    [OPTION_SERVICE] = { "service", "NAME", "in a container of this service, or on its node", WORDS_SERVICE, 0 },
-    [OPTION_RUN_SERVICE] = { "service", "NAME", "with the account and variables of this service", WORDS_SERVICE, 0 },
-    [OPTION_JOB] = { "job", "NAME", "run this job now, in place of a command", WORDS_JOB, 0 },
-    [OPTION_INTERACTIVE] = { "interactive", NULL, "let it read standard input", WORDS_NONE, 'i' },
-    [OPTION_TTY] = { "tty", NULL, "let it use the terminal", WORDS_NONE, 't' },
-    [OPTION_TRIAL] = { "trial", NULL, "try it: deploy one node on the account, change it, and remove it again",
-                       WORDS_NONE, 0 },
-    [OPTION_STAGE] = { "stage", "NAME", "run the full trial: all, or a stage such as server (repeatable)", WORDS_NONE,
-                       0 },
-    [OPTION_REPORT] = { "report", "FILE",
-                        "write what the trial found to this file (default: memories-trial-PROVIDER.json)", WORDS_FILE,
-                        0 },
-    [OPTION_INSTALL] = { "install", NULL, "have systemd run it with the other options, now and after a reboot",
-                         WORDS_NONE, 0 },
-    [OPTION_UNINSTALL] = { "uninstall", NULL, "stop that unit and remove it", WORDS_NONE, 0 },
-    [OPTION_LISTEN] = { "listen", "[ADDRESS:]PORT", "serve a page and /metrics there, on loopback", WORDS_NONE, 0 },
-    [OPTION_LINK] = { "link", NULL, "print the link to the page of the agent that runs, with its token", WORDS_NONE,
-                      0 },
-    [OPTION_MAIL] = { "mail", "ADDRESS", "send every notification to this e-mail address (repeatable)", WORDS_NONE, 0 },
-    [OPTION_WEBHOOK_FILE] = { "webhook-file", "FILE", "send every notification to the URL in this file", WORDS_FILE,
-                              0 },
-    [OPTION_HEARTBEAT_FILE] = { "heartbeat-file", "FILE",
-                                "request the URL in this file each minute, while the agent works", WORDS_FILE, 0 },
-    [OPTION_JSON] = { "json", NULL, "print the result as one JSON document", WORDS_NONE, 'j' },
-    [OPTION_QUIET] = { "quiet", NULL, "no progress, only results, warnings and errors", WORDS_NONE, 'q' },
-    [OPTION_VERBOSE] = { "verbose", NULL, "report every step and what plugins log", WORDS_NONE, 'v' },
-    [OPTION_STATE_DIR] = { "state-dir", "DIR", "where deployments are recorded", WORDS_DIRECTORY, 0 },
-    [OPTION_PLUGIN_PATH] = { "plugin-path", "DIR[:DIR...]", "where plugins are looked for", WORDS_DIRECTORY, 0 },
-    [OPTION_ISOLATE] = { "isolate", "PLUGIN", "run this plugin in a process of its own (repeatable)", WORDS_PROVIDER,
-                         0 },
-    [OPTION_TRACE_PLUGIN] = { "trace-plugin", "PLUGIN", "write each call of this plugin as a line of JSON (repeatable)",
-                              WORDS_PROVIDER, 0 },
-    [OPTION_TRACE_FILE] = { "trace-file", "FILE", "append them to this file, not to standard error", WORDS_FILE, 0 },
-    [OPTION_FAULT] = { "fault", "PLUGIN:SLOT:N:ERROR", "make the Nth call of a plugin's slot fail (repeatable)",
-                       WORDS_NONE, 0 },
-    [OPTION_HELP] = { "help", NULL, "print this help", WORDS_NONE, 'h' },
-    [OPTION_VERSION] = { "version", NULL, "print the version", WORDS_NONE, 'V' },
+#define DECLARE_OPTION(id, name, letter, argument, completion, help, ...) { name, argument, help, completion, letter },
+#include "common/product/options.def"
+#undef DECLARE_OPTION
 };
 
-#define BASIC_OPTIONS OPTION(STATE_DIR), OPTION(PLUGIN_PATH), OPTION(HELP)
-#define AUTHOR_OPTIONS OPTION(ISOLATE), OPTION(TRACE_PLUGIN), OPTION(TRACE_FILE), OPTION(FAULT)
-#define COMMON_OPTIONS BASIC_OPTIONS, OPTION(JSON), OPTION(QUIET), OPTION(VERBOSE), AUTHOR_OPTIONS
-const struct option_set author_options = { AUTHOR_OPTIONS };
-const struct option_set program_options = { COMMON_OPTIONS, OPTION(VERSION) };
-const struct option_set added_options[] = { { OPTION(ALLOW_DOWNGRADE) },
-                                            { OPTION(AT), OPTION(ARCHIVE_SECRET) },
-                                            { OPTION(FROM_CACHE), OPTION(PASSWORDS), OPTION(CUT_OFF) },
-                                            { OPTION(STAGE), OPTION(HEARTBEAT_FILE), OPTION(FORGET), OPTION(VERIFY),
-                                              OPTION(CONSOLE), OPTION(ENV) },
-                                            { OPTION(REVEAL_VALUES) },
-                                            { OPTION(SEAL), OPTION(PASSPHRASE_FILE) } };
-const size_t added_options_count = ARRAY_COUNT(added_options);
+const struct option_traits option_traits[OPTION_COUNT] = {
+#define DECLARE_OPTION(id, name, letter, argument, completion, help, ...) { __VA_ARGS__ },
+#include "common/product/options.def"
+#undef DECLARE_OPTION
+};
+
+struct option_set options_in_scopes(unsigned scopes)
+{
+    struct option_set options;
+    for (int id = 0; id < OPTION_COUNT; id++)
+        options.has[id] = (option_traits[id].scope & scopes) != 0;
+    return options;
+}
+
+unsigned options_newest_generation(void)
+{
+    unsigned newest = 0;
+    for (int id = 0; id < OPTION_COUNT; id++)
+        if (option_traits[id].generation > newest)
+            newest = option_traits[id].generation;
+    return newest;
+}
+
+struct option_set command_own_options(const struct command *command)
+{
+    struct option_set options;
+    for (int id = 0; id < OPTION_COUNT; id++)
+        options.has[id] = option_belongs_to(&option_traits[id], command->name);
+    return options;
+}
 
 struct option_set command_common_options(const struct command *command)
 {
-    return command->is_own_program ? (struct option_set){ BASIC_OPTIONS } : (struct option_set){ COMMON_OPTIONS };
+    if (command->is_own_program)
+        return options_in_scopes(SCOPE_BASIC);
+    return options_in_scopes(SCOPE_BASIC | SCOPE_COMMON | SCOPE_AUTHOR);
 }
 
 struct option_set command_options(const struct command *command)
 {
     struct option_set options = command_common_options(command);
     for (int id = 0; id < OPTION_COUNT; id++)
-        options.has[id] |= command->options.has[id];
+        options.has[id] |= option_belongs_to(&option_traits[id], command->name);
     return options;
+}
+
+uint32_t program_common_flags(const struct program *program)
+{
+    uint32_t flags = 0;
+    for (enum option_id id = 0; id < OPTION_COUNT; id++)
+        if (program_has(program, id))
+            flags |= option_traits[id].common_flag;
+    return flags;
+}
+
+uint32_t program_own_flags(const struct program *program)
+{
+    uint32_t flags = 0;
+    for (enum option_id id = 0; id < OPTION_COUNT; id++)
+        if (program_has(program, id))
+            flags |= option_traits[id].own_flag;
+    return flags;
 }

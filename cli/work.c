@@ -1,8 +1,6 @@
 /* work.c - progress, Ctrl-C and --no-wait for calls that change a deployment, see work.h */
 #include "cli/work.h"
 
-#include <memories/state.h>
-
 #include "cli/report.h"
 
 /* On a terminal the line already has "^C" in it, and the thread that draws writes the first message. */
@@ -23,16 +21,6 @@ void work_begin(struct program *program)
     memories_context_set_timeout(program->context, program->settings.timeout_seconds);
     progress_begin(&program->progress, program->command->name);
     work_catch_interrupts(program);
-}
-
-uint32_t work_flags(const struct program *program)
-{
-    return (program_has(program, OPTION_NO_WAIT) ? MEMORIES_NO_WAIT : 0) |
-           (program_has(program, OPTION_KEEP_ON_FAILURE) ? MEMORIES_KEEP_ON_FAILURE : 0) |
-           (program_has(program, OPTION_ALLOW_DATA_LOSS) ? MEMORIES_ALLOW_DATA_LOSS : 0) |
-           (program_has(program, OPTION_ALLOW_DOWNGRADE) ? MEMORIES_ALLOW_DOWNGRADE : 0) |
-           (program_has(program, OPTION_FORGET) ? MEMORIES_FORGET : 0) |
-           (program_has(program, OPTION_FROM_CACHE) ? MEMORIES_FROM_CACHE : 0);
 }
 
 bool work_is_over(const memories_deployment *deployment)

@@ -2,7 +2,7 @@
  * work.h - round every call that changes a deployment: progress, Ctrl-C, and what --no-wait leaves to the background
  *
  *     work_begin(program);
- *     deployment = memories_stop(program->context, id, work_flags(program), &error);
+ *     deployment = memories_stop(program->context, id, program_common_flags(program), &error);
  *     code = work_end(program, deployment, error);
  *     if (code == EXIT_OK)
  *         print it
@@ -18,9 +18,6 @@ void work_begin(struct program *program);
 
 /* Makes Ctrl-C ask the library to stop. work_begin does this too. */
 void work_catch_interrupts(struct program *program);
-
-/* MEMORIES_NO_WAIT and MEMORIES_KEEP_ON_FAILURE, if the command line says so. */
-uint32_t work_flags(const struct program *program);
 
 /* Whether all the work is done. */
 bool work_is_over(const memories_deployment *deployment);

@@ -113,7 +113,9 @@ dist_python_package_DATA = \
 	sdk/python/memories/deployments/_background.py \
 	sdk/python/memories/deployments/_call.py \
 	sdk/python/memories/deployments/_config.py \
+	sdk/python/memories/deployments/_flags.py \
 	sdk/python/memories/deployments/_library.py \
+	sdk/python/memories/deployments/_options.py \
 	sdk/python/memories/deployments/_progress.py \
 	sdk/python/memories/deployments/_words.py \
 	sdk/python/memories/deployments/consensus.py \
@@ -125,7 +127,7 @@ dist_python_package_DATA = \
 	sdk/python/memories/deployments/postgres.py \
 	sdk/python/memories/deployments/standalone.py \
 	sdk/python/memories/deployments/swarmed.py
-EXTRA_DIST += sdk/python/README.md sdk/python/pyproject.toml
+EXTRA_DIST += sdk/python/README.md sdk/python/generate_options.py sdk/python/pyproject.toml
 
 # A link leads the package to the library of its own installation, where the system would not find that.
 python_library_link = $(DESTDIR)$(python_packagedir)/$(library_soname)

@@ -92,8 +92,7 @@ int run_autoscale(struct program *program)
     memories_error *error = NULL;
     struct listener listener = { .program = program };
     struct memories_autoscale_options options = MEMORIES_AUTOSCALE_OPTIONS_INIT;
-    options.flags = (program_has(program, OPTION_ONCE) ? MEMORIES_AUTOSCALE_ONCE : 0) |
-                    (program_has(program, OPTION_DRY_RUN) ? MEMORIES_AUTOSCALE_DRY_RUN : 0);
+    options.flags = program_own_flags(program);
     options.interval_s = settings->interval_seconds;
     options.period_s = settings->period_seconds;
     options.on_decision = on_decision;

@@ -46,7 +46,7 @@ static int back_up(struct program *program, const char *passphrase)
     const char *path = program->settings.arguments[1];
     struct memories_backup_options options = MEMORIES_BACKUP_OPTIONS_INIT;
     memories_error *error = NULL;
-    options.flags = work_flags(program);
+    options.flags = program_common_flags(program);
     options.passphrase = passphrase;
     work_begin(program);
     char *text = memories_backup(program->context, program->settings.arguments[0], path, &options, &error);

@@ -121,8 +121,7 @@ static int print_by_time(struct printer *printer, memories_error **error)
     const struct settings *settings = &program->settings;
     bool is_bounded = settings->start_time || settings->end_time;
     struct memories_log_options options = MEMORIES_LOG_OPTIONS_INIT;
-    options.flags = printer->follow ? MEMORIES_LOG_FOLLOW : 0;
-    options.flags |= program_has(program, OPTION_CONSOLE) ? MEMORIES_LOG_CONSOLE : 0;
+    options.flags = program_own_flags(program);
     options.node = printer->node;
     options.service = printer->service;
     options.since = settings->start_time;
@@ -242,7 +241,7 @@ int run_logs(struct program *program)
                                .node = program_value(program, OPTION_NODE),
                                .service = program_value(program, OPTION_LOG_SERVICE),
                                .json = program_has(program, OPTION_JSON) || program_has(program, OPTION_JSON_LINES),
-                               .follow = program_has(program, OPTION_FOLLOW),
+                               .follow = program_has(program, OPTION_LOG_FOLLOW),
                                .terminal = isatty(STDOUT_FILENO),
                                .first = true };
     bool needs_times = program_has(program, OPTION_SINCE) || program_has(program, OPTION_UNTIL) ||

@@ -76,6 +76,7 @@ int run_rollback(struct program *program)
         return print_answer(program, text, error, print_plan);
     }
     work_begin(program);
-    memories_deployment *deployment = memories_roll_back_to(program->context, id, number, work_flags(program), &error);
+    memories_deployment *deployment =
+        memories_roll_back_to(program->context, id, number, program_common_flags(program), &error);
     return work_finish(program, deployment, NULL, error);
 }

@@ -45,7 +45,7 @@ int run_scale(struct program *program)
         return report_usage(program, "scale needs a number of nodes: --worker-nodes, --manager-nodes or --group");
     work_begin(program);
     memories_deployment *deployment = memories_scale(program->context, settings->arguments[0], settings->sizes,
-                                                     settings->size_count, work_flags(program), &error);
+                                                     settings->size_count, program_common_flags(program), &error);
     int code = work_end(program, deployment, error);
     if (code == EXIT_OK)
         code = print_document(program, memories_deployment_json(deployment), print_scaling);

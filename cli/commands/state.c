@@ -90,7 +90,7 @@ static int carry_out(struct program *program, enum verb verb, const char *argume
 {
     memories_error *error = NULL;
     work_begin(program);
-    int failed = call(program->context, verb, argument, passphrase, work_flags(program), &error);
+    int failed = call(program->context, verb, argument, passphrase, program_common_flags(program), &error);
     progress_end(&program->progress, !failed, error);
     if (failed)
         return report_error(program, error);

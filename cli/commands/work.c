@@ -119,7 +119,7 @@ static int change_one(struct program *program, change_fn *function, const char *
 {
     memories_error *error = NULL;
     work_begin(program);
-    memories_deployment *deployment = function(program->context, id, work_flags(program), &error);
+    memories_deployment *deployment = function(program->context, id, program_common_flags(program), &error);
     if (!all)
         return work_finish(program, deployment, done, error);
     int code = work_end(program, deployment, error);
@@ -162,7 +162,7 @@ int run_deploy(struct program *program)
     if (code != EXIT_OK)
         return code;
     work_begin(program);
-    memories_deployment *deployment = memories_deploy(program->context, config, work_flags(program), &error);
+    memories_deployment *deployment = memories_deploy(program->context, config, program_common_flags(program), &error);
     return work_finish(program, deployment, NULL, error);
 }
 
@@ -181,8 +181,9 @@ int run_update(struct program *program)
     if (code != EXIT_OK)
         return code;
     work_begin(program);
-    uint32_t flags = work_flags(program) | (program_has(program, OPTION_ROLLBACK) ? MEMORIES_ROLL_BACK : 0) |
-                     (program_has(program, OPTION_NO_ROLLBACK) ? 0 : MEMORIES_ROLL_BACK_UNHEALTHY);
+    uint32_t flags = program_common_flags(program) | program_own_flags(program);
+    if (!program_has(program, OPTION_NO_ROLLBACK))
+        flags |= MEMORIES_ROLL_BACK_UNHEALTHY;
     memories_deployment *deployment = memories_update(program->context, settings->arguments[0], config, flags, &error);
     struct stat info;
     bool is_file = error && memories_error_code(error) == MEMORIES_NOT_FOUND && settings->argument_count < 2 &&
@@ -221,10 +222,10 @@ int run_heal(struct program *program)
     const struct settings *settings = &program->settings;
     memories_error *error = NULL;
     struct memories_heal_options options = MEMORIES_HEAL_OPTIONS_INIT;
-    options.flags = program_has(program, OPTION_NEW_DISK) ? MEMORIES_HEAL_NEW_DISKS : 0;
+    options.flags = program_own_flags(program);
     options.nodes = program_values(program, OPTION_LOST_NODE);
     options.force_new_cluster = program_value(program, OPTION_FORCE_NEW_CLUSTER);
-    uint32_t flags = work_flags(program);
+    uint32_t flags = program_common_flags(program);
     if (!confirms_heal(program, &options, &flags))
         return report_problem(program, EXIT_FAILED, "`memories backup` saves the data first", "nothing was replaced");
     work_begin(program);
@@ -276,7 +277,7 @@ int run_restore(struct program *program)
         code = confirm_restore(program, path, &origin);
     if (code != EXIT_OK)
         return code;
-    options.flags = work_flags(program);
+    options.flags = program_common_flags(program);
     work_begin(program);
     memories_deployment *deployment =
         memories_restore_file(program->context, settings->arguments[0], origin.file, &options, &error);
@@ -288,12 +289,10 @@ int run_rotate(struct program *program)
     memories_error *error = NULL;
     struct memories_rotate_options options = MEMORIES_ROTATE_OPTIONS_INIT;
     bool has_passwords = program_has(program, OPTION_PASSWORDS);
-    options.flags = (program_has(program, OPTION_CA) ? MEMORIES_ROTATE_AUTHORITY : 0) |
-                    (has_passwords ? MEMORIES_ROTATE_PASSWORDS : 0) |
-                    (program_has(program, OPTION_CUT_OFF) ? MEMORIES_ROTATE_CUT_OFF : 0);
+    options.flags = program_own_flags(program);
     work_begin(program);
-    memories_deployment *deployment =
-        memories_rotate(program->context, program->settings.arguments[0], &options, work_flags(program), &error);
+    memories_deployment *deployment = memories_rotate(program->context, program->settings.arguments[0], &options,
+                                                      program_common_flags(program), &error);
     return work_finish(program, deployment, has_passwords ? "Rotated the passwords of" : "Rotated the keys of", error);
 }
 

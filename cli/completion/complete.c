@@ -236,7 +236,7 @@ static bool is_equals(const char *word)
 
 static struct option_set options_of(const struct program *program)
 {
-    return program->command ? command_options(program->command) : program_options;
+    return program->command ? command_options(program->command) : options_in_scopes(SCOPE_ANY);
 }
 
 /* How many arguments can be completed. Those of a program that is to be run can't. */

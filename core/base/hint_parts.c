@@ -6,6 +6,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/product/names.h"
+#include "core/base/hint_options.h"
 #include "core/base/json.h"
 
 #define LOWER "abcdefghijklmnopqrstuvwxyz"
@@ -13,15 +14,7 @@
 #define PROGRAM "memories"
 #define ARGUMENTS_MAX 2
 
-/* In these lists each word stands between spaces. */
-static const char flags[] = " allow-data-loss allow-downgrade"
-                            " audit ca console cut-off dry-run follow forget from-cache json"
-                            " keep-on-failure new-disk no-rollback no-wait once passwords remove rollback seal trial"
-                            " tty verify wait yes ";
-static const char options_with_values[] = " at deployment download end env for force-new-cluster from group interval"
-                                          " isolate job last lines manager-nodes metric name node passphrase-file"
-                                          " period plugin-path provider region reveal secret service set since stage"
-                                          " start state-dir status timeout topology until worker-nodes ";
+/* In lists like this, each word stands between spaces. */
 static const char words_before_options[] = " add and another give if or out use with without ";
 
 /* ---- Words ---- */
@@ -73,9 +66,15 @@ static struct word option_name(struct word word)
     return has_dashes(word) ? (struct word){ word.at + 2, word.length - 2 } : (struct word){ word.at, 0 };
 }
 
+static const struct hint_option *find_option(struct word word)
+{
+    struct word name = option_name(word);
+    return hint_option_find(name.at, name.length, NULL);
+}
+
 static bool is_option(struct word word)
 {
-    return is_one_of(option_name(word), flags) || is_one_of(option_name(word), options_with_values);
+    return find_option(word) != NULL;
 }
 
 /* Ids, paths and placeholders don't look like ordinary words. A name may: then no ordinary word follows it. */
@@ -135,7 +134,7 @@ static struct word read_option(struct reader *reader, json_object *options, stru
     json_object *option = add_object(reader, options);
     struct word value = word_after(word);
     set_word(reader, option, "name", option_name(word));
-    if (is_one_of(option_name(word), flags))
+    if (!find_option(word)->argument)
         return word;
     if (!value.length || has_dashes(value)) {
         reader->failed |= json_set(option, "value", NULL) != 0;

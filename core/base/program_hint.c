@@ -3,6 +3,7 @@
 
 #include "common/base/buffer.h"
 #include "common/base/cleanup.h"
+#include "core/base/hint_options.h"
 #include "core/base/hint_parts.h"
 #include "core/base/json.h"
 
@@ -31,43 +32,6 @@ static const struct function {
     { "update", "rollback", "memories_roll_back" },
 };
 
-/* Any other option is an argument of the function, or a member of its options, with about the same name. */
-static const struct option {
-    const char *name;
-    const char *words;    /* NULL: it means nothing to a program */
-    const char *function; /* that sets it, or NULL */
-} options[] = {
-    { "allow-data-loss", "MEMORIES_ALLOW_DATA_LOSS", NULL },
-    { "allow-downgrade", "MEMORIES_ALLOW_DOWNGRADE", NULL },
-    { "ca", "MEMORIES_ROTATE_AUTHORITY", NULL },
-    { "console", "MEMORIES_LOG_CONSOLE", NULL },
-    { "env", "environment", "memories_config_set_environment" },
-    { "force-new-cluster", "force_new_cluster", NULL },
-    { "forget", "MEMORIES_FORGET", NULL },
-    { "from", "backup", "memories_config_load_backup" },
-    { "from-cache", "MEMORIES_FROM_CACHE", NULL },
-    { "isolate", "isolation", "memories_isolate_plugin" },
-    { "json", NULL, NULL },
-    { "new-disk", "MEMORIES_HEAL_NEW_DISKS", NULL },
-    { "keep-on-failure", "MEMORIES_KEEP_ON_FAILURE", NULL },
-    { "name", "name", "memories_config_set_name" },
-    { "no-wait", "MEMORIES_NO_WAIT", NULL },
-    { "passphrase-file", "a passphrase from", NULL },
-    { "plugin-path", "plugin_path", "memories_context_new" },
-    { "provider", "provider", "memories_config_set_provider" },
-    { "region", "region", "memories_config_set" },
-    { "reveal", "the secret", NULL },
-    { "rollback", "MEMORIES_ROLL_BACK", NULL },
-    { "seal", "a passphrase", NULL },
-    { "secret", "secret", "memories_config_set_secret" },
-    { "set", "setting", "memories_config_set" },
-    { "state-dir", "state_dir", "memories_context_new" },
-    { "timeout", "timeout", "memories_context_set_timeout" },
-    { "topology", "topology", "memories_config_set_topology" },
-    { "wait", NULL, NULL },
-    { "yes", NULL, NULL },
-};
-
 static struct function function_of(json_object *part, const char *verb)
 {
     if (!strcmp(verb, "recover") && !json_count(json_get(part, "arguments")) && json_count(json_get(part, "options")))
@@ -79,25 +43,29 @@ static struct function function_of(json_object *part, const char *verb)
     return (struct function){ verb, NULL, NULL };
 }
 
-static struct option option_of(const char *name)
+/* The words after "--" come as an option that no table has. */
+static struct option_traits traits_of(const char *name, const char *verb)
 {
-    for (size_t i = 0; i < ARRAY_COUNT(options); i++)
-        if (!strcmp(options[i].name, name))
-            return options[i];
-    return (struct option){ name, name, NULL };
+    const struct hint_option *option = hint_option_find(name, strlen(name), verb);
+    return option ? option->traits : (struct option_traits){ 0 };
 }
 
 /* implied: an option that needs no words unless it has a value, or NULL. */
-static void append_options(struct buffer *text, json_object *given, const char *implied, const char *separator)
+static void append_options(struct buffer *text, json_object *part, const char *implied, const char *separator)
 {
-    json_each(given, one) {
-        const struct option option = option_of(json_get_string(one, "name"));
-        const char *value = json_get_string(one, "value");
-        if (!option.words || (implied && !value && !strcmp(option.name, implied)))
+    json_each(json_get(part, "options"), option) {
+        const char *name = json_get_string(option, "name");
+        const char *value = json_get_string(option, "value");
+        const struct option_traits traits = traits_of(name, json_get_string(part, "command"));
+        const char *words = traits.c_name ? traits.c_name : name;
+        if (!*words || (!value && text_equals(implied, name)))
             continue;
-        buffer_printf(text, "%s%s%s%s", separator, option.words, value ? " " : "", value ? value : "");
-        if (option.function)
-            buffer_printf(text, " (%s)", option.function);
+
+        buffer_printf(text, "%s%s", separator, words);
+        if (value)
+            buffer_printf(text, " %s", value);
+        if (traits.c_setter)
+            buffer_printf(text, " (%s)", traits.c_setter);
         separator = " and ";
     }
 }
@@ -113,7 +81,7 @@ static void append_call(struct buffer *text, json_object *part, const char *verb
         buffer_printf(text, "memories_%s", verb);
     json_each_string(json_get(part, "arguments"), argument)
         buffer_printf(text, " %s", argument);
-    append_options(text, json_get(part, "options"), function.option, " with ");
+    append_options(text, part, function.option, " with ");
 }
 
 static void append_part(struct buffer *text, json_object *part)
@@ -123,7 +91,7 @@ static void append_part(struct buffer *text, json_object *part)
     if (verb)
         append_call(text, part, verb);
     else
-        append_options(text, json_get(part, "options"), NULL, "");
+        append_options(text, part, NULL, "");
     if (text->length == length)
         buffer_add(text, json_get_string(part, "text"));
 }

@@ -6,14 +6,18 @@ import json
 import os
 import pathlib
 import re
+import shutil
 import subprocess
+import sys
+import tempfile
 import unittest
 
 import memories.deployments
-from memories.deployments import Deployment, DeploymentManager, _library
+from memories.deployments import Deployment, DeploymentManager, _library, _options
 from memories.deployments._words import METHODS, keyword_for, method_for, reword
 
 SOURCES = pathlib.Path(__file__).parents[2]
+GENERATOR = "sdk/python/generate_options.py"
 
 # What has no method or keyword of its own, and why.
 OTHER_COMMANDS = {"agent": "a program of its own", "help": "help()", "version": "library_version"}
@@ -62,12 +66,12 @@ def parameters(function):
 
 
 def texts_of_the_sources():
-    """The string literals that may name a command, with an id for each placeholder."""
-    for folder in ("core", "operations", "plugins"):
+    """The string literals that may name a command or an option, with an id for each placeholder."""
+    for folder in ("core", "operations", "plugins", "sdk/kit"):
         for file in (SOURCES / folder).rglob("*.c"):
             for literals in re.findall(r'(?:"(?:[^"\\\n]|\\.)*"\s*)+', file.read_text(encoding="utf-8")):
                 text = "".join(re.findall(r'"((?:[^"\\]|\\.)*)"', literals))
-                if "memories " in text:
+                if "memories " in text or " --" in text:
                     yield re.sub(r"%(\.\*)?[a-z]+", "a-1", text.replace('\\"', '"'))
 
 
@@ -104,7 +108,7 @@ class WordsTest(unittest.TestCase):
     def test_the_package_has_each_flag_and_option_of_the_library(self):
         for name, value in re.findall(r"#define MEMORIES_(?!EVENT_)(\w+) (\d+)u", HEADERS):
             if name not in OTHER_FLAGS:
-                self.assertEqual(getattr(_library, name), int(value))
+                self.assertEqual(getattr(_options, name), int(value))
                 self.assertGreater(len(re.findall(rf"\b{name}\b", PACKAGE)), 1, name)
         for name, body in re.findall(r"(?s)struct memories_(\w+)_options {(.*?)}", HEADERS):
             fields = getattr(_library, name.title() + "Options")._fields_
@@ -158,10 +162,58 @@ class WordsTest(unittest.TestCase):
                     count += 1
         self.assertGreater(count, 100)
 
+    def test_all_hints_are_parsed_whole_and_name_options_of_their_commands(self):
+        taken = {command: completions(command, "--") for command in completions("")}
+        count = 0
+        for text in texts_of_the_sources():
+            with self.subTest(text):
+                parts = json.loads(_library.take_text(_library.library().memories_hint_parts(text.encode())))
+                self.assertEqual("".join(part["text"] for part in parts), text)
+                for part, following in zip(parts, parts[1:] + [{"text": ""}]):
+                    if "command" not in part:
+                        continue
+                    self.assertNotRegex(following["text"], r"^ --[a-z]")
+                    for name in {option["name"] for option in part["options"]} - {"command"}:
+                        self.assertIn(f"--{name}", taken[part["command"].split()[0]])
+                        count += 1
+        self.assertGreater(count, 50)
+
+    def test_the_table_of_options_names_only_commands(self):
+        table = re.sub(r'"\n +"', "", read_all("common/product/options.def"))
+        named = set(" ".join(re.findall(r'\.commands = "(.*?)"', table)).split())
+        self.assertIn("heal", named)
+        self.assertLessEqual(named, set(completions("")))
+
+    def test_the_package_is_up_to_date_with_the_table(self):
+        subprocess.run([sys.executable, SOURCES / GENERATOR, "--check"], check=True)
+
+    def test_a_new_row_becomes_a_keyword(self):
+        row = """DECLARE_OPTION(GENTLY, "gently", 0, NULL, WORDS_NONE, "take more time",
+                                .commands = "heal delete", COMMON_FLAG(MEMORIES_FROM_CACHE))"""
+        program = """if True:
+            from memories.deployments import DeploymentManager, StandaloneDeployment
+            DeploymentManager._change = lambda self, title, work, wait, flags, after=None: print(title, flags)
+            StandaloneDeployment.id = "one"
+            StandaloneDeployment().heal(gently=True, forget=True)
+            StandaloneDeployment().delete(gently=True)"""
+
+        with tempfile.TemporaryDirectory() as directory:
+            copy = pathlib.Path(directory)
+            for folder in "common/product", "include", "sdk/python":
+                shutil.copytree(SOURCES / folder, copy / folder, copy_function=shutil.copyfile)
+            with open(copy / "common/product/options.def", "a") as table:
+                table.write(row)
+
+            checked = subprocess.run([sys.executable, copy / GENERATOR, "--check"], capture_output=True, text=True)
+            self.assertIn("is out of date", checked.stderr)
+            subprocess.run([sys.executable, copy / GENERATOR], check=True)
+            printed = subprocess.check_output([sys.executable, "-c", program], cwd=copy / "sdk/python", text=True)
+        self.assertEqual(printed, "heal 160\ndelete 128\n")
+
     def test_only_a_hint_for_logs_names_a_node_without_its_command(self):
         """Alone, --node becomes `node`, but heal and restart take `nodes`."""
         alone = [text for text in texts_of_the_sources() if re.search(r"with (node=|`node`)", reword(text))]
-        self.assertEqual([text for text in alone if "logs" not in text], [])
+        self.assertEqual([text for text in alone if "memories " in text and "logs" not in text], [])
 
     def test_versions(self):
         told = json.loads(output("version", "--json"))

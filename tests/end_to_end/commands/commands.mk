@@ -4,6 +4,6 @@ sanitized_tests += %D%/action.sh %D%/all.sh %D%/changes.sh %D%/events.sh %D%/exp
 sanitized_tests += %D%/environments.sh %D%/init.sh %D%/init_rules.sh %D%/keys.sh
 sanitized_tests += %D%/defaults.sh %D%/plugin_versions.sh
 EXTRA_DIST += %D%/init_cases.txt
-plain_tests += %D%/blocked_peers.sh %D%/blocked_port.sh %D%/given_up.sh %D%/team.sh
+plain_tests += %D%/blocked_peers.sh %D%/blocked_port.sh %D%/given_up.sh %D%/team.sh %D%/waiting_on.sh
 system_tests += %D%/crash.sh
 EXTRA_DIST += %D%/at_terminal.py %D%/crash_walk.py %D%/topology-acting.c %D%/topology_idle.py

@@ -10,7 +10,7 @@ import sys
 import threading
 from contextvars import ContextVar
 from dataclasses import dataclass, field
-from typing import Any, Callable, Dict, Iterable, List, NamedTuple, Optional, Tuple, TypeVar, Union
+from typing import Any, Callable, Dict, Iterable, List, NamedTuple, Optional, Tuple, Type, TypeVar, Union
 
 from ._library import ContextOptions, EventFunction, PurposeStructure, library, take_text
 from ._progress import TerminalProgress
@@ -93,7 +93,7 @@ def strings(values: Optional[Union[str, Iterable[Path]]]) -> Any:
     return (ctypes.c_char_p * (len(texts) + 1))(*texts, None)
 
 
-def options_of(structure: Any, *members: Any) -> Any:
+def options_of(structure: Type[ctypes.Structure], *members: Any) -> Any:
     """A pointer to a structure of options. members: those behind its size."""
     return ctypes.byref(structure(ctypes.sizeof(structure), *members))
 

@@ -10,22 +10,6 @@ from .errors import LibraryNotFound
 
 SONAME = "libmemories-core.so.0"
 
-# Flags of memories.h
-KEEP_ON_FAILURE, NO_WAIT, ALLOW_DATA_LOSS, ROLL_BACK, ROLL_BACK_UNHEALTHY, FORGET = 1, 2, 4, 8, 16, 32
-FROM_CACHE = 128
-ALLOW_DOWNGRADE = 256
-DEFRAGMENT_KEEP_REVISIONS = 1
-RESTART_AT_ONCE = 1
-HEAL_NEW_DISKS = 1
-ROTATE_AUTHORITY = 1
-ROTATE_PASSWORDS = 2
-ROTATE_CUT_OFF = 4
-TRIAL_DRY_RUN = 1
-EXEC_INPUT, EXEC_TERMINAL = 1, 2
-AUTOSCALE_ONCE, AUTOSCALE_DRY_RUN = 1, 2
-LOG_FOLLOW = 1
-LOG_CONSOLE = 2
-
 
 class GroupSize(ctypes.Structure):
     """struct memories_group_size"""
@@ -33,40 +17,197 @@ class GroupSize(ctypes.Structure):
     _fields_ = [("group", c_char_p), ("count", c_uint32)]
 
 
-def _sized(name: str, /, **fields: Any) -> Any:
-    """A structure that begins with its size. fields: those behind that, in their order."""
-    return type(name, (ctypes.Structure,), {"_fields_": [("size", c_uint32), *fields.items()]})
+class EventStructure(ctypes.Structure):
+    """struct memories_event"""
+
+    _fields_ = [
+        ("size", c_uint32),
+        ("kind", c_uint32),
+        ("deployment", c_char_p),
+        ("operation", c_char_p),
+        ("key", c_char_p),
+        ("type", c_char_p),
+        ("text", c_char_p),
+        ("done", c_uint32),
+        ("total", c_uint32),
+        ("elapsed_ms", c_int64),
+        ("json", c_char_p),
+        ("progress", c_double),
+        ("bytes_done", ctypes.c_uint64),
+        ("bytes_total", ctypes.c_uint64),
+    ]
 
 
-EventStructure = _sized("memories_event", kind=c_uint32, deployment=c_char_p, operation=c_char_p, key=c_char_p,
-                        type=c_char_p, text=c_char_p, done=c_uint32, total=c_uint32, elapsed_ms=c_int64, json=c_char_p,
-                        progress=c_double, bytes_done=ctypes.c_uint64, bytes_total=ctypes.c_uint64)
 EventFunction = ctypes.CFUNCTYPE(None, POINTER(EventStructure), c_void_p)
 DocumentFunction = ctypes.CFUNCTYPE(c_int, c_char_p, c_void_p)  # memories_audit_fn, memories_autoscale_fn
 LogFunction = ctypes.CFUNCTYPE(c_int, c_char_p, POINTER(ctypes.c_char), c_size_t, c_void_p)
-LogLine = _sized("memories_log_line", reserved=c_uint32, time_ms=c_int64, timestamp=c_char_p, node=c_char_p,
-                 log=c_char_p, text=c_void_p, length=c_size_t)
+
+
+class LogLine(ctypes.Structure):
+    """struct memories_log_line"""
+
+    _fields_ = [
+        ("size", c_uint32),
+        ("reserved", c_uint32),
+        ("time_ms", c_int64),
+        ("timestamp", c_char_p),
+        ("node", c_char_p),
+        ("log", c_char_p),
+        ("text", c_void_p),
+        ("length", c_size_t),
+    ]
+
+
 LogLineFunction = ctypes.CFUNCTYPE(c_int, POINTER(LogLine), c_void_p)
 
-LogOptions = _sized("memories_log_options", flags=c_uint32, lines=c_uint32, reserved=c_uint32, node=c_char_p,
-                    service=c_char_p, since=c_char_p, until=c_char_p)
-ContextOptions = _sized("memories_context_options", flags=c_uint32, state_dir=c_char_p, plugin_path=c_char_p,
-                        on_event=EventFunction, user_data=c_void_p)
-HealOptions = _sized("memories_heal_options", flags=c_uint32, nodes=POINTER(c_char_p), force_new_cluster=c_char_p)
-RestartOptions = _sized("memories_restart_options", flags=c_uint32, nodes=POINTER(c_char_p), service=c_char_p)
-BackupOptions = _sized("memories_backup_options", flags=c_uint32, passphrase=c_char_p)
-ArchiveOptions = _sized("memories_archive_options", flags=c_uint32, passphrase=c_char_p, keys=c_char_p)
-RestoreOptions = _sized("memories_restore_options", flags=c_uint32)
-RotateOptions = _sized("memories_rotate_options", flags=c_uint32)
-ExecOptions = _sized("memories_exec_options", flags=c_uint32, node=c_char_p, service=c_char_p,
-                     command=POINTER(c_char_p))
-InitOptions = _sized("memories_init_options", flags=c_uint32, provider=c_char_p, name=c_char_p,
-                     assignments=POINTER(c_char_p))
-TrialOptions = _sized("memories_trial_options", flags=c_uint32, stages=POINTER(c_char_p))
-AutoscaleOptions = _sized("memories_autoscale_options", flags=c_uint32, interval_s=c_uint32, period_s=c_uint32,
-                          on_decision=DocumentFunction, user_data=c_void_p)
-PurposeStructure = _sized("memories_purpose", flags=c_uint32, program=c_char_p, reason=c_char_p,
-                          revision=ctypes.c_uint64)
+
+class LogOptions(ctypes.Structure):
+    """struct memories_log_options"""
+
+    _fields_ = [
+        ("size", c_uint32),
+        ("flags", c_uint32),
+        ("lines", c_uint32),
+        ("reserved", c_uint32),
+        ("node", c_char_p),
+        ("service", c_char_p),
+        ("since", c_char_p),
+        ("until", c_char_p),
+    ]
+
+
+class ContextOptions(ctypes.Structure):
+    """struct memories_context_options"""
+
+    _fields_ = [
+        ("size", c_uint32),
+        ("flags", c_uint32),
+        ("state_dir", c_char_p),
+        ("plugin_path", c_char_p),
+        ("on_event", EventFunction),
+        ("user_data", c_void_p),
+    ]
+
+
+class HealOptions(ctypes.Structure):
+    """struct memories_heal_options"""
+
+    _fields_ = [
+        ("size", c_uint32),
+        ("flags", c_uint32),
+        ("nodes", POINTER(c_char_p)),
+        ("force_new_cluster", c_char_p),
+    ]
+
+
+class RestartOptions(ctypes.Structure):
+    """struct memories_restart_options"""
+
+    _fields_ = [
+        ("size", c_uint32),
+        ("flags", c_uint32),
+        ("nodes", POINTER(c_char_p)),
+        ("service", c_char_p),
+    ]
+
+
+class BackupOptions(ctypes.Structure):
+    """struct memories_backup_options"""
+
+    _fields_ = [
+        ("size", c_uint32),
+        ("flags", c_uint32),
+        ("passphrase", c_char_p),
+    ]
+
+
+class ArchiveOptions(ctypes.Structure):
+    """struct memories_archive_options"""
+
+    _fields_ = [
+        ("size", c_uint32),
+        ("flags", c_uint32),
+        ("passphrase", c_char_p),
+        ("keys", c_char_p),
+    ]
+
+
+class RestoreOptions(ctypes.Structure):
+    """struct memories_restore_options"""
+
+    _fields_ = [
+        ("size", c_uint32),
+        ("flags", c_uint32),
+    ]
+
+
+class RotateOptions(ctypes.Structure):
+    """struct memories_rotate_options"""
+
+    _fields_ = [
+        ("size", c_uint32),
+        ("flags", c_uint32),
+    ]
+
+
+class ExecOptions(ctypes.Structure):
+    """struct memories_exec_options"""
+
+    _fields_ = [
+        ("size", c_uint32),
+        ("flags", c_uint32),
+        ("node", c_char_p),
+        ("service", c_char_p),
+        ("command", POINTER(c_char_p)),
+    ]
+
+
+class InitOptions(ctypes.Structure):
+    """struct memories_init_options"""
+
+    _fields_ = [
+        ("size", c_uint32),
+        ("flags", c_uint32),
+        ("provider", c_char_p),
+        ("name", c_char_p),
+        ("assignments", POINTER(c_char_p)),
+    ]
+
+
+class TrialOptions(ctypes.Structure):
+    """struct memories_trial_options"""
+
+    _fields_ = [
+        ("size", c_uint32),
+        ("flags", c_uint32),
+        ("stages", POINTER(c_char_p)),
+    ]
+
+
+class AutoscaleOptions(ctypes.Structure):
+    """struct memories_autoscale_options"""
+
+    _fields_ = [
+        ("size", c_uint32),
+        ("flags", c_uint32),
+        ("interval_s", c_uint32),
+        ("period_s", c_uint32),
+        ("on_decision", DocumentFunction),
+        ("user_data", c_void_p),
+    ]
+
+
+class PurposeStructure(ctypes.Structure):
+    """struct memories_purpose"""
+
+    _fields_ = [
+        ("size", c_uint32),
+        ("flags", c_uint32),
+        ("program", c_char_p),
+        ("reason", c_char_p),
+        ("revision", ctypes.c_uint64),
+    ]
+
 
 _ERROR = POINTER(c_void_p)
 _CHANGE = (c_void_p, [c_void_p, c_char_p, c_uint32, _ERROR])

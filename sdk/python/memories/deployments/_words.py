@@ -5,6 +5,7 @@ import re
 from typing import Any, Dict, Iterable, List, Mapping, Optional
 
 from ._library import library, take_text
+from ._options import KEYWORDS
 
 Part = Mapping[str, Any]
 
@@ -78,37 +79,6 @@ METHODS = {
     "wait": "wait_for_deployment",
 }
 
-# The keyword for an option, where that is not its name with underscores; None: there is none.
-KEYWORDS: Dict[str, Optional[str]] = {
-    "action --secret": "arguments",
-    "audit": None,
-    "download": "file",
-    "end": "end_time",
-    "for": "status",
-    "from": "file",
-    "group": "nodes",
-    "heal --node": "nodes",
-    "json": None,
-    "metric": "metric_names",
-    "no-rollback": "roll_back",
-    "no-wait": "wait",
-    "passphrase-file": "passphrase",
-    "region": "changes",
-    "remove": None,
-    "restart --node": "nodes",
-    "rollback": "roll_back",
-    "rollback --dry-run": None,
-    "seal": "passphrase",
-    "secret": "secrets",
-    "set": "changes",
-    "show --reveal": "name",
-    "stage": "stages",
-    "start": "start_time",
-    "trial": None,
-    "update --rollback": None,
-    "yes": None,
-}
-
 
 def method_for(command: str, argument_count: int, options: Iterable[str]) -> str:
     """The name of the method that does what this command line does."""
@@ -118,6 +88,8 @@ def method_for(command: str, argument_count: int, options: Iterable[str]) -> str
 
 def keyword_for(command: Optional[str], option: str) -> Optional[str]:
     """The keyword for an option. None: the choice of the method says all, or the option is for terminals."""
+    if (command, option) == ("update", "rollback"):
+        return None
     return KEYWORDS.get(f"{command} --{option}", KEYWORDS.get(option, option.replace("-", "_")))
 
 

@@ -44,28 +44,8 @@ from ._config import (
     open_backup,
     read_document,
 )
+from ._flags import common_flags, own_flags
 from ._library import (
-    ALLOW_DATA_LOSS,
-    ALLOW_DOWNGRADE,
-    FORGET,
-    FROM_CACHE,
-    HEAL_NEW_DISKS,
-    AUTOSCALE_DRY_RUN,
-    AUTOSCALE_ONCE,
-    DEFRAGMENT_KEEP_REVISIONS,
-    EXEC_INPUT,
-    EXEC_TERMINAL,
-    KEEP_ON_FAILURE,
-    LOG_CONSOLE,
-    LOG_FOLLOW,
-    NO_WAIT,
-    RESTART_AT_ONCE,
-    ROLL_BACK,
-    ROLL_BACK_UNHEALTHY,
-    ROTATE_AUTHORITY,
-    ROTATE_CUT_OFF,
-    ROTATE_PASSWORDS,
-    TRIAL_DRY_RUN,
     AutoscaleOptions,
     BackupOptions,
     DocumentFunction,
@@ -82,6 +62,17 @@ from ._library import (
     TrialOptions,
     take_text,
 )
+from ._options import (
+    DEFRAGMENT_KEEP_REVISIONS,
+    EXEC_INPUT,
+    EXEC_TERMINAL,
+    FROM_CACHE,
+    NO_WAIT,
+    RESTART_AT_ONCE,
+    ROLL_BACK,
+    ROLL_BACK_UNHEALTHY,
+    TRIAL_DRY_RUN,
+)
 from .errors import error_of
 
 LogCallback = Callable[[str, str], object]
@@ -89,7 +80,7 @@ LineCallback = Callable[[Document], object]
 Time = Union[str, datetime.datetime]
 Manager = TypeVar("Manager", bound="DeploymentManager")
 
-# A call of the library that changes a deployment. It gets NO_WAIT or 0, and returns the library's object.
+# A call of the library that changes a deployment. It gets the common flags, and returns the library's object.
 _Change = Callable[[Call, int], int]
 
 _OVER = ("running", "stopped", "deleted")
@@ -169,7 +160,7 @@ class DeploymentManager:
         """Removes the key and all copies of shared deployments from the state directory. allow_data_loss: also if the
         shared state can't show what these copies have."""
         _background.settle_all(self._settings)
-        self._do("state_leave", _loss(allow_data_loss))
+        self._do("state_leave", common_flags("state leave", allow_data_loss=allow_data_loss))
 
     def reset_state(self) -> None:
         """Takes the shared state as it is, though this machine's cache has more. The cache is set aside."""
@@ -194,13 +185,14 @@ class DeploymentManager:
             _background.settle_all(self._settings)
         else:
             _background.settle(self._settings, deployment)
-        self._do("state_push", encode(deployment), _cache(from_cache) | _loss(allow_data_loss))
+        flags = common_flags("state push", allow_data_loss=allow_data_loss, from_cache=from_cache)
+        self._do("state_push", encode(deployment), flags)
 
     def pull_deployment(self, deployment: str, *, from_cache: bool = False) -> None:
         """Moves it from the shared state to the state directory. from_cache: if that can't be used, takes this
         machine's copy."""
         _background.settle(self._settings, deployment)
-        self._do("state_pull", encode(deployment), _cache(from_cache))
+        self._do("state_pull", encode(deployment), common_flags("state pull", from_cache=from_cache))
 
     def forget_state(self, deployment: str) -> None:
         """Removes its damaged records from the shared state. Its nodes go on, and can be recovered."""
@@ -362,7 +354,7 @@ class DeploymentManager:
         place of their logs."""
         found: List[Document] = []
         bounds = encode(node), encode(service), _time(since), _time(until)
-        flags = (LOG_FOLLOW if follow else 0) | (LOG_CONSOLE if console else 0)
+        flags = own_flags("logs", follow=follow, console=console)
         options = options_of(LogOptions, flags, lines, 0, *bounds)
 
         def take(given: Any) -> object:
@@ -513,7 +505,9 @@ class DeploymentManager:
         new_disk: bool = False,
     ) -> Document:
         """What `heal_deployment` would do: the nodes that are replaced, and data_loss. Nothing is changed."""
-        return self._ask("plan_heal", encode(deployment), _heal_options(nodes, force_new_cluster, new_disk))
+        own = own_flags("heal", new_disk=new_disk)
+        options = options_of(HealOptions, own, strings(nodes), encode(force_new_cluster))
+        return self._ask("plan_heal", encode(deployment), options)
 
     # ---- Providers and plugins ----
 
@@ -587,11 +581,12 @@ class DeploymentManager:
         """Deploys a configuration, on "local" if nobody names a provider. When that fails, what was made is removed
         again, unless keep_on_failure."""
 
-        def work(call: Call, wait_flag: int) -> int:
+        def work(call: Call, flags: int) -> int:
             with new_config(call, config, Overrides(topology, provider, name, changes, secrets, env)) as made:
-                return self._deploy(call, made, keep_on_failure, wait_flag)
+                return self._deploy(call, made, flags)
 
-        return self._change("deploy", work, wait)
+        flags = common_flags("deploy", keep_on_failure=keep_on_failure)
+        return self._change("deploy", work, wait, flags)
 
     def deploy_backup(
         self,
@@ -614,12 +609,13 @@ class DeploymentManager:
         backup's, which can't be read with another state directory's key."""
         overrides = Overrides(None, provider, name, changes, secrets, env)
 
-        def work(call: Call, wait_flag: int) -> int:
+        def work(call: Call, flags: int) -> int:
             with open_backup(call, file, _time(at, "microseconds"), passphrase, secrets) as backup:
                 with backup_config(call, backup, config, overrides) as made:
-                    return self._deploy(call, made, keep_on_failure, wait_flag)
+                    return self._deploy(call, made, flags)
 
-        return self._change("deploy", work, wait)
+        flags = common_flags("deploy", keep_on_failure=keep_on_failure)
+        return self._change("deploy", work, wait, flags)
 
     def recover_deployment(
         self,
@@ -636,7 +632,7 @@ class DeploymentManager:
         """Puts a deployment of discover_deployments on record, and changes nothing of it. config: the one that it was
         deployed with."""
 
-        def work(call: Call, _wait_flag: int) -> int:
+        def work(call: Call, _flags: int) -> int:
             with new_config(call, config, Overrides(topology, provider, name, changes, secrets, env)) as made:
                 return call.get("recover", encode(deployment_id), made)
 
@@ -664,22 +660,26 @@ class DeploymentManager:
         A deployment that does not become healthy goes back to its former configuration; the error stays that of the
         update. roll_back=True goes back after any failure, False never. The same holds in the background (wait=False);
         the deployment's "rolled_back" then says why."""
-        flags = _loss(allow_data_loss) | (ROLL_BACK_UNHEALTHY if roll_back is None else ROLL_BACK if roll_back else 0)
-        flags |= ALLOW_DOWNGRADE if allow_downgrade else 0
+        flags = common_flags("update", allow_data_loss=allow_data_loss, allow_downgrade=allow_downgrade)
+        if roll_back is None:
+            flags |= ROLL_BACK_UNHEALTHY
+        elif roll_back:
+            flags |= ROLL_BACK
 
-        def work(call: Call, wait_flag: int) -> int:
+        def work(call: Call, flags: int) -> int:
             call.library.memories_context_set_reveal(call.context, reveal)
             with changed_config(call, config, Overrides(changes=changes, secrets=secrets, environment=env)) as made:
-                return call.get("update", encode(deployment), made, flags | wait_flag)
+                return call.get("update", encode(deployment), made, flags)
 
-        return self._change("update", work, wait, after=deployment)
+        return self._change("update", work, wait, flags, after=deployment)
 
     def roll_back_deployment(
         self, deployment: str, *, allow_data_loss: bool = False, from_cache: bool = False, wait: bool = True
     ) -> Document:
         """Goes back to the last configuration with which a deployment worked before the present one."""
-        work = _change_of("roll_back", deployment, flags=_loss(allow_data_loss))
-        return self._change("roll back", work, wait, after=deployment, from_cache=from_cache)
+        work = _change_of("roll_back", deployment)
+        flags = common_flags("rollback", allow_data_loss=allow_data_loss, from_cache=from_cache)
+        return self._change("roll back", work, wait, flags, after=deployment)
 
     def roll_back_to_release(
         self,
@@ -695,11 +695,12 @@ class DeploymentManager:
         after a failed update to the last that worked. Numbers of nodes that were scaled since stay."""
         number = _release_number(release)
 
-        def work(call: Call, wait_flag: int) -> int:
+        def work(call: Call, flags: int) -> int:
             call.library.memories_context_set_reveal(call.context, reveal)
-            return call.get("roll_back_to", encode(deployment), number, _loss(allow_data_loss) | wait_flag)
+            return call.get("roll_back_to", encode(deployment), number, flags)
 
-        return self._change("roll back", work, wait, after=deployment, from_cache=from_cache)
+        flags = common_flags("rollback", allow_data_loss=allow_data_loss, from_cache=from_cache)
+        return self._change("roll back", work, wait, flags, after=deployment)
 
     def scale_deployment(
         self,
@@ -722,8 +723,9 @@ class DeploymentManager:
             if not 0 <= count < 1 << 32:
                 raise ValueError(f"{count} {kind} nodes can't be")
         sizes = (GroupSize * len(wanted))(*(GroupSize(encode(kind), count) for kind, count in wanted.items()))
-        work = _change_of("scale", deployment, sizes, len(wanted), flags=_loss(allow_data_loss))
-        return self._change("scale", work, wait, after=deployment)
+        work = _change_of("scale", deployment, sizes, len(wanted))
+        flags = common_flags("scale", allow_data_loss=allow_data_loss)
+        return self._change("scale", work, wait, flags, after=deployment)
 
     def autoscale_deployment(
         self,
@@ -738,7 +740,7 @@ class DeploymentManager:
         """Lets the load decide how many nodes it has, every `interval` seconds, by the mean of `period` seconds. It
         goes on until Ctrl-C, or until on_decision returns True; once: it ends after one decision. Returns the last:
         action, reason, count, wanted, utilization. dry_run: nothing is changed."""
-        flags = (AUTOSCALE_ONCE if once else 0) | (AUTOSCALE_DRY_RUN if dry_run else 0)
+        flags = own_flags("autoscale", once=once, dry_run=dry_run)
         last: Document = {}
 
         def take(text: bytes) -> object:
@@ -768,9 +770,11 @@ class DeploymentManager:
         """Replaces nodes that are lost, or those that are named. force_new_cluster: the node with which a cluster
         begins that has lost its majority for ever; what only the others knew is lost. forget: named nodes that can't be
         deleted are given up, as in `delete_deployment`. new_disk: named nodes don't keep their data disks."""
-        flags = _loss(allow_data_loss) | (FORGET if forget else 0)
-        work = _change_of("heal", deployment, _heal_options(nodes, force_new_cluster, new_disk), flags=flags)
-        return self._change("heal", work, wait, after=deployment)
+        own = own_flags("heal", new_disk=new_disk)
+        options = options_of(HealOptions, own, strings(nodes), encode(force_new_cluster))
+        work = _change_of("heal", deployment, options)
+        flags = common_flags("heal", allow_data_loss=allow_data_loss, forget=forget)
+        return self._change("heal", work, wait, flags, after=deployment)
 
     def backup_deployment(
         self,
@@ -786,7 +790,8 @@ class DeploymentManager:
 
         passphrase: seals the file, so that it needs nothing of this state directory.
         allow_data_loss: a backup without data may replace one that has some."""
-        options = options_of(BackupOptions, _loss(allow_data_loss) | _cache(from_cache), encode_passphrase(passphrase))
+        flags = common_flags("backup", allow_data_loss=allow_data_loss, from_cache=from_cache)
+        options = options_of(BackupOptions, flags, encode_passphrase(passphrase))
         _background.settle(self._settings, deployment)
         return self._ask("backup", encode(deployment), encode(file), options, title="backup")
 
@@ -816,20 +821,22 @@ class DeploymentManager:
         or of its own. passphrase: that of an archive or a sealed file. secrets: archive-keys, archive-passphrase."""
         check_archive_secrets(secrets)
 
-        def work(call: Call, wait_flag: int) -> int:
+        def work(call: Call, flags: int) -> int:
             with open_backup(call, file, _time(at, "microseconds"), passphrase, secrets, deployment) as backup:
-                return call.get("restore_file", encode(deployment), backup, options_of(RestoreOptions, wait_flag))
+                return call.get("restore_file", encode(deployment), backup, options_of(RestoreOptions, flags))
 
-        return self._change("restore", work, wait, after=deployment)
+        flags = common_flags("restore")
+        return self._change("restore", work, wait, flags, after=deployment)
 
     def rotate_deployment(self, deployment: str, *, ca: bool = False, passwords: bool = False, cut_off: bool = False,
                           wait: bool = True) -> Document:
         """Gives all nodes and clients new keys and certificates, the nodes in turns. ca: and a new certificate
         authority: nothing that the old one signed is accepted any more. passwords: generated ones are changed instead,
         and its users are updated; with cut_off, one that can't be does not hold that up."""
-        flags = ROTATE_AUTHORITY * bool(ca) | ROTATE_PASSWORDS * bool(passwords) | ROTATE_CUT_OFF * bool(cut_off)
-        work = _change_of("rotate", deployment, options_of(RotateOptions, flags))
-        return self._change("rotate", work, wait, after=deployment)
+        own = own_flags("rotate", ca=ca, passwords=passwords, cut_off=cut_off)
+        work = _change_of("rotate", deployment, options_of(RotateOptions, own))
+        flags = common_flags("rotate")
+        return self._change("rotate", work, wait, flags, after=deployment)
 
     def restart_deployment(
         self,
@@ -848,7 +855,8 @@ class DeploymentManager:
         """
         options = options_of(RestartOptions, RESTART_AT_ONCE if at_once else 0, strings(nodes), encode(service))
         work = _change_of("restart", deployment, options)
-        return self._change("restart", work, wait, after=deployment, from_cache=from_cache)
+        flags = common_flags("restart", from_cache=from_cache)
+        return self._change("restart", work, wait, flags, after=deployment)
 
     def defragment_deployment(self, deployment: str, *, keep_revisions: bool = False) -> Document:
         """Gives free room in a cluster's databases back, in turns. Returns the sizes of the "members". A full cluster
@@ -871,14 +879,16 @@ class DeploymentManager:
     def stop_deployment(self, deployment: str, *, from_cache: bool = False, wait: bool = True) -> Document:
         """Switches all nodes off. They keep their data."""
         _background.settle(self._settings, deployment, stop=True)
-        return self._change("stop", _change_of("stop", deployment), wait, from_cache=from_cache)
+        flags = common_flags("stop", from_cache=from_cache)
+        return self._change("stop", _change_of("stop", deployment), wait, flags)
 
     def start_deployment(
         self, deployment: str, *, allow_data_loss: bool = False, from_cache: bool = False, wait: bool = False
     ) -> Document:
         """Switches them on again."""
-        work = _change_of("start", deployment, flags=_loss(allow_data_loss))
-        return self._change("start", work, wait, after=deployment, from_cache=from_cache)
+        work = _change_of("start", deployment)
+        flags = common_flags("start", allow_data_loss=allow_data_loss, from_cache=from_cache)
+        return self._change("start", work, wait, flags, after=deployment)
 
     def delete_deployment(self, deployment: str, *, forget: bool = False, allow_data_loss: bool = False,
                           wait: bool = False) -> Document:
@@ -888,15 +898,16 @@ class DeploymentManager:
         forget: what can't be deleted is given up. With `wait`, the result's "forgotten" names what may be left; so do
         the events. allow_data_loss: also a database that others use."""
         _background.settle(self._settings, deployment, stop=True)
-        flags = (FORGET if forget else 0) | _loss(allow_data_loss)
-        return self._change("delete", _change_of("delete", deployment, flags=flags), wait)
+        flags = common_flags("delete", allow_data_loss=allow_data_loss, forget=forget)
+        return self._change("delete", _change_of("delete", deployment), wait, flags)
 
     def resume_deployment(
         self, deployment: str, *, allow_data_loss: bool = False, from_cache: bool = False, wait: bool = True
     ) -> Document:
         """Finishes what was interrupted."""
-        work = _change_of("resume", deployment, flags=_loss(allow_data_loss))
-        return self._change("resume", work, wait, after=deployment, from_cache=from_cache)
+        work = _change_of("resume", deployment)
+        flags = common_flags("resume", allow_data_loss=allow_data_loss, from_cache=from_cache)
+        return self._change("resume", work, wait, flags, after=deployment)
 
     def interrupt_deployment(self, deployment: str) -> None:
         """Asks whoever works on it, in any thread or process, to stop; their call fails with Cancelled. It does not
@@ -928,29 +939,28 @@ class DeploymentManager:
     def _find_record(self, deployment: str) -> Optional[Document]:
         return find_record(self._settings, deployment)
 
-    def _deploy(self, call: Call, config: int, keep_on_failure: bool, wait_flag: int) -> int:
+    def _deploy(self, call: Call, config: int, flags: int) -> int:
         name = call.library.memories_config_name(config)
         if name:
             _background.wait_for_name(self._settings, name.decode(), call)
         if call.is_cancelled:  # the library knows nothing of a Ctrl-C that came before its call
             raise error_of({"code": "cancelled", "message": "cancelled; nothing was deployed"})
-        return call.get("deploy", config, (KEEP_ON_FAILURE if keep_on_failure else 0) | wait_flag)
+        return call.get("deploy", config, flags)
 
-    def _change(
-        self, title: str, work: _Change, wait: bool, after: Optional[str] = None, from_cache: bool = False
-    ) -> Document:
+    def _change(self, title: str, work: _Change, wait: bool, flags: int = 0, after: Optional[str] = None) -> Document:
         """after: the deployment whose work in the background comes first."""
 
         def change(call: Call) -> Any:
-            return call.document(work(call, (0 if wait else NO_WAIT) | _cache(from_cache)), "deployment")
+            return call.document(work(call, flags if wait else flags | NO_WAIT), "deployment")
 
         if after:
             _background.settle(self._settings, after)
         result: Document = make_call(self._settings, change, title)
         if not wait and result["status"] not in _OVER:
-            resume = _change_of("resume", result["id"], flags=_cache(from_cache))
+            resume = _change_of("resume", result["id"])
+            kept = flags & FROM_CACHE
             settings = self._settings.for_going_on()
-            _background.go_on(settings, result, lambda call: call.document(resume(call, 0), "deployment"))
+            _background.go_on(settings, result, lambda call: call.document(resume(call, kept), "deployment"))
         return result
 
 
@@ -964,21 +974,9 @@ def _question_about(function: str, config: Optional[Config], overrides: Override
     return work
 
 
-def _change_of(function: str, deployment: str, *arguments: Any, flags: int = 0) -> _Change:
+def _change_of(function: str, deployment: str, *arguments: Any) -> _Change:
     """arguments: those between the id and the flags."""
-    return lambda call, wait_flag: call.get(function, encode(deployment), *arguments, flags | wait_flag)
-
-
-def _loss(allowed: bool) -> int:
-    return ALLOW_DATA_LOSS if allowed else 0
-
-
-def _cache(wanted: bool) -> int:
-    return FROM_CACHE if wanted else 0
-
-
-def _heal_options(nodes: Optional[Iterable[str]], force_new_cluster: Optional[str], new_disk: bool) -> Any:
-    return options_of(HealOptions, HEAL_NEW_DISKS if new_disk else 0, strings(nodes), encode(force_new_cluster))
+    return lambda call, flags: call.get(function, encode(deployment), *arguments, flags)
 
 
 def _time(time: Optional[Time], precision: str = "milliseconds") -> Optional[bytes]:

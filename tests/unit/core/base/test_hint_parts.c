@@ -25,6 +25,9 @@ static const struct {
       "try it with: memories_exec_command a-1 with node n1 and command true" },
     { "list them with: memories recover --provider aws",
       "list them with: memories_discover with provider aws (memories_config_set_provider)" },
+    { "memories autoscale a-1 --dry-run", "memories_autoscale a-1 with MEMORIES_AUTOSCALE_DRY_RUN" },
+    { "memories rollback a-1 --dry-run", "memories_plan_roll_back a-1" },
+    { "start it with --install", NULL },
     { "look with --json", NULL },
     /* Other programs have options of the same names. */
     { "delete it with: az group delete --name web", NULL },
