@@ -31,11 +31,11 @@ struct memories_error {
     bool hint_needs_deployment; /* the hint makes no sense any more when the deployment is deleted */
     bool needs_heal;            /* the work was refused because only heal may replace a lost or broken node */
     bool is_from_creation;      /* a resource could not be created */
-    bool locks_out;         /* the provider refuses to look at anything: these may be another account's credentials */
-    bool is_from_converge;  /* the wait for the deployment to work has failed or timed out */
-    bool is_from_gate;      /* a node was left running, because the others could not do without it */
-    bool is_from_wait;      /* a wait for the nodes has timed out: that one, or another */
-    bool is_unhealthy;      /* the nodes have what they should have, and the deployment does not work with it */
+    bool locks_out;        /* the provider refuses to look at anything: these may be another account's credentials */
+    bool is_from_converge; /* the wait for the deployment to work has failed or timed out */
+    bool is_from_gate;     /* a node was left running, because the others could not do without it */
+    bool is_from_wait;     /* a wait for the nodes has timed out: that one, or another */
+    bool is_unhealthy;     /* the nodes have what they should have, and the deployment does not work with it */
     bool is_login_denied;   /* a node does not accept the keys of this machine */
     bool is_node_untrusted; /* this machine does not accept the key of a node */
     bool is_defect;         /* a plugin has broken a rule of the ABI or of its protocol */

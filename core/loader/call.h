@@ -23,10 +23,10 @@ struct session;
 /* What a plugin may use during a call; each deployment has its own. Members may be NULL: then the service answers with
  * an error. */
 struct call_environment {
-    const char *deployment;   /* the deployment's id, or NULL */
-    const atomic_int *cancel; /* the call is to stop when this is not 0 */
-    int64_t deadline_ms;      /* the end of the caller's time limit (clock_monotonic_ms); 0: there is none */
-    int64_t silence_ms; /* the process of an isolated plugin is killed when it says nothing for so long; 0: never */
+    const char *deployment;     /* the deployment's id, or NULL */
+    const atomic_int *cancel;   /* the call is to stop when this is not 0 */
+    int64_t deadline_ms;        /* the end of the caller's time limit (clock_monotonic_ms); 0: there is none */
+    int64_t silence_ms;         /* the process of an isolated plugin is killed when it says nothing for so long; 0: never */
     struct http_client *http;
     struct http_router *router; /* the way of requests to its nodes, but for those of its provider */
     struct secrets *secrets;    /* certificates and keys of the deployment */
@@ -55,10 +55,10 @@ int call_check_lease(const struct call_environment *environment, memories_error 
 /* The answer for one operation of a batch. */
 struct operation_answer {
     bool answered;
-    bool is_of_call; /* the error is that of the whole call */
-    uint32_t state;  /* MEMORIES_STATE_… when error is NULL */
+    bool is_of_call;         /* the error is that of the whole call */
+    uint32_t state;          /* MEMORIES_STATE_… when error is NULL */
     uint32_t poll_after_ms;
-    json_object *outputs; /* NULL: unchanged */
+    json_object *outputs;    /* NULL: unchanged */
     memories_error *error;
 };
 void operation_answer_clear(struct operation_answer *answer);
