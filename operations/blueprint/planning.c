@@ -109,14 +109,19 @@ int blueprint_ask_topology(const struct plugin *topology, const struct plugin *p
     int failed =
         FIRST_FAILURE(call_document(topology, environment, "plan", blueprint->request, &blueprint->spec, error),
                       accept_spec(topology, blueprint->spec, error), require_gateways(topology, blueprint, error));
-    if (!failed && defaults_store(blueprint->spec, defaults_stored(blueprint->request)))
-        failed = error_no_memory(error);
-    if (!failed && (legacy_translate(blueprint->spec) || uses_note(blueprint) || login_plan_complete(blueprint) ||
-                    kept_note(blueprint->request, blueprint->spec)))
-        failed = error_no_memory(error);
-    if (!failed)
-        failed = shipments_split(blueprint->spec, error);
-    return !failed && legacy_replace_package(blueprint->spec, provider->description) ? error_no_memory(error) : failed;
+    if (failed)
+        return failed;
+
+    failed = FIRST_FAILURE(defaults_store(blueprint->spec, defaults_stored(blueprint->request)),
+                           legacy_translate(blueprint->spec), uses_note(blueprint), login_plan_complete(blueprint),
+                           kept_note(blueprint->request, blueprint->spec));
+    if (failed)
+        return error_no_memory(error);
+
+    failed = shipments_split(blueprint->spec, error);
+    if (!failed && legacy_replace_package(blueprint->spec, provider->description))
+        return error_no_memory(error);
+    return failed;
 }
 
 static int add_packages(json_object *nodes, json_object *packages)
@@ -148,11 +153,17 @@ static int pin(const memories_context *context, const struct plugin *topology, c
         return error_no_memory(error);
 
     int failed = call_document(topology, environment, "converge", request, &answer, error);
-    if (!failed && (json_take_members(blueprint->spec, answer, members) ||
-                    add_packages(json_get_array(blueprint->spec, "nodes"), json_get_array(answer, "packages")) ||
-                    (notes && json_add_all(notes, json_get_array(answer, "notes")))))
-        failed = error_no_memory(error);
-    return failed ? failed : accept_spec(topology, blueprint->spec, error);
+    if (failed)
+        return failed;
+
+    failed = FIRST_FAILURE(json_take_members(blueprint->spec, answer, members),
+                           add_packages(json_get_array(blueprint->spec, "nodes"), json_get_array(answer, "packages")));
+    if (!failed && notes)
+        failed = json_add_all(notes, json_get_array(answer, "notes"));
+    if (failed)
+        return error_no_memory(error);
+
+    return accept_spec(topology, blueprint->spec, error);
 }
 
 int blueprint_plan_again(const struct plugin *provider, const struct call_environment *environment,

@@ -53,25 +53,26 @@ const struct step path_to_running[] = {
     { session_prepare_secrets, ALWAYS, .after = { NULL } },
     { leaving_find, ALWAYS, .after = { NULL } },
 
-    /* End early. Both steps read pass.has_leaving. */
+    /* End early, at once or after finishing an interrupted batch. Both steps read pass.has_leaving. */
     { settle_if_rolling, IF_NOT_WAITING | IF_START, .after = { leaving_find, session_prepare_secrets } },
-    { settle_after_batch, IF_NOT_WAITING | ELSE_SWITCH_ON, .after = { leaving_find, session_prepare_secrets } },
+    { settle_after_batch, IF_NOT_WAITING | ELSE_SWITCH_ON,
+      .after = { leaving_find, session_prepare_secrets, versions_note_design, fetch_bundles } },
 
     /* Change the machines. Older versions are locked out first. The engine deletes what is not wanted, so leaving nodes
-       are released before it runs. Static addresses go into the certificates of new nodes. */
+     * are released before it runs. Static addresses go into the certificates of new nodes. */
     { leaving_release, ELSE_SWITCH_ON, .after = { leaving_find, session_prepare_secrets, versions_note_design } },
     { reservation_make, ELSE_SWITCH_ON, .after = { session_prepare_secrets } },
     { create_before_revoking, ELSE_SWITCH_ON, .after = { leaving_release, reservation_make, fetch_bundles } },
     { create_all, ELSE_SWITCH_ON, .after = { create_before_revoking } },
 
     /* Give the programs what they need: access from the nodes' addresses, disk space, data and files. A program may
-       have failed for lack of space, and a release command needs its database. */
+     * have failed for lack of space, and a release command needs its database. */
     { uses_enter, ALWAYS, .after = { create_all } },
     { growth_finish, IF_WAITING, .after = { create_all } },
     { session_revive, IF_WAITING | IF_HEAL, .after = { growth_finish } },
     { session_revive_others, IF_WAITING, .after = { create_all } },
     { restore_fill, ALWAYS, .after = { create_all } },
-    { ship_all, IF_WAITING, .after = { ship_foresee, uses_enter, session_revive, restore_fill } },
+    { ship_all, IF_WAITING, .after = { ship_foresee, uses_enter, growth_finish, session_revive, restore_fill } },
     { archiver_note_release, IF_WAITING, .after = { ship_all } },
     { restarts_take_turns, IF_WAITING, .after = { ship_all } },
     { session_certify_gateways, ALWAYS, .after = { create_all } },

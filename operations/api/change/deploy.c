@@ -160,12 +160,16 @@ static int check_restore(struct session *session, const memories_config *config,
     return failed;
 }
 
-static int plan_new(memories_context *context, const char *id, const struct plugin *topology, const struct plugin *provider, memories_config *config, struct blueprint *blueprint, memories_error **error)
+static int plan_new(memories_context *context, const char *id, const struct plugin *topology,
+                    const struct plugin *provider, memories_config *config, struct blueprint *blueprint,
+                    memories_error **error)
 {
     const struct call_environment environment = plan_environment(context, id);
-    int failed = FIRST_FAILURE(blueprint_begin(context, topology, provider, &environment, config, NULL, blueprint, error),
-        uses_read(blueprint, context, config->name, config, error), blueprint_plan_request(&environment, config, blueprint, error),
-        offsite_check_config(context, topology, provider, config->config, error));
+    int failed =
+        FIRST_FAILURE(blueprint_begin(context, topology, provider, &environment, config, NULL, blueprint, error),
+                      uses_read(blueprint, context, config->name, config, error),
+                      blueprint_plan_request(&environment, config, blueprint, error),
+                      offsite_check_config(context, topology, provider, config->config, error));
 
     if (!failed && config->backup)
         failed = backup_secrets_adopt(context, id, config, blueprint->secrets, error);
@@ -183,7 +187,7 @@ static struct session *design(memories_context *context, memories_config *config
         return NULL;
     AUTO_FREE char *id = make_free_id(context, config, error);
     struct session *session = NULL;
-if (id && !plan_new(context, id, topology, provider, config, blueprint, error))
+    if (id && !plan_new(context, id, topology, provider, config, blueprint, error))
         session = session_new(context, id, config->name, config->topology, config->provider, config->config, error);
     if (session) {
         session_set_reason(session, FOR_DEPLOY);
