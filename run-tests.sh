@@ -10,14 +10,15 @@
 #     --record            runs nothing: writes what the tests of the last run have taken to tests/durations.txt
 #
 # Each test runs once, in the build that build_for chooses by its list (tests/tests.mk). What failed is run once more, alone.
-# What passes then counts as passed and is named as unsteady: whether the test or the product is at fault has to be found out.
+# What passes then counts as passed and is named as unsteady, also in build/unsteady.txt. --all names each skip that
+# tests/skips.txt does not allow as unlisted. Both fail a release (scripts/release-check.sh).
 #
 # For Debian 12 (the quick tier also for 13), as root (everything) or as a user with sudo (what needs root is skipped, and says so).
 . "$(dirname "$0")/scripts/common.sh"
 lint_packages='clang-format shellcheck shfmt flake8 mypy'
 # docker.io brings the engine of the swarmed topology; its tests run daemons of their own.
 quick_packages='g++ python3 curl docker.io etcd-client iptables uidmap openssl jq python3-yaml e2fsprogs'
-ci_packages='clang abigail-tools doxygen libjansson-dev xz-utils systemd-container debootstrap golang-go wrk postgresql redis-server gdal-bin
+ci_packages='clang cmake meson abigail-tools doxygen libjansson-dev xz-utils systemd-container debootstrap golang-go wrk postgresql redis-server gdal-bin
     python3-owslib python3-gdal python3-numpy rclone python3-pip python3-wheel zsh fish pebble python3-django python3-gunicorn
     python3-psycopg2 python3-venv patroni python3-etcd nginx podman pgbackrest restic'
 all_packages='python3-azure python3-botocore awscli qemu-user-static chromium chromium-driver chromium-headless-shell libnss3-tools
@@ -235,7 +236,6 @@ ended() { grep -E "^($1) " "$2" | cut -d ' ' -f 4-; }
 
 # try_again - runs each test that failed alone, unless so many failed that it is no matter of chance
 try_again() {
-    show_failures --brief >"$build/first.log"
     [ "$failed" -le 8 ] || return 0
     say "Once more, alone"
     for name in $(ended 'FAIL|ERROR' "$results" | cut -d ' ' -f 2); do
@@ -246,13 +246,23 @@ try_again() {
     done
 }
 
-# The unit tests of the quick tier once more, which counts as one test; not those of the index, the search and the
-# server's store, which take long and only link json-c.
+# json_c_tests - prints the unit tests of the quick tier to repeat with another json-c. --ci takes those of the code that parses,
+# validates and prints documents. --all leaves out only the index, the search and the server's store, which merely link json-c.
+json_c_tests() {
+    folders=
+    [ $tier = all ] || folders='(common|core/(base|validator)|plugins/common|operations/(blueprint|bootstrap|config|preview|record))/'
+    awk -v wanted="^tests/unit/$folders" '$1 == "quick" && $3 ~ wanted && $3 !~ /server\/(index|search|store)/ { print $3 }' \
+        "$build/chosen.txt"
+}
+
+# This counts as one test.
 run_with_debian13_json_c() {
     code=0
     # shellcheck disable=SC2046 # a list of words on purpose
     ASAN_OPTIONS="malloc_context_size=2${ASAN_OPTIONS:+:$ASAN_OPTIONS}" "$root/scripts/debian13-json-c.sh" "$build/json-c" \
-        "$sanitized" $(awk '$1 == "quick" && $3 ~ /^tests\/unit\// && $3 !~ /server\/(index|search|store)/ { print $3 }' "$build/chosen.txt") || code=$?
+        "$sanitized" $(json_c_tests) >"$build/json-c.log" 2>&1 || code=$?
+    cat "$build/json-c.log"
+    unsteady="$unsteady $(awk '$1 == "unsteady:" { print $2 }' "$build/json-c.log")"
     case $code in 0) passed=$((passed + 1)) ;; 77) skipped=$((skipped + 1)) ;; *) failed=$((failed + 1)) ;; esac
 }
 
@@ -263,9 +273,29 @@ show_failures() {
     [ "$sanitized" = "$plain" ] || "$root/scripts/failed_tests.sh" "$@" "$sanitized"
 }
 
+# list_skips [OPTION…] - what the tests have skipped, with these options of skips.awk; and what the other steps have
+list_skips() {
+    while read -r _ _ name directory; do echo "$directory/${name%.sh}.log"; done <"$build/chosen.txt" |
+        xargs -d '\n' awk -f "$root/scripts/skips.awk" "$@"
+    [ -z "$linting" ] || sed -n 's,^skipped in part: ,scripts/lint.sh: &,p' "$build/lint.log"
+    [ $tier = quick ] || sed -n 's,^SKIP: ,scripts/debian13-json-c.sh: skipped: ,p' "$build/json-c.log"
+}
+
 show_skips() {
-    ended 'PASS|SKIP' "$results" | while read -r _ name directory; do
-        grep -a -E '^(SKIP|skipped):' "$directory/${name%.sh}.log" | sort -u | sed "s,^,$name: ,"
+    list_skips >"$build/skips.txt"
+    cat "$build/skips.txt"
+    [ $tier = all ] || return 0
+
+    list_skips -v allowed="$root/tests/skips.txt" >"$build/unlisted.txt"
+    sed 's/^/unlisted: /' "$build/unlisted.txt"
+}
+
+# The file outlasts the run, so that a test which fails again and again stands out.
+record_unsteady() {
+    for name in $unsteady; do
+        echo "$(date -u +%FT%TZ) $(cat "$build/source/.commit") $name" >>"$build/unsteady.txt"
+        echo "unsteady: $name failed (see above), and passed when it was run again alone." \
+            "Its entries in $build/unsteady.txt: $(grep -c " $name\$" "$build/unsteady.txt")"
     done
 }
 
@@ -281,7 +311,7 @@ show_left_out() {
     for later in ci all; do
         count=$(grep -c "^$later " "$build/left-out.txt") || continue
         echo "Left out, and run by ./run-tests.sh --$later: $count tests. By folder; their names are in $build/left-out.txt"
-        sed -n "s,^$later [a-z]* tests/\(end_to_end/\)\?\([^/ ]*\).*,\2,p" "$build/left-out.txt" | sort | uniq -c |
+        sed -n "s,^$later [^ ]* tests/\(end_to_end/\)\?\([^/ ]*\).*,\2,p" "$build/left-out.txt" | sort | uniq -c |
             awk '{ print $2 ($1 > 1 ? "(" $1 ")" : "") }' | paste -s -d ' ' | fold -s -w 116 | sed 's/^/    /'
     done
 }
@@ -291,7 +321,7 @@ show_budget() {
     [ -n "$budget_minutes" ] || return 0
     minutes=$((($(date +%s) - began + 59) / 60))
     if [ $minutes -le "$budget_minutes" ]; then
-        echo "It took $minutes of its $budget_minutes minutes."
+        echo "It took $minutes of its $budget_minutes minutes, including the installation of packages."
     else
         echo "OVER BUDGET: it took $minutes minutes, and has $budget_minutes on two idle cores." \
             "If this machine has those, move costly tests (above) to a later tier in tests/tiers.txt."
@@ -299,8 +329,9 @@ show_budget() {
 }
 
 mkdir -p "$build"
-install_all
 began=$(date +%s)
+install_all
+progress "The packages are installed"
 
 say "Linting, configuring and building"
 trap 'exit 130' INT TERM
@@ -313,7 +344,6 @@ finish_side_work
 progress "All is linted and built"
 
 run_chosen
-show_skips
 show_failures
 progress "Tested"
 show_costliest
@@ -322,22 +352,23 @@ passed=$(ended PASS "$results" | wc -l)
 failed=$(ended 'FAIL|ERROR' "$results" | wc -l)
 skipped=$(ended SKIP "$results" | wc -l)
 unsteady=
+show_failures --brief >"$build/first.log"
 [ "$failed" -eq 0 ] || try_again
 [ $tier = quick ] || run_with_debian13_json_c
 
 say "Result"
+show_skips
 # Once more, in short: whoever sees only the end of this sees why.
-if [ -n "$unsteady" ]; then cat "$build/first.log"; else show_failures --brief; fi
+cat "$build/first.log"
 if [ -n "$lint_failed" ]; then
     echo "scripts/lint.sh found something: $build/lint.log"
     failed=$((failed + 1))
 elif [ -n "$linting" ]; then
     passed=$((passed + 1))
 fi
-for name in $unsteady; do
-    echo "unsteady: $name failed, and passed when it was run again alone. Why it failed: above, and $build/first.log"
-done
+record_unsteady
 show_left_out
 show_budget
-echo "$passed passed, $failed failed, $skipped skipped"
+partial=$(grep -c '^[^ ]*: skipped in part: ' "$build/skips.txt") || :
+echo "$passed passed, $failed failed, $skipped skipped; partial skips: $partial, unsteady: $(echo "$unsteady" | wc -w)"
 [ "$failed" -eq 0 ]

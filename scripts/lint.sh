@@ -59,7 +59,7 @@ copy_scripts() {
 # Headers and plugins of earlier releases never change; *.json.c and *.py.c are generated.
 # The layout is that of clang-format 14 (Debian 12). Other versions want another one for the same .clang-format.
 if clang-format --version 2>/dev/null | grep -qv ' version 14\.'; then
-    echo "skipped: the layout of C, which needs clang-format 14"
+    echo "skipped in part: the layout of C, which needs clang-format 14"
 else
     grep '\.[ch]$' "$work/all" | grep -v -e '^tests/abi/[0-9]' -e '^tests/kit/[0-9]' -e '\.json\.c$' -e '\.py\.c$' |
         lint clang-format clang-format --dry-run -Werror || failed=1

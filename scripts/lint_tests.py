@@ -18,7 +18,7 @@ Finding = tuple[Node, str]
 
 AND, OR, PIPE = "&&", "||", "|"
 # `CONDITION && return` is an if.
-LEAVING = {"break", "continue", "exit", "fail", "return", "skip"}
+LEAVING = {"break", "continue", "exit", "fail", "return", "skip", "skip_rest"}
 ASSERT_SH = os.path.join(os.path.dirname(__file__), os.pardir, "tests", "assert.sh")
 with open(ASSERT_SH, encoding="utf-8") as library:
     ASSERTIONS = set(re.findall(r"^(\w+)\(\)", library.read(), re.MULTILINE))
@@ -49,6 +49,19 @@ class Script:
             return self.leaves(block[-1])
         return bool(LEAVING.intersection(self.words(statement)[:1]))
 
+    def fails_on_match(self, command: Node) -> bool:
+        """`if grep …; then fail`, `grep … && fail`, or `! grep … || fail`."""
+        operator = self.operator(command)
+        if command.get("Cond") and command.get("Then"):
+            condition, consequence = command["Cond"][-1], command["Then"][0]
+        elif operator in (AND, OR):
+            condition, consequence = command["X"], command["Y"]
+        else:
+            return False
+
+        follows_match = bool(condition.get("Negated")) == (operator == OR)
+        return follows_match and self.words(condition)[:1] == ["grep"] and self.words(consequence)[:1] == ["fail"]
+
     def check_list(self, statements: list[Node], is_heeded: bool) -> Iterator[Finding]:
         """is_heeded: something looks at the status of the last statement."""
         for statement in statements:
@@ -65,6 +78,10 @@ class Script:
             yield statement, "this holds too if the command breaks: use `COMMAND | lacks PATTERN`"
         if operator == OR and self.words(command["Y"])[:1] in (["exit"], ["fail"]):
             yield from self.check_guard(command["X"])
+        if operator == OR and self.words(command["Y"]) == ["exit", "0"]:
+            yield statement, "this passes without the rest of the test: use `skip_rest REASON`"
+        if self.fails_on_match(command):
+            yield statement, "this holds too if grep fails: use `lacks PATTERN FILE…`"
         if operator == PIPE and re.match(r"head\b|grep( -\S+)* -[A-Za-z]*[qm]", self.text(command["Y"])):
             yield command["Y"], "what writes to this may die of SIGPIPE: use `finds`, or `sed -n 1p`"
         if operator:
@@ -105,6 +122,8 @@ class Script:
             yield call, "a command that breaks prints nothing too: use `prints_nothing COMMAND…`"
         if re.match(r"trap .* EXIT$|set \+e", text, re.DOTALL):
             yield call, "this hides failures from the end of the test: use `at_exit FUNCTION`, or `COMMAND || :`"
+        if re.match(r'echo "?(skipped|not checked|left out):', text):
+            yield call, "declare what is left out with `skip`, `skip_part` or `skip_rest`"
         # An assignment alone has the status of its $( ).
         yield from self.check_substitutions(call.get("Assigns"), not call.get("Args"))
         yield from self.check_substitutions(call.get("Args"), False)

@@ -3,6 +3,7 @@
 #
 # For root. Each step appends "COMMIT STEP passed|failed SECONDS" to results.txt in build/release, or in
 # MEMORIES_RELEASE_DIR. A step that has passed on this commit is not run again.
+# A step also fails if run-tests.sh reports an unsteady test or an unlisted skip; findings.txt collects those.
 set -eu
 root=$(cd "$(dirname "$0")/.." && pwd)
 steps='all-1 all-2 all-3 all-4 distcheck root-bookworm user-bookworm root-trixie user-trixie packages-bookworm packages-trixie'
@@ -24,6 +25,17 @@ run_step() (
     packages-*) scripts/packages/check.sh "${1#*-}" ;;
     esac
 )
+
+# check_step STEP - runs it, and fails also for what run-tests.sh only reports
+check_step() {
+    code=0
+    run_step "$1" </dev/null >"$logs/$1.log" 2>&1 || code=$?
+
+    findings=$(sed -En "s/^(unsteady|unlisted): /$commit $1 &/p" "$logs/$1.log") || return
+    [ -n "$findings" ] || return $code
+    printf '%s\n' "$findings" | tee -a "$directory/findings.txt"
+    return 1
+}
 
 # shellcheck disable=SC2086 # a list of words
 [ $# -gt 0 ] || set -- $steps
@@ -50,7 +62,7 @@ for step; do
     if grep -s "^$commit $step passed " "$results"; then continue; fi
     echo "Running $step; its output is in $logs/$step.log"
     began=$(date +%s) result=passed
-    run_step "$step" </dev/null >"$logs/$step.log" 2>&1 || result=failed failed="$failed $step"
+    check_step "$step" || result=failed failed="$failed $step"
     echo "$commit $step $result $(($(date +%s) - began))" | tee -a "$results"
 done
 [ -z "$failed" ] || fail "failed on $commit:$failed"

@@ -24,9 +24,18 @@ test_dir=$(mktemp -d "${TMPDIR:-/tmp}/memories.XXXXXX")
 # A subshell can't end the test, so it leaves its failure here. So may any program.
 failures=$test_dir/failures
 
-# ---- Failing ----
+# ---- Skipping: scripts/skips.awk counts these lines ----
 
+# skip REASON… - nothing of the test can run here
 skip() { echo "skipped: $*"; exit 77; }
+
+# skip_part REASON… - the test leaves something out, and continues
+skip_part() { echo "skipped in part: $*" >&2; }
+
+# skip_rest REASON… - the test ends here, and has passed so far
+skip_rest() { skip_part "$@"; exit 0; }
+
+# ---- Failing ----
 
 # fail TEXT… - fails the test, from wherever it is called
 fail() {

@@ -87,7 +87,7 @@ contains "$err" "FAILED: late"
 
 # ---- What the linter has to find ----
 
-command -v shfmt >/dev/null || { echo "skipped: the linter's part, for shfmt is not installed" && exit 0; }
+command -v shfmt >/dev/null || skip_rest "the linter: shfmt is not installed"
 cat >"$script" <<'END'
 #!/bin/sh
 ! grep -q secret log
@@ -103,9 +103,14 @@ is_gone() { ! memories list | finds one; }
 (cmp a b; true) || exit 1
 lacks() { true; }
 ! grep -q secret log || fail "it is in the log"
+if grep -q secret log; then fail "it is in the log"; fi
+grep -q secret log && fail "it is in the log"
+command -v etcd || echo "skipped: etcd is not installed"
+command -v etcd || exit 0
+! cmp a b || fail "they are equal"
 is_up() { test -e a && ! test -e b; }
 if cmp a b && cmp b c; then :; fi
 test -e a && exit
 END
 expect 1 python3 -B "$srcdir/scripts/lint_tests.py" "$script"
-equal "$(printf '%s\n' "$out" | cut -d : -f 2 | xargs)" "1 2 3 4 5 6 7 8 9 10 11 12 13"
+equal "$(printf '%s\n' "$out" | cut -d : -f 2 | xargs)" "1 2 3 4 5 6 7 8 9 10 11 12 13 14 15 16 17 18"

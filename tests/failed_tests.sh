@@ -9,7 +9,7 @@ ended() { # ended RESULT NAME: the test's log is on standard input
     printf ':test-result: %s\n:global-test-result: %s\n' "$1" "$1" >"$test_dir/build/tests/kind/$2.trs"
 }
 echo "all is well" | ended PASS good
-echo "skipped: not here" | ended SKIP absent
+echo "not here" | ended SKIP absent
 {
     seq -f 'before %g' 400
     printf 'FAILED: expected:\n5\n--- found:\n4\n'

@@ -43,8 +43,7 @@ assert DeploymentManager().list_deployments() == []'
 fi
 
 if ! command -v etcd >/dev/null; then
-    echo "skipped: deploying (etcd is not installed: apt-get install etcd-server)"
-    exit 0
+    skip_rest "deploying (etcd is not installed: apt-get install etcd-server)"
 fi
 "$work/deploy" "$srcdir/examples/consensus.yaml" local >"$work/out" || fail "deploy.c: $(cat "$work/out")"
 cat "$work/out"

@@ -41,14 +41,14 @@ autotools() {
 
 for project in provider-cloudlet topology-duo; do quietly autoreconf -i "$project"; done
 for compiler in gcc clang; do
-    command -v $compiler >/dev/null || { echo "skipped: $compiler (apt-get install $compiler)"; continue; }
+    command -v $compiler >/dev/null || { skip_part "$compiler (apt-get install $compiler)"; continue; }
     for project in provider-cloudlet topology-duo; do
         plain $project $compiler -std=gnu11
         autotools $project $compiler
     done
 done
 for compiler in g++ clang++; do
-    command -v $compiler >/dev/null || { echo "skipped: $compiler"; continue; }
+    command -v $compiler >/dev/null || { skip_part "$compiler"; continue; }
     plain provider-cloudlet $compiler "-x c++ -std=gnu++20 -Wno-missing-field-initializers"
 done
 
@@ -76,7 +76,7 @@ quietly memories-plugin check postgres/topology-postgres.so
 
 # A plugin that uses Jansson.
 . "$srcdir/tests/kit/jansson/plugin.sh"
-if has_jansson; then try_jansson_plugin; else echo "skipped: Jansson (apt-get install libjansson-dev)"; fi
+if has_jansson; then try_jansson_plugin; else skip_part "Jansson (apt-get install libjansson-dev)"; fi
 
 # Consensus on machines in memory. A path without memories' own plugins is told with them.
 cloudlet=$(dirname "$(find "$work" -name provider-cloudlet.so -path '*plain*' | sed -n 1p)")

@@ -63,7 +63,7 @@ check_kit() {
 check_unit() {
     as_user=
     [ "$(id -u)" -ne 0 ] || as_user='unshare --user --map-user=65534'
-    $as_user true || { echo "skipped: the agent's unit (root can't have a user namespace here)"; return; }
+    $as_user true || { skip_part "the agent's unit (root can't have a user namespace here)"; return; }
     mkdir systemd
     printf '#!/bin/sh\necho Version=252\n' | tee systemd/systemctl >systemd/loginctl
     chmod +x systemd/*
@@ -124,7 +124,7 @@ if [ -z "$python_to_libdir" ]; then
         fail "programs need no RUNPATH for $libdir"
     fi
 elif printf '%s\n' "$bin" "$lib" "$libexec" "$pkgconfig" "$python" | finds '^/'; then
-    echo "skipped: moving (not all directories are below the prefix)"
+    skip_part "moving (not all directories are below the prefix)"
 else
     check_moved
 fi

@@ -66,4 +66,6 @@ echo '{topology: standalone, config: {isolation: process, server: {models: [{nam
 if ! command -v memories-server >/dev/null; then
     expect 1 "$memories" plan a.yaml
     contains "$err" "apt-get install memories-server memories-worker"
+else
+    skip_part "a missing server: memories-server is in the PATH"
 fi

@@ -22,8 +22,9 @@ partial_tests += $(partial_scripts)
 endif
 
 if PARTIAL_BUILD
+partial_report = report-omitted
 omitted_scripts = $(filter-out $(partial_tests),$(filter %.sh,$(system_tests) $(plain_tests) $(sanitized_tests)))
-check-local:
+report-omitted: check-TESTS
 	@echo "This build omits: $(strip $(OMITTED_PARTS))."
 	@echo "Not run: the test programs of these parts, and $(words $(omitted_scripts)) scripts that are for a complete build."
 endif
@@ -37,4 +38,4 @@ fresh-minimal: distdir
 	MEMORIES_FRESH_DIR="$${MEMORIES_FRESH_DIR:-$(abs_builddir)}" MEMORIES_FRESH_COMMANDS=scripts/minimal.sh \
 	  $(distdir)/scripts/fresh.sh bookworm
 	rm -rf $(distdir)
-.PHONY: fresh-minimal
+.PHONY: fresh-minimal report-omitted

@@ -16,6 +16,7 @@ for script in run-tests.sh scripts/fresh.sh scripts/packages/check.sh; do
     install -D /dev/stdin $script <<END
 #!/bin/sh
 echo "${script##*/} \$*" >>"$test_dir/calls"
+echo "\${REPORT:-}"
 [ "\$1" != --user ] || [ -e "$test_dir/mended" ]
 END
 done
@@ -36,6 +37,12 @@ expect 0 scripts/release-check.sh all-2 user-trixie
 equal "$(calls)" 'fresh.sh --user trixie'
 equal "$(sed -n "s/^$first \(.*\) [0-9][0-9]*$/\1/p" build/release/results.txt | paste -sd,)" \
     'all-2 passed,user-trixie failed,root-bookworm passed,packages-trixie passed,user-trixie passed'
+
+for report in 'unsteady: tests/a.sh failed' 'unlisted: tests/b.sh: skipped in part: no etcd'; do
+    expect 1 env REPORT="$report" scripts/release-check.sh all-3
+    equal "$(calls)" 'run-tests.sh --all --part 3/4'
+    equal "$(tail -n 1 build/release/findings.txt)" "$first all-3 $report"
+done
 
 touch build/release/memories/built
 commit

@@ -66,7 +66,7 @@ cp "$(command -v id)" id
 if chgrp 65534 id "$copy/bin/set-id" 2>/dev/null && chmod g+s id "$copy/bin/set-id" && [ "$(./id -g)" != "$(id -g)" ]; then
     locates "$prefix" env MEMORIES_LIBEXEC_DIR=/a MEMORIES_TEMPLATE_DIR=/c "$copy/bin/set-id"
 else
-    echo "skipped: a set-id program (needs root, and a file system without nosuid)"
+    skip_part "a set-id program (needs root, and a file system without nosuid)"
 fi
 
 # Links in the configured prefix, as GNU Stow makes them: that is where others install their plugins.

@@ -14,7 +14,7 @@ crash_cppflags = $(AM_CPPFLAGS) -DMEMORIES_CRASH_POINTS
 sanitized_tests = $(check_PROGRAMS)
 plain_tests = tests/assertions.sh tests/failed_tests.sh tests/floors.sh tests/lists.sh tests/owners.sh tests/pool.sh tests/style.sh tests/tiers.sh
 plain_tests += tests/lint.sh tests/manual.sh tests/packages.sh tests/relocation.sh tests/security.sh tests/tarball.sh tests/version.sh
-plain_tests += tests/release_check.sh
+plain_tests += tests/release_check.sh tests/skips.sh
 system_tests =
 
 include tests/plugins/plugins.mk
@@ -56,6 +56,12 @@ tests/lists.txt: Makefile
 TEST_EXTENSIONS = .sh
 SH_LOG_COMPILER = /bin/sh
 AM_TESTS_ENVIRONMENT = . tests/environment;
+
+# Automake's summary does not count what a test that has passed left out.
+EXTRA_DIST += scripts/skips.awk tests/skips.txt
+check-local: check-TESTS $(partial_report)
+	@skips=$$(awk -f '$(srcdir)/scripts/skips.awk' $(TEST_LOGS) </dev/null) && printf '%s' "$$skips" | \
+	  awk '{ print } /: skipped in part: / { count++ } END { print "# Partial skips: " count + 0 }'
 
 # What scripts need, and of the test programs only $(programs). The libraries in tests/unit are those of check_PROGRAMS.
 for-tests: all

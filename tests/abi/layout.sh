@@ -12,5 +12,5 @@ check
 if echo 'int nothing;' | ${CC:-cc} -m32 -ffreestanding -fsyntax-only -x c - 2>/dev/null; then
     check -m32
 else
-    echo "skipped: the layout for 32 bits (this compiler knows no -m32)"
+    skip_part "the layout for 32 bits (this compiler knows no -m32)"
 fi

@@ -72,7 +72,7 @@ state"
     equal "$(bash_offers memories list '')" ""
     equal "$(bash_offers memories nonsense '')" ""
 else
-    echo "not checked: bash is not here"
+    skip_part "bash is not here"
 fi
 
 if type zsh >/dev/null 2>&1; then
@@ -96,7 +96,7 @@ größe:consensus-local-20260225-123456"
     equal "$(zsh_offers memories wait x --for=status=r)" "--for=status=running:"
     equal "$(zsh_offers memories deploy --state-dir '')" "files -/"
 else
-    echo "not checked: zsh is not here"
+    skip_part "zsh is not here"
 fi
 
 if type fish >/dev/null 2>&1; then
@@ -108,5 +108,5 @@ if type fish >/dev/null 2>&1; then
     contains "$(fish_offers 'memories deploy --secret key=here/c')" "key=here/consensus.yaml"
     contains "$(fish_offers 'memories sta')" "status"
 else
-    echo "not checked: fish is not here"
+    skip_part "fish is not here"
 fi

@@ -44,5 +44,5 @@ if type groff >/dev/null 2>&1; then
         equal "$problems" ""
     done
 else
-    echo "not checked: groff is not here to render the pages"
+    skip_part "groff is not here to render the pages"
 fi

@@ -166,7 +166,7 @@ def main() -> int:
             if mode == "new" or (release.prefix / "bin/memories").exists():
                 passed.append(replay(options.scenario, release, mode, releases.get(options.program)))
             else:
-                print(f"skipped: deployments made by {release.name}, which is not in {release.prefix}; "
+                print(f"skipped in part: deployments made by {release.name}, which is not in {release.prefix}; "
                       "tests/frozen/build-releases builds it from the git history")
 
     if not passed:

@@ -29,7 +29,7 @@ contains "$out" "provider-box holds the provider box"
 expect 0 memories-plugin new topology duo -d deep
 contains "$out" "deep holds the topology duo"
 for directory in provider-box deep; do
-    if grep -r -e '@[A-Z_]*@' "$directory" || find "$directory" -name '*NAME*' -o -name 'dot-*' | grep .; then
+    if strict_grep -r -e '@[A-Z_]*@' "$directory" || find "$directory" -name '*NAME*' -o -name 'dot-*' | grep .; then
         fail "a word was not replaced in $directory"
     fi
     [ -x "$directory/tests/check.sh" ] || fail "tests/check.sh can't be run"
@@ -45,6 +45,8 @@ for directory in provider-box deep; do
     if command -v "${CXX:-c++}" >/dev/null; then
         expect 0 make -s -C "$directory.cc" -f "../$directory/plain.mk" CC="${CXX:-c++}" CFLAGS="-x c++ -std=gnu++20 $strict -Wno-missing-field-initializers" check
         contains "$out" "PASS: ../$directory/tests/check.sh"
+    else
+        skip_part "there is no C++ compiler"
     fi
     expect 0 make -s -C "$directory.c" -f "../$directory/plain.mk" install DESTDIR="$test_dir/installed" plugindir=/plugins
 done
@@ -98,7 +100,7 @@ for tool in autoreconf libtoolize; do
     command -v $tool >/dev/null || skip "the rest: $tool is not installed"
 done
 autoreconf -i provider-box >autoreconf.log 2>&1 || fail "autoreconf: $(cat autoreconf.log)"
-grep -q error autoreconf.log && fail "autoreconf: $(cat autoreconf.log)"
+lacks error autoreconf.log || fail "autoreconf: $(cat autoreconf.log)"
 mkdir -m 700 build
 cd build
 ../provider-box/configure -q --prefix="$test_dir/prefix" --with-plugindir="$test_dir/installed/other" CC="${CC:-cc}" >log 2>&1 || fail "configure: $(cat log)"

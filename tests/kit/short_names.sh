@@ -24,7 +24,11 @@ echo "each short name is there, and means what the long one does"
 } >short.c
 build "${CC:-cc}" short.c -o short.so
 for compiler in clang "${CXX:-c++} -x c++"; do
-    if command -v "${compiler%% *}" >/dev/null; then build "$compiler" -Wno-tautological-compare short.c -o short.so; fi
+    if command -v "${compiler%% *}" >/dev/null; then
+        build "$compiler" -Wno-tautological-compare short.c -o short.so
+    else
+        skip_part "${compiler%% *} is not installed"
+    fi
 done
 
 echo "a member that was declared before the kit's headers keeps its name"

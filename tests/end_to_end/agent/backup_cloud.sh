@@ -52,7 +52,7 @@ equal "$(cloud_look calls | grep -o RunInstances | wc -l)" 1
 expect 0 memories delete one
 unset MEMORIES_PROVIDER
 
-command -v etcd >/dev/null && command -v etcdctl >/dev/null || exit 0
+command -v etcd >/dev/null && command -v etcdctl >/dev/null || skip_rest "etcd or etcdctl is not installed"
 echo "a cluster's backup takes no lease, and still tells its reason"
 expect 0 memories deploy "$srcdir/examples/consensus.yaml" --provider local --name one --set isolation=process \
     --set healing=false --set "backup={every: 1d, to: \"$vault\"}"

@@ -139,7 +139,7 @@ equal "$(cat "$test_dir/seen")" '"paused": true'
 agent_stop
 expect 0 memories delete one
 
-[ "$(cat /proc/self/setgroups)" = allow ] && command -v nft >/dev/null || exit 0
+[ "$(cat /proc/self/setgroups)" = allow ] && command -v nft >/dev/null || skip_rest "setgroups is denied, or nft is not installed"
 echo "unless it is told otherwise, a workload's replica has a network of its own, and joins nobody"
 cat >"$test_dir/workload" <<END
 [ ! -e colour ] || readlink /proc/self/ns/net >$test_dir/network

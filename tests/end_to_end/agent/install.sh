@@ -99,6 +99,8 @@ if command -v systemd-analyze >/dev/null; then
     cp "$unit" "$test_dir"
     expect 0 systemd-analyze verify --man=no "$test_dir/${unit##*/}"
     equal "$out$err" ""
+else
+    skip_part "systemd-analyze is not installed"
 fi
 
 # ---- A directory has one unit under all its names, which stays if the next one does not start ----
@@ -139,7 +141,7 @@ equal "$(cat "$unit")" '[Service]'
 
 # ---- systemd is told when the agent is ready ----
 
-command -v python3 >/dev/null || exit 0
+command -v python3 >/dev/null || skip_rest "python3 is not installed"
 expect 0 python3 -Sc 'import os, socket, subprocess, sys
 for name in sys.argv[2], "@" + sys.argv[2]:
     manager = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)

@@ -55,7 +55,7 @@ record_is_readable() {
 echo "without the provider"
 (
     export MEMORIES_PLUGIN_PATH="$test_dir/plugins"
-    memories plugins --json | lacks '"local"' || exit 0 # it is built in
+    memories plugins --json | lacks '"local"' || skip_rest "the provider local is built in"
     record_is_readable
     for command in status logs stop delete; do
         expect 4 memories $command one

@@ -108,4 +108,4 @@ wait_until 20 mails_are ops@example.com "above 5 %" 2
 agent_stop
 
 equal "$(cut -d ' ' -f 1 "$inbox/$all" | sort | uniq -d)" ""
-if grep -rq hunter2 "$agent_log" "$MEMORIES_STATE_DIR/agent"; then fail "a webhook's URL is there"; fi
+lacks -r hunter2 "$agent_log" "$MEMORIES_STATE_DIR/agent" || fail "a webhook's URL is there"

@@ -89,7 +89,7 @@ cloud_storage() {
 azure_key() {
     case $(restic version) in
     'restic 0.1'[0-7].*) round_trip 'azblob://bucket/by-key?storage_account=tests' "AZURE_STORAGE_KEY=$shared_key" ;;
-    *) echo "left out: this restic signs the header that Azurite refuses" ;;
+    *) skip_part "this restic signs the header that Azurite refuses" ;;
     esac
 }
 

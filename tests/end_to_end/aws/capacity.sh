@@ -75,5 +75,5 @@ if command -v etcd >/dev/null; then
     aws_steer settings '{"interface_ms": 0}'
     aws_gone five
 else
-    echo "skipped: etcd is not installed"
+    skip_part "etcd is not installed"
 fi

@@ -69,6 +69,8 @@ if command -v openssl >/dev/null; then
         begins=$(date -d "$(openssl x509 -noout -startdate -in "$certificate" | cut -d= -f2)" +%s)
         [ "$begins" -lt $(($(date +%s) - 259200)) ] || fail "by AWS's clock $certificate is not valid yet"
     done
+else
+    skip_part "openssl is not installed"
 fi
 aws_steer settings '{"clock_offset_s": 0}'
 aws_gone plain

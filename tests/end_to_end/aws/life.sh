@@ -149,7 +149,7 @@ print(next(r["outputs"]["public_ip"] for r in json.load(sys.stdin)["resources"] 
     aws_is 'len(state["instance"]), [one["id"] for one in state["instance"] if one["id"] == "'"$lost"'"]' '(5, [])'
     gone consensus
 else
-    echo "skipped: etcd is not installed"
+    skip_part "etcd is not installed"
 fi
 
 # ---- Without public addresses ----

@@ -184,5 +184,5 @@ if command -v etcd >/dev/null; then
     await_healthy 3 "$id"
     gone "$id"
 else
-    echo "skipped: etcd is not installed"
+    skip_part "etcd is not installed"
 fi

@@ -10,7 +10,7 @@ expect 0 python3 "$srcdir/tests/simulators/aws/check.py" "$aws_url"
 echo "$out"
 # Of what is simulated, everything was asked and answered.
 aws_is 'sorted({tuple(one) for one in look("actions")} - {(one["service"], one["action"]) for one in look("calls") if one["result"] == "ok"})' '[]'
-[ -n "$(shared_directory aws)" ] || echo "skipped: the vendor's models (shared/specs/aws) are not here"
+[ -n "$(shared_directory aws)" ] || skip_part "the vendor's models (shared/specs/aws) are not here"
 
 # The same through the vendor's command line, which signs and parses by other ways than botocore's defaults.
 if command -v aws >/dev/null; then
@@ -18,12 +18,11 @@ if command -v aws >/dev/null; then
     equal "$out" us-west-2a
     contains "$(AWS_SECRET_ACCESS_KEY=wrong aws sts get-caller-identity 2>&1 || :)" SignatureDoesNotMatch
 else
-    echo "skipped: aws is not installed"
+    skip_part "aws is not installed"
 fi
 
 if ! command -v moto_server >/dev/null; then
-    echo "skipped: moto_server is not installed"
-    exit 0
+    skip_rest "moto_server is not installed"
 fi
 start_moto
 expect 0 python3 "$srcdir/tests/simulators/aws/check.py" "$aws_url" moto

@@ -53,6 +53,6 @@ if command -v etcd >/dev/null; then
     group_comes_back
     gone group
 else
-    echo "skipped: etcd is not installed"
+    skip_part "etcd is not installed"
 fi
 equal "$(cat "$test_dir/azure.log")" ""

@@ -7,4 +7,4 @@ start_azure
 expect 0 python3 "$srcdir/tests/simulators/azure/check.py" "$cloud_url"
 echo "$out"
 equal "$(cat "$test_dir/azure.log")" ""
-[ -n "$(shared_directory azure)" ] || echo "skipped: Microsoft's descriptions of its APIs (shared/specs/azure) are not here"
+[ -n "$(shared_directory azure)" ] || skip_part "Microsoft's descriptions of its APIs (shared/specs/azure) are not here"

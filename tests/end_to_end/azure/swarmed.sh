@@ -39,6 +39,6 @@ if command -v docker >/dev/null; then
     cloud_is state '{}'
     say "docker has reached a static address"
 else
-    echo "skipped: docker is not installed"
+    skip_part "docker is not installed"
 fi
 equal "$(cat "$test_dir/azure.log")" ""

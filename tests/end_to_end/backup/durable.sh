@@ -1,7 +1,7 @@
 #!/bin/sh
 # durable.sh - a power failure right after `backup` and `restore`: the image of a disk has what was synced to it
 if [ -z "${BACKUP_DURABLE_ALONE:-}" ]; then # mounts of its own, which end with it
-    unshare --mount true 2>/dev/null || { echo "skipped: it can't mount a disk here"; exit 77; }
+    unshare --mount true 2>/dev/null || { . "${srcdir:-.}/tests/assert.sh" && skip "it can't mount a disk here"; }
     BACKUP_DURABLE_ALONE=1 exec unshare --mount "$0"
 fi
 . "${srcdir:-.}/tests/env.sh"

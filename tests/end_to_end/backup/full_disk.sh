@@ -1,7 +1,7 @@
 #!/bin/sh
 # full_disk.sh - a standalone server whose disk is full is backed up; no backup has its index
 if [ "${1:-}" != inside ]; then
-    unshare -m true 2>/dev/null || { echo "skipped: a small disk can only be mounted by root"; exit 77; }
+    unshare -m true 2>/dev/null || { . "${srcdir:-.}/tests/assert.sh" && skip "a small disk can only be mounted by root"; }
     exec unshare -m "$0" inside
 fi
 . "${srcdir:-.}/tests/env.sh"

@@ -165,6 +165,8 @@ rm "$test_dir/bin/stat"
 if [ "$(id -u)" -eq 0 ] && mknod "$test_dir/restored/null" c 1 3 2>"$test_dir/err"; then
     if archive restored | step 0 receive; then fail "a device was taken"; fi
     contains "$(cat "$test_dir/err")" "has device files in it"
+else
+    skip_part "only root can create a device"
 fi
 
 # watch SECONDS LINE… - what is seen of a service, before and after each while

@@ -104,7 +104,7 @@ printf 'one\r\n\r\n' >"$test_dir/lines" # empty lines do not count
 expect 0 memories backup db "$test_dir/weak.backup" --passphrase-file "$test_dir/lines"
 
 echo "a terminal is asked for the passphrase and for consent, and gets no backup"
-command -v python3 >/dev/null || exit 0
+command -v python3 >/dev/null || skip_rest "python3 is not installed"
 python3 - "$sealed" <<'END'
 import os, pty, sys
 

@@ -93,4 +93,4 @@ walk() {
 }
 
 walk process
-if can_isolate; then walk namespace; else echo "no namespaces: $why_not"; fi
+if can_isolate; then walk namespace; else skip_part "no namespaces: $why_not"; fi

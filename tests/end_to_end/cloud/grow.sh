@@ -58,14 +58,13 @@ fails_with "\`resize2fs $disk\` has failed: resize2fs: "
 mount -o remount,rw data
 case $(setpriv --dump --dump | matching '^Effective') in
 *sys_resource*) fills 2 ;;
-*) echo "left out: a mounted ext4 grows only with CAP_SYS_RESOURCE" ;;
+*) skip_part "a mounted ext4 grows only with CAP_SYS_RESOURCE" ;;
 esac
 umount data
 
 echo "XFS in a partition, as an image may have its root"
 if ! { command -v growpart && command -v mkfs.xfs && grep -w xfs /proc/filesystems; } >/dev/null; then
-    echo "left out: it needs cloud-guest-utils, xfsprogs, and XFS in the kernel"
-    exit 0
+    skip_rest "it needs cloud-guest-utils, xfsprogs, and XFS in the kernel"
 fi
 printf 'label: gpt\n,\n' | sfdisk --quiet --wipe always --no-reread --no-tell-kernel "$disk"
 partx --update "$disk"

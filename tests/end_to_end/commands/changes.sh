@@ -78,7 +78,7 @@ restart node1
 contains "$(memories events work)" ": workload.services[rest].environment.PASSWORD, workload.services[rest].restart"
 expect 0 memories update work --set 'workload.services[0].environment.PASSWORD=hunter4' --reveal
 contains "$err" "change workload.services[rest].environment.PASSWORD: hunter3 -> hunter4"
-if grep -rq hunter "$MEMORIES_STATE_DIR"/memories.db*; then fail "a value is stored in clear"; fi
+lacks -r hunter "$MEMORIES_STATE_DIR"/memories.db* || fail "a value is stored in clear"
 expect 0 memories rollback work 1 --dry-run --reveal
 contains "$out" "change workload.services[rest].environment.PASSWORD: hunter4 -> hunter2"
 expect 0 memories --quiet rollback work
@@ -94,6 +94,8 @@ if can_isolate; then
     contains "$out" "isolation changed; this can't be undone"
     expect 0 memories update work --set isolation=namespace --allow-data-loss
     contains "$err" "can't be undone: what node1 stores is deleted: isolation changed"
+else
+    skip_part "no namespaces: $why_not"
 fi
 expect 0 memories --quiet delete work
 
@@ -129,12 +131,12 @@ if command -v etcd >/dev/null; then
     contains "$out" "is not wanted any more; this can't be undone"
     expect 0 memories --quiet delete agree
 else
-    echo "not checked: a cluster (etcd is not installed)"
+    skip_part "a cluster (etcd is not installed)"
 fi
 
 # ---- services of a swarm ----
 
-(need_swarm) || exit 0
+why_not=$(need_swarm) || skip_rest "a swarm: ${why_not#skipped: }"
 cat >"$test_dir/swarm.yaml" <<'END'
 topology: swarmed
 provider: local

@@ -34,7 +34,7 @@ if command -v etcd >/dev/null; then
         expect 0 memories --quiet delete "$name"
     done
 else
-    echo "not checked: the examples (etcd is not installed)"
+    skip_part "the examples (etcd is not installed)"
 fi
 
 # ---- text that looks like something else, and secrets ----
@@ -114,7 +114,7 @@ expect 0 memories --quiet delete work
 
 # ---- a swarm ----
 
-(need_swarm) || exit 0
+why_not=$(need_swarm) || skip_rest "a swarm: ${why_not#skipped: }"
 cat >"$test_dir/swarm.yaml" <<'END'
 topology: swarmed
 provider: local

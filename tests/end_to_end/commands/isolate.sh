@@ -137,5 +137,5 @@ if command -v etcd >/dev/null; then
     contains "$out" 'Term: '
     expect 0 memories delete real
 else
-    echo "skipped: a real cluster (etcd is not installed)"
+    skip_part "a real cluster (etcd is not installed)"
 fi

@@ -203,12 +203,14 @@ if can_isolate; then
     contains "$err" "it is left as it is"
     expect 0 memories export work
     contains "$out" "isolation: namespace"
+else
+    skip_part "no namespaces: $why_not"
 fi
 expect 0 memories --quiet delete work
 
 # ---- services of a swarm ----
 
-(need_swarm) || exit 0
+why_not=$(need_swarm) || skip_rest "a swarm: ${why_not#skipped: }"
 cat >"$test_dir/swarm.yaml" <<'END'
 topology: swarmed
 provider: local

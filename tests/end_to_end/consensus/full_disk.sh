@@ -1,7 +1,7 @@
 #!/bin/sh
 # full_disk.sh - a cluster whose etcd has ended on a full disk can be backed up to another disk
 if [ "${1:-}" != inside ]; then
-    unshare -m true 2>/dev/null || { echo "skipped: a small disk can only be mounted by root"; exit 77; }
+    unshare -m true 2>/dev/null || { . "${srcdir:-.}/tests/assert.sh" && skip "a small disk can only be mounted by root"; }
     exec unshare -m "$0" inside
 fi
 . "${srcdir:-.}/tests/env.sh"

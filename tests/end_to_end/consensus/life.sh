@@ -117,7 +117,7 @@ $directory it's"
 
     # clients hear of addresses that this machine reaches
     wait_until 30 clients_are_told
-    if command -v etcdctl >/dev/null; then wait_until 30 finds_all; else echo "etcdctl is not installed"; fi
+    if command -v etcdctl >/dev/null; then wait_until 30 finds_all; else skip_part "etcdctl is not installed"; fi
 
     # the leader dies: a leader of a higher term is seen, and the supervisor brings the old one back
     victim=$(pgrep -f "etcd --name $leader .*$test_dir.*$id") || fail "no etcd process of $leader"
@@ -199,7 +199,7 @@ print(next(r["outputs"]["id"] for r in json.load(sys.stdin)["resources"] if r["k
     contains "$(ask node2 /v3/kv/range "{\"key\":\"$(b64 colour)\"}")" "$(b64 green)"
     removed process file namespace interface route
 else
-    echo "namespace isolation: not possible here ($why_not)"
+    skip_part "namespace isolation: not possible here ($why_not)"
 fi
 
 # from 1 to 7 members; an even number is allowed, with the reason why odd ones are better

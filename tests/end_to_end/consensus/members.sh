@@ -111,6 +111,8 @@ if command -v etcdctl >/dev/null; then
     )
     expect 0 get_with second-node3 60s
     expect 1 get_with first-node3 2s
+else
+    skip_part "etcdctl is not installed"
 fi
 
 # a plan says that the others restart when one goes, and nothing else is left to be done

@@ -75,5 +75,5 @@ if can_isolate; then
     walk namespace
     equal "$(notes custom-network)" "$placed $machines"
 else
-    echo "namespace isolation: not possible here ($why_not)"
+    skip_part "namespace isolation: not possible here ($why_not)"
 fi

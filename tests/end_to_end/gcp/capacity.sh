@@ -78,7 +78,7 @@ if command -v etcd >/dev/null; then
     cloud_is "sorted(set($zones))" "['us-central1-b', 'us-central1-f']"
     cloud_gone members5
 else
-    echo "skipped: etcd is not installed"
+    skip_part "etcd is not installed"
 fi
 
 equal "$(cat "$test_dir/gcp.log")" ""

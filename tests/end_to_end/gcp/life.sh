@@ -65,7 +65,7 @@ if command -v etcd >/dev/null; then
     group_comes_back
     gone group
 else
-    echo "skipped: etcd is not installed"
+    skip_part "etcd is not installed"
 fi
 
 # ---- Into a subnet that is there ----

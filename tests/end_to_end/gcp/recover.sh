@@ -122,6 +122,6 @@ if command -v etcd >/dev/null && command -v curl >/dev/null; then
     healthy 4 || fail "$(memories status "$id")"
     gone "$id"
 else
-    echo "skipped: etcd or curl is not installed"
+    skip_part "etcd or curl is not installed"
 fi
 equal "$(cat "$test_dir/gcp.log")" ""

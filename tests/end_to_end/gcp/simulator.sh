@@ -7,4 +7,4 @@ start_gcp
 expect 0 python3 "$srcdir/tests/simulators/gcp/check.py" "$cloud_url"
 echo "$out"
 equal "$(cat "$test_dir/gcp.log")" ""
-[ -n "$(shared_directory gcp)" ] || echo "skipped: Google's descriptions of its APIs (shared/specs/gcp) are not here"
+[ -n "$(shared_directory gcp)" ] || skip_part "Google's descriptions of its APIs (shared/specs/gcp) are not here"

@@ -105,6 +105,7 @@ full_trial() {
     add_idle_agents
     ends_with=0 grows="grow "
     case $* in *application*) can_grow || ends_with=1 grows= ;; esac
+    [ -n "$grows" ] || skip_part "a mounted ext4 grows only with CAP_SYS_RESOURCE"
     try_stages $ends_with "$@"
     for stage; do
         case $stage in

@@ -46,7 +46,7 @@ read_guide() {
     awk '
 function quoted(text) { gsub(/\x27/, "\x27\\\x27\x27", text); return "\x27" text "\x27" }
 function flush() { if (command != "") print "shown " at " works " quoted(command) " " quoted(expected); command = expected = "" }
-/^```console needs / && system("command -v " $3 " >/dev/null") { print "echo skipped: line " NR " needs " $3; next }
+/^```console needs / && system("command -v " $3 " >/dev/null") { print "skip_part line " NR " needs " $3; next }
 /^```console/ { console = 1; fails = /fails$/; next }
 /^```$/ && console {
     if (fails) { print "shown " at " fails " quoted(command) " " quoted(expected); command = expected = "" } else flush()

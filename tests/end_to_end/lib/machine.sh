@@ -73,6 +73,6 @@ booted_well() {
         equal "$(in_machine "$node" systemctl is-system-running --wait)" running
         equal "$(in_machine "$node" hostname)" "$node"
         contains "$(in_machine "$node" grep -a ^memories: /var/log/memories/bootstrap.log | tail -n 1)" "memories: done"
-        if in_machine "$node" grep -E 'WARNING|Traceback' /var/log/cloud-init.log; then fail "$node's cloud-init warns"; fi
+        equal "$(in_machine "$node" cat /var/log/cloud-init.log | matching -E 'WARNING|Traceback')" ""
     done
 }

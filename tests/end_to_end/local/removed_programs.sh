@@ -1,7 +1,7 @@
 #!/bin/sh
 # removed_programs.sh - programs are removed from this machine, or hang, while a deployment runs with them
 if [ -z "${HAS_OWN_MOUNTS:-}" ]; then
-    unshare --mount true 2>/dev/null || { echo "skipped: it can't hide a program here"; exit 77; }
+    unshare --mount true 2>/dev/null || { . "${srcdir:-.}/tests/assert.sh" && skip "it can't hide a program here"; }
     HAS_OWN_MOUNTS=1 exec unshare --mount "$0"
 fi
 . "${srcdir:-.}/tests/env.sh"

@@ -101,6 +101,8 @@ walk_consensus() {
         memories env "$id" >"$test_dir/variables"
         expect 0 sh -c '. "$1" && exec etcdctl endpoint status --cluster' sh "$test_dir/variables"
         equal "$(echo "$out" | wc -l)" 3
+    else
+        skip_part "etcdctl is not installed"
     fi
     lose_namespaces "$id"
     delete_all_of "$id"
@@ -181,7 +183,7 @@ example=$srcdir/examples/consensus.yaml
 [ "$(id -u)" -ne 0 ] || become_a_user
 memories plan "$example" --provider local --set isolation=namespace >"$test_dir/out" \
     2>"$test_dir/err" || skip "$(sed -n 's/^memories: //p' "$test_dir/err" | sed -n 1p)"
-[ -z "$user" ] || ! command -v redis-server >/dev/null || walk_redis
+if [ -n "$user" ] && command -v redis-server >/dev/null; then walk_redis; else skip_part "Redis needs root and redis-server"; fi
 walk_consensus
 walk_balancer
 walk_swarm

@@ -43,6 +43,8 @@ if command -v haproxy >/dev/null; then
     contains "$out" "backup: it has "
     contains "$out" "Stage private: not tried"
     nothing_left
+else
+    skip_part "haproxy is not installed"
 fi
 
 # Of a provider that says nothing about trials the costs are not known, and what it can't do is no failure.

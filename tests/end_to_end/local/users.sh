@@ -39,11 +39,13 @@ END
 if [ "$(id -u)" -ne 0 ]; then
     expect 0 memories validate "$test_dir/web.yaml"
     contains "$out$err" "its user is recorded, not honoured"
-    exit
+    skip_rest "only root has other accounts"
 fi
 if unshare --map-root-user true 2>/dev/null; then # there is no other account
     expect 0 unshare --map-root-user memories plan "$test_dir/web.yaml" --set isolation=process --set 'workload.ports=[8080]'
     contains "$out$err" "its user is recorded, not honoured"
+else
+    skip_part "there are no user namespaces"
 fi
 can_isolate || skip "nodes can't have namespaces here: $why_not"
 [ -x /usr/bin/python3 ] || skip "python3 is not installed for all users"
@@ -118,7 +120,7 @@ for isolation in process namespace; do
 done
 
 # etcd reads its keys, and the data that root has restored.
-command -v etcd >/dev/null && command -v etcdctl >/dev/null || exit 0
+command -v etcd >/dev/null && command -v etcdctl >/dev/null || skip_rest "etcd or etcdctl is not installed"
 echo '{topology: consensus, provider: local, name: kv, config: {consensus: {min_nodes: 1, user: own}}}' >"$test_dir/kv.yaml"
 expect 0 memories deploy "$test_dir/kv.yaml"
 expect 0 memories backup kv "$test_dir/kv.backup"

@@ -11,7 +11,7 @@ modules=$MEMORIES_CLIENTS_DIR/drivers/node_modules jar=/usr/share/java/postgresq
 offer() {
     driver=$1 hint=$2
     shift 2
-    if "$@" >/dev/null 2>&1; then drivers="$drivers $driver"; else echo "skipped: $driver is not installed: $hint"; fi
+    if "$@" >/dev/null 2>&1; then drivers="$drivers $driver"; else skip_part "$driver is not installed: $hint"; fi
 }
 
 cp -r --no-preserve=mode "$srcdir/tests/end_to_end/postgres/drivers" "$test_dir/app"

@@ -482,4 +482,4 @@ class Shapes(Case):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    unittest.main(verbosity=2)

@@ -485,4 +485,4 @@ class Page(PageCase):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    unittest.main(verbosity=2)

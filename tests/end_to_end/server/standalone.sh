@@ -20,7 +20,7 @@ expect 0 memories plan --deployment one --json
 contains "$out" '"operations":[]'
 expect 0 memories status one --json
 case $out in *warnings* | *"$first"*) fail "a warning, or the token: $out" ;; esac
-if grep -rqF "$first" trace "$MEMORIES_STATE_DIR"/memories* "$MEMORIES_STATE_DIR/local"; then fail "these have the token"; fi
+lacks -rF "$first" trace "$MEMORIES_STATE_DIR"/memories* "$MEMORIES_STATE_DIR/local" || fail "these have the token"
 
 echo "tokens come and go"
 own=$(printf made-by-myself | sha256sum | cut -d ' ' -f 1)
@@ -154,5 +154,5 @@ if unshare -m sh -c "$hidden" 2>/dev/null; then
     contains "$out" "Status: running"
     contains "$out$err" haproxy
 else
-    echo "skipped: HAProxy can't be hidden without root"
+    skip_part "HAProxy can't be hidden without root"
 fi

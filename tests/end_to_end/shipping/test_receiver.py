@@ -966,4 +966,4 @@ class Accounts(Case):
 
 if __name__ == "__main__":
     os.umask(0o22)
-    unittest.main()
+    unittest.main(verbosity=2)

@@ -76,6 +76,7 @@ contains "$err" "does not have the SHA-256 digest"
 if grep -q "$(sha256sum <"$(command -v micromamba)" | cut -c -64)" "$srcdir/node/updater/languages.json"; then
     cp "$(command -v micromamba)" mirror/micromamba-linux-*
 else
+    skip_part "the mirror of micromamba: this machine has another version than the nodes get"
     mirror=workload.build.timeout_s=600
 fi
 expect 0 memories deploy --from a.backup --secret token=token --set "$mirror"

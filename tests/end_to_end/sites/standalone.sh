@@ -69,7 +69,7 @@ if browser=$(command -v chromium-headless-shell || command -v chromium) && comma
     expect 0 browse
     contains "$out" "one 8080 xn--bcher-kva.test/page"
 else
-    echo "left out: the browser (apt-get install chromium libnss3-tools)"
+    skip_part "the browser (apt-get install chromium libnss3-tools)"
 fi
 
 echo "a new version, and another site"

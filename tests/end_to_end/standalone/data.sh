@@ -42,7 +42,7 @@ if can_isolate; then
     expect 0 memories update store "$test_dir/store.yaml" --set isolation=namespace --allow-data-loss
     wait_until 10 has_begun 1
 else
-    echo "not checked: a change of isolation ($why_not)"
+    skip_part "a change of isolation ($why_not)"
 fi
 
 # Data that is gone does not become an empty node unasked.

@@ -71,10 +71,12 @@ if [ -f "$archive" ] && [ "$(id -u)" -eq 0 ]; then
     expect 0 chroot "$test_dir/gateway" /lego --version
     expect 0 chroot "$test_dir/gateway" /haproxy -v
     cmp /etc/ssl/certs/ca-certificates.crt "$test_dir/gateway/etc/ssl/certs/ca-certificates.crt"
+else
+    skip_part "the gateway's image is not built, or this is not root"
 fi
 
 # With its gateway it keeps a note where there is nothing but the image: no users, shell, /dev or /proc.
-[ -n "$haproxy" ] && [ "$(id -u)" -eq 0 ] && command -v curl >/dev/null || exit 0
+[ -n "$haproxy" ] && [ "$(id -u)" -eq 0 ] && command -v curl >/dev/null || skip_rest "the gateway needs root, HAProxy and curl"
 chown 65534 "$root/data"
 openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=localhost -out "$root/certificate" \
     -keyout "$root/key" 2>/dev/null

@@ -44,7 +44,7 @@ walk process process port file
 if can_isolate; then
     walk namespace process file namespace interface route
 else
-    echo "namespace isolation: not possible here ($why_not)"
+    skip_part "namespace isolation: not possible here ($why_not)"
 fi
 
 # A workload: files and commands before it starts, its environment and directories, what is asked before it counts as well.
@@ -148,7 +148,7 @@ contains "$(cat "$kept")" "=== node1 ===
 ==> supervisor <=="
 contains "$(cat "$kept")" "the word is Xy3-7"
 contains "$(cat "$test_dir/trace")" '"slot":"programs"'
-if grep -aq Xy3-7 "$test_dir/trace" "$MEMORIES_STATE_DIR"/memories.db*; then fail "the words of a program were kept"; fi
+lacks -a Xy3-7 "$test_dir/trace" "$MEMORIES_STATE_DIR"/memories.db* || fail "the words of a program were kept"
 # A program that runs and does not work is quoted too, however many run beside it. Colours are left out.
 cat >"$test_dir/deaf.yaml" <<'END'
 topology: standalone
@@ -257,7 +257,7 @@ expect 0 memories update secret "$test_dir/secret.yaml" --secret "file=$test_dir
 wait_until 10 has_given "new
 $made
 hunter2-input"
-if grep -q -e hunter2 -e "$made" "$MEMORIES_STATE_DIR"/memories*; then fail "the store holds secrets"; fi
+lacks -e hunter2 -e "$made" "$MEMORIES_STATE_DIR"/memories* || fail "the store holds secrets"
 expect 3 memories update secret "$test_dir/secret.yaml" --secret "other=$test_dir/password"
 contains "$err" "the configuration does not refer to the secret other"
 expect 0 memories plan --deployment secret --set 'workload.environment[a.b]=1.10'

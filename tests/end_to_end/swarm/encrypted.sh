@@ -32,7 +32,7 @@ if unshare -n ip xfrm state add $key 2>/dev/null; then
 else
     expect 1 memories deploy "$test_dir/on.yaml" --name refused
     contains "$err" "config.swarm.encrypted needs ESP, which the kernel of this node lacks"
-    echo "skipped: traffic between the nodes, for which this kernel has no ESP; from here on the engines are told that it has"
+    skip_part "traffic between the nodes, for which this kernel has no ESP; from here on the engines are told that it has"
     mkdir "$test_dir/bin"
     # shellcheck disable=SC2016 # for that shell
     printf '#!/bin/sh\n[ "$1" != xfrm ] || exit 0\nexec %s "$@"\n' "$(command -v ip)" >"$test_dir/bin/ip"

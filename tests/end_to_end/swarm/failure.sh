@@ -25,7 +25,7 @@ say "3 managers and 2 workers run $id"
 
 # Not even engines that tell everything tell the way into the swarm.
 memories logs swarm --lines all | finds level=debug || fail "the engines log no details"
-if grep -rqaF SWMTKN "$MEMORIES_STATE_DIR"; then fail "a join token is on disk"; fi
+lacks -raF SWMTKN "$MEMORIES_STATE_DIR" || fail "a join token is on disk"
 
 swarm_id() { engine manager-1 /info | python3 -c 'import json, sys; print(json.load(sys.stdin)["Swarm"]["Cluster"]["ID"])'; }
 swarm=$(swarm_id)

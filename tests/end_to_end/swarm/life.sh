@@ -55,7 +55,7 @@ if command -v docker >/dev/null; then
     expect 0 sh -c 'eval "$(memories env "$1")" && docker node ls --format "{{.Hostname}} {{.Status}}" && curl -sS "$MEMORIES_SERVICE_MEMORIES_API"' sh "$id"
     for node in manager-1 manager-3 worker-1 worker-5; do contains "$out" "$node Ready"; done
 else
-    echo "docker is not installed"
+    skip_part "docker is not installed"
 fi
 
 # A program in a container, and on the node below it.
@@ -105,12 +105,11 @@ print(*json.load(sys.stdin)["JoinTokens"].values(), sep="\n")' >"$test_dir/token
 contains "$(cat "$test_dir/tokens")" SWMTKN-1-
 memories logs guide --lines all >"$test_dir/logs"
 [ -s "$test_dir/logs" ] || fail "the nodes have no logs"
-if grep -rqaF -f "$test_dir/tokens" "$MEMORIES_STATE_DIR" "$test_dir/logs" "$test_dir/out" "$test_dir/err"; then
+lacks -raF -f "$test_dir/tokens" "$MEMORIES_STATE_DIR" "$test_dir/logs" "$test_dir/out" "$test_dir/err" ||
     fail "a join token is on disk"
-fi
-if grep -qaF -f "$test_dir/tokens" /proc/[0-9]*/cmdline /proc/[0-9]*/environ 2>/dev/null; then
-    fail "a join token is an argument"
-fi
+processes() { cat /proc/[0-9]*/cmdline /proc/[0-9]*/environ 2>/dev/null || :; } # some end meanwhile
+processes | finds -a dockerd
+processes | lacks -aF -f "$test_dir/tokens" || fail "a join token is an argument"
 # What the containers print is among the logs, each under the name of its task.
 expect 0 memories logs guide --lines 5
 contains "$out" "| ==> memories-api.1 <=="

@@ -150,7 +150,7 @@ if has_registry; then
     expect 0 memories update update --set 'registries=[]'
     equal "$(containers_of private)" "$former"
 else
-    echo "not checked: docker-registry is not installed (apt-get install docker-registry)"
+    skip_part "docker-registry is not installed (apt-get install docker-registry)"
 fi
 
 # ---- What is refused ----

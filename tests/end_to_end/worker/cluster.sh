@@ -17,7 +17,7 @@ if find_llama_server && [ -f "$file" ]; then
     chmod +x llama/bin/llama-server
     model="file: '$file', program: llama, arguments: [--threads, '1']" secret=
 else
-    echo "skipped: llama-server, or the model in MEMORIES_SHARED_DIR, is missing; an endpoint takes its place"
+    skip_part "llama-server, or the model in MEMORIES_SHARED_DIR, is missing; an endpoint takes its place"
     start_outside 127.0.0.1
     model="url: '$endpoint', key: 'secret:key'" secret=--secret=key=key
 fi

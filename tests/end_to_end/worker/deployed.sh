@@ -57,7 +57,7 @@ owner_is Ann
 equal "$(call GET /v1/sources)" 200
 equal "$(answer_has 'answer["sources"][0]["title"]')" '100 %d "ours"'
 finds_by_vector corn hail
-if grep -qF "$(cat key)" trace "$MEMORIES_STATE_DIR"/memories*; then fail "these have the key"; fi
+lacks -F "$(cat key)" trace "$MEMORIES_STATE_DIR"/memories* || fail "these have the key"
 case $(memories env one) in *WORKER*) fail "env prints the worker's token" ;; esac
 expect 0 memories plan --deployment one --json
 contains "$out" '"has_effect":false'

@@ -13,7 +13,7 @@ serve_outside fields.py
 mkdir fields
 cp "$srcdir/examples/fields/parcels.geojson" fields
 sed "/ url: /s|https://.*|$served|; /assets_from: /s|https://[^\"]*|$served/files/|" "$srcdir/examples/fields.yaml" >fields.yaml
-if grep https: fields.yaml; then fail "the example names a further address"; fi
+lacks https: fields.yaml || fail "the example names a further address"
 
 expect 0 memories deploy fields.yaml --name fields --set isolation=process
 connect fields

@@ -8,6 +8,8 @@
 #include "cli/terminal/screen.h"
 #include "cli/terminal/when.h"
 #include "common/product/wrap.h"
+#include "tests/unit/support/skip.h"
+#include "tests/unit/support/valgrind.h"
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 enum { NOW = 1772022896 }; /* 2026-02-25T12:34:56Z */
@@ -70,7 +72,7 @@ START_TEST(times_are_formatted_if_they_fit)
     char text[WHEN_TEXT_BYTES];
     ck_assert(when_format(NOW, text));
     ck_assert_str_eq(text, "2026-02-25T12:34:56Z");
-    if (sizeof(time_t) < sizeof(int64_t))
+    if (skip_part_if(sizeof(time_t) < sizeof(int64_t), "time_t has only 32 bits"))
         return;
     ck_assert(!when_format((time_t)INT64_C(253402300800), text)); /* the year 10000 */
     ck_assert_str_eq(text, "");
@@ -194,7 +196,7 @@ START_TEST(no_bytes_do_harm_to_a_terminal)
     setenv("LC_ALL", "C.UTF-8", 1);
     screen_setup();
     uint32_t state = 1;
-    for (unsigned seed = 0; seed < 2000; seed++) {
+    for (unsigned seed = 0; seed < SAMPLE_SIZE(2000); seed++) {
         static const char often[] = "\033\033[[]0;1m\r\n\b\a\xc2\x9b\x9d\xe2\x80\xae";
         char bytes[40] = "", *found = NULL;
         size_t count;

@@ -8,6 +8,7 @@
 
 #include "cli/terminal/when.h"
 #include "common/base/cleanup.h"
+#include "tests/unit/support/valgrind.h"
 
 #define NOW_US INT64_C(1772033696000000) /* Wednesday, 2026-02-25T15:34:56Z */
 #define BERLIN "CET-1CEST,M3.5.0,M10.5.0/3"
@@ -123,7 +124,7 @@ START_TEST(what_is_printed_is_read_again)
                                          "<+1030>-10:30<+11>-11,M10.1.0,M4.1.0",
                                          "<+14>-14" };
     unsigned seed = 81;
-    for (int round = 0; round < 5000; round++) {
+    for (int round = 0; round < SAMPLE_SIZE(5000); round++) {
         /* Half of them lie around the end of Europe's summer time. */
         time_t seconds = round % 2 ? 1761440400 - 7200 + rand_r(&seed) % 14400 : 1772033695 - rand_r(&seed) % 900000000;
         const struct moment_text whole = moment_utc(seconds * INT64_C(1000000));

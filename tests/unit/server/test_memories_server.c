@@ -15,6 +15,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "tests/unit/support/skip.h"
+
 #define ARGUMENTS_MAX 16
 
 struct process {
@@ -440,7 +442,7 @@ int main(void)
     if (system("python3 -c '' 2>/dev/null") == 0)
         add_cases(suite, "script", take_script);
     else
-        puts("skipped: python3 is not installed");
+        skip_part("python3 is not installed");
     SRunner *runner = srunner_create(suite);
     srunner_run_all(runner, CK_ENV);
     int failed = srunner_ntests_failed(runner);

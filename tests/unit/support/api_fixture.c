@@ -13,6 +13,7 @@
 #include "core/base/file.h"
 #include "core/base/json.h"
 #include "core/store/store.h"
+#include "tests/unit/support/skip.h"
 
 char api_state_dir[] = "/tmp/memories-api.XXXXXX";
 memories_context *context;
@@ -29,10 +30,8 @@ void api_begin(void)
     const char *builddir = getenv("builddir");
     AUTO_FREE char *relative = text_format("%s/tests/plugins/.libs", builddir ? builddir : ".");
     plugin_path = realpath(relative, NULL);
-    if (!plugin_path) {
-        puts("skipped: the test plugins are not built");
-        exit(77);
-    }
+    if (!plugin_path)
+        exit(skip_program("the test plugins are not built"));
 }
 
 /* What is done; what an update is going to change is told before ("change"), and test_differences looks at that. */
@@ -83,6 +82,9 @@ void api_tear_down(void)
     free(shown);
     shown = NULL;
     cancel_at = NULL;
+    unsetenv("MEMORIES_FAKE_GONE"); /* with CK_FORK=no, the next case would inherit these */
+    unsetenv("MEMORIES_FAKE_RESTS");
+    unsetenv("MEMORIES_FAKE_TYPES");
     ck_assert_int_eq(directory_remove(api_state_dir, NULL), 0);
 }
 

@@ -19,4 +19,4 @@ cloud_test_libs = %D%/libcloudfixture.la $(cloud_libs) $(fake_host_libs)
 
 check_PROGRAMS += %D%/test_provider_fake
 %C%_test_provider_fake_LDADD = $(unit_libs)
-dist_noinst_DATA += %D%/tar_archive.h
+dist_noinst_DATA += %D%/cheap_scrypt.h %D%/skip.h %D%/tar_archive.h %D%/valgrind.h

@@ -11,6 +11,7 @@
 #include "agent/backups/replica.h"
 #include "agent/backups/series.h"
 #include "common/base/fs.h"
+#include "tests/unit/support/valgrind.h"
 
 #define TEST_TIMEOUT_S 120
 #define FILES_MAX 16
@@ -321,6 +322,9 @@ START_TEST(a_command_tells_how_it_has_ended)
     ck_assert_int_eq(result.number, SIGKILL);
     run_script("exec sleep infinity", 1, &never, COMMAND_LATE);
     run_script("exec sleep infinity", NO_LIMIT_MS, &(atomic_bool){ true }, COMMAND_CANCELLED);
+
+    if (!can_test_failed_spawn())
+        return;
     command_run((const char *const[]){ "/missing/program", NULL }, NO_LIMIT_MS, &never, &result);
     ck_assert_int_eq(result.end, COMMAND_NOT_STARTED);
     ck_assert_int_eq(result.number, ENOENT);

@@ -5,6 +5,7 @@
 
 #include "common/base/base64.h"
 #include "tests/unit/common/service/fixture.h"
+#include "tests/unit/support/skip.h"
 
 #define ROUNDS 20000
 #define BYTES_MAX 40
@@ -116,7 +117,7 @@ int main(void)
 #ifdef HAVE_NETTLE
     tcase_add_test(tests, any_text_is_judged_as_by_nettle);
 #else
-    puts("skipped: the comparison with nettle, which this build does not use");
+    skip_part("the comparison with nettle, which this build does not use");
 #endif
     return run_tests(tests);
 }

@@ -10,6 +10,7 @@
 #include "common/base/io.h"
 #include "common/base/text.h"
 #include "tests/unit/common/service/fixture.h"
+#include "tests/unit/support/skip.h"
 
 static char *top;
 
@@ -131,9 +132,9 @@ START_TEST(removing_ends_at_a_mount_point)
 {
     struct fs_fault fault;
     ck_assert_int_eq(fs_make_directory("tree/disk", 0700, 0, NULL), 0);
-    if (unshare(CLONE_NEWNS) || mount(NULL, "/", NULL, MS_REC | MS_PRIVATE, NULL) ||
+    if (unshare(CLONE_NEWNS) || mount("none", "/", "none", MS_REC | MS_PRIVATE, NULL) ||
         mount("tmpfs", "tree/disk", "tmpfs", 0, NULL)) {
-        puts("skipped in part: only root mounts");
+        skip_part("only root mounts");
         return;
     }
     ck_assert(!mkdir("tree/disk/kept", 0700));

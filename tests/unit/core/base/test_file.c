@@ -9,6 +9,7 @@
 #include "common/base/utf8.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
+#include "tests/unit/support/skip.h"
 
 #define SOMEBODY 65534
 
@@ -28,7 +29,7 @@ START_TEST(root_leaves_homes_to_their_users)
     if (geteuid() == 0)
         ck_assert_int_eq(chown(home, SOMEBODY, SOMEBODY), 0);
     else
-        puts("skipped in part: only root makes directories of others");
+        skip_part("only root makes directories of others");
     AUTO_FREE char *path = text_format("%s/.local/state/memories", home);
     ck_assert_int_eq(directory_make(path, 0700, NULL), 0);
     ck_assert_int_eq(directory_make(path, 0700, NULL), 0);

@@ -16,6 +16,8 @@
 #include "core/http/http.h"
 #include "operations/pki/pki.h"
 #include "tests/unit/core/http/http_server.h"
+#include "tests/unit/support/skip.h"
+#include "tests/unit/support/valgrind.h"
 
 static char directory[64];
 static struct http_client *client;
@@ -284,8 +286,8 @@ static const struct {
 
 START_TEST(wrong_certificates_are_refused)
 {
-    /* There, reading the system's certificates takes longer than a connection may. */
-    if (refused[_i].no_identity && getenv("MEMORIES_UNDER_VALGRIND"))
+    if (skip_part_if(refused[_i].no_identity && is_under_valgrind(),
+                     "under valgrind, reading the system's certificates takes longer than a connection may"))
         return;
     struct http_server *server = start_tls(ours);
     AUTO_FREE char *url = url_of(server, "https", refused[_i].host, "/hello");

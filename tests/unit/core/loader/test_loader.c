@@ -21,6 +21,7 @@
 #include "core/loader/decorator.h"
 #include "core/loader/loader.h"
 #include "core/loader/open.h"
+#include "tests/unit/support/skip.h"
 
 #define FILE_BYTES_MAX (64u << 20)
 
@@ -325,8 +326,8 @@ START_TEST(objects_for_other_machines)
     AUTO_FREE char *content = read_variant("plain", "provider-broken.so", &bytes);
     Elf64_Ehdr header;
     memcpy(&header, content, sizeof header);
-    if (header.e_machine != EM_X86_64)
-        return; /* the messages below name this machine */
+    if (skip_part_if(header.e_machine != EM_X86_64, "the messages about other architectures assume x86-64"))
+        return;
     Elf64_Ehdr other = header;
     other.e_machine = EM_AARCH64;
     memcpy(content, &other, sizeof other);
@@ -398,7 +399,7 @@ START_TEST(files_that_others_may_write)
 {
     AUTO_FREE char *path = install("constructor");
     static const mode_t modes[] = { 0646, 0666, 0777, 0664 };
-    if (geteuid() == 0)
+    if (!skip_part_if(geteuid() != 0, "only root can give a file away"))
         give_to_another_group(path);
     for (size_t i = 0; i < ARRAY_COUNT(modes) - (geteuid() == 0 ? 0 : 1); i++) {
         ck_assert_int_eq(chmod(path, modes[i]), 0);
@@ -415,7 +416,7 @@ START_TEST(directories_that_others_may_write)
     AUTO_FREE char *inner = make_directory("open/inner", 0755);
     AUTO_FREE char *path = install_as("constructor", "open/inner/provider-broken.so");
     refuse_untrusted(path, "%s can be written by others (mode 0777), expected only by its owner", open_directory);
-    if (geteuid() == 0) {
+    if (!skip_part_if(geteuid() != 0, "only root can give a file away")) {
         give_to_another_group(open_directory);
         ck_assert_int_eq(chmod(open_directory, 0770), 0);
         refuse_untrusted(path, "%s can be written by others (mode 0770), expected only by its owner", open_directory);
@@ -469,7 +470,7 @@ START_TEST(what_the_own_private_group_may_write)
     struct passwd *user = getpwuid(geteuid());
     struct group *group = user ? getgrgid(user->pw_gid) : NULL;
     if (!group || !trust_is_private_group(group, user)) {
-        printf("skipped: what_the_own_private_group_may_write: this user has no private group\n");
+        skip_part("what_the_own_private_group_may_write: this user has no private group");
         return;
     }
     AUTO_FREE char *directory = make_directory("group", 0777);
@@ -528,8 +529,8 @@ END_TEST
 
 START_TEST(files_of_others)
 {
-    if (geteuid() != 0)
-        return; /* only root can give a file away */
+    if (skip_part_if(geteuid() != 0, "only root can give a file away"))
+        return;
     AUTO_FREE char *path = install("constructor");
     ck_assert_int_eq(chown(path, 4321, (gid_t)-1), 0);
     refuse_untrusted(path, "%s belongs to user 4321, expected root or user 0", path);

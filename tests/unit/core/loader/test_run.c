@@ -16,6 +16,7 @@
 #include "core/loader/decorator.h"
 #include "core/loader/run.h"
 #include "operations/pki/pki.h"
+#include "tests/unit/support/valgrind.h"
 
 #define WORDS(...) ((const char *const[]){ __VA_ARGS__, NULL })
 #define SCRIPT(text) .words = WORDS("sh", "-c", text)
@@ -110,7 +111,9 @@ END_TEST
 
 START_TEST(ends_without_an_exit_code)
 {
-    assert_error(COMMAND(.words = WORDS("/none")), MEMORIES_NOT_FOUND, 0, "can't run /none: No such file or directory");
+    if (can_test_failed_spawn())
+        assert_error(COMMAND(.words = WORDS("/none")), MEMORIES_NOT_FOUND, 0,
+                     "can't run /none: No such file or directory");
     assert_error(COMMAND(.words = WORDS("yes"), .max_output_bytes = 9), MEMORIES_FAILED, 1,
                  "yes has written more than 9 bytes");
     assert_error(COMMAND(SCRIPT("kill -9 $$")), MEMORIES_FAILED, 1, "sh has ended with signal 9");

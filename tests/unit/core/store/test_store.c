@@ -21,6 +21,8 @@
 #include "core/base/file.h"
 #include "core/base/json.h"
 #include "core/store/store.h"
+#include "tests/unit/support/skip.h"
+#include "tests/unit/support/valgrind.h"
 
 #define ID "consensus-local-20260225-123456"
 #define LEASE_MS 60000
@@ -185,8 +187,9 @@ END_TEST
 static bool mount_small_disk(const char *path, const char *size)
 {
     ck_assert_int_eq(mkdir(path, 0700), 0);
-    return !unshare(CLONE_NEWNS) && !mount("none", "/", NULL, MS_REC | MS_PRIVATE, NULL) &&
-           !mount("tmpfs", path, "tmpfs", 0, size);
+    bool has_failed = unshare(CLONE_NEWNS) || mount("none", "/", "none", MS_REC | MS_PRIVATE, NULL) ||
+                      mount("tmpfs", path, "tmpfs", 0, size);
+    return !skip_part_if(has_failed, "only root can mount a small disk");
 }
 
 static void fill_disk(const char *path)
@@ -840,8 +843,7 @@ int main(void)
     tcase_add_test(tests, a_creation_without_an_answer_is_in_doubt);
     tcase_add_test(tests, a_thousand_intents_keep_their_order);
     tcase_add_test(tests, processes_and_threads_write_at_once);
-    /* Under valgrind its nine processes a time would take a quarter of an hour. */
-    tcase_add_loop_test(tests, several_processes_make_the_file_at_once, 0, getenv("MEMORIES_UNDER_VALGRIND") ? 1 : 10);
+    tcase_add_loop_test(tests, several_processes_make_the_file_at_once, 0, SAMPLE_SIZE(10));
     tcase_add_loop_test(tests, a_transaction_is_there_as_a_whole_or_not_at_all, 0, 2);
     suite_add_tcase(suite, tests);
     SRunner *runner = srunner_create(suite);

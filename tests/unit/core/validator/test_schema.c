@@ -7,6 +7,7 @@
 #include "core/base/error.h"
 #include "core/validator/schema.h"
 #include "tests/unit/operations/config/cases.h"
+#include "tests/unit/support/skip.h"
 
 /* ---- Messages ---------------------------------------------------------------------------------------------------- */
 
@@ -248,8 +249,8 @@ START_TEST(public_suite)
     static const char *const formats[] = { "date-time.json", "hostname.json", "ipv4.json", "ipv6.json" };
     const char *directory = getenv("JSON_SCHEMA_TEST_SUITE");
     if (!directory) {
-        printf("skipped: JSON_SCHEMA_TEST_SUITE does not name a copy of"
-               " https://github.com/json-schema-org/JSON-Schema-Test-Suite\n");
+        skip_part("JSON_SCHEMA_TEST_SUITE does not name a copy of"
+                  " https://github.com/json-schema-org/JSON-Schema-Test-Suite");
         return;
     }
     AUTO_FREE char *suite = text_format("%s/tests/draft2020-12", directory);

@@ -15,6 +15,7 @@
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
+#include "tests/unit/support/skip.h"
 
 static char state_dir[] = "/tmp/memories-api.XXXXXX";
 static char *plugin_path;
@@ -554,10 +555,8 @@ int main(void)
     const char *builddir = getenv("builddir");
     AUTO_FREE char *relative = text_format("%s/tests/plugins/.libs", builddir ? builddir : ".");
     plugin_path = realpath(relative, NULL);
-    if (!plugin_path) {
-        puts("skipped: the test plugins are not built");
-        return 77;
-    }
+    if (!plugin_path)
+        return skip_program("the test plugins are not built");
     Suite *suite = suite_create("api");
     TCase *api = tcase_create("api");
     tcase_add_checked_fixture(api, set_up, tear_down);

@@ -8,6 +8,7 @@
 
 #include "common/base/text.h"
 #include "core/base/error.h"
+#include "operations/context/context.h"
 #include "tests/unit/support/api_fixture.h"
 
 static void expect_refused(const char *call, intptr_t result, memories_error *error, const char *message)
@@ -223,7 +224,12 @@ static void use_inherited(memories_context *inherited)
     AUTO_FREE char *message =
         text_format("this context belongs to process %d, from which fork() made this one", (int)getppid());
     expect_context_refused(inherited, message);
+
+    /* A child must not close the parent's database and HTTP client. This copy keeps them reachable for a leak check. */
+    static volatile struct memories_context of_parent __attribute__((used));
+    of_parent = *inherited;
     memories_context_free(inherited);
+
     context = api_context(NULL, NULL);
     api_expect_status("running");
 }

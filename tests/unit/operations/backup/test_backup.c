@@ -16,6 +16,7 @@
 #include "operations/archive/source.h"
 #include "operations/archive/target.h"
 #include "operations/archive/writer.h"
+#include "tests/unit/support/cheap_scrypt.h"
 
 #define FILE_BYTES_MAX (1u << 20)
 #define SEED 20261223u
@@ -284,7 +285,7 @@ int main(void)
 {
     Suite *suite = suite_create("backup");
     TCase *backup = tcase_create("backup");
-    tcase_set_timeout(backup, 120); /* scrypt is slow on purpose */
+    tcase_set_timeout(backup, 120);
     tcase_add_checked_fixture(backup, set_up, tear_down);
     tcase_add_test(backup, data_come_back_as_they_were);
     tcase_add_test(backup, a_file_that_is_not_finished_is_not_there);

@@ -17,6 +17,7 @@
 #include "operations/archive/glance.h"
 #include "operations/bundle/ignore.h"
 #include "operations/bundle/pack.h"
+#include "tests/unit/support/skip.h"
 
 #define SEED 20261226u
 #define MIB ((size_t)1 << 20)
@@ -227,8 +228,8 @@ START_TEST(a_file_that_changes_meanwhile_is_noticed)
     put("app/later/b", "two");
     AUTO_FD int watched = open("app/later", O_RDONLY | O_DIRECTORY);
     signal(SIGIO, append_to_first);
-    if (fcntl(watched, F_NOTIFY, DN_ACCESS | DN_MULTISHOT))
-        return; /* a kernel without dnotify */
+    if (skip_part_if(fcntl(watched, F_NOTIFY, DN_ACCESS | DN_MULTISHOT), "this kernel has no dnotify"))
+        return;
     expect_refusal("app", MEMORIES_CONFLICT, "app/a has changed while it was packed", NULL);
 }
 END_TEST

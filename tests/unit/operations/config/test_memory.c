@@ -16,6 +16,8 @@
 #include "core/base/json.h"
 #include "core/validator/schema.h"
 #include "operations/config/config.h"
+#include "tests/unit/support/skip.h"
+#include "tests/unit/support/valgrind.h"
 
 /* ---- Allocations that fail --------------------------------------------------------------------------------------- */
 
@@ -215,10 +217,8 @@ END_TEST
 
 int main(void)
 {
-    if (getenv("MEMORIES_UNDER_VALGRIND")) {
-        printf("skipped: valgrind puts its own malloc in place of this test's\n");
-        return 77;
-    }
+    if (is_under_valgrind())
+        return skip_program("valgrind puts its own malloc in place of this test's");
     setvbuf(stdout, NULL, _IOLBF, 0); /* a failing test ends without flushing */
     Suite *suite = suite_create("config memory");
     TCase *tests = tcase_create("config memory");

@@ -9,6 +9,8 @@
 #include "core/base/file.h"
 #include "core/base/json.h"
 #include "operations/config/config.h"
+#include "tests/unit/support/skip.h"
+#include "tests/unit/support/valgrind.h"
 
 /* ---- Trees ------------------------------------------------------------------------------------------------------- */
 
@@ -215,7 +217,7 @@ END_TEST
 
 START_TEST(any_trees)
 {
-    for (uint32_t seed = 1; seed <= 3000; seed++) {
+    for (uint32_t seed = 1; seed <= SAMPLE_SIZE(3000); seed++) {
         AUTO_FREE char *what = text_format("tree %u", seed);
         AUTO_JSON json_object *tree = any_tree(seed);
         check_back(tree, what);
@@ -257,7 +259,7 @@ START_TEST(python)
         "    read = yaml.safe_load(text)\n"
         "    assert json.dumps(read, sort_keys=True) == json.dumps(tree, sort_keys=True), (text, read, tree)\n";
     if (system("python3 -c 'import yaml' 2>/dev/null")) {
-        printf("python3-yaml is not here to read what was written\n");
+        skip_part("python3-yaml is not here to read what was written");
         return;
     }
     AUTO_JSON json_object *pairs = json_object_new_array();

@@ -19,6 +19,7 @@
 #include "operations/log/layout.h"
 #include "operations/log/log.h"
 #include "tests/unit/operations/log/fake_place.h"
+#include "tests/unit/support/valgrind.h"
 
 #define MACHINES 4
 #define ACTIONS 50
@@ -321,7 +322,7 @@ int main(void)
     TCase *tests = tcase_create("model");
     tcase_set_timeout(tests, 120);
     tcase_add_loop_test(tests, what_was_confirmed_counts_and_nothing_stays_behind, 0,
-                        text_of_variable("MEMORIES_TEST_EXHAUSTIVE") ? 1500 : 40);
+                        text_of_variable("MEMORIES_TEST_EXHAUSTIVE") ? 1500 : SAMPLE_SIZE(40));
     suite_add_tcase(suite, tests);
     SRunner *runner = srunner_create(suite);
     srunner_run_all(runner, CK_ENV);

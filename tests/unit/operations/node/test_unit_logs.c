@@ -7,8 +7,9 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/node/unit_logs.h"
+#include "tests/unit/support/valgrind.h"
 
-#define SEEDS 2000
+#define SEEDS SAMPLE_SIZE(2000)
 
 static int collect(const char *node, const char *bytes, size_t count, void *text)
 {

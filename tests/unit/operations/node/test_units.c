@@ -9,8 +9,9 @@
 #include "operations/node/units.h"
 #include "operations/status/programs.h"
 #include "operations/status/report.h"
+#include "tests/unit/support/valgrind.h"
 
-#define SEEDS 2000
+#define SEEDS SAMPLE_SIZE(2000)
 
 START_TEST(programs_come_with_their_lines)
 {

@@ -23,6 +23,7 @@
 #include "operations/shared/replica.h"
 #include "operations/shared/shared.h"
 #include "tests/unit/support/api_fixture.h"
+#include "tests/unit/support/cheap_scrypt.h"
 
 #define ID "fake-fake-1"
 #define LEASE_MS 60000

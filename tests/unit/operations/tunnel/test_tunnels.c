@@ -16,6 +16,7 @@
 #include "operations/tunnel/link.h"
 #include "operations/tunnel/tunnels.h"
 #include "tests/unit/core/http/http_server.h"
+#include "tests/unit/support/skip.h"
 
 /* This machine lacks the address, like a host behind NAT. So only the relay can get an answer from it. */
 #define PUBLIC "192.0.2.7"
@@ -325,7 +326,9 @@ END_TEST
 START_TEST(exchanges_run_at_the_same_time)
 {
     const char *text = _i ? "GET /hello HTTP/1.1\r\n\r\n" : "GET /together?40 HTTP/1.1\r\n\r\n";
-    ck_assert(!_i || !setrlimit(RLIMIT_NOFILE, &(struct rlimit){ 100, 100 }));
+    struct rlimit files;
+    ck_assert(!getrlimit(RLIMIT_NOFILE, &files));
+    ck_assert(!_i || !setrlimit(RLIMIT_NOFILE, &(struct rlimit){ 100, files.rlim_max }));
     AUTO_FREE char *url = text_format("tcp://127.0.0.1:%d", http_server_port(server));
     const char *const headers[] = { "Until: %0D%0A%0D%0A", NULL };
     const struct memories_http_request request = {
@@ -498,10 +501,8 @@ END_TEST
 
 int main(void)
 {
-    if (access("/usr/bin/python3", X_OK)) {
-        puts("/usr/bin/python3 is not installed");
-        return 77;
-    }
+    if (access("/usr/bin/python3", X_OK))
+        return skip_program("/usr/bin/python3 is not installed");
     Suite *suite = suite_create("tunnels");
     TCase *tests = tcase_create("tunnels");
     tcase_add_checked_fixture(tests, set_up, tear_down);

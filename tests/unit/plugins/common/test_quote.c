@@ -11,6 +11,7 @@
 #include "common/base/json.h"
 #include "sdk/kit/quote.h"
 #include "tests/unit/support/fake_host.h"
+#include "tests/unit/support/skip.h"
 
 #define SEEDS 400
 
@@ -267,7 +268,7 @@ static const char unit_head[] = "[Unit]\nDefaultDependencies=no\n[Service]\n";
 START_TEST(systemd_itself_reads_every_text)
 {
     if (!dump_unit(plugin_format(call, "%sExecStart=/bin/true\n", unit_head))) {
-        puts("skipped: systemd_itself_reads_every_text: systemd --test does not run here");
+        skip_part("systemd_itself_reads_every_text: systemd --test does not run here");
         return;
     }
     AUTO_JSON json_object *environment = json_object_new_object(), *command = json_object_new_array();
@@ -347,7 +348,7 @@ START_TEST(nft_reads_every_text)
     ck_assert_int_eq(fclose(script), 0);
     /* In a network namespace of its own: nothing of this machine's is touched. */
     if (system("unshare -rn nft list ruleset >/dev/null 2>&1") != 0) {
-        puts("skipped: nft_reads_every_text: nft does not run here");
+        skip_part("nft_reads_every_text: nft does not run here");
         unlink(path);
         return;
     }

@@ -9,6 +9,7 @@
 #include "common/base/json.h"
 #include "sdk/kit/machine/script.h"
 #include "tests/unit/support/fake_host.h"
+#include "tests/unit/support/skip.h"
 
 static struct memories_call *call;
 
@@ -357,7 +358,7 @@ static void try_fence(const struct cloud_config *config, const char *steps)
                                   "eval \"$STEPS\"'";
     if (system("unshare -nm sh -c 'mount -t tmpfs tmpfs /run && ip netns add one && iptables -t mangle -S' "
                ">/dev/null 2>&1") != 0) {
-        puts("skipped: a test of the fence: not root, no namespaces, or no iptables");
+        skip_part("a test of the fence: not root, no namespaces, or no iptables");
         return;
     }
     AUTO_JSON json_object *document = render(config);
@@ -500,7 +501,7 @@ START_TEST(only_an_empty_disk_is_formatted_and_only_at_the_first_boot)
     const char *script = boot_script(document);
     setenv("PATH", "/usr/sbin:/usr/bin:/sbin:/bin", 1);
     if (system("command -v mkfs.ext4 >/dev/null") != 0) {
-        puts("skipped: only_an_empty_disk_is_formatted_and_only_at_the_first_boot: no mkfs.ext4 (e2fsprogs)");
+        skip_part("only_an_empty_disk_is_formatted_and_only_at_the_first_boot: no mkfs.ext4 (e2fsprogs)");
         return;
     }
     char directory[] = "/tmp/memories-disks.XXXXXX", command[8192];

@@ -5,6 +5,7 @@
 #include "common/base/cleanup.h"
 #include "server/index/segment/processor.h"
 #include "tests/unit/server/index/world.h"
+#include "tests/unit/support/valgrind.h"
 
 static void restart(size_t changes_meanwhile)
 {
@@ -204,7 +205,7 @@ int main(void)
     TCase *tests = tcase_create("index");
     tcase_add_checked_fixture(tests, world_begin, world_end);
     tcase_add_loop_test(tests, searches_agree_with_the_notes_and_with_one_new_segment, 0,
-                        getenv("MEMORIES_TEST_EXHAUSTIVE") ? 60 : 4);
+                        getenv("MEMORIES_TEST_EXHAUSTIVE") ? 60 : SAMPLE_SIZE(4));
     tcase_add_test(tests, searches_are_right_while_others_write_and_merge);
     tcase_add_test(tests, a_slow_search_holds_up_no_write_search_or_merge);
     tcase_add_test(tests, a_small_space_has_no_file);

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 
 #include "server/index/vectors/kernels.h"
+#include "tests/unit/support/skip.h"
 
 #define ROWS_MAX 25
 
@@ -83,7 +84,7 @@ int main(void)
 {
     bool are_right = true;
     for (const struct kernel *kernel = kernels; kernel < kernels + kernel_count; kernel++) {
-        if (kernel->is_supported())
+        if (!skip_part_if(!kernel->is_supported(), "this CPU lacks the instructions of a kernel"))
             are_right &= check(kernel);
         else
             printf("%s: not supported\n", kernel->name);

@@ -4,6 +4,7 @@
 #include "server/index/segment/bits.h"
 #include "server/search/text_kernels.h"
 #include "tests/unit/server/search/support.h"
+#include "tests/unit/support/skip.h"
 
 #define WORDS 22
 #define NOTES (64 * WORDS)
@@ -98,7 +99,9 @@ static void check_finding(const struct text_kernel *kernel, uint64_t seed)
 
 START_TEST(a_kernel_agrees_with_loops_over_single_notes)
 {
-    for (uint64_t seed = 0; seed < ROUNDS && text_kernels[_i].is_supported(); seed++) {
+    if (skip_part_if(!text_kernels[_i].is_supported(), "this CPU lacks the instructions of a kernel"))
+        return;
+    for (uint64_t seed = 0; seed < ROUNDS; seed++) {
         check_bitmaps(&text_kernels[_i], seed);
         check_levels(&text_kernels[_i], seed);
         check_rating(&text_kernels[_i], seed);

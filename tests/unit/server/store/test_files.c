@@ -2,6 +2,7 @@
 #include <dirent.h>
 
 #include "tests/unit/server/store/fixture.h"
+#include "tests/unit/support/skip.h"
 
 #define DATABASE "store/" DATABASE_FILE
 #define OTHER_ACCOUNT 65534
@@ -202,8 +203,10 @@ START_TEST(the_files_are_their_owners_alone)
     expect_private("copy", geteuid());
     store_close(store);
 
-    if (chown("copy", OTHER_ACCOUNT, OTHER_ACCOUNT) || chown("copy/" DATABASE_FILE, OTHER_ACCOUNT, OTHER_ACCOUNT))
-        return; /* the rest needs root */
+    if (chown("copy", OTHER_ACCOUNT, OTHER_ACCOUNT) || chown("copy/" DATABASE_FILE, OTHER_ACCOUNT, OTHER_ACCOUNT)) {
+        skip_part("only root can give a file away");
+        return;
+    }
     OK(store_snapshot("copy", "second", &problem));
     store_close(open_store("second", STORE_PRIMARY));
     expect_private("copy", OTHER_ACCOUNT);

@@ -59,6 +59,7 @@ static void setup(void)
     const struct service_settings settings = { .probes = none, .tables = tables, .timeout_ms = TIMEOUT_MS };
     struct problem problem;
     int listener;
+    memset(directory + strlen(directory) - 6, 'X', 6);
     ck_assert_ptr_nonnull(mkdtemp(directory));
     ck_assert_int_eq(chdir(directory), 0);
     ck_assert_int_eq(local_socket_listen(".", "socket", &listener, &problem), 0);

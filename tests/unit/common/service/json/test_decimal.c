@@ -4,8 +4,9 @@
 
 #include "common/service/json/decimal.h"
 #include "tests/unit/common/service/fixture.h"
+#include "tests/unit/support/valgrind.h"
 
-#define ROUNDS 50000
+#define ROUNDS SAMPLE_SIZE(50000)
 
 /* Once at the end of the input and once before more, which the quick way through digits needs. */
 static void assert_read_rightly(const char *text)

@@ -13,6 +13,7 @@
 #include "operations/context/context.h"
 #include "operations/tools/trial/anonymous.h"
 #include "operations/tools/trial/recorder.h"
+#include "tests/unit/support/valgrind.h"
 
 #define LIMIT_BYTES (1u << 20)
 
@@ -273,7 +274,7 @@ int main(void)
     TCase *tests = tcase_create("recorder");
     tcase_add_checked_fixture(tests, set_up, tear_down);
     tcase_set_timeout(tests, 600);
-    tcase_add_loop_test(tests, what_is_planted_is_never_reported, 0, 50);
+    tcase_add_loop_test(tests, what_is_planted_is_never_reported, 0, SAMPLE_SIZE(50));
     tcase_add_loop_test(tests, a_substitute_is_stable_and_has_the_form, 0, (int)ARRAY_COUNT(forms));
     tcase_add_test(tests, own_names_stay_and_others_are_replaced_in_requests_too);
     tcase_add_test(tests, the_cause_of_an_error_is_a_message_of_the_cloud);

@@ -18,6 +18,7 @@
 #include "sdk/kit/plugin.h"
 #include "tests/unit/support/fake_host.h"
 #include "tests/unit/support/shared.h"
+#include "tests/unit/support/skip.h"
 
 #define SECRET "wJalrXUtnFEMI/K7MDENG+bPxRfiCYEXAMPLEKEY"
 #define HEADERS_MAX 32
@@ -236,7 +237,7 @@ int main(void)
     if (vectors)
         tcase_add_test(cases, vectors_are_met);
     else
-        puts("skipped: the vectors of SigV4 (shared/specs/sigv4) are not here");
+        skip_part("the vectors of SigV4 (shared/specs/sigv4) are not here");
     suite_add_tcase(suite, cases);
     SRunner *runner = srunner_create(suite);
     srunner_run_all(runner, CK_NORMAL);

@@ -12,6 +12,7 @@
 #include "common/base/json.h"
 #include "plugins/common/cloud/credentials/setting.h"
 #include "tests/unit/plugins/providers/aws/aws_fixture.h"
+#include "tests/unit/support/skip.h"
 
 static const char *const files[] = {
     "[default]\naws_access_key_id = A\naws_secret_access_key=B=/+\n[profile dev]\nregion : us-west-2\n",
@@ -79,10 +80,8 @@ END_TEST
 
 int main(void)
 {
-    if (system("python3 -c 'import botocore' 2>/dev/null") != 0) {
-        puts("skipped: botocore is not installed (python3-botocore)");
-        return 77;
-    }
+    if (system("python3 -c 'import botocore' 2>/dev/null") != 0)
+        return skip_program("botocore is not installed (python3-botocore)");
     Suite *suite = suite_create("aws ini");
     TCase *cases = tcase_create("aws ini");
     tcase_add_checked_fixture(cases, aws_set_up, aws_tear_down);

@@ -8,6 +8,7 @@
 #include "plugins/providers/aws/lower/firewall.h"
 #include "plugins/providers/aws/nodes/user_data.h"
 #include "tests/unit/plugins/providers/aws/aws_fixture.h"
+#include "tests/unit/support/skip.h"
 
 /* ' stands for ". */
 static json_object *parsed(const char *text)
@@ -148,7 +149,7 @@ static const struct {
 START_TEST(the_agent_is_installed_when_amazon_has_signed_it)
 {
     if (system("gpg --version >/dev/null 2>&1 && gpgv --version >/dev/null 2>&1") != 0) {
-        puts("skipped: the_agent_is_installed_when_amazon_has_signed_it: gpg is not installed");
+        skip_part("the_agent_is_installed_when_amazon_has_signed_it: gpg is not installed");
         return;
     }
     AUTO_JSON json_object *inputs = parsed("{'home':{'region':'us-west-2'},'architecture':'x86_64','volumes':{},"

@@ -16,6 +16,7 @@
 #include "common/base/json.h"
 #include "plugins/providers/gcp/api/client.h"
 #include "tests/unit/plugins/providers/gcp/gcp_fixture.h"
+#include "tests/unit/support/skip.h"
 
 #define IAM "https://iamcredentials.googleapis.com/v1/projects/-/serviceAccounts/"
 #define USER "\"client_id\": \"i\", \"client_secret\": \"s\", \"refresh_token\": \"r/1\""
@@ -172,10 +173,8 @@ static bool find_library(void)
 int main(void)
 {
     setenv("PYTHONDONTWRITEBYTECODE", "1", 1);
-    if (!find_library()) {
-        puts("skipped: google-auth is not installed (python3-google-auth, or gcloud)");
-        return 77;
-    }
+    if (!find_library())
+        return skip_program("google-auth is not installed (python3-google-auth, or gcloud)");
     Suite *suite = suite_create("gcp google-auth");
     TCase *cases = tcase_create("google-auth");
     tcase_add_checked_fixture(cases, gcp_set_up, cloud_tear_down);

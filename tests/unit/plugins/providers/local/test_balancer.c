@@ -27,6 +27,7 @@
 #include "plugins/providers/local/program.h"
 #include "tests/unit/plugins/providers/local/local_fixture.h"
 #include "tests/unit/plugins/providers/local/member.h"
+#include "tests/unit/support/skip.h"
 
 #define NAMESPACES 1
 #define ANSWER_TIMEOUT_S 60
@@ -481,10 +482,8 @@ int main(int argc, char **argv)
     member_run(argc, argv);
     local_fixture_helper(argc, argv);
     AUTO_FREE char *search_path = node_search_path(), *haproxy = local_program_find("haproxy", search_path);
-    if (!haproxy) {
-        puts("skipped: haproxy is not installed");
-        return 77;
-    }
+    if (!haproxy)
+        return skip_program("haproxy is not installed");
     struct problem problem = { 0 };
     int isolations = geteuid() || fabric_probe(false, &problem) ? 1 : 2;
     TCase *cases = tcase_create("balancer");
@@ -503,6 +502,8 @@ int main(int argc, char **argv)
     tcase_add_test(cases, text_can_add_no_settings);
     if (isolations > NAMESPACES)
         tcase_add_test(cases, a_missing_haproxy_is_refused);
+    else
+        skip_part("nodes can't have namespaces here");
     Suite *suite = suite_create("local balancer");
     suite_add_tcase(suite, cases);
     SRunner *runner = srunner_create(suite);

@@ -15,6 +15,7 @@
 #include "core/base/json.h"
 #include "plugins/providers/local/fabric.h"
 #include "tests/unit/plugins/providers/local/local_fixture.h"
+#include "tests/unit/support/skip.h"
 
 #define NAMESPACE "{'isolation': 'namespace'}"
 
@@ -531,8 +532,8 @@ int main(int argc, char **argv)
     local_fixture_helper(argc, argv);
     struct problem problem = { 0 };
     if (fabric_probe(false, &problem)) {
-        printf("skipped: %s%s%s\n", problem.message, *problem.cause ? ": " : "", problem.cause);
-        return 77;
+        puts(problem.cause);
+        return skip_program(problem.message);
     }
     Suite *suite = suite_create("local namespaces");
     TCase *tests = tcase_create("namespace isolation");

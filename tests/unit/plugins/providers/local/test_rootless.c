@@ -26,6 +26,7 @@
 #include "plugins/providers/local/rootless/holder.h"
 #include "plugins/providers/local/rootless/subid.h"
 #include "tests/unit/plugins/providers/local/local_fixture.h"
+#include "tests/unit/support/skip.h"
 
 /* ---- ranges of ids ---- */
 
@@ -281,7 +282,7 @@ static bool enter_network(void)
 START_TEST(the_relay_passes_everything_on)
 {
     if (!enter_network()) {
-        fprintf(stderr, "skipped: no network namespace for the relay\n");
+        skip_part("no network namespace for the relay");
         return;
     }
     const char *directory = new_directory();

@@ -29,6 +29,7 @@
 #include "operations/bootstrap/bootstrap.h"
 #include "operations/pki/pki.h"
 #include "tests/unit/plugins/topologies/topology.h"
+#include "tests/unit/support/skip.h"
 
 #define DEPLOYMENT "consensus-test-20260225-123456"
 #define NODES 3
@@ -557,10 +558,8 @@ static bool has_etcd(void)
 
 int main(void)
 {
-    if (!has_etcd()) {
-        puts("skipped: etcd is not installed (apt-get install etcd-server)");
-        return 77;
-    }
+    if (!has_etcd())
+        return skip_program("etcd is not installed (apt-get install etcd-server)");
     TCase *test_case = tcase_create("etcd");
     tcase_set_timeout(test_case, 5.0 * PATIENCE_MS / 1000);
     tcase_add_checked_fixture(test_case, setup, teardown);

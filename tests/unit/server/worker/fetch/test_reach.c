@@ -3,8 +3,9 @@
 
 #include "server/worker/fetch/reach.h"
 #include "tests/unit/common/service/fixture.h"
+#include "tests/unit/support/valgrind.h"
 
-#define ROUNDS 20000
+#define ROUNDS SAMPLE_SIZE(20000)
 #define PREFIX "https://files.example/data/"
 
 static const struct reach reach = { .prefixes = (const char *const[]){ PREFIX, "http://[::1]:81" }, .prefix_count = 2 };

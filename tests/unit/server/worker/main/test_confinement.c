@@ -9,6 +9,8 @@
 #include "common/base/fs.h"
 #include "common/service/program/daemon.h"
 #include "server/worker/main/serve.h"
+#include "tests/unit/support/skip.h"
+#include "tests/unit/support/valgrind.h"
 
 static struct scratch top;
 static struct problem problem;
@@ -38,7 +40,7 @@ START_TEST(it_writes_only_below_its_directories)
     ck_assert(can_write("cache/a") && !rename("cache/a", "cache/b") && can_write("scratch/a"));
     ck_assert(!fs_remove_tree("scratch", NULL));
     if (!has_landlock) {
-        puts("skipped: this kernel has no Landlock");
+        skip_part("this kernel has no Landlock");
         return;
     }
     ck_assert(!can_write("notes") && !can_write("other") && unlink("notes") && link("notes", "cache/notes"));
@@ -54,7 +56,7 @@ static bool can_map(size_t bytes)
 
 START_TEST(memory_is_limited)
 {
-    if (getenv("MEMORIES_UNDER_VALGRIND"))
+    if (skip_part_if(is_under_valgrind(), "valgrind does not apply a limit on memory"))
         return;
     ck_assert(can_map(80 << 20));
     ck_assert(!confine_memory(64, &problem));

@@ -1,9 +1,10 @@
 /* test_translation.c - what clients get of the replies of an endpoint, however these are cut or damaged */
 #include "server/worker/models/call.h"
 #include "tests/unit/common/service/fixture.h"
+#include "tests/unit/support/valgrind.h"
 
 #define KEY "sk-1/2+34567"
-#define ROUNDS 3000
+#define ROUNDS SAMPLE_SIZE(3000)
 
 static const struct model_settings chat = { .name = "ours", .use = MODEL_CHAT, .key = KEY };
 static const struct model_settings keyless = { .name = "ours", .use = MODEL_CHAT, .key = "anything" };

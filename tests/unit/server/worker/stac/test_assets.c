@@ -8,6 +8,7 @@
 #include "server/worker/stac/assets.h"
 #include "server/worker/stac/item.h"
 #include "tests/unit/support/shared.h"
+#include "tests/unit/support/skip.h"
 
 #define BASE "https://catalogue.test/v1/"
 #define SENTINEL "{'preset': 'sentinel-2'}"
@@ -188,7 +189,7 @@ int main(void)
     if (folder)
         tcase_add_test(tests, recorded_items);
     else
-        puts("skipped: MEMORIES_SHARED_DIR has no specs/server/stac");
+        skip_part("MEMORIES_SHARED_DIR has no specs/server/stac");
     suite_add_tcase(suite, tests);
     SRunner *runner = srunner_create(suite);
     srunner_run_all(runner, CK_ENV);

@@ -6,8 +6,9 @@
 #include "server/worker/vector/fields.h"
 #include "server/worker/vector/walk.h"
 #include "tests/unit/common/service/fixture.h"
+#include "tests/unit/support/valgrind.h"
 
-#define ROUNDS 20000
+#define ROUNDS SAMPLE_SIZE(20000)
 
 static double random_number(void)
 {

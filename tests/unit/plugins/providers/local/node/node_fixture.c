@@ -90,12 +90,6 @@ int node_fixture_run(Suite *suite)
     return failed ? EXIT_FAILURE : EXIT_SUCCESS;
 }
 
-int node_fixture_skip(const char *reason)
-{
-    printf("skipped: %s\n", reason);
-    return 77;
-}
-
 static void write_definition(const char *node, const char *members)
 {
     char *document;

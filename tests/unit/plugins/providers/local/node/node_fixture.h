@@ -17,8 +17,6 @@ extern char *fixture_program;   /* memories-node; MEMORIES_NODE_PROGRAM replaces
 TCase *node_fixture_case(const char *name, double seconds);
 /* Runs the suite; what main returns. */
 int node_fixture_run(Suite *suite);
-/* Ends a program whose tests can't run here: automake's "skipped". */
-int node_fixture_skip(const char *reason);
 
 /* Makes directory NAME below the fixture's with all that a node needs, and its node.json: `members` are JSON members,
  * with ' for ", that come behind the usual ones. The node is stopped at the test's end. */

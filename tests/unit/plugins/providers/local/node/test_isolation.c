@@ -16,6 +16,7 @@
 
 #include "common/base/text.h"
 #include "tests/unit/plugins/providers/local/node/node_fixture.h"
+#include "tests/unit/support/skip.h"
 
 /* A cgroup path that no other test uses. */
 static const char *own_cgroup(void)
@@ -52,7 +53,7 @@ static bool has_cgroups(void)
     bool has = count_cgroups() > 0;
     node_must_stop(node);
     if (!has)
-        printf("skipped: cgroups can't be written here\n");
+        skip_part("cgroups can't be written here");
     return has;
 }
 
@@ -270,7 +271,7 @@ static const char *cpu_hierarchy_without_slices(void)
     free(own);
     if (is_in_root && exists_below(mount, "cpu.shares") && has_cgroups())
         return mount;
-    printf("skipped: this process is not in the root of a CPU hierarchy of version 1\n");
+    skip_part("this process is not in the root of a CPU hierarchy of version 1");
     return NULL;
 }
 
@@ -306,7 +307,7 @@ END_TEST
 
 START_TEST(processors_are_limited)
 {
-    if (!has_cgroups() || sysconf(_SC_NPROCESSORS_ONLN) < 2)
+    if (!has_cgroups() || skip_part_if(sysconf(_SC_NPROCESSORS_ONLN) < 2, "this machine has only one CPU"))
         return;
     const char *node = node_make("n",
                                  "'cgroup': '%s', 'vcpus': 1, " SHELL("for i in 1 2 3; do %s burn 200 & done; wait; "
@@ -326,7 +327,7 @@ int main(int argc, char **argv)
     if (argc == 3 && !strcmp(argv[1], "burn"))
         return fixture_burn(argv[2]);
     if (geteuid())
-        return node_fixture_skip("namespaces and cgroups need root");
+        return skip_program("namespaces and cgroups need root");
     TCase *test_case = node_fixture_case("isolation", 60);
     tcase_add_test(test_case, a_node_in_namespaces_sees_itself_only);
     tcase_add_test(test_case, a_node_has_directories_of_its_own);

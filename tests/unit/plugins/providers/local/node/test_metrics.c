@@ -14,6 +14,7 @@
 #include <unistd.h>
 
 #include "tests/unit/plugins/providers/local/node/node_fixture.h"
+#include "tests/unit/support/skip.h"
 
 struct samples {
     struct node_sample items[1000];
@@ -178,7 +179,7 @@ START_TEST(memory_and_disk_follow_what_services_do)
     struct statfs file_system;
     ck_assert_int_eq(statfs(node, &file_system), 0);
     if (file_system.f_type == TMPFS_MAGIC)
-        fputs("skipped: writes to disk: the temporary directory is in memory\n", stderr);
+        skip_part("writes to disk: the temporary directory is in memory");
     else if (last->disk_write_bytes >= 0)
         ck_assert_int_ge(last->disk_write_bytes, 50000000);
 }

@@ -18,6 +18,8 @@
 #include "plugins/providers/local/line_times.h"
 #include "plugins/providers/local/node/record.h"
 #include "tests/unit/plugins/providers/local/node/node_fixture.h"
+#include "tests/unit/support/skip.h"
+#include "tests/unit/support/valgrind.h"
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 /* One service that stays. */
@@ -297,7 +299,7 @@ END_TEST
 START_TEST(a_missing_memories_node_is_told)
 {
     struct problem error;
-    if (!getenv("MEMORIES_UNDER_VALGRIND")) { /* whose posix_spawn does not tell */
+    if (can_test_failed_spawn()) {
         ck_assert_int_eq(node_start(node_make("n", SLEEPER), "/nowhere/memories-node", &error), MEMORIES_NOT_FOUND);
         ck_assert_str_eq(error.message, "can't run /nowhere/memories-node");
     }
@@ -897,7 +899,7 @@ START_TEST(a_full_disk_costs_lines_only)
     ck_assert_int_eq(mkdir(path, 0700), 0);
     if (unshare(CLONE_NEWNS) || mount("none", "/", "none", MS_REC | MS_PRIVATE, NULL) ||
         mount("tmpfs", path, "tmpfs", 0, "size=256k")) {
-        printf("skipped: a_full_disk_costs_lines_only: needs root to mount a file system\n");
+        skip_part("a_full_disk_costs_lines_only: needs root to mount a file system");
         return;
     }
     const char *node =
