@@ -1,9 +1,10 @@
 #!/bin/sh
 # install-clients.sh [--all] DIRECTORY - puts other people's clients and peers there, for the tests; run-tests.sh calls it
 #
-# They are npm's packages in tests/end_to_end/server/clients/package-lock.json, promtool, SeaweedFS, Azurite and a newer
-# PostgreSQL. What can't be installed is no failure: the tests that need it are skipped. They look in
-# $MEMORIES_CLIENTS_DIR, or else in clients/ beside their build. --all adds llama-server and node-postgres; and gcloud and moto_server
+# They are npm's packages in tests/end_to_end/server/clients/package-lock.json, and promtool.
+# What can't be installed is no failure: the tests that need it are skipped. They look in
+# $MEMORIES_CLIENTS_DIR, or else in clients/ beside their build.
+# --all adds SeaweedFS, Azurite, a newer PostgreSQL, llama-server and node-postgres; and gcloud and moto_server
 # unless they are installed, in DIRECTORY/bin, which belongs in PATH. For root, it also runs fetch-story.sh.
 set -eu
 all=
@@ -64,12 +65,12 @@ install_postgresql() (
         from_conda_forge postgresql --relocate-prefix /usr/lib/postgresql/17 postgresql=17.10 pgvector=0.8.1 postgis=3.6.0
 )
 
-{
-    [ -z "$all" ] || install_llama_server >llama.log 2>&1 || echo "llama-server is not installed. See $PWD/llama.log"
+[ -z "$all" ] || {
+    install_llama_server >llama.log 2>&1 || echo "llama-server is not installed. See $PWD/llama.log"
     install_seaweedfs >seaweedfs.log 2>&1 || echo "SeaweedFS is not installed; it needs micromamba. See $PWD/seaweedfs.log"
     install_postgresql >postgresql.log 2>&1 || echo "PostgreSQL 17 is not installed; it needs micromamba. See $PWD/postgresql.log"
 } &
-(mkdir -p azurite && cd azurite && install_npm_packages buckets/azurite) >azurite.log 2>&1 ||
+[ -z "$all" ] || (mkdir -p azurite && cd azurite && install_npm_packages buckets/azurite) >azurite.log 2>&1 ||
     echo "Azurite is not installed; it needs Node.js 20 and npm. See $PWD/azurite.log"
 [ -z "$all" ] || (mkdir -p drivers && cd drivers && install_npm_packages postgres/drivers) >drivers.log 2>&1 ||
     echo "node-postgres is not installed; it needs Node.js and npm. See $PWD/drivers.log"

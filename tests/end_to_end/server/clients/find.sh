@@ -2,7 +2,7 @@
 # find.sh - finds the clients that scripts/install-clients.sh has installed, or skips the test; sourced after tests/env.sh
 
 export MEMORIES_CLIENTS_DIR="${MEMORIES_CLIENTS_DIR:-$builddir/../clients}"
-how_to_install="run scripts/install-clients.sh $MEMORIES_CLIENTS_DIR"
+how_to_install="run scripts/install-clients.sh --all $MEMORIES_CLIENTS_DIR"
 
 need_gateway() {
     (PATH=$PATH:/usr/sbin:/sbin && command -v haproxy >/dev/null) || skip "haproxy is not installed"
