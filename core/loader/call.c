@@ -4,6 +4,7 @@
 #include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "common/base/clock.h"
 #include "common/base/json_strict.h"
@@ -139,6 +140,11 @@ static bool is_stopping(const struct call_environment *environment)
     return environment->cancel && atomic_load(environment->cancel);
 }
 
+bool call_is_cancelled(const struct memories_call *call)
+{
+    return is_stopping(call->environment);
+}
+
 int call_check_lease(const struct call_environment *environment, memories_error **error)
 {
     if (!environment->has_lost_lease || !environment->has_lost_lease(environment->session))
@@ -186,6 +192,18 @@ static int verdict(struct memories_call *call, int32_t code, memories_error **er
 
 static const struct call_environment no_environment;
 
+/* Unlike a function, a program can be ended at the caller's time limit. A call that begins after the limit, to clean
+ * up, gets the same grace period. */
+static int64_t expiry_ms(const struct plugin *plugin, const struct call_environment *environment)
+{
+    enum { GRACE_MS = 10000 };
+    if (!environment || !environment->deadline_ms || !plugin_is_program(plugin->path))
+        return 0;
+
+    int64_t now_ms = clock_monotonic_ms();
+    return MAX(environment->deadline_ms, now_ms) + GRACE_MS;
+}
+
 /* Calls one slot. *result and answers may be NULL. */
 static int run(const struct plugin *plugin, const struct call_environment *environment,
                const struct invocation *invocation, struct operation_answer *answers, json_object **result,
@@ -196,7 +214,7 @@ static int run(const struct plugin *plugin, const struct call_environment *envir
                                   .environment = environment ? environment : &no_environment,
                                   .invocation = invocation,
                                   .slot = invocation->slot_name,
-                                  .began_ms = clock_monotonic_ms(),
+                                  .expires_ms = expiry_ms(plugin, environment),
                                   .number = atomic_fetch_add(&calls, 1) + 1,
                                   .operations = invocation->operations,
                                   .answers = answers,

@@ -20,7 +20,7 @@ struct memories_call {
     const struct invocation *invocation;
     struct http_observer *observer; /* or NULL */
     const char *slot;
-    int64_t began_ms;
+    int64_t expires_ms; /* from then on host->cancelled fails the call with MEMORIES_TIMEOUT; 0: never */
     uint64_t number; /* the number of this call in the process, from 1 */
     const struct memories_operation *const *operations; /* NULL if the slot has no batch */
     struct operation_answer *answers;
@@ -40,6 +40,8 @@ void call_object_clear(struct memories_call *call);
 
 /* host->allocate, in the form that buffers and messages take. */
 void *call_allocate(void *call, size_t bytes);
+/* Whether the caller has cancelled the call. Unlike host->cancelled, this ignores expires_ms. */
+bool call_is_cancelled(const struct memories_call *call);
 /* When requests and commands that begin now have to be over, because of the caller's time limit; 0: there is none. */
 int64_t call_deadline_ms(const struct memories_call *call);
 /* Makes this the call's error, unless it has one. Takes it over, and returns its code. */

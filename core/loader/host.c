@@ -105,7 +105,16 @@ static void host_log(struct memories_call *call, int32_t level, const char *text
 
 static int32_t host_cancelled(struct memories_call *call)
 {
-    return call->environment->cancel && atomic_load(call->environment->cancel);
+    if (call_is_cancelled(call))
+        return true;
+    if (!call->expires_ms || clock_monotonic_ms() < call->expires_ms)
+        return false;
+
+    memories_error *error = NULL;
+    error_set(&error, MEMORIES_TIMEOUT, "the time is over, and %s is still in its slot %s", call->plugin->path,
+              call->slot);
+    call_report(call, error);
+    return true;
 }
 
 static int64_t host_now_ms(struct memories_call *call)
@@ -349,7 +358,7 @@ static int32_t host_result(struct memories_call *call, const char *json)
 static int32_t host_stream(struct memories_call *call, const char *node, const char *bytes, size_t count)
 {
     const struct call_environment *environment = call->environment;
-    if (!environment->on_stream || host_cancelled(call))
+    if (!environment->on_stream || call_is_cancelled(call))
         return 1;
     return environment->on_stream(node, bytes, count, environment->user_data);
 }

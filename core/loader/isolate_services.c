@@ -1,9 +1,7 @@
 /* isolate_services.c - the services of the host table, for a plugin in another process, see isolate.h */
 #include "core/loader/isolate.h"
 
-#include "common/base/clock.h"
 #include "core/loader/call_object.h"
-#include "core/loader/name.h"
 
 /* For host->http and host->run. */
 static void serve_batch(const struct memories_host *host, struct memories_call *call, bool is_http,
@@ -26,20 +24,6 @@ static void serve_batch(const struct memories_host *host, struct memories_call *
     }
 }
 
-/* Unlike a function, a program can be ended when the caller's time is over. Calls that begin later, to clean up, get
- * a while too. */
-static bool end_if_late(struct memories_call *call)
-{
-    enum { GRACE_MS = 10000 };
-    int64_t deadline_ms = call->environment->deadline_ms, limit_ms = clock_monotonic_ms() - GRACE_MS;
-    if (!plugin_is_program(call->plugin->path) || !deadline_ms || deadline_ms > limit_ms || call->began_ms > limit_ms)
-        return false;
-    memories_error *error = NULL;
-    error_set(&error, MEMORIES_TIMEOUT, "the time is over, and %s is still in its slot %s", call->plugin->path,
-              call->slot);
-    return call_report(call, error);
-}
-
 /* For the services whose answer is a number. They all get the same arguments, and use those that they need. */
 static int32_t serve_simple(const struct memories_host *host, struct memories_call *call, enum isolate_service service,
                             struct message *question)
@@ -58,7 +42,7 @@ static int32_t serve_simple(const struct memories_host *host, struct memories_ca
     case SERVICE_FAIL:
         return host->fail(call, detail);
     case SERVICE_CANCELLED:
-        return host->cancelled(call) || end_if_late(call);
+        return host->cancelled(call);
     case SERVICE_RESULT:
         return host->result(call, text);
     case SERVICE_STREAM:

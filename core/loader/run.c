@@ -79,7 +79,7 @@ static struct child prepare(struct memories_call *call, const struct memories_co
 {
     *job = (struct job){ .command = command, .output = { .allocate = call_allocate, .pool = call } };
     pthread_mutex_lock(&call->lock);
-    if (command->node && !call_host()->cancelled(call))
+    if (command->node && !call_is_cancelled(call))
         find_way(call, job);
     pthread_mutex_unlock(&call->lock);
     return (struct child){ .arguments = command->node ? job->login.arguments : command->words,
@@ -157,7 +157,7 @@ int32_t host_run(struct memories_call *call, const struct memories_command *cons
     memories_error *error = NULL;
     if (!call_check_lease(call->environment, &error))
         child_run_all(children, count, ends);
-    if (call_host()->cancelled(call))
+    if (call_is_cancelled(call))
         error_set(&error, MEMORIES_CANCELLED, "stopped on request");
     for (size_t i = 0; i < count; i++) {
         if (!error && !(results[i] = result_of(call, &jobs[i], &ends[i])))

@@ -74,6 +74,13 @@ for signal in TERM KILL; do
     wait_until 30 has_ended
 done
 
+echo "it also ends after the command's time limit"
+rm child
+variant "converge) sleep 600 & echo \$! >$test_dir/child; wait ;;"
+expect 1 memories deploy idle.yaml --timeout 5
+contains "$err" "is still in its slot converge"
+wait_until 30 has_ended
+
 echo "any bytes, and more of them than a pipe holds; mistakes in answers are warned of"
 cat >plugins/topology-echo.exec <<'END'
 #!/usr/bin/python3
