@@ -11,9 +11,9 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/json_walk.h"
-#include "common/product/notes.h"
 #include "plugins/providers/local/files.h"
 #include "plugins/providers/local/joins.h"
+#include "plugins/providers/local/legacy.h"
 #include "plugins/providers/local/node/node_client.h"
 #include "plugins/providers/local/nspawn.h"
 #include "plugins/providers/local/rootless.h"
@@ -228,28 +228,9 @@ json_object *definition_make(const struct local *local, const struct memories_op
     AUTO_JSON json_object *definition = bootstrap ? assemble(local, operation, inputs, bootstrap) : NULL;
     if (!definition)
         problem_no_memory(problem);
-    else if (!definition_set_server_rules(local, definition, operation->inputs, problem))
+    else if (!legacy_complete_definition(local, definition, operation->inputs, problem))
         definition_set_hosts(local, definition, problem);
     return problem->code ? NULL : STEAL(definition);
-}
-
-int32_t definition_set_server_rules(const struct local *local, json_object *definition, const char *inputs,
-                                    struct problem *problem)
-{
-    json_object *server = json_find(json_get(json_get(definition, "bootstrap"), "services"), "name", "memories-server");
-    if (!json_has_string(json_get(server, "command"), "--tokens") || !inputs ||
-        strstr(inputs, SERVER_IMPORT_KEEPS_BOTH))
-        return 0;
-
-    if (local->imports_replace) {
-        int failed = json_set_string(json_ensure_object(server, "environment"), SERVER_IMPORT_KEEPS_BOTH, "false");
-        return failed ? problem_no_memory(problem) : 0;
-    }
-
-    json_object *variables = json_get(server, "environment");
-    if (variables)
-        json_object_object_del(variables, SERVER_IMPORT_KEEPS_BOTH);
-    return 0;
 }
 
 /* {name: address}, the caller's. */

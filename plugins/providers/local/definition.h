@@ -82,9 +82,4 @@ int32_t setup_prepare_change(const char *directory, json_object *former, json_ob
 /* Whether that was called since the node's last start. */
 bool setup_is_outdated(const char *directory);
 
-/* A node runs the installed Memories Server, which may be newer than its bootstrap. This sets the variable that a
- * bootstrap of release 1.0.0 lacks, or removes it again. inputs: the node's, or NULL. */
-int32_t definition_set_server_rules(const struct local *local, json_object *definition, const char *inputs,
-                                    struct problem *problem);
-
 #endif

@@ -1,26 +1,18 @@
 /* fabric.c - creates and deletes a deployment's network, see fabric.h */
 #include "plugins/providers/local/fabric_change.h"
 
-#include <errno.h>
-#include <fcntl.h>
-#include <linux/magic.h>
 #include <net/if.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/file.h>
-#include <sys/vfs.h>
 
 #include "common/base/buffer.h"
 #include "common/base/cleanup.h"
-#include "common/base/fnv.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
 #include "plugins/providers/local/files.h"
 #include "plugins/providers/local/program.h"
 #include "plugins/providers/local/rootless.h"
 #include "plugins/providers/local/rootless/holder.h"
-
-#define SPACES "/run/netns"
 
 /* The network's end of its connection with this machine. */
 #define HOST_PORT "host"
@@ -41,81 +33,11 @@ const char fabric_rules[] = "table ip memories {\n"
                             "    }\n"
                             "}\n";
 
-/* The names are in the holder's /run, if there is a holder. */
-static void find_spaces(struct fabric *fabric)
-{
-    pid_t pid = fabric->holder ? holder_pid(fabric->holder) : 0;
-    snprintf(fabric->spaces, sizeof fabric->spaces, SPACES);
-    if (fabric->holder && !pid)
-        fabric->spaces[0] = '\0';
-    else if (pid)
-        snprintf(fabric->spaces, sizeof fabric->spaces, "/proc/%d/root" SPACES, pid);
-}
-
-int32_t fabric_begin(const struct local *local, struct fabric *fabric, struct problem *problem)
-{
-    *fabric = (struct fabric){ .directory = local_deployment_directory(local) };
-    fabric_names(local, &fabric->names);
-    fabric->holder = rootless() ? rootless_directory(local) : NULL;
-    find_spaces(fabric);
-    if (rootless() && !fabric->holder)
-        return problem_no_memory(problem);
-    AUTO_FREE char *path = fabric->directory ? text_format("%s/fabric.lock", fabric->directory) : NULL;
-    if (!path)
-        return problem_no_memory(problem);
-    int fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
-    if (fd < 0)
-        return errno == ENOENT ? 0 : problem_set_errno(problem, errno, "can't open %s", path);
-    fabric->lock = fd;
-    while (flock(fd, LOCK_EX))
-        if (errno != EINTR)
-            return problem_set_errno(problem, errno, "can't lock %s", path);
-    return 0;
-}
-
-void fabric_end(struct fabric *fabric)
-{
-    if (fabric->lock)
-        close(fabric->lock);
-    free(fabric->holder);
-    free(fabric->directory);
-}
-
-void fabric_names(const struct local *local, struct fabric_names *names)
-{
-    uint64_t hash = fnv1a_64(FNV1A_64_START, local->state, strlen(local->state));
-    hash = fnv1a_64(hash ^ '/', local->deployment, strlen(local->deployment));
-    /* The last step of MurmurHash3: without it, ids that differ only at their end would have similar names. */
-    hash = (hash ^ hash >> 33) * 0xff51afd7ed558ccdu;
-    hash ^= hash >> 33;
-    hash &= ((uint64_t)1 << (4 * FABRIC_ID_DIGITS)) - 1;
-    snprintf(names->space, sizeof names->space, "mem-%010llx", (unsigned long long)hash);
-    snprintf(names->link, sizeof names->link, "mem%010llx", (unsigned long long)hash);
-}
-
-char *fabric_node_space(const struct fabric_names *names, const char *node)
-{
-    return text_format("%s-%s", names->space, node);
-}
-
-bool fabric_space_exists(const struct fabric *fabric, const char *space)
-{
-    AUTO_FREE char *path = *fabric->spaces ? text_format("%s/%s", fabric->spaces, space) : NULL;
-    struct statfs info;
-    return path && statfs(path, &info) == 0 && info.f_type == NSFS_MAGIC;
-}
-
-bool fabric_space_file_exists(const struct fabric *fabric, const char *space)
-{
-    AUTO_FREE char *path = *fabric->spaces ? text_format("%s/%s", fabric->spaces, space) : NULL;
-    return path && local_exists(path);
-}
-
 bool fabric_exists(const struct local *local)
 {
     struct fabric fabric = { .holder = rootless() ? rootless_directory(local) : NULL };
     fabric_names(local, &fabric.names);
-    find_spaces(&fabric);
+    fabric_find_spaces(&fabric);
     bool exists = (fabric.holder || !rootless()) && fabric_space_exists(&fabric, fabric.names.space);
     free(fabric.holder);
     return exists;
@@ -125,48 +47,6 @@ bool fabric_may_exist(const struct local *local)
 {
     AUTO_FREE char *holder = rootless_directory(local);
     return !rootless() || (holder && local_exists(holder));
-}
-
-/* ip reports "Command failed -:12". The message gets line 12 itself. */
-static void quote_failed_line(struct problem *problem, const char *script)
-{
-    const char *at = strstr(problem->cause, "Command failed -:");
-    unsigned long line = at ? strtoul(at + strlen("Command failed -:"), NULL, 10) : 0;
-    if (!line)
-        return;
-    for (; line > 1 && *script; line--)
-        script += strcspn(script, "\n") + (script[strcspn(script, "\n")] == '\n');
-    char said[PROBLEM_TEXT_BYTES];
-    snprintf(said, sizeof said, "%.*s", (int)(at - problem->cause), problem->cause);
-    said[strcspn(said, "\n")] = '\0';
-    problem_cause(problem, "%s: ip %.*s", said, (int)strcspn(script, "\n"), script);
-}
-
-int32_t fabric_run_ip(const struct fabric *fabric, bool inside, struct buffer *script, const char *purpose,
-                      struct problem *problem)
-{
-    if (script->failed)
-        return problem_no_memory(problem);
-    if (!script->length)
-        return 0;
-    const char *here[] = { "ip", "-batch", "-", NULL };
-    const char *there[] = { "ip", "-n", fabric->names.space, "-batch", "-", NULL };
-    struct local_run run = { .arguments = inside ? there : here,
-                             .input = script->data,
-                             .directory = fabric->lock ? fabric->directory : NULL,
-                             .holder = fabric->holder,
-                             .held = fabric->lock };
-    int32_t failed = local_run(&run, purpose, problem);
-    if (failed)
-        quote_failed_line(problem, script->data);
-    return failed;
-}
-
-/* ---- the fabric itself ---- */
-
-void fabric_bridge_name(struct block subnet, char name[BLOCK_TEXT_BYTES])
-{
-    snprintf(name, BLOCK_TEXT_BYTES, "b%08x-%u", subnet.address, subnet.prefix);
 }
 
 /* The addresses of both ends of the connection between this machine and the network: .1 and .2 of its first access
@@ -192,37 +72,17 @@ static void write_host_side(struct buffer *out, const struct fabric *fabric, jso
             buffer_printf(out, "netns attach %s %d\n", names->space, holder_pid(fabric->holder));
         return;
     }
+
     if (!whole) {
         buffer_printf(out, "netns add %s\n", names->space);
         buffer_printf(out, "link add %s type veth peer name " HOST_PORT " netns %s\n", names->link, names->space);
         buffer_printf(out, "addr add %s peer %s/32 dev %s\n", here, there, names->link);
         buffer_printf(out, "link set %s up\n", names->link);
     }
+
     /* When the network is created, another program's route to these addresses must not be replaced. */
     json_each_string(json_get_array(network, "blocks"), block)
         buffer_printf(out, "route %s %s via %s dev %s\n", whole ? "replace" : "add", block, there, names->link);
-}
-
-json_object *fabric_list_links(const struct fabric *fabric, struct problem *problem)
-{
-    const char *arguments[] = { "ip", "-n", fabric->names.space, "-j", "link", "show", NULL };
-    struct local_run run = { .arguments = arguments, .holder = fabric->holder, .wants_output = true };
-    if (local_run(&run, "list the links of the network's namespace", problem))
-        return NULL;
-    AUTO_FREE char *text = run.output;
-    AUTO_JSON json_object *listed = json_tokener_parse(text);
-    AUTO_JSON json_object *links = json_object_new_object();
-    int failed = links ? 0 : MEMORIES_NO_MEMORY;
-    json_each(listed, link) {
-        const char *name = json_get_string(link, "ifname");
-        json_object *known = name ? json_set_new_object(links, name) : NULL;
-        failed |= json_set_string(known, "master", json_get_string(link, "master"));
-        failed |= json_set_bool(known, "up", json_has_string(json_get_array(link, "flags"), "UP"));
-    }
-    if (!failed)
-        return STEAL(links);
-    problem_no_memory(problem);
-    return NULL;
 }
 
 static void write_bridge(struct buffer *out, struct block subnet, const char *gateway)
@@ -259,6 +119,7 @@ static int32_t write_fabric_side(struct buffer *out, const struct fabric *fabric
         if (!json_get(links, name))
             write_bridge(out, subnet, json_get_string(one, "gateway"));
     }
+
     json_each_member(links, name, state) {
         if (name[0] == 'b' && !json_get(wanted, name))
             buffer_printf(out, "link del %s\n", name);
@@ -308,6 +169,7 @@ static int32_t remove_fabric(const struct fabric *fabric, struct problem *proble
 {
     if (fabric->holder)
         return rootless_release(fabric->holder, problem);
+
     for (int tries = 0; try_to_remove_fabric(fabric, problem); tries++) {
         if (tries == LOOK_TRIES)
             return problem->code;
@@ -322,14 +184,17 @@ int32_t fabric_make(const struct local *local, json_object *network, bool whole,
     char here[BLOCK_TEXT_BYTES], there[BLOCK_TEXT_BYTES];
     if (!host_ends(network, here, there))
         return problem_set(problem, MEMORIES_INTERNAL, "the network has no block of access addresses");
+
     AUTO_BUFFER struct buffer host_side = { 0 }, fabric_side = { 0 };
     if (fabric_begin(local, &fabric, problem) || write_firewall(local, network, problem) ||
         (!whole && remove_fabric(&fabric, problem)) || (fabric.holder && rootless_hold(fabric.holder, problem)))
         return problem->code;
-    find_spaces(&fabric);
+
+    fabric_find_spaces(&fabric);
     write_host_side(&host_side, &fabric, network, whole, here, there);
     if (fabric_run_ip(&fabric, false, &host_side, "make the network's namespace and the route to it", problem))
         return problem->code;
+
     AUTO_JSON json_object *links = whole ? fabric_list_links(&fabric, problem) : NULL;
     if ((whole && !links) || write_fabric_side(&fabric_side, &fabric, network, links, here, there, problem) ||
         fabric_run_ip(&fabric, true, &fabric_side, "make the network's bridges", problem))
@@ -347,6 +212,7 @@ static int32_t remove_stray_spaces(const struct fabric *fabric, struct problem *
         return 0;
     if (local_directory_list(fabric->spaces, &spaces, problem))
         return problem->code;
+
     size_t length = strlen(fabric->names.space);
     for (size_t i = 0; i < spaces.count; i++)
         if (!strncmp(spaces.names[i], fabric->names.space, length) && spaces.names[i][length] == '-')
@@ -360,39 +226,4 @@ int32_t fabric_remove(const struct local *local, struct problem *problem)
     if (fabric_begin(local, &fabric, problem) || remove_stray_spaces(&fabric, problem))
         return problem->code;
     return remove_fabric(&fabric, problem);
-}
-
-/* ---- programs in the fabric itself ---- */
-
-/* ip refuses to delete a missing address, so it is added in any case. */
-static int32_t set_guest(const struct fabric *fabric, const struct fabric_guest *guest, bool stays,
-                         struct problem *problem)
-{
-    AUTO_BUFFER struct buffer script = { 0 };
-    AUTO_JSON json_object *ports = stays ? json_ref(guest->ports) : json_object_new_array();
-    if (!ports)
-        return problem_no_memory(problem);
-    const char *address = ADDRESS_TEXT(guest->address);
-    if (guest->address)
-        buffer_printf(&script, "addr replace %s/32 dev lo\n", address);
-    if (guest->address && !stays)
-        buffer_printf(&script, "addr del %s/32 dev lo\n", address);
-    if (fabric_run_ip(fabric, true, &script, "change the addresses of the network's namespace", problem))
-        return problem->code;
-    const struct relayed_node relayed = { guest->name, guest->address, guest->access };
-    return fabric->holder ? relays_set(fabric->holder, &relayed, ports, problem) : 0;
-}
-
-int32_t fabric_add_guest(const struct local *local, const struct fabric_guest *guest, struct problem *problem)
-{
-    AUTO_FABRIC struct fabric fabric = { 0 };
-    return fabric_begin(local, &fabric, problem) ? problem->code : set_guest(&fabric, guest, true, problem);
-}
-
-int32_t fabric_remove_guest(const struct local *local, const struct fabric_guest *guest, struct problem *problem)
-{
-    AUTO_FABRIC struct fabric fabric = { 0 };
-    if (fabric_begin(local, &fabric, problem))
-        return problem->code;
-    return fabric_space_exists(&fabric, fabric.names.space) ? set_guest(&fabric, guest, false, problem) : 0;
 }

@@ -75,17 +75,6 @@ int32_t fabric_unplug(const struct local *local, const struct fabric_plug *plugs
 int32_t fabric_filter(const struct local *local, const struct fabric_plug *plugs, size_t count,
                       struct problem *problem);
 
-/* A program that runs in the fabric's own namespace, where every subnet and this machine reach it. */
-struct fabric_guest {
-    const char *name; /* not one that a node may have */
-    uint32_t address; /* 0: not known */
-    uint32_t access;  /* without root: the loopback address from which its ports are relayed */
-    json_object *ports;
-};
-/* Gives it its address and ports, or takes them away. Both can be repeated. */
-int32_t fabric_add_guest(const struct local *local, const struct fabric_guest *guest, struct problem *problem);
-int32_t fabric_remove_guest(const struct local *local, const struct fabric_guest *guest, struct problem *problem);
-
 /* A node's ruleset: it lets in what the network's firewall allows, or everything without a firewall. Pure. New string.
  */
 char *firewall_ruleset(json_object *firewall, const char *network_cidr, struct problem *problem);

@@ -27,6 +27,8 @@ int32_t fabric_begin(const struct local *local, struct fabric *fabric, struct pr
 void fabric_end(struct fabric *fabric);
 #define AUTO_FABRIC __attribute__((cleanup(fabric_end)))
 
+/* Sets `spaces`. Call it again after starting a holder. */
+void fabric_find_spaces(struct fabric *fabric);
 /* Whether the namespace exists, and whether its file does, which a crash may leave behind. */
 bool fabric_space_exists(const struct fabric *fabric, const char *space);
 bool fabric_space_file_exists(const struct fabric *fabric, const char *space);

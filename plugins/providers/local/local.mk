@@ -24,7 +24,10 @@ plugins_providers_local_liblocal_la_SOURCES = $(local_node_client_sources) \
 	plugins/providers/local/enter.c \
 	plugins/providers/local/fabric.c \
 	plugins/providers/local/fabric.h \
+	plugins/providers/local/fabric_change.c \
 	plugins/providers/local/fabric_change.h \
+	plugins/providers/local/fabric_guest.c \
+	plugins/providers/local/fabric_guest.h \
 	plugins/providers/local/fabric_plug.c \
 	plugins/providers/local/fabric_probe.c \
 	plugins/providers/local/files.c \
@@ -32,6 +35,8 @@ plugins_providers_local_liblocal_la_SOURCES = $(local_node_client_sources) \
 	plugins/providers/local/firewall.c \
 	plugins/providers/local/joins.c \
 	plugins/providers/local/joins.h \
+	plugins/providers/local/legacy.c \
+	plugins/providers/local/legacy.h \
 	plugins/providers/local/line_times.c \
 	plugins/providers/local/line_times.h \
 	plugins/providers/local/link.c \

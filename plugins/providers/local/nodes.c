@@ -8,6 +8,7 @@
 #include "common/base/json.h"
 #include "plugins/providers/local/definition.h"
 #include "plugins/providers/local/files.h"
+#include "plugins/providers/local/legacy.h"
 #include "plugins/providers/local/node/node_client.h"
 #include "plugins/providers/local/program.h"
 #include "plugins/providers/local/rootless.h"
@@ -457,7 +458,7 @@ static void nodes_power(const struct batch *batch, struct work *works)
             continue;
         read_or_restore(batch, i, work);
         if (!work->problem.code)
-            definition_set_server_rules(batch->local, work->definition, batch->operations[i]->inputs, &work->problem);
+            legacy_complete_definition(batch->local, work->definition, batch->operations[i]->inputs, &work->problem);
         if (work->problem.code)
             continue;
         work->starts = batch->operations[i]->power_on;

@@ -9,6 +9,7 @@
 #include "common/base/json.h"
 #include "plugins/providers/local/balancer/configuration.h"
 #include "plugins/providers/local/fabric.h"
+#include "plugins/providers/local/fabric_guest.h"
 #include "plugins/providers/local/files.h"
 #include "plugins/providers/local/node/base.h"
 #include "plugins/providers/local/port.h"
