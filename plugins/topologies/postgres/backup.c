@@ -8,6 +8,7 @@
 
 #include "damage.h"
 #include "data.h"
+#include "switchover.h"
 
 static int32_t answer_read(const struct postgres *cluster, const struct node *node)
 {

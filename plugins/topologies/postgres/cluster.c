@@ -350,3 +350,9 @@ const char *postgres_endpoint(const struct postgres *cluster, const struct node 
 {
     return http_authority(cluster->call, node->address, postgres_port(cluster->settings, PORT_POSTGRES));
 }
+
+int32_t postgres_refuse(const struct postgres *cluster, const char *what, const char *why)
+{
+    const char *hint = plugin_format(cluster->call, "see the nodes with: memories status %s", cluster->deployment);
+    return plugin_fail(cluster->call, MEMORIES_CONFLICT, NULL, hint, "%s %s", what, why);
+}

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "data.h"
+#include "switchover.h"
 
 #define QUESTION_MS 10000
 /* A standby must be seen at the same place for so long: it may be replaying a log that it gets elsewhere. */

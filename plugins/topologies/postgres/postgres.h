@@ -96,6 +96,8 @@ bool postgres_is_rolling(const struct postgres *cluster);
 bool postgres_is_stalled(const struct postgres *cluster);
 /* Lists a node in "waiting_on" of the answer. Only `release` and `act` need that. */
 void postgres_wait_on(const struct postgres *cluster, const struct node *node);
+/* Fails with MEMORIES_CONFLICT, the message "WHAT WHY", and a hint to look at the status. */
+int32_t postgres_refuse(const struct postgres *cluster, const char *what, const char *why);
 /* The answer of a slot that is polled; it is done if `waiting` is NULL. result: borrowed, or NULL. */
 int32_t postgres_answer(const struct postgres *cluster, const char *waiting, json_object *result);
 
@@ -181,13 +183,5 @@ bool postgres_lacks_slots(const struct postgres *cluster, const struct node *sta
 int postgres_keep_adopted_slots(json_object *present, json_object *wanted);
 /* Refuses settings that would drop the slots of a cluster of release 1.0. */
 int32_t postgres_check_slots(const struct postgres *cluster, json_object *wanted);
-
-/* ---- switchover.c ---- */
-
-/* The best healthy standby, if possible one without damage, that is not among these names (may be NULL); NULL if there
- * is none. */
-const struct node *postgres_choose_successor(const struct postgres *cluster, json_object *excluded);
-/* A step, with a primary, towards making this standby the primary. It always waits. */
-int32_t postgres_hand_over(const struct postgres *cluster, const struct node *successor, const char **waiting);
 
 #endif

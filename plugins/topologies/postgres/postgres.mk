@@ -3,6 +3,7 @@ postgres_scripts = node/postgresql_launcher.py node/postgresql_adopting_launcher
 	node/postgresql/loader.py
 plugins_topologies_postgres_libpostgres_la_SOURCES = \
 	plugins/topologies/postgres/accounts.c \
+	plugins/topologies/postgres/actions.c \
 	plugins/topologies/postgres/backup.c \
 	plugins/topologies/postgres/balancer.c \
 	plugins/topologies/postgres/cluster.c \
@@ -22,6 +23,7 @@ plugins_topologies_postgres_libpostgres_la_SOURCES = \
 	plugins/topologies/postgres/slots.c \
 	plugins/topologies/postgres/status.c \
 	plugins/topologies/postgres/switchover.c \
+	plugins/topologies/postgres/switchover.h \
 	plugins/topologies/postgres/users.c
 nodist_plugins_topologies_postgres_libpostgres_la_SOURCES = $(postgres_json:.json=.description.c) $(postgres_scripts:=.c)
 plugins_topologies_postgres_libpostgres_la_CFLAGS = $(plugin_cflags)

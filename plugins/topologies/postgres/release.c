@@ -1,5 +1,6 @@
 /* release.c - has the primary hand over before its node restarts or leaves */
 #include "damage.h"
+#include "switchover.h"
 
 /* A restart goes on after a hand-over that has taken so long. */
 #define HAND_OVER_TIMEOUT_MS 120000

@@ -1,4 +1,6 @@
 /* switchover.c - makes a standby the primary, without the loss of a commit */
+#include "switchover.h"
+
 #include "damage.h"
 
 /* In etcd: the token of the last action, a space, and its successor. So a resumed action does not switch once more. */
@@ -64,12 +66,6 @@ static int32_t recall_choice(const struct postgres *cluster, const char *token, 
     return MEMORIES_OK;
 }
 
-static int32_t refuse(const struct postgres *cluster, const char *what, const char *why)
-{
-    const char *hint = plugin_format(cluster->call, "see the nodes with: memories status %s", cluster->deployment);
-    return plugin_fail(cluster->call, MEMORIES_CONFLICT, NULL, hint, "%s %s", what, why);
-}
-
 static int32_t begin(const struct postgres *cluster, const char *token)
 {
     struct memories_call *call = cluster->call;
@@ -79,13 +75,14 @@ static int32_t begin(const struct postgres *cluster, const char *token)
         return plugin_fail(call, MEMORIES_INVALID, "to", "name a standby, or leave it out",
                            "\"%s\" is not a node of %s", name, cluster->deployment);
     if (!cluster->primary)
-        return refuse(cluster, cluster->deployment, "has no primary");
+        return postgres_refuse(cluster, cluster->deployment, "has no primary");
     if (!successor)
-        return refuse(cluster, cluster->deployment, "has no healthy standby");
+        return postgres_refuse(cluster, cluster->deployment, "has no healthy standby");
     if (postgres_problem(cluster, successor))
-        return refuse(cluster, successor->name, "is not healthy");
+        return postgres_refuse(cluster, successor->name, "is not healthy");
     if (postgres_is_damaged(cluster, successor) && !postgres_is_damaged(cluster, cluster->primary))
-        return refuse(cluster, successor->name, "has damaged pages");
+        return postgres_refuse(cluster, successor->name, "has damaged pages");
+
     int32_t code = postgres_put(cluster, CHOICE_KEY, plugin_format(call, "%s %s", token, successor->name));
     return code ? code
                 : postgres_answer(cluster, plugin_format(call, "%s is to be the primary", successor->name), NULL);
@@ -99,6 +96,7 @@ static int32_t take_step(const struct postgres *cluster, const struct node *succ
     }
     if (cluster->primary != successor && !successor->problem)
         return postgres_hand_over(cluster, successor, waiting);
+
     if (successor->problem) {
         postgres_wait_on(cluster, successor);
         *waiting = plugin_format(cluster->call, "%s: %s", successor->name, successor->problem);
@@ -108,47 +106,32 @@ static int32_t take_step(const struct postgres *cluster, const struct node *succ
     return postgres_share_settings(cluster, postgres_synchronous_standbys(cluster->settings), waiting);
 }
 
-static int32_t act_on_primary(const struct postgres *cluster)
+int32_t postgres_switch_over(struct postgres *cluster, const char *token)
 {
-    const char *database = json_get_string(json_get(cluster->request, "arguments"), "database");
-    const char *user =
-        json_says(cluster->request, "action", "drop") ? postgres_find_user(cluster, database, NULL) : NULL;
-    if (user)
-        return plugin_fail(cluster->call, MEMORIES_CONFLICT, NULL, "delete that deployment first, or change its `uses`",
-                           "%s uses the database %s", user, database);
-    if (!cluster->primary)
-        return refuse(cluster, cluster->deployment, "has no primary");
-    if (!cluster->has_accounts && json_says(cluster->request, "action", "import"))
-        return refuse(cluster, cluster->deployment, "is of an earlier release, and needs `memories update` first");
-    return postgresql_act(POSTGRES_ON(cluster, cluster->primary));
-}
+    const char *previous_wait = json_get_string(cluster->request, "waiting_for");
+    if (previous_wait && json_get_int(cluster->request, "waiting_ms", 0) > STEP_TIMEOUT_MS)
+        return postgres_refuse(cluster, "the switchover has not ended:", previous_wait);
 
-int32_t postgres_act(struct memories_call *call, const char *request)
-{
-    AUTO_POSTGRES struct postgres cluster;
-    int32_t code = postgres_read(&cluster, call, request);
+    int32_t code = postgres_probe(cluster);
     if (code)
         return code;
-    const char *token = json_get_string(cluster.request, "token");
-    const char *waiting = NULL, *before = json_get_string(cluster.request, "waiting_for");
-    if (!token)
-        return plugin_fail(call, MEMORIES_UNSUPPORTED, NULL, NULL, "the request is not one for an action");
-    if (!json_says(cluster.request, "action", "switchover"))
-        return (code = postgres_probe(&cluster)) ? code : act_on_primary(&cluster);
-    if (before && json_get_int(cluster.request, "waiting_ms", 0) > STEP_TIMEOUT_MS)
-        return refuse(&cluster, "the switchover has not ended:", before);
-    if ((code = postgres_probe(&cluster)))
-        return code;
-    if (!before && !plugin_etcd_has_quorum(cluster.etcd))
-        return refuse(&cluster, cluster.deployment, "has no majority of its nodes");
+    if (!previous_wait && !plugin_etcd_has_quorum(cluster->etcd))
+        return postgres_refuse(cluster, cluster->deployment, "has no majority of its nodes");
+
     const struct node *successor = NULL;
-    if ((code = recall_choice(&cluster, token, &successor)))
+    code = recall_choice(cluster, token, &successor);
+    if (code)
         return code;
     if (!successor)
-        return begin(&cluster, token);
-    if ((code = take_step(&cluster, successor, &waiting)))
+        return begin(cluster, token);
+
+    const char *waiting = NULL;
+    code = take_step(cluster, successor, &waiting);
+    if (code)
         return code;
+
     AUTO_JSON json_object *result = json_object_new_object();
-    return json_set_string(result, "primary", successor->name) ? plugin_no_memory(call)
-                                                               : postgres_answer(&cluster, waiting, result);
+    if (json_set_string(result, "primary", successor->name))
+        return plugin_no_memory(cluster->call);
+    return postgres_answer(cluster, waiting, result);
 }
