@@ -6,7 +6,7 @@
 #include "common/base/clock.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "operations/bootstrap/legacy.h"
+#include "operations/record/upgrade.h"
 #include "operations/session/cancel.h"
 #include "operations/session/resources.h"
 #include "operations/session/topology_request.h"
@@ -39,7 +39,7 @@ static int read_nodes(struct service_logs *services, memories_error **error)
     if (!versions || (services->versions && json_equal(versions, services->versions)))
         return versions ? 0 : MEMORIES_FAILED;
     AUTO_JSON json_object *record = store_deployment_find(session->store, session->id, error);
-    if (record && legacy_translate(record_spec(record)))
+    if (record && record_upgrade(record))
         return error_no_memory(error);
     AUTO_JSON json_object *resources = record ? session_recorded(session, error) : NULL;
     AUTO_JSON json_object *request =

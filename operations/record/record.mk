@@ -8,4 +8,5 @@ operations_sources += \
 	%D%/reason.c %D%/reason.h \
 	%D%/record.c %D%/record.h \
 	%D%/software.c %D%/software.h \
+	%D%/upgrade.c %D%/upgrade.h \
 	%D%/warnings.c %D%/warnings.h

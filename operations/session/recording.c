@@ -2,9 +2,8 @@
 #include "operations/session/recording.h"
 
 #include "core/base/json.h"
-#include "operations/bootstrap/legacy.h"
 #include "operations/packing/packing.h"
-#include "operations/record/defaults.h"
+#include "operations/record/upgrade.h"
 #include "operations/session/filter.h"
 #include "operations/session/lease.h"
 #include "operations/shared/shared.h"
@@ -15,8 +14,7 @@ int session_use_record(struct session *session, json_object *record, memories_er
     admission_learn(&session->admission, record);
     session->environment.admission = session->tunnels ? NULL : &session->admission;
 
-    int failed =
-        FIRST_FAILURE(defaults_complete(record), legacy_translate(record_spec(record)), filter_learn(session, NULL));
+    int failed = FIRST_FAILURE(record_upgrade(record), filter_learn(session, NULL));
     return failed ? error_no_memory(error) : 0;
 }
 
