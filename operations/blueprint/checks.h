@@ -25,6 +25,9 @@ int care_require_secrets(const struct blueprint *blueprint, memories_error **err
 
 /* After `plan`. Refuses each of the `needs` in the topology's description and in the spec that the provider lacks. */
 int needs_check(const struct plugin *provider, const struct blueprint *blueprint, memories_error **error);
+/* For a topology that waits for commands on its nodes. `needs` is optional, and older plugins lack it: needs_check
+ * passes such a topology, which would then wait until its timeout on a provider without `enter`. */
+int needs_check_undeclared_login(const struct plugin *topology, const struct plugin *provider, memories_error **error);
 
 /* ---- warnings.c: what a deployment will not do as its configuration suggests ---- */
 

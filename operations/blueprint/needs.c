@@ -81,3 +81,13 @@ int needs_check(const struct plugin *provider, const struct blueprint *blueprint
     }
     return all ? error_move(error, all) : 0;
 }
+
+int needs_check_undeclared_login(const struct plugin *topology, const struct plugin *provider, memories_error **error)
+{
+    if (json_get(topology->description, "needs") || has_feature(provider, "enter"))
+        return 0;
+
+    return error_with_hint(error, MEMORIES_UNSUPPORTED, "use a provider that has the slot `enter`",
+                           "topology %s waits for commands on its nodes, which provider %s can't run", topology->name,
+                           provider->name);
+}

@@ -8,6 +8,7 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/store/resource.h"
+#include "operations/blueprint/checks.h"
 #include "operations/bootstrap/bootstrap.h"
 #include "operations/converge/port_watch.h"
 #include "operations/converge/watch.h"
@@ -156,17 +157,6 @@ static int refuse_standstill(struct session *session, const struct session_steps
     return watch_refuse_given_up(session, nodes, json_get(steps->request, "leaving"), steps->needed_service, error);
 }
 
-/* For a topology that does not tell its needs. One that also sends requests may get on without its commands. */
-static int refuse_without_login(struct session *session, memories_error **error)
-{
-    if (!session->command.has_wanted_login || session->provider->ops.provider.enter || session->admission.has_asked ||
-        json_get(session->topology->description, "needs"))
-        return 0;
-    return error_with_hint(error, MEMORIES_UNSUPPORTED, "use a provider that has the slot `enter`",
-                           "topology %s waits for commands on its nodes, which provider %s can't run",
-                           session->topology->name, session->provider->name);
-}
-
 /* Hands the answer's "progress" to the next call. Work that gets on has the usual time for each of its parts. */
 static int take_progress(struct session *session, const struct session_steps *steps, json_object *answer,
                          struct limit *limit)
@@ -202,7 +192,12 @@ int session_repeat(struct session *session, const struct session_steps *steps, j
             *final = STEAL(answer);
             return 0;
         }
-        if (refuse_without_login(session, error) || refuse_standstill(session, steps, &waiting, error) ||
+
+        /* A topology that also sends requests may make progress without its commands. */
+        bool depends_on_login = session->command.has_wanted_login && !session->admission.has_asked;
+        if (depends_on_login && needs_check_undeclared_login(session->topology, session->provider, error))
+            return MEMORIES_FAILED;
+        if (refuse_standstill(session, steps, &waiting, error) ||
             peer_watch_look(&peers, session, steps->request, json_get_object(answer, "peers"), error))
             return MEMORIES_FAILED;
         if (take_progress(session, steps, answer, &limit))
