@@ -11,6 +11,7 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/engine/graph.h"
+#include "core/store/resource.h"
 
 /* The order in which the resources are looked for is that of a plan which would create them all. So when a resource
  * takes an output of another one, that one was found before. */
@@ -211,7 +212,7 @@ static int take(struct adoption *adoption, struct look *look, size_t position)
     if (failed)
         return failed;
     if (known)
-        return adopt(adoption, operation, json_get_string(known, "state"), inputs, json_get(known, "outputs"));
+        return adopt(adoption, operation, resource_state_name(known), inputs, resource_outputs(known));
     return inputs ? add_to_look(adoption, look, position, inputs) : 0;
 }
 
@@ -249,10 +250,9 @@ static int adopt_others(struct adoption *adoption)
     AUTO_JSON json_object *keys = json_names(adoption->adopted, "key");
     int failed = keys ? 0 : error_no_memory(adoption->error);
     json_each_member(adoption->found, key, known) {
-        struct plan_operation other = { .key = key,
-                                        .type = json_get_string(known, "type"),
-                                        .node = json_get_string(known, "node"),
-                                        .depends_on_keys = keys };
+        struct plan_operation other = {
+            .key = key, .type = resource_type(known), .node = resource_node(known), .depends_on_keys = keys
+        };
         bool wanted = ARRAY_FIND(adoption->plan->operations, adoption->plan->count, key, key);
         const char *name = strrchr(key, '/') ? strrchr(key, '/') + 1 : NULL;
         if (type_is(adoption->engine, other.type, "is_node") && !other.node)
@@ -262,7 +262,7 @@ static int adopt_others(struct adoption *adoption)
                                     json_set_string(inputs, "node", name))))
             failed = error_no_memory(adoption->error);
         if (!failed && !wanted)
-            failed = adopt(adoption, &other, json_get_string(known, "state"), inputs, json_get(known, "outputs"));
+            failed = adopt(adoption, &other, resource_state_name(known), inputs, resource_outputs(known));
     }
     return failed;
 }
@@ -274,8 +274,8 @@ static json_object *by_key(json_object *discovered, memories_error **error)
 {
     AUTO_JSON json_object *found = json_object_new_object();
     json_each(discovered, resource) {
-        const char *key = json_get_string(resource, "key"), *state = json_get_string(resource, "state");
-        if (!key || !state || !json_get_string(resource, "type") || !strcmp(state, "absent") ||
+        const char *key = resource_key(resource), *state = resource_state_name(resource);
+        if (!key || !state || !resource_type(resource) || !strcmp(state, "absent") ||
             json_get_bool(resource, "replaced", false))
             continue;
         if (json_get(found, key)) {

@@ -11,6 +11,7 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/engine/executor.h"
+#include "core/store/resource.h"
 
 #define ROUNDS_MAX 3
 #define TOKEN_GROUPS_MAX 1000
@@ -147,8 +148,8 @@ static void prepare_tasks(struct executor *executor)
         /* A creation with a recorded token was begun by an earlier run: that was its first try. If it was accepted
          * and then refused, it begins again with the next token: the service would answer this one as before. */
         bool was_begun = operation->kind == OPERATION_CREATE && operation->token;
-        task->may_exist = was_begun && json_get_string(operation->recorded, "doubt");
-        bool is_spent = was_begun && !task->may_exist && json_get(operation->recorded, "outputs");
+        task->may_exist = was_begun && resource_doubt(operation->recorded);
+        bool is_spent = was_begun && !task->may_exist && resource_outputs(operation->recorded);
         task->group = recorded_group(executor->engine, operation) + is_spent;
         task->attempt = task->may_exist ? 1 : 0;
         task->has_old_token = task->may_exist;
@@ -249,21 +250,21 @@ json_object *engine_type_of(const struct plugin *provider, const char *type)
 
 const char *engine_data_disk_node(const struct plugin *provider, json_object *resource)
 {
-    json_object *type = engine_type_of(provider, json_get_string(resource, "type"));
-    return json_get_bool(type, "is_data_disk", false) ? json_get_string(json_get(resource, "inputs"), "node") : NULL;
+    json_object *type = engine_type_of(provider, resource_type(resource));
+    return json_get_bool(type, "is_data_disk", false) ? json_get_string(resource_inputs(resource), "node") : NULL;
 }
 
 const char *engine_node_of(const struct plugin *provider, json_object *resource)
 {
     const char *owner = engine_data_disk_node(provider, resource);
-    return owner ? owner : json_get_string(resource, "node");
+    return owner ? owner : resource_node(resource);
 }
 
 static bool is_excepted(const struct engine *engine, json_object *resource, json_object *keys)
 {
     const char *node = engine_node_of(engine->provider, resource);
     bool is = node && json_get(engine->except.nodes, node);
-    json_each_string_while(json_get_array(resource, "depends_on"), dependency, !is)
+    json_each_string_while(resource_dependencies(resource), dependency, !is)
         is = json_get(keys, dependency);
     return is;
 }
@@ -278,8 +279,7 @@ static json_object *touchable(const struct engine *engine, json_object *resource
         for (size_t i = 0; fewer && i < before; i++) {
             json_object *resource = json_object_array_get_idx(left, i);
             bool is_out = is_excepted(engine, resource, keys);
-            if (is_out ? json_set_bool(keys, json_get_string(resource, "key"), true)
-                       : json_add(fewer, json_ref(resource))) {
+            if (is_out ? json_set_bool(keys, resource_key(resource), true) : json_add(fewer, json_ref(resource))) {
                 json_object_put(STEAL(fewer));
             }
         }
@@ -293,8 +293,8 @@ static json_object *needed_by(json_object *recorded, json_object *keys)
 {
     AUTO_JSON json_object *needed = json_object_new_object();
     json_each(recorded, resource) {
-        json_object *depends_on = json_get_array(resource, "depends_on");
-        json_each_string_while(depends_on, dependency, json_get(keys, json_get_string(resource, "key")))
+        json_object *depends_on = resource_dependencies(resource);
+        json_each_string_while(depends_on, dependency, json_get(keys, resource_key(resource)))
             if (json_set_bool(needed, dependency, true))
                 return NULL;
     }
@@ -310,7 +310,7 @@ static json_object *touchable_recorded(const struct engine *engine, json_object 
     AUTO_JSON json_object *needed = needed_by(recorded, keys), *wanted = json_index(desired, "key");
     AUTO_JSON json_object *left = candidates && needed && wanted ? json_object_new_array() : NULL;
     json_each_while(candidates, resource, left) {
-        const char *key = json_get_string(resource, "key");
+        const char *key = resource_key(resource);
         if ((json_get(wanted, key) || !json_get(needed, key)) && json_add(left, json_ref(resource)))
             return NULL;
     }
@@ -337,7 +337,7 @@ static struct plan *make_plan(struct engine *engine, json_object *desired, json_
                                     .outworn = engine->except.outworn,
                                     .resource_types = json_get(engine->provider->description, "resource_types"),
                                     .stopped = stopped,
-                                    .stops_only_nodes = engine->except.stops_only_nodes,
+                                    .kept_running = engine->except.kept_running,
                                     .can_update = engine->provider->ops.provider.update != NULL };
     return plan_make(&request, error);
 }
@@ -365,8 +365,8 @@ static json_object *look_first(struct engine *engine, json_object *desired, bool
         engine->is_seen ? store_resource_list(engine->store, engine->deployment, error) : NULL;
     bool settled = seen;
     json_each_while(seen, resource, settled) {
-        const char *state = json_get_string(resource, "state");
-        settled = !json_get_string(resource, "doubt") && strcmp(state, "pending") && strcmp(state, "planned");
+        enum resource_state state = resource_state(resource);
+        settled = !resource_doubt(resource) && state != RESOURCE_PENDING && state != RESOURCE_PLANNED;
     }
     if (settled || (engine->is_seen && !seen))
         return STEAL(seen);

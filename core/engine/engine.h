@@ -52,8 +52,8 @@ struct engine_exceptions {
     json_object *nodes; /* {node: true}: these nodes, their data disks, and what depends on them. NULL: none */
     json_object *keys;  /* {key: anything}: recorded resources that stay although they are not desired. NULL: none */
     json_object *outworn; /* as in plan.h: what is replaced although it is as desired */
+    json_object *kept_running; /* as in plan.h: what a run that stops resources leaves running */
     bool are_not_lost;  /* the deployment can work with `nodes` as they are, between the turns of other nodes */
-    bool stops_only_nodes; /* what belongs to no node, such as a load balancer, goes on running */
     bool reads_nothing;    /* the run begins without a refresh, with what is on record */
 };
 

@@ -19,6 +19,7 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/engine/graph.h"
+#include "core/store/resource.h"
 
 #define FEW_READS 8
 #define JOBS_MAX 8
@@ -552,9 +553,9 @@ int executor_init(struct executor *executor, struct engine *engine, size_t count
     condition_init(&executor->completion);
     int failed = !executor->tasks || !executor->outputs || !executor->inputs;
     json_each_while(recorded, resource, !failed) {
-        json_object *outputs = json_get_object(resource, "outputs");
-        const char *key = json_get_string(resource, "key");
-        failed = json_set(executor->inputs, key, json_ref(json_get(resource, "inputs"))) ||
+        json_object *outputs = resource_outputs(resource);
+        const char *key = resource_key(resource);
+        failed = json_set(executor->inputs, key, json_ref(resource_inputs(resource))) ||
                  (outputs && json_set(executor->outputs, key, json_ref(outputs)));
     }
     return failed ? error_no_memory(error) : 0;

@@ -6,6 +6,7 @@
 #include "common/base/buffer.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 
 /* {key: position} of an array of resources. New reference; NULL with an error for a key that is there twice. */
 static json_object *graph_index(json_object *resources, memories_error **error)
@@ -34,8 +35,8 @@ int graph_each_key(json_object *array, reference_fn *found, void *user_data)
 
 int graph_each_dependency(json_object *resource, reference_fn *found, void *user_data)
 {
-    int failed = graph_each_key(json_get_array(resource, "depends_on"), found, user_data);
-    return failed ? failed : reference_each(json_get(resource, "inputs"), found, user_data);
+    int failed = graph_each_key(resource_dependencies(resource), found, user_data);
+    return failed ? failed : reference_each(resource_inputs(resource), found, user_data);
 }
 
 struct graph_walk {
@@ -81,7 +82,7 @@ int graph_check(json_object *resources, json_object *resource_types, memories_er
     struct graph_walk walk = { resources, index, state, { 0 }, error };
     int failed = 0;
     json_each_while(resources, resource, !failed) {
-        const char *key = json_get_string(resource, "key"), *type = json_get_string(resource, "type");
+        const char *key = resource_key(resource), *type = resource_type(resource);
         if (json_get(resource_types, type))
             failed = visit(key, &walk);
         else

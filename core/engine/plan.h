@@ -9,7 +9,7 @@
  *   another type; or the provider has no slot `update`          delete, then create with a new generation
  *   has another value of another input, or its last update has
  *   an unknown result                                           update
- *   a running node that has lost its static address             update
+ *   a node that has lost its address or data disk (drift.h)     update
  *   on while it is to be off, or off while it is to be on       stop or start
  *   recorded, and not desired                                   delete
  *
@@ -54,9 +54,6 @@ enum plan_reason {
     REASON_POWER,             /* is to be switched on or off */
 };
 
-/* How the reason ends if a number in `grows` falls. */
-#define PLAN_SHRINKS ": a disk can't shrink"
-
 struct plan_operation {
     enum operation_kind kind;
     const char *key; /* the strings belong to the plan */
@@ -73,6 +70,7 @@ struct plan_operation {
     uint32_t generation;
     bool replaces; /* create: there was such a resource before, which is lost, or deleted by this plan */
     bool resizes;  /* update: a number in `grows` of its type changes */
+    bool shrinks;  /* delete, create: the reason for the replacement is that such a number falls */
     bool is_aside; /* stop, start: the resource's creation or update is unfinished, and stays so */
     uint32_t unit; /* the turn of a running node that is changed: 1, 2, …; 0: it need not wait for a turn */
     size_t *successors; /* positions of the operations that wait for this one */
@@ -95,7 +93,7 @@ struct plan_request {
     json_object *outworn;        /* {key: generation} of resources that are replaced though nothing differs, or NULL */
     json_object *resource_types; /* a part of the provider's description */
     bool stopped;                /* whether resources that can be switched off have to be off */
-    bool stops_only_nodes; /* but not those that belong to no node */
+    json_object *kept_running;   /* {key: true} of the resources that `stopped` does not apply to, or NULL */
     bool can_update;             /* whether the provider has the slot `update` */
 };
 
@@ -108,8 +106,5 @@ DEFINE_CLEANUP(cleanup_plan, struct plan, plan_free)
 
 /* [{"operation","key","type","node","reason","depends_on"}], in an order that can be executed. New reference. */
 json_object *plan_json(const struct plan *plan);
-
-/* "input" or "output" of "static_address" in the description of a type, or its default; NULL: there is no such input. */
-const char *plan_static_address(json_object *type, const char *member);
 
 #endif

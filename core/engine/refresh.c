@@ -9,21 +9,22 @@
 #include "core/base/json.h"
 #include "core/engine/executor.h"
 #include "core/engine/graph.h"
+#include "core/store/resource.h"
 
 bool resource_in_doubt(json_object *resource, enum operation_kind kind)
 {
-    return json_says(resource, "doubt", operation_name(kind));
+    return text_equals(resource_doubt(resource), operation_name(kind));
 }
 
 /* Whether a resource was never seen to exist. When it is not in doubt either, its creation was refused. */
 static bool is_unmade(json_object *resource)
 {
-    return !strcmp(json_get_string(resource, "state"), "planned");
+    return resource_state(resource) == RESOURCE_PLANNED;
 }
 
 static bool was_refused(json_object *resource)
 {
-    return is_unmade(resource) && !json_get_string(resource, "doubt");
+    return is_unmade(resource) && !resource_doubt(resource);
 }
 
 /* The state that a read found, in the store's words. An update without a result stays in doubt, since reading can't
@@ -43,7 +44,7 @@ static const char *found_state(json_object *resource, uint32_t state, bool wante
 /* Whether the record says that an earlier operation has not ended. */
 static bool is_unfinished(json_object *resource)
 {
-    return is_unmade(resource) || json_get_string(resource, "doubt") || json_says(resource, "state", "pending");
+    return is_unmade(resource) || resource_doubt(resource) || resource_state(resource) == RESOURCE_PENDING;
 }
 
 struct refresh {
@@ -71,19 +72,17 @@ static int note_found(struct refresh *refresh, struct task *task, const struct o
         return json_set_bool(resource, "unseen", true) ? error_no_memory(refresh->error) : 0;
     const char *state = found_state(resource, answer->state, task->awaited, &keep_doubt);
     bool seen = answer->state != MEMORIES_STATE_ABSENT && resource_in_doubt(resource, OPERATION_CREATE);
-    bool same = !strcmp(state, json_get_string(resource, "state")) &&
-                (!answer->outputs || json_equal(answer->outputs, json_get(resource, "outputs"))) &&
-                (keep_doubt || !json_get_string(resource, "doubt"));
+    bool same = !strcmp(state, resource_state_name(resource)) &&
+                (!answer->outputs || json_equal(answer->outputs, resource_outputs(resource))) &&
+                (keep_doubt || !resource_doubt(resource));
     if (same)
         return 0;
     if (json_fill(resource, JSON_TEXT("state", state), JSON_OPTIONAL_REF("outputs", answer->outputs)) ||
         (!keep_doubt && json_set(resource, "doubt", NULL)))
         return error_no_memory(refresh->error);
-    refresh->changes[refresh->change_count++] = (struct journal_outcome){ .key = task->key,
-                                                                          .state = state,
-                                                                          .outputs = json_get(resource, "outputs"),
-                                                                          .keep_doubt = keep_doubt,
-                                                                          .seen = seen };
+    refresh->changes[refresh->change_count++] = (struct journal_outcome){
+        .key = task->key, .state = state, .outputs = resource_outputs(resource), .keep_doubt = keep_doubt, .seen = seen
+    };
     return 0;
 }
 
@@ -165,7 +164,7 @@ static bool settle_read(struct refresh *refresh, struct task *task, struct opera
         task_count_again(task);
         if (task->may_go_on) {
             go_on(refresh, task);
-            task->generation = (uint32_t)json_get_int(resource, "generation", 1);
+            task->generation = (uint32_t)resource_generation(resource);
         }
         task_poll_later(task, answer, moment);
         return false;
@@ -235,7 +234,7 @@ static json_object *recorded_outputs(const char *key, void *user_data)
 /* Whether the unfinished operation on record leads to what is desired now. */
 static bool is_still_wanted(struct refresh *refresh, json_object *resource)
 {
-    json_object *wanted = json_get(json_get(refresh->wanted, json_get_string(resource, "key")), "inputs");
+    json_object *wanted = json_get(json_get(refresh->wanted, resource_key(resource)), "inputs");
     AUTO_JSON json_object *resolved = NULL;
     if (resource_in_doubt(resource, OPERATION_DELETE) || resource_in_doubt(resource, OPERATION_FORGET) ||
         resource_in_doubt(resource, refresh->executor.stopped ? OPERATION_START : OPERATION_STOP))
@@ -244,7 +243,7 @@ static bool is_still_wanted(struct refresh *refresh, json_object *resource)
         return false;
     /* Release 1.0 has recorded the value of an `$input`. */
     AUTO_JSON json_object *filled = reference_fill_inputs(resolved, refresh->executor.inputs);
-    return json_equal(resolved, json_get(resource, "inputs")) || json_equal(filled, json_get(resource, "inputs"));
+    return json_equal(resolved, resource_inputs(resource)) || json_equal(filled, resource_inputs(resource));
 }
 
 /* A recovery records an input that differs as null. An `$input` then gets the value that is desired. */
@@ -276,17 +275,17 @@ static void prepare_read(struct refresh *refresh, size_t at)
 {
     json_object *resource = json_object_array_get_idx(refresh->resources, at);
     struct task *task = &refresh->executor.tasks[at];
-    const char *token = json_get_string(resource, "token");
-    task->key = json_get_string(resource, "key");
-    task->type = json_get_string(resource, "type");
+    const char *token = resource_token(resource);
+    task->key = resource_key(resource);
+    task->type = resource_type(resource);
     task->state = TASK_READY;
-    task->outputs = json_ref(json_get_object(resource, "outputs"));
-    task->sought = task->outputs ? NULL : json_get_object(resource, "inputs");
+    task->outputs = json_ref(resource_outputs(resource));
+    task->sought = task->outputs ? NULL : resource_inputs(resource);
     task->deadline_ms = engine_deadline_ms(refresh->executor.engine, task->type, clock_monotonic_ms());
     task->awaited = json_get(refresh->wanted, task->key) != NULL;
     if (token)
         strncpy(task->token, token, sizeof task->token - 1);
-    if (task->awaited && json_get_string(resource, "doubt"))
+    if (task->awaited && resource_doubt(resource))
         prepare_unfinished(refresh, task, resource);
 }
 
@@ -305,7 +304,7 @@ static int add_probe(struct refresh *refresh, struct task *task)
 static int pass_over_forgotten(struct refresh *refresh, size_t at)
 {
     json_object *resource = json_object_array_get_idx(refresh->resources, at);
-    const char *node = json_get_string(resource, "node");
+    const char *node = resource_node(resource);
     if (!node || !json_has_string(refresh->executor.engine->forgetting, node))
         return 0;
     refresh->executor.tasks[at].state = TASK_DONE;
@@ -317,7 +316,7 @@ static json_object *without_absent(json_object *resources)
 {
     AUTO_JSON json_object *left = json_object_new_array();
     json_each(resources, resource)
-        if (strcmp(json_get_string(resource, "state"), "absent") != 0 && json_add(left, json_ref(resource)))
+        if (!text_equals(resource_state_name(resource), "absent") && json_add(left, json_ref(resource)))
             return NULL;
     return STEAL(left);
 }

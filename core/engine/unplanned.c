@@ -5,6 +5,7 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/engine/executor.h"
+#include "core/store/resource.h"
 
 /* The recorded inputs of an unfinished creation or update may be the refused ones. A provider that gets them with a
  * stop would go on with that work. */
@@ -13,14 +14,14 @@ static struct plan_operation operation_on(json_object *resource, enum operation_
     bool is_aside = kind != OPERATION_FORGET &&
                     (resource_in_doubt(resource, OPERATION_CREATE) || resource_in_doubt(resource, OPERATION_UPDATE));
     return (struct plan_operation){ .kind = kind,
-                                    .key = json_get_string(resource, "key"),
-                                    .type = json_get_string(resource, "type"),
-                                    .node = json_get_string(resource, "node"),
-                                    .outputs = json_get(resource, "outputs"),
+                                    .key = resource_key(resource),
+                                    .type = resource_type(resource),
+                                    .node = resource_node(resource),
+                                    .outputs = resource_outputs(resource),
                                     .recorded = resource,
-                                    .made_of = is_aside ? NULL : json_get(resource, "inputs"),
-                                    .token = json_get_string(resource, "token"),
-                                    .generation = (uint32_t)json_get_int(resource, "generation", 1),
+                                    .made_of = is_aside ? NULL : resource_inputs(resource),
+                                    .token = resource_token(resource),
+                                    .generation = (uint32_t)resource_generation(resource),
                                     .is_aside = is_aside };
 }
 
@@ -47,24 +48,24 @@ int engine_forget(struct engine *engine, json_object *nodes, bool stopped, memor
 bool engine_is_machine(const struct plugin *provider, json_object *resource)
 {
     json_object *types = json_get_object(provider->description, "resource_types");
-    return json_get_bool(json_get_object(types, json_get_string(resource, "type")), "power", false);
+    return json_get_bool(json_get_object(types, resource_type(resource)), "power", false);
 }
 
 bool engine_may_run(const struct engine *engine, json_object *resource)
 {
-    const char *state = json_get_string(resource, "state");
+    const char *state = resource_state_name(resource);
     return engine_is_machine(engine->provider, resource) && (!strcmp(state, "ready") || !strcmp(state, "pending"));
 }
 
 /* A doubt about a stop or start is what the failed run has left: that call is not repeated. */
 static bool is_to_switch(const struct engine *engine, json_object *resource, bool stopped)
 {
-    if (json_get(engine->except.nodes, json_get_string(resource, "node")))
+    if (json_get(engine->except.nodes, resource_node(resource)))
         return false;
     if (stopped)
         return engine_may_run(engine, resource) && !resource_in_doubt(resource, OPERATION_STOP);
-    return engine_is_machine(engine->provider, resource) && !strcmp(json_get_string(resource, "state"), "stopped") &&
-           !json_get_string(resource, "doubt");
+    return engine_is_machine(engine->provider, resource) && resource_state(resource) == RESOURCE_STOPPED &&
+           !resource_doubt(resource);
 }
 
 int engine_switch_rest(struct engine *engine, bool stopped, memories_error **error)

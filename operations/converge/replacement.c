@@ -38,19 +38,29 @@ static char *path_of(struct session *session, const struct plan_operation *opera
     return directory ? text_format("%s%s", directory, place + 2) : NULL;
 }
 
+/* New string. An operation without a node is one on the node's data disk. */
+static char *reason_of(const struct plan_operation *operation, bool is_gone)
+{
+    if (operation->node)
+        return strdup(operation->reason);
+    return text_format(is_gone ? "has a data disk that %s" : "its data disk is replaced (%s)", operation->reason);
+}
+
 static json_object *loss_of(struct session *session, const char *node, const struct plan_operation *operation,
                             json_object *data)
 {
-    AUTO_JSON json_object *loss = json_object_new_object();
     bool is_gone = operation->why == REASON_LOST || operation->why == REASON_BROKEN;
-    AUTO_FREE char *reason = text_format(operation->node ? "%s"
-                                         : is_gone       ? "has a data disk that %s"
-                                                         : "its data disk is replaced (%s)",
-                                         operation->reason);
-    json_object *paths = json_object_new_array();
-    int failed = json_set(loss, "paths", paths) || json_set_string(loss, "node", node) ||
-                 json_set_string(loss, "key", operation->key) || !reason || json_set_string(loss, "reason", reason) ||
-                 json_set_bool(loss, "gone", is_gone);
+    AUTO_FREE char *reason = reason_of(operation, is_gone);
+    AUTO_JSON json_object *loss = json_object_new_object();
+    json_object *paths = json_set_new_array(loss, "paths");
+    if (!reason || !paths)
+        return NULL;
+
+    int failed = json_fill(loss, JSON_TEXT("node", node), JSON_TEXT("key", operation->key), JSON_TEXT("reason", reason),
+                           JSON_BOOL("gone", is_gone));
+    if (!failed && operation->shrinks)
+        failed = json_set_bool(loss, "shrinks", true);
+
     for (size_t i = 0; !failed && i < json_count(data); i++) {
         AUTO_FREE char *path = path_of(session, operation, json_string_at(data, i));
         failed = path && json_add_string(paths, path);
@@ -125,6 +135,12 @@ json_object *replacement_losses(struct session *session, json_object *spec, cons
     int failed = !by_node || !losses || !disks || add_data(by_node, spec) ||
                  add_data(by_node, record_spec(session->record)) || add_losses(session, spec, plan, &keeping, losses);
     return failed ? error_null(error) : STEAL(losses);
+}
+
+void replacement_make_public(json_object *losses)
+{
+    json_each(losses, loss)
+        json_object_object_del(loss, "shrinks");
 }
 
 json_object *replacement_deletions(struct session *session, const struct plan *plan, memories_error **error)
@@ -215,7 +231,7 @@ int replacement_refuse(struct session *session, json_object *losses, memories_er
     error_set(error, MEMORIES_UNSUPPORTED, "the change replaces %s, and the data there will be lost",
               nodes ? nodes : session->id);
     error_cause(error, "%s%s%s", json_get_string(first, "reason"), path ? "; the data is in " : "", path ? path : "");
-    if (strstr(json_get_string(first, "reason"), PLAN_SHRINKS))
+    if (json_get_bool(first, "shrinks", false))
         error_hint(error,
                    "to keep the data, give each disk at least the size that it has; to lose it, add --allow-data-loss");
     else

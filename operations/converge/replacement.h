@@ -12,8 +12,8 @@
 #include "operations/session/session.h"
 
 /* The data that are lost when `plan` is run: [{"node", "key", "paths": [where the data are, as far as known], "reason",
- * "gone": true if the node is lost or broken already}]. spec: the wanted one; the recorded one counts too. New
- * reference. */
+ * "gone": true if the node is lost or broken already, "shrinks": true if the reason is a smaller disk}]. spec: the
+ * wanted one; the recorded one counts too. New reference. */
 json_object *replacement_losses(struct session *session, json_object *spec, const struct plan *plan,
                                 memories_error **error);
 /* The same for a plan that leads from `recorded` to `resources`. */
@@ -24,6 +24,9 @@ json_object *replacement_losses_now(struct session *session, memories_error **er
 
 /* The same for nodes that are not wanted any more: data that only they have are deleted with them. */
 json_object *replacement_deletions(struct session *session, const struct plan *plan, memories_error **error);
+
+/* Removes "shrinks", which only replacement_refuse reads, from losses that go into a result. losses: may be NULL. */
+void replacement_make_public(json_object *losses);
 
 /* 0 if nothing is lost, or else an error that says what would be lost, and what to do. */
 int replacement_refuse(struct session *session, json_object *losses, memories_error **error);

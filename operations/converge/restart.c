@@ -2,6 +2,7 @@
 #include "operations/converge/restart.h"
 
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/converge/power.h"
 #include "operations/converge/run.h"
 #include "operations/node/watchdog.h"
@@ -37,14 +38,28 @@ static int restart(struct session *session, json_object *chosen, switch_fn *swit
     return failed;
 }
 
+/* {key: true} of the resources that belong to no node, such as a load balancer. New reference. */
+static json_object *find_shared(json_object *resources)
+{
+    AUTO_JSON json_object *keys = json_object_new_object();
+    json_each(resources, resource)
+        if (!resource_node(resource) && json_set_bool(keys, resource_key(resource), true))
+            return NULL;
+    return STEAL(keys);
+}
+
 /* Unlike power_switch_only, this also brings the nodes to their desired state. */
 static int switch_as_desired(struct session *session, json_object *chosen, bool stopped, memories_error **error)
 {
     AUTO_JSON json_object *nodes = json_except(record_nodes(session->record), "name", chosen);
     AUTO_JSON json_object *others = nodes ? json_name_set(nodes, "name") : NULL;
-    const struct engine_exceptions exceptions = { .nodes = others, .stops_only_nodes = true };
-    return others ? session_run_engine_except(session, record_resources(session->record), stopped, &exceptions, error)
-                  : error_no_memory(error);
+    json_object *desired = record_resources(session->record);
+    AUTO_JSON json_object *shared = find_shared(desired);
+    if (!others || !shared)
+        return error_no_memory(error);
+
+    const struct engine_exceptions exceptions = { .nodes = others, .kept_running = shared };
+    return session_run_engine_except(session, desired, stopped, &exceptions, error);
 }
 
 int session_restart_nodes(struct session *session, json_object *chosen, const char *doing, memories_error **error)

@@ -89,6 +89,7 @@ static int describe_change(struct session *session, const struct plan *plan, con
 {
     AUTO_BLUEPRINT struct blueprint before = { 0 }, shown_before = { 0 };
     AUTO_JSON json_object *losses = replacement_losses(session, after->spec, plan, error);
+    replacement_make_public(losses);
     AUTO_JSON json_object *deleted = losses ? replacement_deletions(session, plan, error) : NULL;
     int failed = deleted ? blueprint_recorded(session->record, &before, error) : MEMORIES_FAILED;
     if (!failed)

@@ -3,6 +3,7 @@
 
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/engine/drift.h"
 #include "core/store/resource.h"
 #include "operations/blueprint/kept.h"
 #include "operations/session/events.h"
@@ -16,7 +17,7 @@ const char *kept_address_of(const struct session *session, json_object *resource
     if (!resource || resource_state(resource) == RESOURCE_LOST)
         return NULL;
     json_object *type = engine_type_of(session->provider, resource_type(resource));
-    const char *output = json_get_bool(type, "is_balancer", false) ? "address" : plan_static_address(type, "output");
+    const char *output = json_get_bool(type, "is_balancer", false) ? "address" : drift_static_address(type, "output");
     return json_get_string(resource_outputs(resource), output);
 }
 

@@ -5,6 +5,7 @@
 
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/engine/drift.h"
 #include "core/store/resource.h"
 #include "operations/session/resources.h"
 
@@ -34,7 +35,7 @@ static int add_address(json_object *choice, const char *address)
 /* The output in which a recorded resource tells the address that it holds. */
 static const char *output_of(json_object *types, json_object *holder)
 {
-    return plan_static_address(holder ? json_get(types, resource_type(holder)) : NULL, "output");
+    return drift_static_address(holder ? json_get(types, resource_type(holder)) : NULL, "output");
 }
 
 static json_object *with_addresses(json_object *types, json_object *choices, json_object *holders,

@@ -284,6 +284,7 @@ START_TEST(a_disk_does_not_shrink)
     ck_assert_ptr_null(update("fixed", "{" DISKS ", " SIZE(50) "}", 0, &error));
     ck_assert_str_eq(memories_error_cause(error),
                      "its data disk is replaced (size changed: a disk can't shrink); the data is in /srv/data");
+    ck_assert_ptr_nonnull(strstr(memories_error_hint(error), "give each disk at least the size that it has"));
     memories_error_free(error);
     /* The way back to the first configuration, and what follows it, leave the size as it is. */
     error = NULL;
