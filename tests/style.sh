@@ -82,7 +82,7 @@ upward_includes() {
     rule "only the stores know SQLite" \
         "$(grep -nE '#include.*(sqlite3|core/store/database)' $product | grep -vE '^(core/store|server/(store|search))/')"
     rule "a resource's fields have accessors: core/store/resource.h" \
-        "$(grep -rnE '\bjson_(get|says)\w*\(resource, "(key|type|node|state|generation|token|inputs|outputs|depends_on|doubt|unseen)"' --include='*.[ch]' operations)"
+        "$(grep -rnE '\bjson_(get|says)\w*\(resource, "(key|type|node|state|generation|token|inputs|outputs|depends_on|doubt|unseen)"' --include='*.[ch]' core/engine operations)"
     rule "a record's members have accessors: core/store/members.h" \
         "$(grep -nE '\bjson_(get|set|ensure)\w*\((\w+(->|\.))*(record|changes), "' $product | grep -E '^(core|operations)/' | grep -v '^core/store/')"
 }
