@@ -25,7 +25,7 @@ follow_first_plugin
 
 apt-get install --no-install-recommends check
 ./config.status --recheck
-make -j "$(nproc)" CFLAGS=-O0 check
+make CFLAGS=-O0 check
 
 # The first program deploys Python's web server.
 apt-get install --no-install-recommends python3

@@ -20,13 +20,13 @@ contains "$err" 'the list is empty'
 expect 1 "$srcdir/configure" --enable-server=maybe
 contains "$err" '--enable-server takes yes or no'
 
-# ---- The libraries that configure looks for, and those that make and `make check` link ----
+# ---- The libraries that configure looks for, and what make and `make check` compile ----
 
-switches=$(sed -n 's,^\./configure ,,p' "$srcdir/docs/building.md")
+switches=$(sed -n 's,^\.\./configure ,,p' "$srcdir/docs/building.md")
 # shellcheck disable=SC2086 # a list of words
 expect 0 "$srcdir/configure" $switches --prefix="$prefix" CFLAGS=-O0
 words() { LC_ALL=C sort -u | paste -s -d ' '; }
-equal "$(sed -n 's/^pkg_cv_\(.*\)_LIBS=.*/\1/p' config.log | grep -vx CHECK | words)" 'CURL JSON_C OPENSSL SQLITE YAML'
+equal "$(echo "$out" | sed -n 's/^checking for \(.*\) >= .*/\1/p' | words)" 'check json-c libcrypto libcurl sqlite3 yaml-0.1'
 lacks -E 'checking for .*(stemmer|utf8proc|microhttpd)' config.log
 
 # The sources are shared with other tests, so make must not regenerate anything there.
