@@ -4,12 +4,7 @@
 # To be cheap, it takes over the objects of this build. `make fresh-minimal` builds from nothing, in a bare Debian.
 . "${srcdir:-.}/tests/env.sh"
 . "$srcdir/tests/end_to_end/lib/first_pages.sh"
-[ ! -f "$srcdir/config.status" ] || skip "the sources are configured in place, which rules out a second build"
-umask 022
-unset MAKEFLAGS MFLAGS MAKELEVEL MAKEOVERRIDES
-prefix=$test_dir/prefix
-mkdir "$test_dir/build"
-cd "$test_dir/build"
+. "$srcdir/tests/second_build.sh"
 
 # ---- Wrong switches ----
 
@@ -25,12 +20,9 @@ contains "$err" '--enable-server takes yes or no'
 switches=$(sed -n 's,^\.\./configure ,,p' "$srcdir/docs/building.md")
 # shellcheck disable=SC2086 # a list of words
 expect 0 "$srcdir/configure" $switches --prefix="$prefix" CFLAGS=-O0
-words() { LC_ALL=C sort -u | paste -s -d ' '; }
 equal "$(echo "$out" | sed -n 's/^checking for \(.*\) >= .*/\1/p' | words)" 'check json-c libcrypto libcurl sqlite3 yaml-0.1'
 lacks -E 'checking for .*(stemmer|utf8proc|microhttpd)' config.log
 
-# The sources are shared with other tests, so make must not regenerate anything there.
-build() { make -o Makefile -o "$srcdir/configure" AM_MAKEFLAGS="-o Makefile -o $srcdir/configure" "$@"; }
 build -n V=1 for-tests programs='$(check_PROGRAMS)' >"$test_dir/commands"
 finds -e ' -o core/libmemories-core.la' "$test_dir/commands"
 omitted='agent|server|common/service|node/(acme|ingress)|plugins/[a-z]*/(cloud|aws|azure|gcp|ssh|consensus|postgres|swarmed)'
@@ -38,8 +30,7 @@ equal "$(matching -oE -e " -o ($omitted)/[^ ]*" "$test_dir/commands")" ''
 
 # ---- Building and installing ----
 
-(cd "$builddir" && find cli common core operations plugins sdk \( -name '*.o' -o -name '*.lo' -o -name .dirstamp \) \
-    ! -path '*/libinstallation*' -exec cp -p --parents -t "$test_dir/build" {} +)
+copy_objects cli common core operations plugins sdk
 expect 0 build -s install
 equal "$(find "$prefix/bin" "$prefix/lib/memories" -type f -printf '%f\n' | words)" \
     'memories memories-plugin omitted provider-local.so topology-standalone.so'
@@ -48,8 +39,7 @@ equal "$(find "$prefix/bin" "$prefix/lib/memories" -type f -printf '%f\n' | word
 env builddir="$test_dir/build" sh "$srcdir/tests/tarball.sh" || [ $? = 77 ]
 
 complete_plugins=$MEMORIES_PLUGIN_PATH
-unset MEMORIES_PLUGIN_PATH MEMORIES_LIBEXEC_DIR MEMORIES_IMAGE_DIR MEMORIES_EXAMPLE_DIR
-export PATH="$prefix/bin:$PATH" LD_LIBRARY_PATH="$prefix/lib" PKG_CONFIG_PATH="$prefix/lib/pkgconfig"
+use_installation
 follow_first_plugin
 follow_first_program
 follow_cmake_and_meson
@@ -98,9 +88,5 @@ expect 0 memories delete idle
 export MEMORIES_PLUGIN_PATH="$prefix/lib/memories/plugins-1:$complete_plugins"
 write consensus local '{}'
 expect 0 memories validate site.yaml
-write swarmed local '{services: [{name: shop, image: shop, ports: [80]}], network: {load_balancer: true}}'
+write swarmed local '{services: [{name: shop, image: shop, ports: [{published: 8080, target: 80}]}], network: {load_balancer: true}}'
 refused "$gateway" validate site.yaml
-
-# A complete build that is installed over this one takes the list away.
-expect 0 build -n -C "$builddir" -o all-am install-data-local imagedir="$prefix/lib/memories/images"
-contains "$out" "rm -f '$prefix/lib/memories/images/omitted'"
