@@ -17,10 +17,15 @@ export DEBIAN_FRONTEND=noninteractive
 echo 'APT::Get::Assume-Yes "true";' >"$test_dir/apt.conf"
 export APT_CONFIG="$test_dir/apt.conf"
 sudo() { "$@"; }
+make() (
+    command make "$@"
+    [ $# -gt 0 ] || { echo "User and system time of the shell, and of make:" && times; }
+)
 
 sed -n '/^```sh$/,/^```$/{/^```/!p}' docs/building.md >"$test_dir/commands"
 # shellcheck disable=SC1091 # it was just written
 . "$test_dir/commands"
+unset -f make
 follow_first_plugin
 
 apt-get install --no-install-recommends check

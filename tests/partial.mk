@@ -29,9 +29,9 @@ report-omitted: check-TESTS
 	@echo "Not run: the test programs of these parts, and $(words $(omitted_scripts)) scripts that are for a complete build."
 endif
 
-# A complete build tests the minimal one.
-plain_tests += tests/minimal.sh
-EXTRA_DIST += tests/end_to_end/lib/first_pages.sh scripts/minimal.sh
+# A complete build tests partial ones.
+plain_tests += tests/minimal.sh tests/switches.sh
+EXTRA_DIST += tests/end_to_end/lib/first_pages.sh tests/second_build.sh scripts/minimal.sh
 
 # The minimal build from the tarball's files, in a Debian that has nothing but its minimum: before a release, as root.
 fresh-minimal: distdir

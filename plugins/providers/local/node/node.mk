@@ -25,7 +25,7 @@ local_node_client_sources = \
 if WITH_LOCAL
 pkglibexec_PROGRAMS += plugins/providers/local/node/memories-node
 endif
-plugins_providers_local_node_memories_node_SOURCES = $(local_node_client_sources) \
+plugins_providers_local_node_memories_node_SOURCES = \
 	plugins/providers/local/node/accounts.c \
 	plugins/providers/local/node/accounts.h \
 	plugins/providers/local/node/child.c \
@@ -46,10 +46,10 @@ plugins_providers_local_node_memories_node_SOURCES = $(local_node_client_sources
 	plugins/providers/local/node/namespace.h \
 	plugins/providers/local/node/processes.c \
 	plugins/providers/local/node/processes.h \
-	plugins/providers/local/node/search_path.c \
 	plugins/providers/local/node/service.c \
 	plugins/providers/local/node/service.h \
 	plugins/providers/local/node/supervisor.c \
 	plugins/providers/local/node/supervisor.h
 plugins_providers_local_node_memories_node_CFLAGS = $(plugin_cflags)
-plugins_providers_local_node_memories_node_LDADD = common/base/libbase.la common/product/libinstallation.la $(JSON_C_LIBS)
+# From the provider's archive, the linker takes only the files that both share.
+plugins_providers_local_node_memories_node_LDADD = plugins/providers/local/liblocal.la common/base/libbase.la $(JSON_C_LIBS)
