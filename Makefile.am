@@ -1,6 +1,6 @@
 # One makefile, in pieces: each folder's part is its own NAME.mk, included here.
 # A part that configure can omit has only its targets inside `if WITH_PART`. Its variables stay outside, or a tarball from
-# such a build would lack the files in EXTRA_DIST.
+# such a build would lack the files in EXTRA_DIST and dist_man_MANS.
 ACLOCAL_AMFLAGS = -I m4
 
 plugin_cppflags = -I$(srcdir)/include -I$(builddir)/include

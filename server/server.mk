@@ -24,6 +24,7 @@ include server/main/main.mk
 server_memories_server_SOURCES = $(server_main_sources)
 server_memories_server_CFLAGS = $(server_cflags)
 server_memories_server_LDADD = $(server_libs)
+dist_man_MANS += docs/man/memories-server.1
 include server/bridge/bridge.mk
 
 # The same server as one static program, which needs nothing on a node.
@@ -76,7 +77,6 @@ $(server_objects): private override CFLAGS += $(SERVER_CFLAGS)
 if WITH_SERVER
 noinst_LIBRARIES += server/libserver.a
 pkglibexec_PROGRAMS += server/memories-server
-dist_man_MANS += docs/man/memories-server.1
 image_SCRIPTS += $(static_server)
 image_DATA += $(image_archive)
 endif

@@ -2,6 +2,7 @@
 node_memories_gateway_SOURCES = %D%/main.c
 node_memories_gateway_CFLAGS = $(service_cflags)
 node_memories_gateway_LDADD = $(ingress_libs)
+dist_man_MANS += docs/man/memories-gateway.1
 
 static_gateway = server/image/memories-gateway
 $(static_gateway): $(node_memories_gateway_OBJECTS) $(static_archives) common/base/libbase.la server/main/without_tls.c
@@ -38,7 +39,6 @@ endif
 
 if WITH_GATEWAY
 pkglibexec_PROGRAMS += node/memories-gateway
-dist_man_MANS += docs/man/memories-gateway.1
 image_SCRIPTS += $(static_gateway)
 image_DATA += $(static_gateway)-slim.tar $(if $(and $(image_haproxy),$(image_lego),$(image_roots)),$(static_gateway).tar)
 endif

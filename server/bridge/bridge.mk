@@ -5,8 +5,8 @@ server_memories_mcp_CFLAGS = $(AM_CFLAGS) $(JSON_C_CFLAGS) $(CURL_CFLAGS) $(serv
 server_memories_mcp_LDFLAGS = $(AM_LDFLAGS) $(bin_RUNPATH)
 server_memories_mcp_LDADD = common/service/libservice.a common/base/libbase.la common/product/libcommit.la \
 	core/libmemories-core.la $(CURL_LIBS) $(JSON_C_LIBS) -lm
+dist_man_MANS += docs/man/memories-mcp.1
 
 if WITH_SERVER
 bin_PROGRAMS += server/memories-mcp
-dist_man_MANS += docs/man/memories-mcp.1
 endif

@@ -22,6 +22,7 @@ include server/worker/main/main.mk
 server_worker_memories_worker_SOURCES = $(worker_main_sources)
 server_worker_memories_worker_CFLAGS = $(worker_cflags)
 server_worker_memories_worker_LDADD = $(worker_libs)
+dist_man_MANS += docs/man/memories-worker.1
 
 # The folder that is brought to nodes (docs/server/worker.md). A build with sanitizers makes it only when asked to.
 EXTRA_DIST += server/worker/run.in server/worker/tree.sh
@@ -68,7 +69,6 @@ clean-worker-tree:
 if WITH_SERVER
 noinst_LIBRARIES += server/worker/libworker.a
 pkglibexec_PROGRAMS += server/worker/memories-worker
-dist_man_MANS += docs/man/memories-worker.1
 worker_installs = install-worker-tree
 if !INSTRUMENTED
 noinst_DATA = $(worker_tree)/run
