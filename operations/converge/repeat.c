@@ -117,8 +117,8 @@ static int take_step(struct session *session, const struct session_steps *steps,
     if (refused)
         return refused;
 
-    if (!failed)
-        json_replace(&waiting->nodes, json_ref(json_get_array(*answer, "waiting_on")));
+    json_object *nodes = failed ? NULL : json_get_array(*answer, "waiting_on");
+    json_replace(&waiting->nodes, json_ref(nodes));
     const char *message = failed ? memories_error_message(problem) : json_get_string(*answer, "message");
     if (message && (!waiting->message || strcmp(waiting->message, message))) {
         session_say(session, MEMORIES_EVENT_PROGRESS, steps->slot_name, message);
@@ -128,7 +128,7 @@ static int take_step(struct session *session, const struct session_steps *steps,
     return !failed && steps->on_answer ? steps->on_answer(*answer, steps->user_data, error) : 0;
 }
 
-/* Older topologies lack "waiting_on", and name the nodes only in their message. Returns a new array. */
+/* Errors and older topologies lack "waiting_on", and name the nodes only in their message. Returns a new array. */
 static json_object *nodes_in_older_message(const struct session *session, const char *message)
 {
     AUTO_JSON json_object *names = json_object_new_array();

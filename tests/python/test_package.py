@@ -2,6 +2,7 @@
 
 import concurrent.futures
 import contextlib
+import ctypes
 import datetime
 import io
 import json
@@ -777,6 +778,13 @@ except MemoriesError as error:
         self.assertEqual((remarks[0], remarks[-1]), ("starting it", "it runs"))
 
     def test_a_restore_test_is_found_by_its_fields(self):
+        def remark_about(*texts):
+            library = ctypes.CDLL(os.environ["MEMORIES_LIBRARY"])
+            library.memories_context_new.restype = ctypes.c_void_p
+            context = ctypes.c_void_p(library.memories_context_new(None, None))
+            self.addCleanup(library.memories_context_free, context)
+            self.assertEqual(library.memories_remark_about(context, *(text.encode() for text in texts), None), 0)
+
         with tempfile.TemporaryDirectory() as vault:
             deployment, caretaker = self.deployed(), Caretaker()
             deployment.update(changes={"backup": {"to": vault, "every": "1d"}})
@@ -784,9 +792,9 @@ except MemoriesError as error:
             for path in paths:
                 open(path, "w").close()
 
-            caretaker.add_remark(deployment.id, "agent", "a reworded message", kind="restore_test", subject=paths[0])
+            remark_about(deployment.id, "agent", "restore_test", paths[0], "a reworded message")
             caretaker.add_remark(deployment.id, "agent", f"tested {paths[1]}: as an older agent wrote it")
-            caretaker.add_remark(deployment.id, "agent", f"tested {paths[2]}: it failed", kind="notification")
+            remark_about(deployment.id, "agent", "notification", paths[2], f"tested {paths[2]}: it failed")
             tested = {one["path"] for one in deployment.backups()["backups"] if "tested_at" in one}
             self.assertEqual(tested, set(paths[:2]))
 

@@ -35,7 +35,7 @@ SAME_AS = {
     "archive_describe": "backups_describe", "archive_open": "backups_open", "audit": "events", "audit_last": "events",
     "config_load_backup": "config_load_backup_file", "config_set_backup": "config_set_backup_file",
     "config_yaml": "config_json", "restore": "restore_file", "version_number": "version", "code_name": "error_json",
-    "exec": "exec_command", "run": "run_command", "run_job": "job_command", "remark": "remark_about",
+    "exec": "exec_command", "run": "run_command", "run_job": "job_command", "remark_about": "remark",
 }
 ACCESSOR = r"(error|deployment|cluster_status|services|metrics)_(?!get$)"  # their objects' JSON has it all
 OTHER_FLAGS = {"ACTION_FROM_TEXT": "Python's values have types", "BACKUP_NAME_BY_CONTENT": "the agent's names"}

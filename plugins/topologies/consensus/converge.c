@@ -80,7 +80,7 @@ static int32_t answer_waiting(const struct cluster *cluster, const char *message
     if (!awaits_server && !defragment_has_begun(cluster))
         failed |= add_peers(cluster, result);
     if (cluster_is_for(cluster, "defragment"))
-        failed |= cluster_set_waiting_on(result, NULL);
+        failed |= cluster_set_waiting_on(cluster, result);
     if (cluster_is_for(cluster, "restore"))
         failed |= json_set_int(result, "start_period_ms", RESTORED_PATIENCE_MS);
     else if (awaits_server && json_get(cluster->request, "load_balancer"))
@@ -202,6 +202,7 @@ static int32_t await_outvoted(struct cluster *cluster, const struct member *memb
 {
     if (member->answered || json_get_int(cluster->request, "waiting_ms", 0) >= SPLIT_PATIENCE_MS)
         return data_fail_lost(cluster);
+    cluster_wait_on(cluster, member);
     return wait_on(cluster,
                    plugin_format(cluster->call, "the others have formed a new cluster; waiting for %s", member->name),
                    poll_after_ms(cluster));
@@ -222,6 +223,7 @@ static int32_t await_turn(struct cluster *cluster)
     const struct member *sick = cluster_find_sick(cluster);
     const char *why =
         sick ? cluster_format(cluster, "%s: %s", sick->name, sick->problem) : "they do not agree on a leader";
+    cluster_wait_on(cluster, sick);
     if (defragment_has_begun(cluster) || json_get_int(cluster->request, "elapsed_ms", 0) < DEFRAGMENT_PATIENCE_MS)
         return wait_on(cluster, plugin_format(cluster->call, "waiting until all members work; %s", why),
                        poll_after_ms(cluster));

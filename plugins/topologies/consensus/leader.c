@@ -30,15 +30,15 @@ static int32_t refuse(const struct cluster *cluster, int32_t code, const char *r
                   : plugin_no_memory(cluster->call);
 }
 
-/* node: the one that is waited for, or NULL. chosen: the successor, which the next step has to keep; or NULL. */
-static int32_t answer_waiting(const struct cluster *cluster, const char *message, const char *node, const char *chosen)
+/* chosen: the successor, which the next step has to keep; or NULL. */
+static int32_t answer_waiting(const struct cluster *cluster, const char *message, const char *chosen)
 {
     if (json_get_int(cluster->request, "elapsed_ms", 0) > TIMEOUT_MS)
         return refuse(cluster, MEMORIES_FAILED, message);
     AUTO_JSON json_object *answer =
         json_build(JSON_BOOL("done", false), JSON_TEXT("message", message), JSON_INT("poll_after_ms", POLL_MS));
     bool failed = chosen && json_fill(answer, JSON_OBJECT("progress", JSON_TEXT("to", chosen)));
-    failed |= cluster_set_waiting_on(answer, node) != 0;
+    failed |= cluster_set_waiting_on(cluster, answer) != 0;
     return plugin_result(cluster->call, failed ? NULL : STEAL(answer));
 }
 
@@ -52,8 +52,11 @@ static int32_t move_to(struct cluster *cluster, const struct member *successor)
     const char *message = response->status == 200
                               ? plugin_format(call, "%s hands over to %s", cluster->leader->name, successor->name)
                               : plugin_format(call, "%s: %s", cluster->leader->name, http_problem(call, response));
-    const struct member *awaited = response->status == 200 ? successor : cluster->leader;
-    return answer_waiting(cluster, message, awaited->name, successor->name);
+
+    cluster_wait_on(cluster, cluster->leader);
+    if (response->status == 200)
+        cluster_wait_on(cluster, successor);
+    return answer_waiting(cluster, message, successor->name);
 }
 
 int32_t leader_move(struct cluster *cluster)
@@ -67,7 +70,7 @@ int32_t leader_move(struct cluster *cluster)
     if (cluster_has_majority_down(cluster))
         return refuse(cluster, MEMORIES_CONFLICT, "no majority of the members is up");
     if (!cluster->leader || !cluster->agreed)
-        return answer_waiting(cluster, "the members have not agreed on a leader", NULL, NULL);
+        return answer_waiting(cluster, "the members have not agreed on a leader", NULL);
     if (successor == cluster->leader)
         return plugin_result(
             cluster->call,
@@ -77,7 +80,6 @@ int32_t leader_move(struct cluster *cluster)
     if (successor->healthy && !successor->learner)
         return move_to(cluster, successor);
     const char *reason = plugin_format(call, "%s is %s", name, successor->learner ? "a learner" : "not healthy");
-    if (!successor->answered)
-        return refuse(cluster, MEMORIES_CONFLICT, reason);
-    return answer_waiting(cluster, reason, successor->name, NULL);
+    cluster_wait_on(cluster, successor);
+    return successor->answered ? answer_waiting(cluster, reason, NULL) : refuse(cluster, MEMORIES_CONFLICT, reason);
 }

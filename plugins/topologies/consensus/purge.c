@@ -40,7 +40,6 @@ struct purge {
     struct cluster *cluster;
     const char *message; /* of the stage that is not over */
     int64_t pause_ms;
-    bool awaits_members; /* that stage needs all members and their servers to work */
 };
 
 static int64_t setting(const struct cluster *cluster, const char *key, int64_t otherwise)
@@ -130,6 +129,7 @@ static int32_t await_members(struct purge *purge)
     const struct member *sick = cluster_find_sick(cluster);
     AUTO_JSON json_object *unused = json_object_new_object();
     int32_t code = MEMORIES_OK;
+    cluster_wait_on(cluster, sick);
     if (sick)
         purge->message = cluster_format(cluster, "%s does not work: %s", sick->name, sick->problem);
     else if (!cluster->leader || !cluster->agreed)
@@ -139,7 +139,6 @@ static int32_t await_members(struct purge *purge)
     if (code || !purge->message)
         return code;
     purge->pause_ms = POLL_MS;
-    purge->awaits_members = true;
     bool may_wait = progress_of(purge) || json_get_int(cluster->request, "elapsed_ms", 0) < BEGIN_TIMEOUT_MS;
     return may_wait ? MEMORIES_OK : refuse(cluster, MEMORIES_CONFLICT, NULL, purge->message);
 }
@@ -273,9 +272,7 @@ static int32_t answer(const struct purge *purge)
     if (purge->message) {
         failed |= json_fill(document, JSON_TEXT("message", purge->message), JSON_INT("poll_after_ms", purge->pause_ms),
                             JSON_OPTIONAL_REF("progress", progress));
-        json_object *waiting_on = json_set_new_array(document, "waiting_on");
-        array_each_while(purge->cluster->members, purge->cluster->count, member, purge->awaits_members)
-            failed |= json_add_string(waiting_on, member->name);
+        failed |= cluster_set_waiting_on(purge->cluster, document);
     } else {
         failed |= json_fill(document, JSON_OBJECT("result", JSON_INT("revision", recall(purge, "compacted_revision")),
                                                   JSON_REF("members", json_get(progress, "members"))));

@@ -202,10 +202,13 @@ int32_t servers_report(struct cluster *cluster, json_object *document, const cha
         first = first ? first : servers.authorities[i];
         if (!ready && servers.health[i].state == SERVER_READY)
             ready = servers.authorities[i];
+        bool had_problem = *problem != NULL;
         if (!*problem && (servers.health[i].state == SERVER_WAITING || servers.health[i].state == SERVER_STAND_IN))
             *problem = describe(cluster, servers.names[i], servers.health[i].reason);
         if (!*problem && servers.health[i].worker)
             *problem = describe(cluster, servers.names[i], servers.health[i].worker);
+        if (*problem && !had_problem)
+            cluster_wait_on(cluster, cluster_find_member(cluster, servers.names[i]));
         failed |= server_add_warning(cluster->call, cluster->request, servers.names[i], &servers.health[i], document);
     }
     json_object *balanced = balancer_port_to(spec, SERVER_PORT);

@@ -127,6 +127,22 @@ static bool may_take_commits(const struct postgres *cluster, json_object *names)
     return false;
 }
 
+/* etcd's leader hands over to the first healthy member that stays. */
+static int32_t move_etcd_leader(const struct postgres *cluster, json_object *leaving, const char **waiting)
+{
+    int32_t code = plugin_etcd_hand_over(cluster->etcd, leaving, waiting);
+    if (code || !*waiting)
+        return code;
+
+    for (const struct node *node = cluster->nodes; node < cluster->nodes + cluster->count; node++) {
+        if (!json_has_string(leaving, node->name) && !plugin_etcd_problem(cluster->etcd, node->name)) {
+            postgres_wait_on(cluster, node);
+            break;
+        }
+    }
+    return MEMORIES_OK;
+}
+
 /* The shared settings change first, so that the node starts with them. A cluster that has no primary or no standby to
  * begin with may need this very restart. */
 static int32_t prepare_restart(const struct postgres *cluster, json_object *leaving)
@@ -146,7 +162,7 @@ static int32_t prepare_restart(const struct postgres *cluster, json_object *leav
     if (!code && !waiting)
         code = postgres_share_settings(cluster, postgres_synchronous_standbys(cluster->settings), &waiting);
     if (!code && !waiting)
-        code = plugin_etcd_hand_over(cluster->etcd, leaving, &waiting);
+        code = move_etcd_leader(cluster, leaving, &waiting);
     return code ? code : postgres_answer(cluster, waiting, NULL);
 }
 

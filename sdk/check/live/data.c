@@ -117,6 +117,7 @@ static void restore_aside(struct live *live)
     AUTO_FREE char *file = text_format("%s/data-XXXXXX", live->check->subject->state_dir);
     AUTO_FD int fd = file ? mkostemp(file, O_CLOEXEC) : -1;
     environment->on_log = NULL;
+    environment->on_late_failure = NULL;
     environment->on_stream = write_stream;
     environment->user_data = &fd;
     if (bytes_of_backup(live) != SIZE_MAX)

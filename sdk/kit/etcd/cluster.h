@@ -50,6 +50,8 @@ struct member {
     const char *problem; /* why it is not healthy; NULL when it is */
     json_object *status; /* its answer; released by cluster_release */
 
+    bool is_awaited; /* set by cluster_wait_on */
+
     bool peers_have_told; /* set by cluster_ask_peers, if it has not answered */
     bool is_seen_by_peers;
     const char *heard; /* changes as long as the leader gets messages from it; NULL: not known */
@@ -186,10 +188,13 @@ const char *alarm_name(enum alarm alarm);
 int32_t cluster_gather(struct cluster *cluster, bool may_join, const char **waiting);
 int32_t cluster_tell_listed(struct cluster *cluster);
 
+/* members.c: notes that this step waits for a member, which may be NULL. */
+void cluster_wait_on(struct cluster *cluster, const struct member *member);
+/* Lists those members as "waiting_on" in an answer "not yet". 0 or non-zero. */
+int cluster_set_waiting_on(const struct cluster *cluster, json_object *answer);
+
 /* release.c: as plugin_etcd_release and plugin_etcd_hand_over. */
 int32_t cluster_answer_release(struct cluster *cluster);
-/* Sets "waiting_on" in an answer "not yet": to this node, or to none for NULL. 0 or non-zero. */
-int cluster_set_waiting_on(json_object *answer, const char *node);
 int32_t cluster_hand_over(struct cluster *cluster, json_object *nodes, const char **waiting);
 /* Needs cluster->leader. */
 int32_t cluster_move_leader(struct cluster *cluster, const struct member *successor,

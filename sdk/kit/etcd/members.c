@@ -198,6 +198,22 @@ int32_t cluster_ask_again(struct cluster *cluster, struct member *member)
     return MEMORIES_OK;
 }
 
+void cluster_wait_on(struct cluster *cluster, const struct member *member)
+{
+    if (member)
+        cluster->members[member - cluster->members].is_awaited = true;
+}
+
+int cluster_set_waiting_on(const struct cluster *cluster, json_object *answer)
+{
+    json_object *names = json_set_new_array(answer, "waiting_on");
+    int failed = !names;
+    array_each_while(cluster->members, cluster->count, member, !failed)
+        if (member->is_awaited)
+            failed = json_add_string(names, member->name);
+    return failed;
+}
+
 void cluster_release(struct cluster *cluster)
 {
     array_each(cluster->members, cluster->count, member)

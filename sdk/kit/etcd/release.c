@@ -19,7 +19,6 @@ struct release {
     json_object *leaving;  /* names, borrowed from the request */
     json_object *released; /* names */
     const char *waiting;
-    const char *waiting_on; /* the member that has not done its part, or NULL */
 };
 
 /* For some seconds after the leader has ended, no member is healthy. Then those that answer count: they will elect
@@ -93,7 +92,6 @@ static int32_t check(struct release *release)
 static void wait_on(struct release *release, const char *name, const struct memories_http_response *response)
 {
     struct memories_call *call = release->cluster->call;
-    release->waiting_on = name;
     release->waiting =
         cluster_keep(release->cluster, plugin_format(call, "%s leaves: %s", name, http_problem(call, response)));
 }
@@ -126,6 +124,7 @@ static int32_t take_step(struct release *release)
     AUTO_JSON json_object *answer = response->status == 200 ? json_tokener_parse(response->body) : NULL;
     json_object *list = json_get_array(answer, "members");
     if (!list) {
+        cluster_wait_on(cluster, cluster->spokesman);
         wait_on(release, cluster->spokesman->name, response);
         return MEMORIES_OK;
     }
@@ -156,6 +155,7 @@ int32_t cluster_hand_over(struct cluster *cluster, json_object *nodes, const cha
         if (!member->healthy || member->learner || json_has_string(nodes, member->name))
             continue;
         const struct memories_http_response *response;
+        cluster_wait_on(cluster, member);
         *waiting = cluster_format(cluster, "%s hands over to %s", cluster->leader->name, member->name);
         return cluster_move_leader(cluster, member, &response);
     }
@@ -170,14 +170,6 @@ static int32_t hand_over(struct release *release)
 
 /* ---- The slot ---- */
 
-int cluster_set_waiting_on(json_object *answer, const char *node)
-{
-    json_object *names = json_set_new_array(answer, "waiting_on");
-    if (!names)
-        return MEMORIES_NO_MEMORY;
-    return node ? json_add_string(names, node) : 0;
-}
-
 static int32_t answer(struct release *release)
 {
     AUTO_JSON json_object *document = json_object_new_object();
@@ -186,14 +178,14 @@ static int32_t answer(struct release *release)
     failed |= json_fill(document, JSON_BOOL("done", done), JSON_REF("released", release->released),
                         JSON_TEXT("message", done ? NULL : release->waiting), JSON_INT("poll_after_ms", POLL_MS));
     if (!done)
-        failed |= cluster_set_waiting_on(document, release->waiting_on);
+        failed |= cluster_set_waiting_on(release->cluster, document);
     return plugin_result(release->cluster->call, failed ? NULL : STEAL(document));
 }
 
 int32_t cluster_answer_release(struct cluster *cluster)
 {
     AUTO_JSON json_object *released = json_object_new_array();
-    struct release release = { cluster, json_get_array(cluster->request, "leaving"), released, NULL, NULL };
+    struct release release = { cluster, json_get_array(cluster->request, "leaving"), released, NULL };
     int32_t code = MEMORIES_OK;
     if (!released)
         return plugin_no_memory(cluster->call);

@@ -236,7 +236,7 @@ _FUNCTIONS: Dict[str, Tuple[Any, List[Any]]] = {
     "memories_alerts": _LOOK,
     "memories_records": (c_void_p, [c_void_p, _ERROR]),
     "memories_care_warn": (c_int, [c_void_p, c_char_p, POINTER(c_char_p), _ERROR]),
-    "memories_remark_about": (c_int, [c_void_p, c_char_p, c_char_p, c_char_p, c_char_p, c_char_p, _ERROR]),
+    "memories_remark": (c_int, [c_void_p, c_char_p, c_char_p, c_char_p, _ERROR]),
     "memories_cancel": _FREE,
     "memories_interrupt": (c_int, [c_void_p, c_char_p, _ERROR]),
     "memories_plugins": (c_void_p, [c_void_p, _ERROR]),

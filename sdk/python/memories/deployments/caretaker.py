@@ -3,7 +3,7 @@
 import copy
 import os
 from contextlib import contextmanager
-from typing import Iterator, List, Optional, Sequence
+from typing import Iterator, List, Sequence
 
 from ._call import Call, Document, Purpose, ask_list, encode, make_call, strings
 from .manager import DeploymentManager
@@ -53,12 +53,9 @@ class Caretaker(DeploymentManager):
         with the code "conflict" if another one does."""
         self._do("care_claim", encode(deployment))
 
-    def add_remark(
-        self, deployment: str, program: str, text: str, *, kind: Optional[str] = None, subject: Optional[str] = None
-    ) -> None:
-        """Adds a line to its events, also while others work on it. The text must not contain secrets.
-        kind, subject: fields of the event, so that programs need not parse the text."""
-        self._do("remark_about", encode(deployment), encode(program), encode(kind), encode(subject), encode(text))
+    def add_remark(self, deployment: str, program: str, text: str) -> None:
+        """Adds a line to its events, also while others work on it. The text must not contain secrets."""
+        self._do("remark", encode(deployment), encode(program), encode(text))
 
     def set_warnings(self, deployment_id: str, texts: Sequence[str]) -> None:
         """Sets what its status adds to the warnings in other processes, while one looks after the state directory."""

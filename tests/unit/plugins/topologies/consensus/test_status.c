@@ -1198,6 +1198,36 @@ START_TEST(move_leader_keeps_its_successor_through_the_election)
 }
 END_TEST
 
+static const struct {
+    struct script nodes[NODES];
+    const char *reason, *action, *waiting_on;
+} awaited[] = {
+    { NODE2_DOWN, "defragment", NULL, "[ \"node2\" ]" },
+    { NODE2_DOWN, "action", "purge", "[ \"node2\" ]" },
+    { { WHOLE }, "action", "move-leader", "[ \"node1\", \"node2\" ]" },
+};
+
+START_TEST(a_wait_lists_the_members_that_it_needs)
+{
+    AUTO_JSON json_object *request = request_with_server(awaited[_i].reason, "{\"purge_after_s\":0}");
+    ck_assert(!json_fill(request, JSON_OPTIONAL_TEXT("action", awaited[_i].action), JSON_INT("elapsed_ms", 0)));
+    stage.nodes = awaited[_i].nodes;
+
+    const char *text = json_object_to_json_string(request);
+    ck_assert_int_eq(awaited[_i].action ? ops->act(call, text) : ops->converge(call, text), MEMORIES_OK);
+    ck_assert_str_eq(json_object_to_json_string(json_get(fake_call_result(call), "waiting_on")), awaited[_i].waiting_on);
+}
+END_TEST
+
+START_TEST(a_leader_that_leaves_waits_on_its_successor)
+{
+    static const struct script nodes[] = ALL_UP;
+    stage.nodes = nodes;
+    ck_assert_int_eq(ops->release(call, release_request("ready ready ready", "\"node1\"", "")), MEMORIES_OK);
+    ck_assert_str_eq(json_object_to_json_string(json_get(fake_call_result(call), "waiting_on")), "[ \"node2\" ]");
+}
+END_TEST
+
 START_TEST(a_request_without_nodes_is_a_defect)
 {
     ck_assert_int_eq(ops->status(call, "{\"version\":1,\"deployment\":\"x\",\"nodes\":[]}"), MEMORIES_INTERNAL);
@@ -1253,6 +1283,8 @@ int main(void)
     tcase_add_loop_test(test_case, release_lets_members_go_one_by_one, 0, (int)ARRAY_COUNT(releases));
     tcase_add_loop_test(test_case, release_checks_the_majority_and_changes_nothing, 0, (int)ARRAY_COUNT(refusals));
     tcase_add_test(test_case, move_leader_keeps_its_successor_through_the_election);
+    tcase_add_loop_test(test_case, a_wait_lists_the_members_that_it_needs, 0, (int)ARRAY_COUNT(awaited));
+    tcase_add_test(test_case, a_leader_that_leaves_waits_on_its_successor);
     tcase_add_test(test_case, a_request_without_nodes_is_a_defect);
     tcase_add_loop_test(test_case, memory_that_runs_out_is_reported, 0, 6);
     Suite *suite = suite_create("consensus_status");
