@@ -77,7 +77,8 @@ done
 echo "it also ends after the command's time limit"
 rm child
 variant "converge) sleep 600 & echo \$! >$test_dir/child; wait ;;"
-expect 1 memories deploy idle.yaml --timeout 5
+sed -i 's/"plan"]/"plan", "converge"]/' $idle
+expect 1 memories deploy idle.yaml --timeout 10
 contains "$err" "is still in its slot converge"
 wait_until 30 has_ended
 
