@@ -1,16 +1,16 @@
 # The tests of a build that omits parts (docs/building.md). Each folder's .mk selects its programs. Most scripts use several
 # parts, so a script runs in such a build only if it is named here. It must then skip where a tool such as python3 is missing.
-partial_scripts = tests/assertions.sh tests/relocation.sh tests/tarball.sh
+partial_scripts = tests/relocation.sh tests/tarball.sh
 partial_scripts += tests/abi/abidiff.sh tests/abi/exports.sh tests/abi/headers.sh tests/abi/layout.sh
 partial_scripts += tests/cli/abbreviations.sh tests/cli/manuals.sh
 partial_scripts += tests/kit/library.sh tests/kit/pages.sh tests/kit/place.sh tests/kit/reference.sh tests/kit/short_names.sh
 
 if WITH_LOCAL
 if WITH_STANDALONE
-partial_scripts += tests/abi/frozen.sh tests/abi/future.sh
+partial_scripts += tests/abi/future.sh
 partial_scripts += tests/cli/background.sh tests/cli/streams.sh
 partial_scripts += tests/kit/doctor.sh tests/kit/dump.sh tests/kit/needs.sh tests/kit/usage.sh
-partial_scripts += tests/end_to_end/commands/events.sh tests/end_to_end/commands/libcurl.sh
+partial_scripts += tests/end_to_end/commands/events.sh
 partial_scripts += tests/end_to_end/examples/embedding.sh tests/end_to_end/local/frozen.sh
 partial_scripts += tests/end_to_end/standalone/workload_updates.sh
 endif

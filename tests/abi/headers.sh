@@ -4,6 +4,11 @@
 set -u
 work=$test_dir
 flags="-Wall -Wextra -Wpedantic -Wshadow -Werror -I$srcdir/include -I$builddir/include"
+has_cxx=yes
+if ! ${CXX:-c++} --version >/dev/null 2>&1; then
+    has_cxx=
+    skip_part "there is no C++ compiler"
+fi
 
 for header in "$srcdir"/include/memories/*.h "$srcdir"/include/memories/kit/*.h "$builddir"/include/memories/*.h; do
     name=${header##*/include/}
@@ -12,6 +17,6 @@ for header in "$srcdir"/include/memories/*.h "$srcdir"/include/memories/kit/*.h 
     # shellcheck disable=SC2086 # words on purpose
     ${CC:-cc} -std=c17 -Wstrict-prototypes $flags -c -o "$work/alone.o" "$work/alone.c"
     # shellcheck disable=SC2086
-    ${CXX:-c++} -std=c++17 -Wold-style-cast $flags -c -o "$work/alone.o" "$work/alone.cc"
+    [ -z "$has_cxx" ] || ${CXX:-c++} -std=c++17 -Wold-style-cast $flags -c -o "$work/alone.o" "$work/alone.cc"
     echo "$name"
 done

@@ -33,8 +33,11 @@ check_PROGRAMS += %D%/bundle/test_bundle
 check_PROGRAMS += %D%/change/test_care_change
 %C%_change_test_care_change_LDADD = $(api_test_libs)
 
-check_PROGRAMS += %D%/config/test_assignment %D%/config/test_check %D%/config/test_parse \
+check_PROGRAMS += %D%/config/test_assignment %D%/config/test_parse \
 	%D%/config/test_care_keys %D%/config/test_write
+if !PARTIAL_BUILD
+check_PROGRAMS += %D%/config/test_check
+endif
 %C%_config_test_assignment_LDADD = $(unit_libs)
 %C%_config_test_care_keys_LDADD = $(unit_libs)
 %C%_config_test_check_LDADD = $(unit_libs)
@@ -108,7 +111,9 @@ check_PROGRAMS += %D%/log/test_log %D%/log/test_model
 %C%_log_test_model_SOURCES = %D%/log/test_model.c %D%/log/fake_place.c %D%/log/fake_place.h
 %C%_log_test_model_LDADD = $(unit_libs)
 
+if WITH_SSH
 check_PROGRAMS += %D%/place/test_place
+endif
 %C%_place_test_place_LDADD = $(unit_libs)
 dist_noinst_DATA += %D%/place/ssh
 
@@ -116,7 +121,11 @@ check_PROGRAMS += %D%/shared/test_replica
 %C%_shared_test_replica_LDADD = $(api_test_libs)
 %C%_shared_test_replica_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=clock_now_ms,--wrap=clock_boot_ms,--wrap=place_send
 
+if WITH_LOCAL
+if WITH_SWARMED
 check_PROGRAMS += %D%/tools/compose/test_import
+endif
+endif
 %C%_tools_compose_test_import_LDADD = $(unit_libs)
 
 check_PROGRAMS += %D%/tools/decorators/test_trace

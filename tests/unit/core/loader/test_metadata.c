@@ -13,6 +13,7 @@
 #include "core/base/file.h"
 #include "core/base/json.h"
 #include "core/loader/loader.h"
+#include "tests/unit/support/skip.h"
 
 #define MARKER MEMORIES_PLUGIN_MARKER
 #define LEAST "kind=provider\nname=a\nabi=1.0\nneeds=1.0\n"
@@ -148,10 +149,15 @@ START_TEST(our_plugins_say_the_same_in_both_places)
     const char *builddir = getenv("builddir");
     AUTO_FREE char *pattern = text_format("%s/plugins/*/*/.libs/*-*.so", builddir ? builddir : ".");
     glob_t found;
-    ck_assert_int_eq(glob(pattern, 0, NULL, &found), 0);
+    int code = glob(pattern, 0, NULL, &found);
+    bool is_partial = text_of_variable("MEMORIES_OMITTED_PARTS");
+    if (skip_part_if(is_partial && code == GLOB_NOMATCH, "this build has no plugins"))
+        return;
+
+    ck_assert_int_eq(code, 0);
     for (size_t i = 0; i < found.gl_pathc; i++)
         compare_with_descriptor(found.gl_pathv[i]);
-    ck_assert_uint_ge(found.gl_pathc, 4);
+    ck_assert_uint_ge(found.gl_pathc, is_partial ? 1 : 4);
     globfree(&found);
 }
 END_TEST
