@@ -38,7 +38,6 @@ equal "$(find "$prefix/bin" "$prefix/lib/memories" -type f -printf '%f\n' | word
 # The tarball is complete. That test skips outside of a checkout.
 env builddir="$test_dir/build" sh "$srcdir/tests/tarball.sh" || [ $? = 77 ]
 
-complete_plugins=$MEMORIES_PLUGIN_PATH
 use_installation
 follow_first_plugin
 follow_first_program
@@ -85,7 +84,9 @@ equal "$(memories export idle)" "$before"
 expect 0 memories delete idle
 
 # Plugins that are installed separately work, and know what the installation lacks.
-export MEMORIES_PLUGIN_PATH="$prefix/lib/memories/plugins-1:$complete_plugins"
+for name in consensus swarmed; do
+    install -m 644 "$builddir/plugins/topologies/$name/.libs/topology-$name.so" "$prefix/lib/memories/plugins-1"
+done
 write consensus local '{}'
 expect 0 memories validate site.yaml
 write swarmed local '{services: [{name: shop, image: shop, ports: [{published: 8080, target: 80}]}], network: {load_balancer: true}}'
