@@ -35,7 +35,7 @@ from memories.deployments import (
     TimedOut,
     Unsupported,
 )
-from memories.deployments import _background, _library
+from memories.deployments import _background, _library, _options
 
 HANGS = {"fake_converge_ms": 600000}
 
@@ -347,7 +347,7 @@ except MemoriesError as error:
                  "LOG_FOLLOW", "LOG_CONSOLE", "ROLL_BACK_UNHEALTHY", "RESTART_AT_ONCE", "HEAL_NEW_DISKS",
                  "EXEC_INPUT", "EXEC_TERMINAL",
                  "AUTOSCALE_ONCE", "AUTOSCALE_DRY_RUN", "FORGET", "FROM_CACHE")
-        flags = [getattr(_library, name) for name in names]
+        flags = [getattr(_options, name) for name in names]
         self.assertEqual(expected.pop("flags"), flags)
         for name, layout in expected.items():
             structure = getattr(_library, name)
@@ -786,8 +786,11 @@ except MemoriesError as error:
             self.assertEqual(library.memories_remark_about(context, *(text.encode() for text in texts), None), 0)
 
         with tempfile.TemporaryDirectory() as vault:
-            deployment, caretaker = self.deployed(), Caretaker()
-            deployment.update(changes={"backup": {"to": vault, "every": "1d"}})
+            config = {"isolation": "process", "workload": {"command": ["sleep", "infinity"]},
+                      "backup": {"to": vault, "every": "1d"}}
+            deployment, caretaker = StandaloneDeployment("local", config), Caretaker()
+            deployment.deploy()
+            self.addCleanup(self.remove, deployment)
             paths = [f"{vault}/one.{deployment.id}.00000{number}.20200101T000000Z.backup" for number in (1, 2, 3)]
             for path in paths:
                 open(path, "w").close()
