@@ -23,6 +23,7 @@ include plugins/topologies/standalone/standalone.mk
 include plugins/topologies/consensus/consensus.mk
 include plugins/topologies/postgres/postgres.mk
 include plugins/topologies/swarmed/swarmed.mk
+include plugins/tarball/tarball.mk
 
 EXTRA_DIST += plugins/builtin.sh
 if STATIC_PLUGINS

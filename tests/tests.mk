@@ -31,6 +31,7 @@ include tests/simulators/gcp/gcp.mk
 include tests/end_to_end/end_to_end.mk
 include tests/cli/cli_tests.mk
 include tests/kit/kit.mk
+include tests/kit/tarballs/tarballs.mk
 include tests/python/python.mk
 include tests/partial.mk
 
