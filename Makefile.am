@@ -120,12 +120,10 @@ coverage:
 	  --sort-uncovered --txt missed.txt --html-details html/index.html --print-summary .
 	@echo "The lines that no test reaches: coverage/missed.txt, and coverage/html/index.html"
 
-# The unit tests under valgrind; tests that look at what valgrind itself changes (file descriptors, memory limits) skip.
-valgrind_command = $(LIBTOOL) --mode=execute valgrind --quiet --error-exitcode=99 --leak-check=full \
-	--errors-for-leak-kinds=definite --suppressions='$(abs_srcdir)/tests/valgrind.supp'
+# The test programs under valgrind.
 check-valgrind: $(check_PROGRAMS)
-	$(MAKE) check TESTS='$(filter-out %.sh,$(TESTS))' LOG_COMPILER="$(valgrind_command)" MEMORIES_UNDER_VALGRIND=1 \
-	  CK_TIMEOUT_MULTIPLIER=30
+	$(MAKE) check TESTS='$(filter-out %.sh,$(TESTS))' LOG_COMPILER="'$(abs_srcdir)/scripts/valgrind.sh'"
+EXTRA_DIST += scripts/valgrind.sh tests/valgrind-forks.txt
 
 # What threads share unguarded, shown by helgrind, which sees inside json-c too.
 thread_tests = $(addprefix tests/unit/,operations/context/test_threads operations/context/test_contexts \

@@ -197,7 +197,8 @@ static void fill_disk(const char *path)
     AUTO_FREE char *file = text_format("%s/filler", path);
     FILE *filler = fopen(file, "a");
     ck_assert_ptr_nonnull(filler);
-    while (fputc('x', filler) != EOF)
+    static const char block[4096];
+    while (fwrite(block, sizeof block, 1, filler))
         ;
     fclose(filler);
 }
@@ -232,7 +233,7 @@ START_TEST(a_store_that_stays_open_leaves_room_again_and_again)
     store_close(small);
     struct store *lasting = store_open(path, NULL, NULL);
     store_stay_open(lasting);
-    for (int round = 0; round < 200; round++) {
+    for (int round = 0; round < SAMPLE_SIZE(200); round++) {
         fill_disk(path);
         memories_error *error = NULL;
         struct lease *lease = NULL;

@@ -18,6 +18,7 @@
 #include "operations/bundle/ignore.h"
 #include "operations/bundle/pack.h"
 #include "tests/unit/support/skip.h"
+#include "tests/unit/support/valgrind.h"
 
 #define SEED 20261226u
 #define MIB ((size_t)1 << 20)
@@ -384,7 +385,7 @@ START_TEST(only_a_tree_is_read)
         ck_assert_msg(read_text(text, strlen(text)) == MEMORIES_INVALID, "%s", wrong[i]);
     }
     ck_assert_int_eq(read_text(sample, strlen(sample)), 0);
-    for (int i = 0; i < 5000; i++) {
+    for (int i = 0; i < SAMPLE_SIZE(5000); i++) {
         static const char characters[] = "\"\\[],./\n0a \xFF";
         char text[sizeof sample];
         memcpy(text, sample, sizeof text);

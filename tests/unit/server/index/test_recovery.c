@@ -14,6 +14,7 @@
 #include "server/index/segment/section.h"
 #include "server/store/inside.h"
 #include "tests/unit/server/index/world.h"
+#include "tests/unit/support/valgrind.h"
 
 #define WRAP(function) __typeof__(function) __real_##function, __wrap_##function
 WRAP(write_all);
@@ -111,7 +112,8 @@ START_TEST(a_kill_at_any_step_loses_nothing_and_leaves_nothing)
         write_notes(35, 55);
         embed_notes(0, 9);
         close_all();
-        was_killed = work_for(++steps);
+        steps += is_under_valgrind() ? 5 : 1;
+        was_killed = work_for(steps);
         open_store();
         open_search();
         judge((uint64_t)steps);

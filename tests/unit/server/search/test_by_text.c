@@ -5,6 +5,7 @@
 #include "server/search/by_text.h"
 #include "tests/unit/server/search/support.h"
 #include "tests/unit/server/search/text_judge.h"
+#include "tests/unit/support/valgrind.h"
 
 #define NOTES_MAX 17000 /* more than two windows of the bounds */
 #define SEGMENTS_MAX 8
@@ -251,7 +252,7 @@ START_TEST(scores_bounds_and_best_hits_agree_with_the_judge)
     static const size_t percents[] = { 100, 100, 100, 99, 90, 50, 5, 1 }, limits[] = { 1, 3, 10, 10, LIMIT_MAX };
     seed = (uint64_t)_i;
     invent_segments(sizes[(size_t)_i % ARRAY_COUNT(sizes)]);
-    for (int round = 0; round < (note_count > 1000 ? 30 : 60); round++) {
+    for (int round = 0; round < SAMPLE_SIZE(note_count > 1000 ? 30 : 60); round++) {
         choose_view(ANY_OF(percents));
         const char *text = invent_query();
         check_query(text, ANY_OF(limits));
@@ -330,7 +331,7 @@ START_TEST(nonsense_in_a_section_gives_no_note_outside_the_view)
     static const enum section_kind kinds[] = { SECTION_WORDS, SECTION_WORDS, SECTION_TAG_WORDS, SECTION_DAYS };
     seed = 2;
     invent_segments(_i ? NOTES_MAX : 300); /* only large ones have grades */
-    for (int round = 0; round < (_i ? 40 : 300); round++) {
+    for (int round = 0; round < SAMPLE_SIZE(_i ? 40 : 300); round++) {
         struct segment *segment = segments[random_below(&seed, segment_count)];
         struct section *section = &segment->sections[ANY_OF(kinds)], sound = *section;
         AUTO_FREE uint8_t *bytes = memcpy(malloc(sound.length), sound.bytes, sound.length);

@@ -10,6 +10,7 @@
 #include "server/search/by_vector.h"
 #include "server/search/context.h"
 #include "tests/unit/server/search/support.h"
+#include "tests/unit/support/valgrind.h"
 
 #define NOTES_MAX 7000
 #define DIMENSIONS 60
@@ -231,7 +232,7 @@ START_TEST(exact_ranking_agrees_with_the_judge)
 {
     layout = OVERLAPPING;
     index_notes(2500, 700, percents[_i]);
-    for (int round = 0; round < 40; round++) {
+    for (int round = 0; round < SAMPLE_SIZE(40); round++) {
         choose_view(round % 3 ? NULL : "lot", round % 2 ? 1 : 0.02f);
         struct query query = invent_query(round % 5, 1 + random_below(&seed, round % 7 ? 20 : LIMIT_MAX));
         query.may_approximate = true; /* there are no clusters */

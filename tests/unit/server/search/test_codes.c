@@ -5,6 +5,7 @@
 #include "server/index/vectors/signs.h"
 #include "server/notes/note.h"
 #include "tests/unit/server/search/support.h"
+#include "tests/unit/support/valgrind.h"
 
 static const size_t lengths[] = { 1, 2, 3, 63, 64, 65, 384, 1000, NOTE_DIMENSIONS_MAX };
 
@@ -29,7 +30,7 @@ START_TEST(the_true_cosine_is_within_the_error)
     static int8_t note_codes[NOTE_DIMENSIONS_MAX], query_codes[NOTE_DIMENSIONS_MAX];
     uint64_t seed = 2;
     size_t dimensions = lengths[_i];
-    for (int round = 0; round < 200; round++) {
+    for (int round = 0; round < SAMPLE_SIZE(200); round++) {
         fill(&seed, note, dimensions);
         fill(&seed, query, dimensions);
         /* Along what the note's codes lose, the bound is reached. */

@@ -10,6 +10,7 @@
 #include "server/search/search.h"
 #include "server/store/private.h"
 #include "tests/unit/server/search/support.h"
+#include "tests/unit/support/valgrind.h"
 
 #define NOTES 400
 #define DIMENSIONS 70
@@ -389,7 +390,7 @@ START_TEST(scores_do_not_depend_on_what_was_replaced)
     float vector[DIMENSIONS];
     invent_vector(vector);
     struct query query = { .text = "w1 w9 w17", .vector = vector, .dimensions = DIMENSIONS, .model = "m", .limit = 50 };
-    for (int round = 0; round < 6; round++) {
+    for (int round = 0; round < SAMPLE_SIZE(6); round++) {
         change_some();
         change_some();
         struct answer before = ask(query);

@@ -8,6 +8,7 @@
 #include "server/words/dates.h"
 #include "server/words/terms.h"
 #include "tests/unit/server/search/support.h"
+#include "tests/unit/support/valgrind.h"
 
 static struct splitter *splitter;
 
@@ -159,7 +160,7 @@ START_TEST(any_text_has_all_terms_that_it_asks_for)
     static const char *const pieces[] = { "a",  "the", "ing", "Z",  "7",  " ", "'",  "\"", "é",      "\u0301",
                                           "水", "カ",  "ー",  "。", "𠀋", "น้", "한", "😀",  "\uFE0F", "\n" };
     uint64_t seed = 4;
-    for (int round = 0; round < 1000; round++) {
+    for (int round = 0; round < SAMPLE_SIZE(1000); round++) {
         AUTO_BUFFER struct buffer text = { 0 };
         for (size_t count = 1 + random_below(&seed, 40); count; count--)
             buffer_add(&text, pieces[random_below(&seed, ARRAY_COUNT(pieces))]);
@@ -177,7 +178,7 @@ START_TEST(notes_and_queries_have_the_same_words)
 {
     static const char *const pieces[] = { "a", "ab", "ing", "ed", "ies", "Z", "7", "ational", "é", "’", "\u0301" };
     uint64_t seed = 6;
-    for (int round = 0; round < 300; round++) {
+    for (int round = 0; round < SAMPLE_SIZE(300); round++) {
         AUTO_BUFFER struct buffer text = { 0 }, of_note = { 0 }, of_query = { 0 };
         for (int i = 0; i < 300; i++)
             if (random_below(&seed, 3))

@@ -2,10 +2,11 @@
 #include <math.h>
 
 #include "tests/unit/server/store/fixture.h"
+#include "tests/unit/support/valgrind.h"
 
 #define SPACES 2
 #define IDS 1200 /* enough for conditions that outgrow the first budget of a selection */
-#define ROUNDS 90
+#define ROUNDS SAMPLE_SIZE(90)
 #define BATCH_MAX 100
 #define PAGES_READ 5
 
