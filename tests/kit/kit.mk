@@ -12,6 +12,7 @@ plain_tests += tests/kit/jansson.sh
 plain_tests += tests/kit/library.sh
 plain_tests += tests/kit/live.sh
 plain_tests += tests/kit/live_mistakes.sh
+plain_tests += tests/kit/live_python.sh
 system_tests += tests/kit/live_own.sh
 system_tests += tests/kit/live_postgres.sh
 plain_tests += tests/kit/mistakes.sh

@@ -12,15 +12,16 @@ nothing_is_left() {
     expect 1 pgrep -f "$TMPDIR/"
 }
 
-[ $# != 0 ] || set -- c python
+[ $# != 0 ] || set -- c
+for language in c python; do expect 0 memories-plugin new topology $language --language $language; done
+[ "$(wc -l <topology-python/topology-python.exec)" -lt 150 ]
+
 for language; do
-    expect 0 memories-plugin new topology "$language" --language "$language"
     if [ "$language" = c ]; then
         make -s -C topology-c -f plain.mk CC="${CC:-cc}"
         plugin=topology-c/topology-c.so
     else
         plugin=topology-python/topology-python.exec
-        [ "$(wc -l <$plugin)" -lt 150 ]
     fi
     expect 0 memories-plugin check --live --timeout 300 --tap $plugin
     printf '%s\n' "$out" | sed -n '/# SKIP/!s/^ok [0-9]* - \(live-[a-z]*\):.*/\1/p' | sort >passed
@@ -30,6 +31,7 @@ for language; do
 done
 
 echo "a failure skips the later cases"
+plugin=topology-python/topology-python.exec
 expect 1 memories-plugin check --live --timeout 300 --only live-stop --write 'echo full >&2; false' --read true $plugin
 contains "$out" 'deploy has ended, and the command that writes the mark fails (exit 1): full'
 contains "$out" 'skipped live-stop: live-deploy has left no deployment that works'

@@ -25,6 +25,7 @@ while True:
     ledger.execute("UPDATE rows SET round = round + 1")
     time.sleep(0.05)
 END
+prepare_cheap_archive ledger
 deploy ledger 'keep: 12s' 'workload: {command: [python3, "%c/ledger.py"], files: [{path: "%c/ledger.py", source: ledger.py}]}'
 first=$(status_of ledger .archive.until) first_snapshots=$(ls ledger/files/snapshots)
 among_data ledger 'mkdir -p "a b/empty"; ln -s /etc/passwd "a b/link"; echo kept >"a b/$(printf "\344")"; chmod 500 "a b"'
@@ -54,6 +55,7 @@ mv -T catalog ledger/catalog
 wait_until 60 status_says ledger running
 expect 0 memories delete ledger copy --yes
 
+# Here the node creates restic's repository.
 deploy held '' 'workload: {command: [sleep, infinity], backup: {before: [sh, -c, "echo whole >dump"], after: [rm, -f, dump]}}'
 expect 0 memories deploy --from "$test_dir/held" --name copy --set backup=null
 equal "$(among_data copy 'cat dump')" whole
@@ -66,6 +68,7 @@ wait_until 30 is_paused
 status_of held .message | finds 'data are lost (files).*memories restore .* --at TIME'
 expect 0 memories delete held copy --yes
 
+prepare_cheap_archive notes
 deploy notes '' ''
 ask() (eval "$(memories env notes)" && curl -sSf --noproxy '*' --cacert "$MEMORIES_CA_CERTIFICATE" -H "Authorization: Bearer $MEMORIES_SERVER_TOKEN" \
     "$MEMORIES_SERVER_URL/v1/memories$1" ${2:+-X PUT --json "$2"})

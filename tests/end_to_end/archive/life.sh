@@ -5,6 +5,7 @@
 . "$srcdir/tests/end_to_end/lib/archive.sh"
 cd "$test_dir" || exit
 archive=$test_dir/archive
+prepare_cheap_archive "$archive"
 write_shop 1 "to: $archive, every: 3s"
 
 # Nobody would know a random passphrase.

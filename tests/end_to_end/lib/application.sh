@@ -29,11 +29,17 @@ needs_conda_forge() {
         skip "conda-forge can't be reached"
 }
 
-# base_image FILE - an archive of a small Debian, by debootstrap; the machines' root file system is one already
+# base_image FILE - an archive with a shell, Python and a few tools, from the machines' root file system. Every build, backup and
+# restore copies and compresses it, so it has nothing else.
 base_image() {
     machine_root
-    # shellcheck disable=SC2046 # a list of words
-    tar -C "$MEMORIES_MACHINE_ROOT/" -cf "$1" --exclude=./usr/share --exclude=systemd --exclude=udev --exclude=gconv \
-        --exclude='perl*' --exclude=dist-packages --exclude=__pycache__ --exclude='libapt*' --exclude=openssh \
-        ./bin ./etc $(env -C "$MEMORIES_MACHINE_ROOT" find . -maxdepth 1 -name "lib*") ./sbin ./usr
+    chroot "$MEMORIES_MACHINE_ROOT" /usr/bin/env -i PATH=/usr/bin:/usr/sbin sh -ec '
+        programs=$(which cat chown env grep id ls mkdir python3 sh sleep test touch true useradd wc)
+        for file in $programs $(ldd $programs | sed -n "s,.*[[:space:]]\(/[^ ]*\) (.*,\1,p" | sort -u); do
+            echo "$(realpath "${file%/*}")/${file##*/}"
+            realpath "$file"
+        done
+        ls -d /bin /etc /lib* /sbin /usr/lib/python3.*' | sed 's/^/./' | sort -u >"$test_dir/image-files"
+    tar -C "$MEMORIES_MACHINE_ROOT/" -cf "$1" --exclude=__pycache__ --exclude=lib-dynload --exclude=lib2to3 --exclude=pydoc_data \
+        --exclude=systemd --exclude=ssl --files-from "$test_dir/image-files"
 }

@@ -4,15 +4,22 @@
 #     $secrets                       the options that give a deployment what its archive needs
 #     start_archive_bucket ADDRESS   after start_seaweedfs: s3://bucket/PATH is there by HTTPS too, and $secrets has its keys
 #     bucket_hangs, bucket_returns   it takes connections, and answers none
+#     prepare_cheap_archive DIRECTORY     before the deployment: restic then opens this archive in a tenth of the time
 #     write_shop VERSION ARCHIVE [KEYS]   shop.yaml: an application with a database. Version 2 renames a column
 
-for program in pgbackrest restic psql pg_ctlcluster jq; do
+for program in pgbackrest restic psql pg_ctlcluster jq openssl; do
     command -v $program >/dev/null || skip "$program is not installed"
 done
 [ "$(id -u)" != 0 ] || unshare --mount true || skip "root may not mount"
 export MEMORIES_PASSPHRASE='a passphrase with 100 % of "marks"'
 echo "$MEMORIES_PASSPHRASE" >"$test_dir/passphrase"
 secrets="--secret archive-passphrase=$test_dir/passphrase"
+
+prepare_cheap_archive() (
+    export RESTIC_PASSWORD="$MEMORIES_PASSPHRASE"
+    restic --quiet --no-cache --repo "$1/files" init
+    python3 -B "$srcdir/tests/end_to_end/lib/cheap_restic_key.py" "$1/files"
+)
 
 need_archive_on_machines() {
     grep -qx 'Package: restic' "$MEMORIES_MACHINE_ROOT/srv/packages/Packages" ||
