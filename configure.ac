@@ -54,6 +54,8 @@ AC_ARG_ENABLE([fuzzing], [AS_HELP_STRING([--enable-fuzzing], [build the libFuzze
 AM_CONDITIONAL([STATIC_PLUGINS], [test "x$enable_static_plugins" = xyes])
 AC_CHECK_TOOL([OBJCOPY], [objcopy])
 AS_IF([test -z "$OBJCOPY"], [AC_MSG_ERROR([objcopy not found: install the package binutils])])
+AS_IF([test "x$enable_fuzzing" = xyes && test -n "$OMITTED_PARTS"],
+    [AC_MSG_ERROR([--enable-fuzzing needs all parts, but this build omits:$OMITTED_PARTS])])
 AM_CONDITIONAL([FUZZING], [test "x$enable_fuzzing" = xyes])
 
 AC_ARG_VAR([SERVER_CFLAGS], [further compiler flags for the code that the Memories Server runs, behind CFLAGS])

@@ -6,20 +6,20 @@
 # A step also fails if run-tests.sh reports an unsteady test or an unlisted skip; findings.txt collects those.
 set -eu
 root=$(cd "$(dirname "$0")/.." && pwd)
-steps='all-1 all-2 all-3 all-4 distcheck root-bookworm user-bookworm root-trixie user-trixie packages-bookworm packages-trixie'
+steps='all-1 all-2 all-3 all-4 distcheck fresh-minimal root-bookworm user-bookworm root-trixie user-trixie packages-bookworm packages-trixie'
 fail() { echo "release-check.sh: $*" >&2; exit 1; }
 
-# In a copy, since autoreconf writes into the sources and the other steps need them clean.
-distcheck() {
+# make_in_copy TARGET - in a copy, since autoreconf writes into the sources and the other steps need them clean.
+make_in_copy() {
     rm -rf ../distcheck && git clone --quiet . ../distcheck && cd ../distcheck &&
-        autoreconf -i && mkdir build && cd build && ../configure && make -j "$(nproc)" distcheck
+        autoreconf -i && mkdir build && cd build && ../configure && make -j "$(nproc)" "$1"
 }
 
 run_step() (
     cd "$clone" || exit
     case $1 in
     all-*) ./run-tests.sh --all --part "${1#*-}/4" ;;
-    distcheck) distcheck ;;
+    distcheck | fresh-minimal) make_in_copy "$1" ;;
     root-*) scripts/fresh.sh "${1#*-}" ;;
     user-*) scripts/fresh.sh --user "${1#*-}" ;;
     packages-*) scripts/packages/check.sh "${1#*-}" ;;
