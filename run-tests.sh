@@ -262,6 +262,7 @@ run_with_debian13_json_c() {
     ASAN_OPTIONS="malloc_context_size=2${ASAN_OPTIONS:+:$ASAN_OPTIONS}" "$root/scripts/debian13-json-c.sh" "$build/json-c" \
         "$sanitized" $(json_c_tests) >"$build/json-c.log" 2>&1 || code=$?
     cat "$build/json-c.log"
+    [ $code != 77 ] || json_c_result='SKIP scripts/debian13-json-c.sh (exit status: 77)'
     unsteady="$unsteady $(awk '$1 == "unsteady:" { print $2 }' "$build/json-c.log")"
     case $code in 0) passed=$((passed + 1)) ;; 77) skipped=$((skipped + 1)) ;; *) failed=$((failed + 1)) ;; esac
 }
@@ -273,12 +274,19 @@ show_failures() {
     [ "$sanitized" = "$plain" ] || "$root/scripts/failed_tests.sh" "$@" "$sanitized"
 }
 
+# list_step_skips LOG [OPTION…] <RESULT - for a step whose log does not end with the line of a test's result
+list_step_skips() {
+    log=$1
+    shift
+    cat "$log" - | awk -f "$root/scripts/skips.awk" "$@"
+}
+
 # list_skips [OPTION…] - what the tests have skipped, with these options of skips.awk; and what the other steps have
 list_skips() {
     while read -r _ _ name directory; do echo "$directory/${name%.sh}.log"; done <"$build/chosen.txt" |
         xargs -d '\n' awk -f "$root/scripts/skips.awk" "$@"
-    [ -z "$linting" ] || sed -n 's,^skipped in part: ,scripts/lint.sh: &,p' "$build/lint.log"
-    [ $tier = quick ] || sed -n 's,^SKIP: ,scripts/debian13-json-c.sh: skipped: ,p' "$build/json-c.log"
+    [ -z "$linting" ] || echo 'PASS scripts/lint.sh (exit status: 0)' | list_step_skips "$build/lint.log" "$@"
+    [ -z "$json_c_result" ] || echo "$json_c_result" | list_step_skips "$build/json-c.log" "$@"
 }
 
 show_skips() {
@@ -351,7 +359,7 @@ show_costliest
 passed=$(ended PASS "$results" | wc -l)
 failed=$(ended 'FAIL|ERROR' "$results" | wc -l)
 skipped=$(ended SKIP "$results" | wc -l)
-unsteady=
+unsteady= json_c_result=
 show_failures --brief >"$build/first.log"
 [ "$failed" -eq 0 ] || try_again
 [ $tier = quick ] || run_with_debian13_json_c

@@ -8,7 +8,7 @@
 set -eu
 scripts=$(cd "$(dirname "$0")" && pwd)
 fail() { echo "debian13-json-c.sh: $*" >&2; exit 1; }
-skip() { echo "SKIP: the unit tests with Debian 13's json-c: $*"; exit 77; }
+skip() { echo "skipped: the unit tests with Debian 13's json-c: $*"; exit 77; }
 [ $# -ge 3 ] || fail "usage: debian13-json-c.sh DIRECTORY BUILD TEST…"
 mkdir -p "$1/tests"
 directory=$(cd "$1" && pwd) build=$(cd "$2" && pwd)

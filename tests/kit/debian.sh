@@ -41,6 +41,6 @@ packaged provider my_box_ memories-provider-my-box
 [ -z "${MEMORIES_TEST_EXHAUSTIVE:-}" ] || packaged topology duo memories-topology-duo
 
 # With this build's prefix, the directory of plugins is none of Debian's.
-if ! is_exhaustive; then exit 0; fi
+is_exhaustive || skip_rest "lintian runs only with MEMORIES_TEST_EXHAUSTIVE"
 command -v lintian >/dev/null || skip_rest "lintian is not installed"
 expect 0 lintian --fail-on error --suppress-tags non-standard-toplevel-dir,dir-in-usr-local,file-in-usr-local ./*.changes

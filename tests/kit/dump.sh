@@ -66,7 +66,7 @@ contains "$err" 'carries no schema'
 contains "$err" 'MEMORIES_PLUGIN_DESCRIPTION'
 
 # A file cut short, of another machine or damaged is still told about, as far as it goes.
-[ "$(od -An -tx1 -j4 -N1 "$test_dir/provider-marked.so")" = ' 02' ] || skip "the rest: only for 64 bits"
+[ "$(od -An -tx1 -j4 -N1 "$test_dir/provider-marked.so")" = ' 02' ] || skip_rest "damaged files are made only for 64 bits"
 size=$(wc -c <"$test_dir/provider-marked.so")
 head -c $((size - 64)) "$test_dir/provider-marked.so" >"$test_dir/provider-cut.so"
 expect 0 memories-plugin dump --json "$test_dir/provider-cut.so"

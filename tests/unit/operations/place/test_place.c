@@ -39,7 +39,6 @@ static void setup(void)
     set_variable("MEMORIES_LIBEXEC_DIR", text_format("%s/sdk", build));
     set_variable("MEMORIES_PLUGIN_PATH",
                  text_format("%s/plugins/providers/ssh/.libs:%s/tests/plugins/place/.libs", build, build));
-    memset(directory + strlen(directory) - 6, 'X', 6);
     ck_assert_ptr_nonnull(mkdtemp(directory));
     ck_assert_int_eq(chdir(directory), 0);
     setenv("MEMORIES_STATE_DIR", directory, 1);

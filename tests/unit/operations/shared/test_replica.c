@@ -142,7 +142,8 @@ static void set_up(void)
         .verb = PLACE_CREATE, .name = catalog.name, .content = catalog.found, .content_bytes = catalog.found_bytes
     };
     is_away = loses_answers = ignores_conditions = refuses_snapshots = false;
-    skew_ms = refusal = refusal_of_writes = 0;
+    passed_ms = skew_ms = refusal = refusal_of_writes = 0;
+    round_trips = requests_sent = listings_sent = lock_tests_sent = 0;
     api_set_up();
     ann = machine("ann");
     bob = machine("bob");

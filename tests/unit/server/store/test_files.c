@@ -3,6 +3,7 @@
 
 #include "tests/unit/server/store/fixture.h"
 #include "tests/unit/support/skip.h"
+#include "tests/unit/support/valgrind.h"
 
 #define DATABASE "store/" DATABASE_FILE
 #define OTHER_ACCOUNT 65534
@@ -404,6 +405,11 @@ START_TEST(a_file_that_is_cut_under_its_mapping_gives_an_error)
 {
     create_store();
     struct store *store = open_store("store", STORE_PRIMARY);
+    if (skip_part_if(is_under_valgrind() && !store->pages.mapping, "valgrind refuses the store's mapping of 64 GiB")) {
+        store_close(store);
+        return;
+    }
+
     AUTO_ARENA struct arena arena = { 0 };
     struct reader *reader;
     struct note note;

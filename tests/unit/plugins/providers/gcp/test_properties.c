@@ -19,9 +19,8 @@
 #include "sdk/kit/plugin.h"
 #include "tests/unit/plugins/providers/gcp/curl_url.h"
 #include "tests/unit/plugins/providers/gcp/gcp_fixture.h"
-#include "tests/unit/support/valgrind.h"
 
-#define SEEDS SAMPLE_SIZE(3000)
+#define SEEDS 3000
 
 /* ---- Chance ---- */
 
