@@ -35,13 +35,17 @@ expect 0 build -s install
 equal "$(find "$prefix/bin" "$prefix/lib/memories" -type f -printf '%f\n' | words)" \
     'memories memories-plugin omitted provider-local.so topology-standalone.so'
 
+expect 0 build -s dist-topology-consensus
+tar -tf memories-topology-consensus-*.tar.xz | finds '/consensus/status\.c$'
+
 # The tarball is complete. That test skips outside of a checkout.
 env builddir="$test_dir/build" sh "$srcdir/tests/tarball.sh" || [ $? = 77 ]
 
+echo '{topology: standalone, provider: local, config: {isolation: process, server: {}}}' >"$test_dir/server.yaml"
+expect 0 memories deploy "$test_dir/server.yaml" --name complete
+expect 0 memories backup complete "$test_dir/complete.backup"
+
 use_installation
-follow_first_plugin
-follow_first_program
-follow_cmake_and_meson
 
 # ---- What needs an omitted part ----
 
@@ -66,6 +70,22 @@ server='the Memories Server (--disable-server)' gateway='the node gateway (--dis
 idle='workload: {command: [sleep, infinity]}'
 web='workload: {services: {web: sleep infinity}}, network: {load_balancer: true}'
 
+# The server of a complete installation is not stopped by a command that could not start it again.
+refused "$server" rotate complete
+refused "$server" restart complete
+refused "$server" restore complete complete.backup --yes
+refused "$server" backup complete second.backup
+expect 0 memories show complete
+contains "$out" 'Status: running'
+expect 0 memories stop complete
+contains "$err" '(--disable-server)'
+refused "$server" start complete
+expect 0 memories delete complete
+
+# All missing parts are named at once.
+write standalone local '{server: {}, network: {load_balancer: true}, healing: true}'
+for missing in "$server" "$gateway" "$agent"; do refused "$missing" validate site.yaml; done
+
 refused "$agent" agent --link
 refused_at_first "$server" standalone local '{}'
 refused_at_first "$server" standalone local '{server: {}}'
@@ -82,6 +102,14 @@ write standalone local "{$web}"
 refused "$gateway" update idle site.yaml
 equal "$(memories export idle)" "$before"
 expect 0 memories delete idle
+
+# ---- The first pages for programmers ----
+
+follow_first_plugin
+follow_first_program
+follow_cmake_and_meson
+
+cd "$test_dir"
 
 # Plugins that are installed separately work, and know what the installation lacks.
 for name in consensus swarmed; do

@@ -13,38 +13,66 @@
 
 static int refuse(const struct omission *omission, const char *key, memories_error **error)
 {
-    error_set(error, MEMORIES_UNSUPPORTED, "%s, which this configuration needs", omission->problem);
-    error_where(error, "%s", key);
-    error_hint(error, "%s", omission->hint);
+    memories_error *refusal = NULL;
+    error_set(&refusal, MEMORIES_UNSUPPORTED, "%s, which this configuration needs", omission->problem);
+    error_where(&refusal, "%s", key);
+    error_hint(&refusal, "%s", omission->hint);
+
+    error_chain(error, refusal);
     return MEMORIES_UNSUPPORTED;
 }
 
 /* A provider's own packages are programs of this installation. */
-static bool lacks_package(const struct plugin *provider, json_object *node, struct omission *omission)
+static bool lacks_package(const struct plugin *provider, json_object *nodes, struct omission *omission)
 {
-    json_object *packages = json_get_array(json_get(node, "bootstrap"), "packages");
+    json_each_string(json_get_array(provider->description, "own_packages"), name) {
+        if (!omission_of_program(name, omission))
+            continue;
 
-    json_each_string(json_get_array(provider->description, "own_packages"), name)
-        if (json_find(packages, "name", name) && omission_of_program(name, omission))
-            return true;
+        json_each(nodes, node)
+            if (json_find(json_get_array(json_get(node, "bootstrap"), "packages"), "name", name))
+                return true;
+    }
     return false;
+}
+
+static bool lacks_gateway(json_object *nodes, struct omission *omission)
+{
+    json_each(nodes, node)
+        if (gateway_is_wanted(node))
+            return omission_of_program(GATEWAY_PROGRAM, omission);
+    return false;
+}
+
+int omitted_parts_check_record(const struct plugin *provider, json_object *record, memories_error **error)
+{
+    if (!blueprint_is_on_this_machine(provider))
+        return 0;
+
+    struct omission omission;
+    json_each(record_nodes(record), node) {
+        json_each(json_get_array(json_get(node, "bootstrap"), "packages"), package) {
+            if (omission_of_program(json_get_string(package, "name"), &omission))
+                return error_with_hint(error, MEMORIES_UNSUPPORTED, omission.hint, "%s, which %s needs",
+                                       omission.problem, record_id(record));
+        }
+    }
+    return 0;
 }
 
 int omitted_parts_check_programs(const struct plugin *provider, const struct blueprint *blueprint,
                                  memories_error **error)
 {
-    struct omission omission;
     const char *own_program = json_get_string(json_get(blueprint->spec, "own_program"), "name");
-    if (omission_of_program(own_program, &omission))
-        return refuse(&omission, "config", error);
+    json_object *nodes = json_get_array(blueprint->spec, "nodes");
 
-    json_each(json_get_array(blueprint->spec, "nodes"), node) {
-        if (lacks_package(provider, node, &omission))
-            return refuse(&omission, "config", error);
-        if (gateway_is_wanted(node) && omission_of_program(GATEWAY_PROGRAM, &omission))
-            return refuse(&omission, gateway_config_key(blueprint->config), error);
-    }
-    return 0;
+    struct omission omission;
+    int failed = 0;
+    if (omission_of_program(own_program, &omission) || lacks_package(provider, nodes, &omission))
+        failed = refuse(&omission, "config", error);
+    if (lacks_gateway(nodes, &omission))
+        failed = refuse(&omission, gateway_config_key(blueprint->config), error);
+    return failed;
 }
 
 /* Returns the first key that has no effect without an agent, or NULL. Healing counts only if the configuration asks for

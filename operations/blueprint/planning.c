@@ -175,6 +175,18 @@ int blueprint_plan_again(const struct plugin *provider, const struct call_enviro
                          preserve_outline(blueprint, error));
 }
 
+/* Names all omitted parts at once, so that one rebuild is enough. */
+static int check_requirements(const struct blueprint *blueprint, memories_error **error)
+{
+    const struct plugin *provider = blueprint->provider;
+    int programs_failed = omitted_parts_check_programs(provider, blueprint, error);
+    if (blueprint->earlier && !blueprint->is_new_config)
+        return programs_failed;
+
+    int agent_failed = omitted_parts_check_agent(blueprint->context, blueprint->topology, provider, blueprint, error);
+    return FIRST_FAILURE(programs_failed, agent_failed, needs_check(provider, blueprint, error));
+}
+
 int blueprint_plan_request(const struct call_environment *environment, const memories_config *config,
                            struct blueprint *blueprint, memories_error **error)
 {
@@ -183,10 +195,7 @@ int blueprint_plan_request(const struct call_environment *environment, const mem
     const struct plugin *provider = blueprint->provider;
 
     int failed = FIRST_FAILURE(blueprint_ask_topology(topology, provider, environment, blueprint, error),
-                               omitted_parts_check_programs(provider, blueprint, error));
-    if (!failed && (blueprint->is_new_config || !blueprint->earlier))
-        failed = FIRST_FAILURE(needs_check(provider, blueprint, error),
-                               omitted_parts_check_agent(context, topology, provider, blueprint, error));
+                               check_requirements(blueprint, error));
     if (failed) {
         config_locate(config, error ? *error : NULL);
         return failed;

@@ -12,6 +12,7 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/store/resource.h"
+#include "operations/blueprint/omitted_parts.h"
 #include "operations/blueprint/used.h"
 #include "operations/converge/run.h"
 #include "operations/session/addresses.h"
@@ -322,7 +323,8 @@ static void warn_left_out(struct session *session, const memories_error *problem
 int session_enter(struct session *session, memories_error **error)
 {
     AUTO_ERROR memories_error *problem = NULL;
-    int failed = FIRST_FAILURE(session_lock(session, error), versions_check(session, error));
+    int failed = FIRST_FAILURE(session_lock(session, error), versions_check(session, error),
+                               omitted_parts_check_record(session->provider, session->record, error));
     if (!failed && admit_machine(session, &problem) && !session_can_go_on(session, problem))
         return error_move(error, STEAL(problem));
     warn_left_out(session, problem);

@@ -6,6 +6,7 @@
 #include "operations/archiver/archiver.h"
 #include "operations/backup/hooks.h"
 #include "operations/backup/restore.h"
+#include "operations/blueprint/omitted_parts.h"
 #include "operations/converge/converge.h"
 #include "operations/converge/run.h"
 #include "operations/converge/traffic.h"
@@ -21,6 +22,7 @@
 #include "operations/realize/ship.h"
 #include "operations/realize/switching.h"
 #include "operations/session/addresses.h"
+#include "operations/session/events.h"
 #include "operations/session/recording.h"
 #include "operations/session/secrets.h"
 #include "operations/session/versions.h"
@@ -35,6 +37,15 @@ static int fetch_bundles(struct session *session, memories_error **error)
 static int drain_archive(struct session *session, memories_error **error)
 {
     archiver_drain(session);
+    return 0;
+}
+
+static int warn_of_omissions(struct session *session, memories_error **error)
+{
+    AUTO_ERROR memories_error *problem = NULL;
+    if (omitted_parts_check_record(session->provider, session->record, &problem))
+        session_printf(session, MEMORIES_EVENT_WARNING, "stop", "%s in order to start again",
+                       memories_error_message(problem));
     return 0;
 }
 
@@ -111,8 +122,9 @@ const struct step path_to_stopped[] = {
     /* A dropped action must not come back after a failed stop. The archive needs running nodes. */
     { action_drop_if_moot, ALWAYS, .after = { NULL } },
     { uses_warn_of_users, ALWAYS, .after = { NULL } },
+    { warn_of_omissions, ALWAYS, .after = { NULL } },
     { drain_archive, IF_WAITING, .after = { NULL } },
-    { switch_off_all, ALWAYS, .after = { action_drop_if_moot, uses_warn_of_users, drain_archive } },
+    { switch_off_all, ALWAYS, .after = { action_drop_if_moot, uses_warn_of_users, warn_of_omissions, drain_archive } },
 
     /* A cloud reassigns the addresses of stopped nodes, so they lose their access. Replaced machines stop too. */
     { uses_enter, ALWAYS, .after = { switch_off_all } },

@@ -1,9 +1,11 @@
-# `make dist-plugins` writes a source tarball for each plugin of this build, and `make dist-provider-aws` writes one
+# `make dist-plugins` writes a source tarball for each plugin, even an omitted one, and `make dist-provider-aws` writes one
 # (docs/plugin-tarballs.md). The provider local has none: it needs helper programs that are installed with the core.
 EXTRA_DIST += %D%/pack.py %D%/template/Makefile.am.in %D%/template/README.md.in %D%/template/configure.ac.in
 
 tarball_directory = .
-tarball_modules = $(filter-out %/provider-local.la,$(in_tree_plugins))
+plugin_names = $(basename $(notdir $(wildcard $(srcdir)/plugins/$(1)/*/*.mk)))
+plugin_modules = $(foreach name,$(call plugin_names,$(1)),plugins/$(1)/$(name)/$(2)-$(name).la)
+tarball_modules = $(filter-out %/provider-local.la,$(call plugin_modules,providers,provider) $(call plugin_modules,topologies,topology))
 tarball_target = $(patsubst %.la,dist-%,$(notdir $(1)))
 tarball_targets = $(call tarball_target,$(tarball_modules))
 

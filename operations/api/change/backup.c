@@ -11,6 +11,7 @@
 #include "operations/backup/node_data.h"
 #include "operations/backup/restore.h"
 #include "operations/backup/restore_record.h"
+#include "operations/blueprint/omitted_parts.h"
 #include "operations/change/last_good.h"
 #include "operations/converge/admit.h"
 #include "operations/converge/converge.h"
@@ -99,6 +100,11 @@ static int write_at_rest(struct session *session, struct backup_output *output, 
         return failed;
     if (!runs)
         return is_here ? backup_data_read(session, NULL, output, error) : refuse_stopped(session, error);
+
+    failed = omitted_parts_check_record(session->provider, session->record, error);
+    if (failed)
+        return failed;
+
     if (!is_live && hooks_are_given(session))
         return backup_data_read_held(session, output, error);
     const struct restore_method *method = restore_method_of(session);
