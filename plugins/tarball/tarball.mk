@@ -1,6 +1,6 @@
 # `make dist-plugins` writes a source tarball for each plugin, even an omitted one, and `make dist-provider-aws` writes one
 # (docs/plugin-tarballs.md). The provider local has none: it needs helper programs that are installed with the core.
-EXTRA_DIST += %D%/pack.py %D%/template/Makefile.am.in %D%/template/README.md.in %D%/template/configure.ac.in
+EXTRA_DIST += %D%/make_tarball.py %D%/template/Makefile.am.in %D%/template/README.md.in %D%/template/configure.ac.in
 
 tarball_directory = .
 plugin_names = $(basename $(notdir $(wildcard $(srcdir)/plugins/$(1)/*/*.mk)))
@@ -25,7 +25,7 @@ $(foreach module,$(tarball_modules),$(eval $(call tarball_source_rule,$(module))
 
 tarball_module = $(filter %/$(@:dist-%=%.la),$(tarball_modules))
 $(tarball_targets): include/memories/version.h
-	$(AM_V_GEN)$(SYSTEM_PYTHON) -I '$(srcdir)/%D%/pack.py' --module $(@:dist-%=%) --version $(VERSION) \
+	$(AM_V_GEN)$(SYSTEM_PYTHON) -I '$(srcdir)/%D%/make_tarball.py' --module $(@:dist-%=%) --version $(VERSION) \
 	  --abi-minor $(ABI_MINOR) --srcdir '$(srcdir)' --output '$(tarball_directory)' \
 	  $(addprefix --package=,$(call tarball_packages,$(tarball_module))) $(call tarball_sources,$(tarball_module))
 
