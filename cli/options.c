@@ -48,8 +48,9 @@ struct option_set command_common_options(const struct command *command)
 struct option_set command_options(const struct command *command)
 {
     struct option_set options = command_common_options(command);
+    const struct option_set own = command_own_options(command);
     for (int id = 0; id < OPTION_COUNT; id++)
-        options.has[id] |= option_belongs_to(&option_traits[id], command->name);
+        options.has[id] |= own.has[id];
     return options;
 }
 
