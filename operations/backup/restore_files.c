@@ -25,6 +25,7 @@
 #include "operations/backup/restore.h"
 #include "operations/backup/restore_record.h"
 #include "operations/bootstrap/shipment.h"
+#include "operations/converge/restart.h"
 #include "operations/converge/run.h"
 #include "operations/node/enter.h"
 #include "operations/node/watchdog.h"
@@ -321,7 +322,7 @@ static int check(struct session *session, json_object *spec, const memories_back
 
 static int check_halt(struct session *session, memories_error **error)
 {
-    return is_here(session) ? 0 : node_data_step(session, "look", error);
+    return is_here(session) ? session_require_restartable(session, error) : node_data_step(session, "look", error);
 }
 
 static int halt_nodes(struct session *session, struct way_back **way, memories_error **error)

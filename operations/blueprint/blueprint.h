@@ -80,9 +80,6 @@ int blueprint_lower(const struct plugin *provider, void *instance, const struct 
 
 /* Whether the nodes of a provider run on the deploying machine. */
 bool blueprint_is_on_this_machine(const struct plugin *provider);
-/* Before nodes on this machine are restarted: asks `prepare` whether their programs are still there. */
-int blueprint_require_programs(const struct plugin *provider, void *instance,
-                               const struct call_environment *environment, json_object *record, memories_error **error);
 
 /* Makes the resources again, after a change of the choices that does not concern the nodes. The spec stays as it is. */
 int blueprint_lower_again(const struct plugin *provider, void *instance, const struct call_environment *environment,

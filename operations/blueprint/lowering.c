@@ -202,16 +202,3 @@ bool blueprint_is_on_this_machine(const struct plugin *provider)
 {
     return json_get_bool(json_get(provider->description, "architecture"), "of_this_machine", false);
 }
-
-int blueprint_require_programs(const struct plugin *provider, void *instance,
-                               const struct call_environment *environment, json_object *record, memories_error **error)
-{
-    if (!blueprint_is_on_this_machine(provider))
-        return 0;
-    AUTO_BLUEPRINT struct blueprint blueprint = { .spec = json_ref(record_spec(record)),
-                                                  .notes = json_object_new_array(),
-                                                  .reason = "restart" };
-    return blueprint.notes
-               ? blueprint_prepare(provider, instance, environment, record_choices(record), &blueprint, error)
-               : error_no_memory(error);
-}

@@ -3,6 +3,7 @@
 
 #include "core/base/json.h"
 #include "core/store/resource.h"
+#include "operations/blueprint/blueprint.h"
 #include "operations/converge/power.h"
 #include "operations/converge/run.h"
 #include "operations/node/watchdog.h"
@@ -76,4 +77,18 @@ int session_restart_at_once(struct session *session, json_object *chosen, memori
 int session_restart_keys(struct session *session, json_object *keys, const char *doing, memories_error **error)
 {
     return restart(session, keys, power_switch_keys, doing, error);
+}
+
+int session_require_restartable(struct session *session, memories_error **error)
+{
+    if (!blueprint_is_on_this_machine(session->provider))
+        return 0;
+
+    AUTO_BLUEPRINT struct blueprint blueprint = { .spec = json_ref(record_spec(session->record)),
+                                                  .notes = json_object_new_array(),
+                                                  .reason = "restart" };
+    if (!blueprint.notes)
+        return error_no_memory(error);
+    return blueprint_prepare(session->provider, session->instance, &session->environment,
+                             record_choices(session->record), &blueprint, error);
 }

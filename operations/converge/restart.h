@@ -4,6 +4,11 @@
 
 #include "operations/session/session.h"
 
+/* Fails if nodes on this machine could not start again as recorded, because a program is missing. Call it before
+ * recording work that switches nodes off and on. Work with a new design must not call it: `prepare` checks that design,
+ * which may no longer need the program. */
+int session_require_restartable(struct session *session, memories_error **error);
+
 /* Switches these nodes ({name: true}) off and on again, and says so in an event: "restarting: node1". */
 int session_restart_nodes(struct session *session, json_object *chosen, const char *doing, memories_error **error);
 

@@ -5,7 +5,6 @@
 #include "core/base/json.h"
 #include "operations/api/outcome.h"
 #include "operations/backup/restore_record.h"
-#include "operations/blueprint/blueprint.h"
 #include "operations/change/service_restart.h"
 #include "operations/converge/admit.h"
 #include "operations/converge/copies.h"
@@ -95,8 +94,7 @@ static int restart(struct session *session, const struct memories_restart_option
     if (!failed && options->flags & MEMORIES_RESTART_AT_ONCE)
         return restart_at_once(session, options->nodes, error);
     if (!failed && !options->service)
-        failed = blueprint_require_programs(session->provider, session->instance, &session->environment,
-                                            session->record, error);
+        failed = session_require_restartable(session, error);
     if (!failed)
         failed =
             options->service ? record_service(session, options, error) : record_turns(session, options->nodes, error);

@@ -16,6 +16,7 @@
 #include "operations/change/way_back.h"
 #include "operations/config/config.h"
 #include "operations/converge/admit.h"
+#include "operations/converge/restart.h"
 #include "operations/packing/packing.h"
 #include "operations/realize/realize.h"
 #include "operations/session/events.h"
@@ -154,6 +155,8 @@ static int carry_out(struct session *session, memories_backup_file *source, uint
     bool has_release = restore_changes_release(session, whole);
     if (has_release)
         failed = refuse_moved(session, json_get(whole, "config"), error);
+    else if (!failed && !restore_is_live(session->topology))
+        failed = session_require_restartable(session, error);
     const struct restore_method *method = restore_method_of(session);
     AUTO_JSON json_object *state = failed ? NULL : restore_new_state(session, method->first_phase, NULL, source);
     if (!failed)

@@ -12,6 +12,7 @@
 #include "operations/converge/admit.h"
 #include "operations/converge/copies.h"
 #include "operations/converge/power.h"
+#include "operations/converge/restart.h"
 #include "operations/pki/login_key.h"
 #include "operations/pki/sites.h"
 #include "operations/realize/realize.h"
@@ -102,6 +103,8 @@ static int refuse_others(struct session *session, memories_error **error)
 static int check(struct session *session, bool authority, memories_error **error)
 {
     int failed = require_reach(session, error);
+    if (!failed && record_has_goal(session->record, "running"))
+        failed = session_require_restartable(session, error);
     if (failed || is_at_once(session, authority))
         return failed ? failed : refuse_others(session, error);
     failed = FIRST_FAILURE(session_require_running(session, error), require_authority(session, error),

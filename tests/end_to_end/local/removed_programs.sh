@@ -27,6 +27,8 @@ deploy consensus "$balanced"
 remove "$etcd"
 expect 1 memories restart notes --node node2
 contains "$err" "apt-get install etcd-server"
+expect 1 memories rotate notes
+contains "$err" "apt-get install etcd-server"
 put_back "$etcd"
 remove "$haproxy"
 expect 1 memories restart notes
@@ -45,6 +47,25 @@ expect 0 memories restart notes
 equal "$(printf '%s\n' "$err" | grep -c 'node1 keeps no notes')" 1
 expect 0 memories delete notes
 put_back "$haproxy"
+
+echo "no command stops a node that could not start again"
+cp "$(command -v sleep)" idle
+echo "{topology: standalone, provider: local, config: {isolation: process, workload: {command: [sleep, infinity]}}}" >idle.yaml
+expect 0 memories deploy idle.yaml --name idle
+expect 0 memories update idle --set "workload.command=[$test_dir/idle, infinity]"
+expect 0 memories backup idle first.backup
+rm idle
+for command in 'backup idle second.backup' 'restore idle first.backup --yes' 'restart idle'; do
+    # shellcheck disable=SC2086 # a list of words
+    expect 4 memories $command
+    contains "$err" "can't execute $test_dir/idle"
+    expect 0 memories status idle
+    contains "$out" 'Status: running'
+done
+
+echo "a release whose program is missing can be rolled back"
+expect 0 memories rollback idle
+expect 0 memories delete idle
 
 echo "a balancer that hangs does not keep its deployment"
 deploy standalone "$balanced"
