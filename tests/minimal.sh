@@ -93,9 +93,14 @@ refused_at_first "$gateway" standalone local "{$web}"
 refused_at_first "$agent" standalone local "{$idle, backup: {every: 1h, to: backups}}"
 refused_at_first 'the topology consensus (--with-plugins)' consensus local '{}'
 refused_at_first 'the provider ssh (--with-plugins)' standalone ssh '{}'
+for missing in 'the topology consensus' 'the provider ssh'; do refused_at_first "$missing" consensus ssh '{}'; done
 
-write standalone local "{$idle, healing: false}"
+write standalone local "{$idle, healing: false, logging: {retention_days: 3}}"
+warning="no agent runs to act on \`logging.retention_days\`; memories was built without $agent"
 expect 0 memories deploy site.yaml --name idle
+contains "$err" "$warning"
+expect 0 memories status idle --json
+contains "$out" "$warning"
 before=$(memories export idle)
 refused "$agent" update idle --set healing=true
 write standalone local "{$web}"

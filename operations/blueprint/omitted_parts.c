@@ -1,6 +1,7 @@
 /* omitted_parts.c - refuses a design that needs an omitted part, see omitted_parts.h */
 #include "operations/blueprint/omitted_parts.h"
 
+#include "common/base/text.h"
 #include "common/product/gateway.h"
 #include "common/product/omission.h"
 #include "core/base/error.h"
@@ -75,21 +76,6 @@ int omitted_parts_check_programs(const struct plugin *provider, const struct blu
     return failed;
 }
 
-/* Returns the first key that has no effect without an agent, or NULL. Healing counts only if the configuration asks for
- * it, and scaling never: `memories autoscale` does that too. */
-static const char *key_for_agent(json_object *config, json_object *care)
-{
-    if (json_get(care, "healing") && json_get(config, "healing"))
-        return "config.healing";
-    if (json_get(care, "backup"))
-        return "config.backup";
-    if (json_get(care, "notify"))
-        return "config.notify";
-    if (json_get(care, "alerts"))
-        return "config.monitoring.alerts";
-    return NULL;
-}
-
 int omitted_parts_check_agent(const memories_context *context, const struct plugin *topology,
                               const struct plugin *provider, const struct blueprint *blueprint, memories_error **error)
 {
@@ -104,10 +90,12 @@ int omitted_parts_check_agent(const memories_context *context, const struct plug
         return error_no_memory(error);
     if (record_set_spec(record, json_ref(blueprint->spec)))
         return error_no_memory(error);
-    AUTO_JSON json_object *care = care_of(record, topology->description, provider->description);
-    if (!care)
+    AUTO_JSON json_object *keys = care_agent_keys(record, topology->description, provider->description, AGENT_REQUIRED);
+    if (!keys)
         return error_no_memory(error);
+    if (!json_count(keys))
+        return 0;
 
-    const char *key = key_for_agent(blueprint->config, care);
-    return key ? refuse(&omission, key, error) : 0;
+    AUTO_FREE char *key = text_format("config.%s", json_string_at(keys, 0));
+    return key ? refuse(&omission, key, error) : error_no_memory(error);
 }

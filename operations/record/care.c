@@ -3,6 +3,7 @@
 
 #include <stdlib.h>
 
+#include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "common/base/text.h"
 #include "common/product/specifiers.h"
@@ -185,4 +186,32 @@ json_object *care_of(json_object *record, json_object *topology, json_object *pr
                  json_take_members(care, record_choices(record), (const char *const[]){ "abandoned", NULL }) ||
                  put_alerts(care, record_spec(record), provider) || put_log_keep(care, record_spec(record), provider);
     return failed ? NULL : STEAL(care);
+}
+
+json_object *care_agent_keys(json_object *record, json_object *topology, json_object *provider, enum agent_need least)
+{
+    AUTO_JSON json_object *care = care_of(record, topology, provider);
+    AUTO_JSON json_object *written = care_keys_of(record_config(record), topology, provider);
+    if (!care || !written)
+        return NULL;
+
+    const struct {
+        const char *key;
+        enum agent_need need;
+        bool is_in_effect;
+    } uses[] = {
+        { "healing", AGENT_REQUIRED, json_get(care, "healing") && json_get(written, "healing") },
+        { "scaling", AGENT_AUTOMATES, json_get(care, "scaling") },
+        { "backup", AGENT_REQUIRED, json_get(care, "backup") },
+        { "notify", AGENT_REQUIRED, json_get(care, "notify") },
+        { "monitoring.alerts", AGENT_REQUIRED, json_get(care, "alerts") },
+        { "backup.prove_every", AGENT_ASSISTS, json_get(json_get(care, "archive"), "prove_every_s") },
+        { "logging.retention_days", AGENT_ASSISTS, json_get(care, "log_keep_s") },
+    };
+
+    AUTO_JSON json_object *keys = json_object_new_array();
+    for (size_t i = 0; i < ARRAY_COUNT(uses); i++)
+        if (uses[i].is_in_effect && uses[i].need >= least && json_add_string(keys, uses[i].key))
+            return NULL;
+    return STEAL(keys);
 }

@@ -7,6 +7,17 @@
 /* The document of memories_care. topology, provider: their descriptions. New reference; NULL: no memory. */
 json_object *care_of(json_object *record, json_object *topology, json_object *provider);
 
+/* How much a key of the configuration depends on an agent, in ascending order. */
+enum agent_need {
+    AGENT_ASSISTS,   /* the feature works, apart from the agent's share */
+    AGENT_AUTOMATES, /* a command can do the agent's work */
+    AGENT_REQUIRED,  /* the key has no effect without an agent */
+};
+
+/* The keys in effect that have at least this need, such as ["backup", "monitoring.alerts"]. Healing counts only if the
+ * configuration asks for it. New reference; NULL: no memory. */
+json_object *care_agent_keys(json_object *record, json_object *topology, json_object *provider, enum agent_need least);
+
 /* The alerts that a spec asks for: [{"type", "threshold", "duration_s", "notify"}]. New reference; NULL: no memory. */
 json_object *care_alerts(json_object *spec);
 

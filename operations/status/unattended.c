@@ -5,6 +5,7 @@
 
 #include "common/base/buffer.h"
 #include "common/base/path.h"
+#include "common/product/omission.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/config/care_keys.h"
@@ -15,40 +16,33 @@
 #include "operations/session/topology_request.h"
 #include "operations/team/sharing.h"
 
-#define WARNING "no agent runs to act on %s; start one with: memories agent --install"
-
-/* "backup, notify": the keys that need an agent; "" if there are none. New string; NULL without memory. */
-static char *keys_in_need(const struct session *session, json_object *record)
+/* The warning for a record whose keys need an agent; "" if none does. New string; NULL without memory. */
+static char *absence_warning(const struct session *session, json_object *record)
 {
-    static const struct {
-        const char *member, *key;
-    } needs[] = { { "healing", "healing" },
-                  { "scaling", "scaling" },
-                  { "backup", "backup" },
-                  { "notify", "notify" },
-                  { "alerts", "monitoring.alerts" } };
-    json_object *topology = session->topology->description, *provider = session->provider->description;
-    AUTO_JSON json_object *care = care_of(record, topology, provider);
-    AUTO_JSON json_object *written = care_keys_of(record_config(record), topology, provider);
-    if (!care || !written)
+    struct omission omission;
+    bool is_omitted = omission_of_program("memories-agent", &omission);
+    enum agent_need least = is_omitted ? AGENT_ASSISTS : AGENT_AUTOMATES;
+    AUTO_JSON json_object *keys =
+        care_agent_keys(record, session->topology->description, session->provider->description, least);
+    if (!keys)
         return NULL;
-    if (!json_get(written, "healing")) /* nobody has asked for the default */
-        json_object_object_del(care, "healing");
-    struct buffer keys = { 0 };
-    for (size_t i = 0; i < ARRAY_COUNT(needs); i++)
-        if (json_get(care, needs[i].member))
-            buffer_printf(&keys, "%s`%s`", keys.length ? ", " : "", needs[i].key);
-    return buffer_take(&keys);
+    if (!json_count(keys))
+        return strdup("");
+
+    struct buffer warning = { 0 };
+    json_each_string(keys, key)
+        buffer_printf(&warning, "%s`%s`", warning.length ? ", " : "no agent runs to act on ", key);
+    buffer_printf(&warning, "; %s", is_omitted ? omission.problem : "start one with: memories agent --install");
+    return buffer_take(&warning);
 }
 
 static int report_absence(const struct session *session, json_object *status)
 {
     if (!record_has_goal(session->record, "running"))
         return 0;
-    AUTO_FREE char *keys = keys_in_need(session, session->record);
-    if (keys && !*keys)
+    AUTO_FREE char *warning = absence_warning(session, session->record);
+    if (warning && !*warning)
         return 0;
-    AUTO_FREE char *warning = keys ? text_format(WARNING, keys) : NULL;
     return verdict_warn(status, warning);
 }
 
@@ -100,9 +94,11 @@ static void say_turned_off(struct session *session, json_object *before)
 void unattended_say(struct session *session, json_object *before)
 {
     say_turned_off(session, before);
-    AUTO_FREE char *keys = keys_in_need(session, session->record);
-    AUTO_FREE char *former = before ? keys_in_need(session, before) : NULL;
+
+    AUTO_FREE char *warning = absence_warning(session, session->record);
+    AUTO_FREE char *former = before ? absence_warning(session, before) : NULL;
     AUTO_JSON json_object *other = sharing_other_claim(session);
-    if (keys && *keys && !other && (!former || strcmp(keys, former) != 0) && !care_lock_is_held(session->context))
-        session_printf(session, MEMORIES_EVENT_WARNING, "note", WARNING, keys);
+    bool is_new = warning && *warning && !text_equals(former, warning);
+    if (is_new && !other && !care_lock_is_held(session->context))
+        session_say(session, MEMORIES_EVENT_WARNING, "note", warning);
 }

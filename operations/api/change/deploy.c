@@ -52,10 +52,13 @@ static int load_pair(memories_context *context, memories_config *config, const s
     int failed = config_settle_pair(config, error);
     if (failed)
         return failed;
-    *topology = context_topology(context, config->topology, config->config, error);
-    *provider = *topology ? context_provider(context, config->provider, config->config, error) : NULL;
-    if (!*provider)
-        return MEMORIES_FAILED;
+
+    memories_error *problems = NULL, *of_provider = NULL;
+    *topology = context_topology(context, config->topology, config->config, &problems);
+    *provider = context_provider(context, config->provider, config->config, &of_provider);
+    error_chain(&problems, of_provider);
+    if (problems)
+        return error_move(error, problems);
 
     return FIRST_FAILURE(context_settle_typed(context, config, config->topology, config->provider, error),
                          defaults_choose(context, config, NULL, error),
