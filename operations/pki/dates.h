@@ -2,7 +2,7 @@
 #ifndef OPERATIONS_PKI_DATES_H
 #define OPERATIONS_PKI_DATES_H
 
-#include <openssl/x509.h>
+#include <openssl/types.h>
 #include <stdbool.h>
 #include <stdint.h>
 

@@ -1,6 +1,8 @@
 /* deletion.c - deletes a deployment as far as that is possible, see deletion.h */
 #include "operations/realize/deletion.h"
 
+#include <string.h>
+
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/archiver/archiver.h"

@@ -1,6 +1,8 @@
 /* filter.c - takes a deployment's secrets out of the text that comes from its nodes, see filter.h */
 #include "operations/session/filter.h"
 
+#include <string.h>
+
 #include "common/base/json_walk.h"
 #include "common/base/mask.h"
 #include "core/base/error.h"

@@ -1,4 +1,6 @@
 /* backup_open.c - opens a backup's file or an archive, and makes a configuration of it */
+#include <string.h>
+
 #include "common/base/path.h"
 #include "core/base/argument.h"
 #include "core/base/error.h"

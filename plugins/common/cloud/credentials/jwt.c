@@ -1,6 +1,7 @@
 /* jwt.c - signed statements about who one is, see token.h */
 #include "plugins/common/cloud/credentials/token.h"
 
+#include <openssl/evp.h>
 #include <openssl/rsa.h>
 #include <stdbool.h>
 #include <string.h>

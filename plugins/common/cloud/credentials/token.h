@@ -3,7 +3,7 @@
 #define PLUGINS_COMMON_CLOUD_TOKEN_H
 
 #include <json-c/json.h>
-#include <openssl/evp.h>
+#include <openssl/types.h>
 
 #include <memories/plugin.h>
 
