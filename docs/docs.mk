@@ -1,4 +1,4 @@
-EXTRA_DIST += CHANGELOG.md CONTRIBUTING.md HACKING.md SECURITY.md quickstart.sh run-tests.sh scripts/common.sh scripts/lint_tests.py scripts/tiers.py scripts/failed_tests.sh \
+EXTRA_DIST += CHANGELOG.md CONTRIBUTING.md HACKING.md SECURITY.md quickstart.sh run-tests.sh scripts/common.sh scripts/lint_copies.py scripts/lint_tests.py scripts/tiers.py scripts/failed_tests.sh \
 	scripts/apt.sh scripts/cross-root.sh scripts/cross-setup.sh scripts/debian13-json-c.sh scripts/fresh.sh scripts/install-clients.sh scripts/fetch-story.sh scripts/lint.sh scripts/lint-later.list scripts/pool.py scripts/durations.py \
 	docs/architecture.md docs/picture.svg docs/Doxyfile docs/doxygen.awk
 EXTRA_DIST += docs/first-deployment.svg scripts/picture/draw.py scripts/picture/record.sh

@@ -1,7 +1,7 @@
 #!/bin/sh
 # lint.sh [--changed] - what linters and type checkers find in the sources, tests among them; run-tests.sh calls it
 #
-# All files take two minutes. --changed takes those of the last commit, of those not pushed, and of the work tree; without git, none.
+# All files take three minutes of CPU time. --changed takes those of the last commit, of those not pushed, and of the work tree; without git, none.
 #
 # C is held to .clang-format, scripts to shellcheck, Python to flake8, and Python outside of tests to mypy --strict.
 # lint_tests.py refuses assertions that can't fail.
@@ -36,26 +36,6 @@ lint() {
     xargs -d '\n' "$@" || { echo "FAILED: $tool"; return 1; }
 }
 
-# outline FILE - prints what shellcheck needs of a sourced file: the files that it sources, `set -e`, and its variables' names
-outline() {
-    sed -n -e '/^\. "[^ ]*"$/p' -e 's/^ *set -e.*/set -e/p' "$1"
-    name='[A-Za-z_][A-Za-z_0-9]*'
-    sed '/^ *#/d' "$1" | grep -oE -e "[\$][{]?$name" -e "\\<$name=" -e '[$][(][(].*[)][)]' | grep -oE "\\<$name" | sort -u |
-        sed 's/$/=/' | xargs -r echo export
-}
-
-# ShellCheck analyzes a sourced file again for each script that sources it, which would take nine tenths of its time. So it
-# runs in a copy of the scripts, where outlines stand for the sourced files.
-copy_scripts() {
-    xargs -d '\n' awk 'FNR == 1 && /^#!\/bin\/(ba)?sh/ { print FILENAME } { nextfile }' <"$work/all" >"$work/scripts"
-    mkdir "$work/copy"
-    xargs -d '\n' cp --parents -t "$work/copy" <"$work/scripts"
-    grep '\.sh$' "$work/all" | grep -Fvx -f "$work/scripts" | while read -r file; do
-        mkdir -p "$work/copy/$(dirname "$file")"
-        outline "$file" >"$work/copy/$file"
-    done
-}
-
 # Headers and plugins of earlier releases never change; *.json.c and *.py.c are generated.
 # The layout is that of clang-format 14 (Debian 12). Other versions want another one for the same .clang-format.
 if clang-format --version 2>/dev/null | grep -qv ' version 14\.'; then
@@ -64,9 +44,10 @@ else
     grep '\.[ch]$' "$work/all" | grep -v -e '^tests/abi/[0-9]' -e '^tests/kit/[0-9]' -e '\.json\.c$' -e '\.py\.c$' |
         lint clang-format clang-format --dry-run -Werror || failed=1
 fi
-copy_scripts
-# Allowed: NAME= with other words behind it, and -nt, which every Debian shell knows.
-lint shellcheck env -C "$work/copy" shellcheck -x -S warning -e SC1007,SC3013 <"$work/scripts" || failed=1
+xargs -d '\n' awk 'FNR == 1 && /^#!\/bin\/(ba)?sh/ { print FILENAME } { nextfile }' <"$work/all" >"$work/scripts"
+xargs -d '\n' /usr/bin/python3 -B scripts/lint_copies.py "$work/copy" <"$work/scripts"
+# Allowed: NAME= with other words behind it, and -nt, which every Debian shell knows. The copies follow no sourced file.
+lint shellcheck env -C "$work/copy" shellcheck -S warning -e SC1007,SC1090,SC3013 <"$work/scripts" || failed=1
 grep '^tests/.*\.sh$' "$work/all" | grep -v -x -e tests/assert.sh -e tests/style.sh |
     lint shfmt /usr/bin/python3 -B scripts/lint_tests.py || failed=1
 grep -e '\.py$' -e '\.exec$' "$work/all" | lint flake8 flake8 --max-line-length 120 || failed=1
