@@ -15,7 +15,7 @@ END
 chmod +x "$test_dir/stand-in/etcd"
 
 samples=
-if command -v etcd >/dev/null; then samples=process; else echo "no real clusters: etcd is not installed"; fi
-if can_isolate; then samples="$samples${samples:+ namespace}"; else echo "no namespaces: $why_not"; fi
+if command -v etcd >/dev/null; then samples=process; else skip_part "real clusters: etcd is not installed"; fi
+if can_isolate; then samples="$samples${samples:+ namespace}"; else skip_part "namespaces: $why_not"; fi
 # shellcheck disable=SC2086 # words
 python3 "$srcdir/tests/end_to_end/commands/crash_walk.py" "$crashing" "$test_dir/stand-in" $samples

@@ -315,16 +315,17 @@ START_TEST(many_at_once_and_connections_are_kept)
     AUTO_FREE char *url = url_of(server, "http", "127.0.0.1", "/hello");
     struct memories_http_request request = { .size = sizeof request, .url = url };
     const struct memories_http_request *requests[MANY];
-    for (int i = 0; i < MANY; i++)
+    int count = SAMPLE_SIZE(MANY); /* the server has a thread for each, which valgrind is slow to start */
+    for (int i = 0; i < count; i++)
         requests[i] = &request;
     for (int round = 0; round < 3; round++) {
         struct http_responses responses;
-        ck_assert_int_eq(http_send(client, NULL, requests, MANY, NULL, NULL, &responses, NULL), 0);
-        for (int i = 0; i < MANY; i++)
+        ck_assert_int_eq(http_send(client, NULL, requests, (size_t)count, NULL, NULL, &responses, NULL), 0);
+        for (int i = 0; i < count; i++)
             ck_assert_int_eq(responses.items[i].status, 200);
         http_responses_free(&responses);
     }
-    ck_assert_int_le(http_server_connections(server), MANY);
+    ck_assert_int_le(http_server_connections(server), count);
     http_server_stop(server);
 }
 END_TEST
