@@ -99,12 +99,22 @@ beside() {
     groups="$groups -$!"
 }
 
-# Downloads, configure and debootstrap leave processors idle. Only root can boot machines; swarm/booted.sh wants needrestart,
+# It runs beside apt, which leaves a processor idle. Only root can boot machines; swarm/booted.sh wants needrestart,
 # lib/hosts.sh sudo and nftables, and lib/django_site.sh Django.
+begin_machine_root() {
+    [ $tier != quick ] && [ "$(id -u)" -eq 0 ] || return 0
+    install_packages debootstrap
+    # shellcheck disable=SC2046 # a list of words
+    beside machine-root "$root/plugins/providers/local/machine/memories-machine-root" --package needrestart \
+        --package sudo --package nftables --package postgresql --package patroni --package python3-etcd \
+        --package pgbackrest --package restic \
+        --package python3-venv --package python3-django --package python3-gunicorn --package python3-whitenoise \
+        $([ $tier != all ] || printf -- '--package %s ' podman uidmap nginx redis-server)
+    rooting=$!
+}
+
+# Downloads and configure leave processors idle.
 begin_side_work() {
-    groups= linting= fetching= rooting=
-    # shellcheck disable=SC2086 # a list of words on purpose
-    trap '[ -z "$groups" ] || kill -TERM $groups 2>/dev/null || :' EXIT
     case $tier:$part in
     quick:*) beside lint "$root/scripts/lint.sh" --changed && linting=$! ;;
     *:1/*) beside lint "$root/scripts/lint.sh" && linting=$! ;;
@@ -113,14 +123,6 @@ begin_side_work() {
     ci) beside clients "$root/scripts/install-clients.sh" "$build/clients" && fetching=$! ;;
     all) beside clients "$root/scripts/install-clients.sh" --all "$build/clients" && fetching=$! ;;
     esac
-    [ $tier != quick ] && [ "$(id -u)" -eq 0 ] || return 0
-    # shellcheck disable=SC2046 # a list of words
-    beside machine-root "$root/plugins/providers/local/machine/memories-machine-root" --package needrestart \
-        --package sudo --package nftables --package postgresql --package patroni --package python3-etcd \
-        --package pgbackrest --package restic \
-        --package python3-venv --package python3-django --package python3-gunicorn --package python3-whitenoise \
-        $([ $tier != all ] || printf -- '--package %s ' podman uidmap nginx redis-server)
-    rooting=$!
 }
 
 finish_side_work() {
@@ -338,11 +340,15 @@ show_budget() {
 
 mkdir -p "$build"
 began=$(date +%s)
+groups= linting= fetching= rooting=
+# shellcheck disable=SC2086 # a list of words on purpose
+trap '[ -z "$groups" ] || kill -TERM $groups 2>/dev/null || :' EXIT
+trap 'exit 130' INT TERM
+begin_machine_root
 install_all
 progress "The packages are installed"
 
 say "Linting, configuring and building"
-trap 'exit 130' INT TERM
 begin_side_work
 configure_builds
 choose_tests

@@ -14,21 +14,7 @@ contains "$err" '--secret archive-passphrase=FILE'
 expect 0 memories deploy shop.yaml $secrets
 equal "$(status_of shop '[.status, .archive.lags, .archive.problem] | @csv')" '"running",false,'
 
-# The moment lies between two statements of one session, and an upload is younger than the last snapshot.
-among_data shop 'mkdir uploads && echo plain-old-upload >uploads/old'
-await_archive shop
-among_data shop 'echo new >"uploads/[new]*"'
-moment=$(memories run shop -- psql -XAtq -c "INSERT INTO orders (item) SELECT 'plain-tea' FROM generate_series(1, 1000)" \
-    -c 'SELECT clock_timestamp()' -c 'DELETE FROM orders')
-among_data shop 'rm uploads/old && echo later >uploads/later'
-write_shop 2 "to: $archive, every: 3s"
-memories update shop shop.yaml --set update.watch_s=5 &
-wait_until 60 among_data shop 'grep -x 2 started'
-sql_of shop "INSERT INTO orders (article) VALUES ('coffee')"
-sql_of shop 'CREATE DATABASE other'
-migrated=$(now) # while the update still watches the new release
-sql_of shop 'DROP DATABASE other'
-wait $!
+make_shop_history
 lacks -r -e plain-old-upload -e plain-tea -e schema.sql "$archive"
 
 expect 2 memories restore shop --at '2001-01-01 12:00 UTC' --yes
@@ -37,58 +23,10 @@ expect 0 memories restore shop --at "$moment" --yes
 equal "$(sql_of shop 'SELECT count(item) FROM orders')" 1000
 equal "$(among_data shop 'cat uploads/* | sort; sort -u started' | xargs)" 'new plain-old-upload 1'
 
-# Data that don't work make way for the former ones, with their release; and a restore can be undone.
-among_data shop 'touch poison'
-poisoned=$(now)
-await_archive shop
-expect 0 memories restore shop --at "$migrated" --yes
-equal "$(sql_of shop 'SELECT article FROM orders')" coffee
-expect 0 memories run shop -- psql other -c 'SELECT 1'
-expect 1 memories restore shop --at "$poisoned" --yes
-contains "$err" 'runs with the data that it had before'
-equal "$(sql_of shop 'SELECT article FROM orders') $(among_data shop 'tail -n 1 started')" 'coffee 2'
-
-# Neither another deployment nor a copy writes there.
-expect 1 memories deploy shop.yaml $secrets --name other
-contains "$err" 'the archive belongs to'
-expect 1 env MEMORIES_PASSPHRASE=wrong memories deploy --from "$archive" --name copy
-contains "$err" passphrase
-expect 0 memories deploy --from "$archive" --at "$moment" --name copy
-equal "$(sql_of copy 'SELECT count(item) FROM orders')" 1000
-status_says copy 'degraded: .*this is a copy'
-equal "$(ls "$archive/catalog")" 1
-expect 0 memories update copy --set backup=null
-status_says copy running
-lacks -rs 'a passphrase with' "$MEMORIES_STATE_DIR/local/$(status_of copy .deployment_id)"
-expect 0 memories delete copy --yes
-
-# A stop sends the last commits. The successor goes on with the archive, and keeps its past.
-sql_of shop "INSERT INTO orders (article) VALUES ('last')"
-expect 0 memories stop shop
-elsewhere() (MEMORIES_STATE_DIR=$test_dir/elsewhere && "$@")
-delete_elsewhere() { elsewhere delete_deployments; }
-at_exit delete_elsewhere
-expect 0 elsewhere memories deploy --from "$archive" $secrets
-equal "$(elsewhere sql_of shop 'SELECT count(*) FROM orders')" 2
-elsewhere status_says shop running
-before=$(cksum "$archive/catalog/1")
-expect 0 memories start shop
-status_says shop 'degraded: .*was given up'
-equal "$(cksum "$archive/catalog/1")" "$before"
-expect 0 elsewhere memories restore shop --at "$moment" --yes
-echo "$out$err" | lacks 'secret, changed'
-equal "$(elsewhere sql_of shop 'SELECT count(item) FROM orders')" 1000
-
-# A deletion sends the last commits too, long before the next transfer is due.
-expect 0 elsewhere memories update shop --set backup.archive.every=10m --set update.watch_s=0
-elsewhere sql_of shop "INSERT INTO orders (item) VALUES ('very last')"
-expect 0 elsewhere memories delete shop --yes
-expect 0 elsewhere memories deploy --from "$archive"
-equal "$(elsewhere sql_of shop 'SELECT count(item) FROM orders')" 1001
-
-# Each release in the archive has all secrets, so a node that can't be deleted knows even those that only the agent uses.
-echo http://127.0.0.1:1/hook >hook
-expect 0 elsewhere memories update shop --set notify.webhook=secret:hook --secret hook=hook
-expect 0 elsewhere memories stop shop
-expect 0 elsewhere memories delete shop --yes --forget --fault local:destroy:1:failed
-contains "$err" 'the secrets that it may know: archive-passphrase, hook. '
+# A deletion sends the last commits, long before the next transfer is due.
+expect 0 memories update shop --set backup.archive.every=10m --set update.watch_s=0
+sql_of shop "INSERT INTO orders (item) VALUES ('very last')"
+expect 0 memories delete shop --yes
+MEMORIES_STATE_DIR=$test_dir/elsewhere
+expect 0 memories deploy --from "$archive"
+equal "$(sql_of shop 'SELECT count(item) FROM orders')" 1001

@@ -6,6 +6,7 @@
 #     bucket_hangs, bucket_returns   it takes connections, and answers none
 #     prepare_cheap_archive DIRECTORY     before the deployment: restic then opens this archive in a tenth of the time
 #     write_shop VERSION ARCHIVE [KEYS]   shop.yaml: an application with a database. Version 2 renames a column
+#     make_shop_history              the deployed shop, with its archive in $archive, passes the times $moment and $migrated
 
 for program in pgbackrest restic psql pg_ctlcluster jq openssl; do
     command -v $program >/dev/null || skip "$program is not installed"
@@ -68,3 +69,21 @@ status_of() { { memories status "$1" --json || :; } | jq -r "$2"; }
 status_says() { status_of "$1" '"\(.status): \(.message)"' | grep -- "$2" >/dev/null; }
 archive_has() { [ "$(status_of "$1" '.archive.until // "1970-01-01T00:00:00Z" | fromdate')" -gt "$2" ]; }
 await_archive() { wait_until 90 archive_has "$1" "$(date +%s)"; }
+
+# The moment lies between two statements of one session, and an upload is younger than the last snapshot.
+make_shop_history() {
+    among_data shop 'mkdir uploads && echo plain-old-upload >uploads/old'
+    await_archive shop
+    among_data shop 'echo new >"uploads/[new]*"'
+    moment=$(memories run shop -- psql -XAtq -c "INSERT INTO orders (item) SELECT 'plain-tea' FROM generate_series(1, 1000)" \
+        -c 'SELECT clock_timestamp()' -c 'DELETE FROM orders')
+    among_data shop 'rm uploads/old && echo later >uploads/later'
+    write_shop 2 "to: $archive, every: 3s"
+    memories update shop shop.yaml --set update.watch_s=5 &
+    wait_until 60 among_data shop 'grep -x 2 started'
+    sql_of shop "INSERT INTO orders (article) VALUES ('coffee')"
+    sql_of shop 'CREATE DATABASE other'
+    migrated=$(now) # while the update still watches the new release
+    sql_of shop 'DROP DATABASE other'
+    wait $!
+}
