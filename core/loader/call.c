@@ -157,7 +157,10 @@ int call_check_lease(const struct call_environment *environment, memories_error 
  */
 static bool was_stopped(const struct memories_call *call)
 {
-    return memories_error_code(call->failure) == MEMORIES_CANCELLED && is_stopping(call->environment);
+    int code = memories_error_code(call->failure);
+    if (code == MEMORIES_TIMEOUT)
+        return call->expires_ms && clock_monotonic_ms() >= call->expires_ms;
+    return code == MEMORIES_CANCELLED && is_stopping(call->environment);
 }
 
 /* Checks that the slot's return code fits the errors that it has reported. */
@@ -192,12 +195,15 @@ static int verdict(struct memories_call *call, int32_t code, memories_error **er
 
 static const struct call_environment no_environment;
 
-/* Unlike a function, a program can be ended at the caller's time limit. A call that begins after the limit, to clean
- * up, gets the same grace period. */
-static int64_t expiry_ms(const struct plugin *plugin, const struct call_environment *environment)
+/* When a call is to end for the caller's time limit; 0: never. A call that begins after the limit, to clean up, gets the
+ * same grace period. A compiled plugin may finish a transfer that it has begun. */
+static int64_t expiry_ms(const struct plugin *plugin, const struct call_environment *environment, const char *slot)
 {
     enum { GRACE_MS = 10000 };
-    if (!environment || !environment->deadline_ms || !plugin_is_program(plugin->path))
+    static const char *const transfers[] = { "backup", "restore", "objects", "logs", "service_logs", NULL };
+    if (!environment || !environment->deadline_ms)
+        return 0;
+    if (!plugin_is_program(plugin->path) && text_is_listed(slot, transfers))
         return 0;
 
     int64_t now_ms = clock_monotonic_ms();
@@ -214,7 +220,7 @@ static int run(const struct plugin *plugin, const struct call_environment *envir
                                   .environment = environment ? environment : &no_environment,
                                   .invocation = invocation,
                                   .slot = invocation->slot_name,
-                                  .expires_ms = expiry_ms(plugin, environment),
+                                  .expires_ms = expiry_ms(plugin, environment, invocation->slot_name),
                                   .number = atomic_fetch_add(&calls, 1) + 1,
                                   .operations = invocation->operations,
                                   .answers = answers,

@@ -6,9 +6,11 @@
 #include <poll.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "common/base/clock.h"
 #include "core/base/error.h"
 #include "core/loader/call_object.h"
 #include "core/loader/decorator.h"
@@ -90,10 +92,26 @@ static int32_t fail_silent(struct remote *remote, uint64_t generation, struct me
     if (remote->process.pid && remote->process.generation == generation)
         plugin_process_bury(&remote->process);
     pthread_mutex_unlock(&remote->lock);
+    if (call->expires_ms && clock_monotonic_ms() >= call->expires_ms && host_of(remote)->cancelled(call))
+        return MEMORIES_CANCELLED; /* the host has reported the reason */
+
     error_set(&error, MEMORIES_FAILED, "%s %s hangs: its slot %s has not answered for %lld s",
               plugin_kind_name(remote->plugin->kind), remote->plugin->name, call->slot,
               (long long)(call->environment->silence_ms / 1000));
     return fail_with(remote, call, error);
+}
+
+/* How long the plugin may say nothing; 0: for ever. One that heeds host->cancelled gets time to end by itself. */
+static int64_t allowed_silence_ms(const struct memories_call *call)
+{
+    enum { ENDING_MS = 3000 };
+    int64_t own_ms = call->environment->silence_ms;
+    if (!call->expires_ms)
+        return own_ms;
+
+    int64_t left_ms = call->expires_ms - clock_monotonic_ms();
+    int64_t limit_ms = MAX(left_ms, 0) + ENDING_MS;
+    return own_ms ? MIN(own_ms, limit_ms) : limit_ms;
 }
 
 static bool stays_silent(int fd, int64_t silence_ms)
@@ -136,7 +154,7 @@ static int32_t carry(struct remote *remote, const struct invocation *invocation,
     while (alive) {
         AUTO_MESSAGE struct message question = { 0 };
         AUTO_MESSAGE struct message answer = { 0 };
-        if (stays_silent(fd, call->environment->silence_ms))
+        if (stays_silent(fd, allowed_silence_ms(call)))
             return fail_silent(remote, target.generation, call);
         if (channel_receive(fd, &question))
             break;

@@ -15,15 +15,15 @@
 #include "operations/bundle/bundle.h"
 #include "operations/node/node_command.h"
 #include "operations/record/care.h"
-#include "operations/session/cancel.h"
 #include "operations/session/events.h"
 #include "operations/session/options.h"
 #include "operations/session/resources.h"
 #include "operations/session/topology_request.h"
+#include "operations/session/wait.h"
 
 #define SHORT_LOGIN_MS 15000
 /* A new machine of a cloud may take its login key after its services have started. */
-#define LOGIN_TRIES 12
+#define LOGIN_MS 180000
 #define AGAIN_MS 5000
 
 static json_object *layout_of(const struct session *session)
@@ -64,14 +64,19 @@ static json_object *make_request(struct session *session, bool is_strict, memori
     return put_release(session, request, error) ? NULL : STEAL(request);
 }
 
+/* A new machine lets nobody in for a while. */
 static int run_insisting(struct archiver_step *step, memories_error **error)
 {
-    for (int tries = 1;; tries++) {
+    bool is_new = step->session->options.reason == FOR_DEPLOY;
+    AUTO_WAIT struct wait wait = wait_at_most(step->session, is_new ? LOGIN_MS : 0);
+    for (;;) {
         AUTO_ERROR memories_error *problem = NULL;
-        if (archiver_step_run(step, &problem) != MEMORIES_TRANSIENT || step->session->options.reason != FOR_DEPLOY ||
-            tries == LOGIN_TRIES)
+        if (archiver_step_run(step, &problem) != MEMORIES_TRANSIENT || wait_is_over(&wait))
             return error_move(error, STEAL(problem));
-        session_wait(step->session, AGAIN_MS);
+
+        int failed = wait_for_node(&wait, step->login.node, AGAIN_MS, error);
+        if (failed)
+            return failed;
     }
 }
 

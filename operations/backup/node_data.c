@@ -17,10 +17,10 @@
 #include "operations/bootstrap/archive_service.h"
 #include "operations/node/node_command.h"
 #include "operations/node/units.h"
-#include "operations/session/cancel.h"
 #include "operations/session/events.h"
 #include "operations/session/options.h"
 #include "operations/session/resources.h"
+#include "operations/session/wait.h"
 
 /* How long is waited for machines that boot and install their packages, unless the caller or the environment sets a
  * limit; and for a connection that was lost, unless the caller's is sooner. */
@@ -336,27 +336,28 @@ struct retries {
 
 static int retry(struct session *session, json_object *node, const struct retries *retries, memories_error **error)
 {
-    int64_t own_ms = clock_monotonic_ms() + retries->own_ms, callers_ms = session_deadline_ms(session);
-    bool is_callers = session->options.timeout_ms && (retries->may_take_longer || callers_ms < own_ms);
-    int64_t deadline_ms = is_callers ? callers_ms : own_ms, denied_since_ms = 0;
+    AUTO_WAIT struct wait wait =
+        retries->may_take_longer ? wait_by_default(session, retries->own_ms) : wait_at_most(session, retries->own_ms);
+    int64_t denied_since_ms = 0;
     AUTO_FREE char *said = NULL;
     for (;;) {
         AUTO_ERROR memories_error *problem = NULL;
-        int64_t left_ms = deadline_ms - clock_monotonic_ms();
         struct step step = { .name = retries->step };
         if (retries->is_cut_off)
-            step.timeout_ms = left_ms > 1 ? left_ms : 1;
-        int failed = take_step(session, node, &step, &problem);
-        if (!failed)
+            step.timeout_ms = wait_left_ms(&wait) + 1; /* 0 would be no limit */
+        if (!take_step(session, node, &step, &problem))
             return 0;
-        left_ms = deadline_ms - clock_monotonic_ms();
-        if (!retries->may_pass || !retries->may_pass(problem) || is_denied(&denied_since_ms, problem) ||
-            (left_ms <= 0 && !is_callers))
-            return error_move(error, STEAL(problem));
-        if (left_ms <= 0)
+
+        bool may_pass = retries->may_pass && retries->may_pass(problem) && !is_denied(&denied_since_ms, problem);
+        if (may_pass && session_is_out_of_time(session))
             return give_up(session, node, STEAL(problem), error);
+        if (!may_pass || wait_is_over(&wait))
+            return error_move(error, STEAL(problem));
+
         say_problem(session, &said, problem);
-        session_wait(session, left_ms < AGAIN_MS ? left_ms : AGAIN_MS);
+        int failed = wait_for_node(&wait, json_get_string(node, "name"), AGAIN_MS, error);
+        if (failed)
+            return failed;
     }
 }
 

@@ -40,6 +40,17 @@ static bool rotates_tokens(json_object *record)
     return json_first_entry(json_get(record_spec(record), SPEC_ROTATION));
 }
 
+static int require_time(const struct session *used, memories_error **error)
+{
+    if (!session_is_out_of_time(used))
+        return 0;
+
+    error_set(error, MEMORIES_TIMEOUT, "the passwords of %s were not rotated within %lld s", used->id,
+              (long long)(used->options.timeout_ms / 1000));
+    error_hint(error, "continue with: memories rotate %s --passwords", used->id);
+    return MEMORIES_TIMEOUT;
+}
+
 /* ---- The users ---- */
 
 /* The update of a stopped one is tried only when it starts. */
@@ -74,7 +85,7 @@ static int update_user(memories_context *context, json_object *record, memories_
 
 static int hold_up(struct session *used, const char *user, const char *why, bool cuts_off, memories_error **error)
 {
-    if (cuts_off && !atomic_load(&used->context->cancel)) {
+    if (cuts_off && !atomic_load(&used->context->cancel) && !session_is_out_of_time(used)) {
         session_printf(used, MEMORIES_EVENT_WARNING, "rotate", "%s is cut off until it is updated: %s", user, why);
         return 0;
     }
@@ -93,6 +104,9 @@ static int hand_over(struct session *used, bool cuts_off, memories_error **error
         AUTO_ERROR memories_error *problem = NULL;
         if (!lags(user, used->record))
             continue;
+        if (require_time(used, error))
+            return MEMORIES_TIMEOUT;
+
         session_printf(used, MEMORIES_EVENT_PHASE, "rotate", "handing %s its password", uses_name_of(user));
         if (update_user(used->context, user, &problem) &&
             hold_up(used, uses_name_of(user), memories_error_message(problem), cuts_off, error))
@@ -187,7 +201,7 @@ json_object *passwords_rotate(memories_context *context, const char *id, bool cu
     for (;;) {
         AUTO_SESSION struct session *used = session_find(context, id, error);
         if (!used || require_support(used, error) || (is_rotating(used->record) && hand_over(used, cuts_off, error)) ||
-            take_round(used, cuts_off, error))
+            require_time(used, error) || take_round(used, cuts_off, error))
             return NULL;
         if (!is_rotating(used->record))
             return json_ref(used->record);

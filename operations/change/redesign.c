@@ -399,7 +399,7 @@ static int check_joining(struct redesign *redesign, memories_error **error)
     bool grows = json_count(json_get(redesign->blueprint.spec, "nodes")) > json_count(record_nodes(session->record));
     if (!grows || !record_has_worked(session->record) || redesign->update.reason == FOR_ROLL_BACK)
         return 0;
-    return watch_refuse_given_up(session, NULL, NULL, NULL, error);
+    return watch_refuse_given_up(session, NULL, NULL, error);
 }
 
 /* Whether the nodes that leave can do so. */

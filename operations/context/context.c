@@ -33,10 +33,31 @@ void context_release_cancel(memories_context *context)
         atomic_store(&context->cancel, 1);
 }
 
+void context_set_limit(memories_context *context, int64_t timeout_ms)
+{
+    context->limit = (struct time_limit){ timeout_ms, timeout_ms ? clock_monotonic_ms() + timeout_ms : 0 };
+}
+
+struct call_environment context_environment(memories_context *context, const char *deployment)
+{
+    return (struct call_environment){
+        .deployment = deployment,
+        .cancel = &context->cancel,
+        .deadline_ms = context->limit.deadline_ms,
+        .on_log = context_on_log,
+        .user_data = context,
+    };
+}
+
 void context_begin(memories_context *context)
 {
-    if (!context || context->is_trying)
+    if (!context)
         return;
+
+    context_set_limit(context, context->patience_ms);
+    if (context->is_trying)
+        return;
+
     context->calls++;
     context->from_cache = false;
     context->progress = (struct progress){ .began_ms = clock_monotonic_ms() };
@@ -149,7 +170,9 @@ int context_open_provider(memories_context *context, const memories_config *conf
     questions->provider = http ? context_provider(context, config->provider, config->config, error) : NULL;
     if (!questions->provider || context_settle_typed(context, config, NULL, config->provider, error))
         return MEMORIES_FAILED;
-    questions->environment = (struct call_environment){ .cancel = &context->cancel, .http = http };
+    questions->environment = context_environment(context, NULL);
+    questions->environment.on_log = NULL;
+    questions->environment.http = http;
     return open_instance(context, config->config, questions, error);
 }
 

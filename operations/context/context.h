@@ -19,6 +19,12 @@
 #include "core/store/store.h"
 #include "operations/context/progress.h"
 
+/* Zeros: no limit. */
+struct time_limit {
+    int64_t timeout_ms;
+    int64_t deadline_ms; /* on the monotonic clock */
+};
+
 struct memories_context {
     pid_t process; /* the process that created the context: after fork() the child has none of its threads */
     char *state_dir;
@@ -29,6 +35,7 @@ struct memories_context {
     pthread_mutex_t event_lock;
     struct progress progress;   /* of the present call; protected by event_lock */
     int64_t patience_ms; /* time limit for a whole call, see memories_context_set_timeout; 0: none */
+    struct time_limit limit; /* of the present call: each session that it opens begins with this */
     /* How long to wait while another process works on the deployment, see memories_context_set_busy_timeout; 0: not at
      * all. */
     int64_t busy_patience_ms;
@@ -63,6 +70,10 @@ void context_begin_writing(memories_context *context);
 /* Begins a public call that changes a deployment. Fails if the context or the flags can't be used.
  * used: those that the call honours, beside MEMORIES_NO_WAIT. */
 int context_begin_change(memories_context *context, uint32_t flags, uint32_t used, memories_error **error);
+/* Gives the rest of the present call this much time; 0: no limit. */
+void context_set_limit(memories_context *context, int64_t timeout_ms);
+/* For a call into a plugin that has no session. deployment may be NULL. */
+struct call_environment context_environment(memories_context *context, const char *deployment);
 /* Work of about this length lies ahead that no plan counts, so the call's progress goes by the time. */
 void context_expect(memories_context *context, int64_t ahead_ms);
 

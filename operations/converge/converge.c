@@ -5,11 +5,13 @@
 #include "core/base/json.h"
 #include "core/store/resource.h"
 #include "operations/blueprint/certificates.h"
+#include "operations/converge/copies.h"
 #include "operations/converge/repeat.h"
 #include "operations/converge/run.h"
 #include "operations/converge/watch.h"
 #include "operations/data/data_disks.h"
 #include "operations/session/addresses.h"
+#include "operations/session/lineages.h"
 #include "operations/session/options.h"
 #include "operations/session/recording.h"
 #include "operations/session/resources.h"
@@ -17,6 +19,8 @@
 
 /* The programs are first looked at after this time, so that a deployment which works sooner needs no such call. */
 #define FIRST_LOOK_MS 500
+/* How often a wait looks for a loss of data. */
+#define LOSS_CHECK_MS 15000
 /* The default of update.watch_s. */
 #define WATCH_S 10
 
@@ -94,6 +98,32 @@ static int add_history(json_object *request, struct session *session, json_objec
     return failed;
 }
 
+/* What the callbacks of one wait share. */
+struct convergence {
+    struct watch *watch;
+    json_object *request;
+    int64_t loss_check_ms; /* when to look for a loss next */
+};
+
+static int judge_programs(json_object *answer, void *user_data, memories_error **error)
+{
+    const struct convergence *convergence = user_data;
+    return watch_programs(convergence->watch, answer, error);
+}
+
+/* A topology waits for its data until the request says that they are lost. */
+static int tell_losses(json_object *answer, void *user_data, memories_error **error)
+{
+    struct convergence *convergence = user_data;
+    struct session *session = convergence->watch->session;
+    if (json_get_bool(answer, "done", false) || clock_monotonic_ms() < convergence->loss_check_ms)
+        return 0;
+
+    copies_observe(session);
+    convergence->loss_check_ms = clock_monotonic_ms() + LOSS_CHECK_MS;
+    return lineages_tell(session, convergence->request, error);
+}
+
 /* Calls the topology's `converge` until the answer is "done". The nodes' resources do not change meanwhile. */
 static int converge(struct session *session, const struct goal *goal, json_object **answer, memories_error **error)
 {
@@ -119,6 +149,7 @@ static int converge(struct session *session, const struct goal *goal, json_objec
         .look_ms = now_ms + FIRST_LOOK_MS,
         .is_new = has_new_programs(session->record),
     };
+    struct convergence convergence = { &watch, request, now_ms + LOSS_CHECK_MS };
     const struct session_steps steps = {
         .slot_name = "converge",
         .request = request,
@@ -126,8 +157,9 @@ static int converge(struct session *session, const struct goal *goal, json_objec
         .too_late = "did not work",
         .extra_ms = watch_ms_of(session->record),
         .judges_version = !goal->releases_data,
-        .amend = watch_programs,
-        .user_data = &watch,
+        .amend = judge_programs,
+        .on_answer = tell_losses,
+        .user_data = &convergence,
     };
     return session_repeat(session, &steps, answer, error);
 }

@@ -1,19 +1,18 @@
 /* copies.c - no copy of data is deleted unless one that is as good is seen, see copies.h */
 #include "operations/converge/copies.h"
 
-#include "common/base/clock.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/store/resource.h"
 #include "operations/converge/replacement.h"
 #include "operations/data/data_check.h"
 #include "operations/record/lineage.h"
-#include "operations/session/cancel.h"
 #include "operations/session/events.h"
 #include "operations/session/lineages.h"
 #include "operations/session/options.h"
 #include "operations/session/resources.h"
 #include "operations/session/topology_request.h"
+#include "operations/session/wait.h"
 #include "operations/status/inspect.h"
 
 /* How long no copy may be current: during an election, and after the nodes were started. */
@@ -169,14 +168,17 @@ static int weigh_within(struct session *session, json_object *spec, json_object 
     AUTO_JSON json_object *leaving = find_leaving(session, spec, replaced, error);
     if (!leaving)
         return MEMORIES_FAILED;
-    for (int64_t until_ms = clock_monotonic_ms() + ms;;) {
+
+    AUTO_WAIT struct wait wait = wait_at_most(session, ms);
+    for (;;) {
         bool may_pass;
         int failed = weigh_once(session, leaving, gives_up_lost, risk, &may_pass, error);
-        if (failed || !may_pass || clock_monotonic_ms() >= until_ms || session_is_out_of_time(session))
+        if (failed || !may_pass || wait_is_over(&wait))
             return failed;
-        session_wait(session, LOOK_EVERY_MS);
-        if (atomic_load(&session->context->cancel))
-            return session_cancelled(session, error);
+
+        failed = wait_pause(&wait, LOOK_EVERY_MS, error);
+        if (failed)
+            return failed;
     }
 }
 
@@ -325,6 +327,14 @@ bool copies_note(struct session *session)
         is_well = is_well && !message;
     }
     return is_well;
+}
+
+void copies_observe(struct session *session)
+{
+    bool may_differ = session->pass.has_leaving || session_traits(session)->has_new_config ||
+                      pending_get(session->record, PENDING_RESTORING);
+    if (!may_differ && json_first_entry(lineages_sets(session)))
+        json_object_put(look(session, 0, NULL));
 }
 
 void copies_explain(struct session *session, memories_error **error)

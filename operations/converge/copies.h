@@ -47,4 +47,8 @@ bool copies_note(struct session *session);
 /* To be called when work has failed: adds a loss of data, which may be the reason. */
 void copies_explain(struct session *session, memories_error **error);
 
+/* Records a loss that the topology's status shows now. Does nothing during a change that may itself alter the copies.
+ */
+void copies_observe(struct session *session);
+
 #endif

@@ -9,11 +9,11 @@
 #include "core/base/json.h"
 #include "core/engine/effect.h"
 #include "operations/node/node_command.h"
-#include "operations/session/cancel.h"
 #include "operations/session/events.h"
 #include "operations/session/options.h"
 #include "operations/session/recording.h"
 #include "operations/session/resources.h"
+#include "operations/session/wait.h"
 
 /* How long a machine may take to let a login in, and to see its disk's new size. */
 #define LOGIN_MS 90000
@@ -94,27 +94,35 @@ static int grow_once(struct session *session, json_object *resources, const char
 }
 
 /* Half of the caller's time is left for the rest of the change. */
-static bool is_patient(const struct session *session, int code, int64_t began_ms)
+static struct wait begin_wait(struct session *session)
 {
-    int64_t waited_ms = clock_monotonic_ms() - began_ms;
-    if (session->options.timeout_ms && waited_ms >= (session_deadline_ms(session) - began_ms) / 2)
-        return false;
-    return waited_ms < (code == MEMORIES_CONFLICT ? SEEING_MS : code == MEMORIES_TRANSIENT ? LOGIN_MS : 0);
+    int64_t half_ms = (session_deadline_ms(session) - clock_monotonic_ms()) / 2;
+    return wait_at_most(session, session->options.timeout_ms ? half_ms : SEEING_MS + LOGIN_MS);
 }
 
-static int grow(struct session *session, json_object *resources, const char *node, json_object *sizes, int64_t began_ms,
-                memories_error **error)
+static bool may_pass(const struct wait *wait, int code)
+{
+    if (wait_is_over(wait))
+        return false;
+    if (code == MEMORIES_CONFLICT)
+        return wait_elapsed_ms(wait) < SEEING_MS;
+    return code == MEMORIES_TRANSIENT && wait_elapsed_ms(wait) < LOGIN_MS;
+}
+
+static int grow(struct session *session, json_object *resources, const char *node, json_object *sizes,
+                struct wait *wait, memories_error **error)
 {
     for (bool is_told = false;; is_told = true) {
         AUTO_ERROR memories_error *problem = NULL;
         int failed = grow_once(session, resources, node, sizes, &problem);
-        if (!is_patient(session, failed, began_ms))
+        if (!may_pass(wait, failed))
             return failed ? error_move(error, STEAL(problem)) : 0;
         if (!is_told)
             session_printf(session, MEMORIES_EVENT_PHASE, "grow", "waiting: %s", memories_error_message(problem));
-        session_wait(session, LOOK_EVERY_MS);
-        if (atomic_load(&session->context->cancel))
-            return session_cancelled(session, error);
+
+        failed = wait_for_node(wait, node, LOOK_EVERY_MS, error);
+        if (failed)
+            return failed;
     }
 }
 
@@ -128,10 +136,10 @@ int growth_finish(struct session *session, memories_error **error)
     if (!resources || !wanted)
         return resources ? error_no_memory(error) : MEMORIES_FAILED;
     session_say(session, MEMORIES_EVENT_PHASE, "grow", "enlarging the file systems");
-    int64_t began_ms = clock_monotonic_ms();
+    AUTO_WAIT struct wait wait = begin_wait(session);
     json_each_member(nodes, node, sizes) {
         AUTO_ERROR memories_error *problem = NULL;
-        if (!json_get(wanted, node) || !grow(session, resources, node, sizes, began_ms, &problem))
+        if (!json_get(wanted, node) || !grow(session, resources, node, sizes, &wait, &problem))
             continue;
         if (atomic_load(&session->context->cancel))
             return error_move(error, STEAL(problem));

@@ -6,9 +6,9 @@
 #include "core/base/json.h"
 #include "core/store/resource.h"
 #include "operations/node/listeners.h"
-#include "operations/session/cancel.h"
 #include "operations/session/options.h"
 #include "operations/session/resources.h"
+#include "operations/session/wait.h"
 
 /* Most clusters have formed by then, and need no login. */
 #define PEERS_AFTER_MS 8000
@@ -64,15 +64,17 @@ static int find_blocked(struct session *session, json_object *request, json_obje
 static int probe_from(struct peer_watch *watch, struct session *session, json_object *request, json_object *peers,
                       json_object *from, json_object **to)
 {
-    int64_t until_ms = clock_monotonic_ms() + 2 * PORT_BLOCKED_MS;
-    for (int port; (port = find_blocked(session, request, peers, from, to)); session_wait(session, PEERS_PAUSE_MS)) {
+    AUTO_WAIT struct wait wait = wait_at_most(session, 2 * PORT_BLOCKED_MS);
+    for (int port; (port = find_blocked(session, request, peers, from, to));) {
         const char *target = json_get_string(*to, "name");
         AUTO_FREE char *text =
             text_format("port %d of %s is blocked: %s listens there, but no connection from %s arrives", port, target,
                         target, json_get_string(from, "name"));
         int64_t lasted_ms = text ? port_watch_note(&watch->port, session, text, 0) : 0;
-        if (lasted_ms >= PORT_BLOCKED_MS || clock_monotonic_ms() >= until_ms || session_is_out_of_time(session))
+        if (lasted_ms >= PORT_BLOCKED_MS || wait_is_over(&wait))
             return lasted_ms >= port_timeout_ms(session, PORT_BLOCKED) ? port : 0;
+        if (wait_pause(&wait, PEERS_PAUSE_MS, NULL))
+            return 0;
     }
     *watch->port.finding = '\0';
     return 0;

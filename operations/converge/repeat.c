@@ -21,6 +21,7 @@
 #include "operations/session/login.h"
 #include "operations/session/options.h"
 #include "operations/session/resources.h"
+#include "operations/session/wait.h"
 
 /* How many seconds a topology may take to converge, if the provider's node type does not say. */
 #define CONVERGE_S 300
@@ -28,7 +29,7 @@
 #define STANDSTILL_MS 20000
 
 /* How long the nodes may take to work together or to leave, if the caller has set no limit. */
-static int64_t default_limit_ms(struct session *session)
+static int64_t default_limit_ms(struct session *session, const struct session_steps *steps)
 {
     int64_t seconds = 0;
     json_each_member(json_get_object(session->provider->description, "resource_types"), name, type) {
@@ -37,22 +38,7 @@ static int64_t default_limit_ms(struct session *session)
     }
     /* A gateway that is replaced drains, and the balancer needs as long again to notice the new one. */
     int64_t balancer_s = balancer_of(session->record) ? 2 * balancer_drain_s(session->record) : 0;
-    return ((seconds ? seconds : CONVERGE_S) + balancer_s) * 1000;
-}
-
-/* When the present wait ends, and how long the caller will have waited then. */
-struct limit {
-    int64_t deadline_ms;
-    int64_t waited_ms;
-    bool is_cut_short; /* the caller's limit ends it before the usual one would */
-};
-
-static struct limit find_limit(struct session *session, int64_t now_ms, int64_t extra_ms)
-{
-    int64_t own_ms = default_limit_ms(session) + extra_ms, all_ms = session->options.timeout_ms;
-    if (all_ms)
-        return (struct limit){ session_deadline_ms(session), all_ms, session_deadline_ms(session) < now_ms + own_ms };
-    return (struct limit){ now_ms + own_ms, own_ms, false };
+    return ((seconds ? seconds : CONVERGE_S) + balancer_s) * 1000 + steps->extra_ms;
 }
 
 /* Only the user's own programs may need root. A cloud's node may not even have booted, which its console tells. */
@@ -65,10 +51,14 @@ static bool may_need_root(const struct session *session, const struct session_st
 }
 
 static int timed_out(struct session *session, const struct session_steps *steps, const char *message,
-                     const struct limit *limit, memories_error **error)
+                     const struct wait *wait, memories_error **error)
 {
+    int64_t usual_ms = default_limit_ms(session, steps);
+    int64_t waited_ms = session->options.timeout_ms ? session->options.timeout_ms : usual_ms;
+    bool is_cut_short = session->options.timeout_ms && wait->until_ms - wait->began_ms < usual_ms;
+
     error_set(error, MEMORIES_TIMEOUT, "%s %s %s within %lld s", session->topology->name, session->id, steps->too_late,
-              (long long)(limit->waited_ms / 1000));
+              (long long)(waited_ms / 1000));
     /* If nobody knows what the programs do, a missing permission may be the reason. The hint is dropped with a first
      * deployment that is removed. */
     AUTO_FREE char *left_out = admission_reason(&session->admission);
@@ -81,7 +71,7 @@ static int timed_out(struct session *session, const struct session_steps *steps,
     error_deployment_hint(error, "look with: memories status %s; %s; go on with: memories resume %s", session->id,
                           logs ? logs : "memories logs", session->id);
     ERROR_MARK(error, is_from_wait);
-    if (!limit->is_cut_short && steps->judges_version)
+    if (!is_cut_short && steps->judges_version)
         error_from_converge(error, true);
     return MEMORIES_TIMEOUT;
 }
@@ -128,13 +118,26 @@ static int take_step(struct session *session, const struct session_steps *steps,
     return !failed && steps->on_answer ? steps->on_answer(*answer, steps->user_data, error) : 0;
 }
 
-/* Errors and older topologies lack "waiting_on", and name the nodes only in their message. Returns a new array. */
-static json_object *nodes_in_older_message(const struct session *session, const char *message)
+/* Errors and older topologies lack "waiting_on", and name the nodes only in their message. */
+static bool is_awaited(const struct session *session, const struct waiting *waiting, const char *node)
 {
+    if (waiting->nodes)
+        return json_has_string(waiting->nodes, node);
+    if (json_count(record_nodes(session->record)) == 1)
+        return true;
+    return waiting->message && names_is_in_text(node, waiting->message);
+}
+
+/* The names of the nodes that the wait depends on. Leaving nodes don't count. New array; NULL without memory. */
+static json_object *find_awaited(const struct session *session, const struct session_steps *steps,
+                                 const struct waiting *waiting)
+{
+    json_object *leaving = json_get(steps->request, "leaving");
     AUTO_JSON json_object *names = json_object_new_array();
+
     json_each(record_nodes(session->record), node) {
         const char *name = json_get_string(node, "name");
-        if (names_is_in_text(name, message) && json_add_string(names, name))
+        if (is_awaited(session, waiting, name) && !json_has_string(leaving, name) && json_add_string(names, name))
             return NULL;
     }
     return STEAL(names);
@@ -150,21 +153,22 @@ static int refuse_standstill(struct session *session, const struct session_steps
         return 0;
     waiting->searches++;
 
-    AUTO_JSON json_object *nodes =
-        waiting->nodes ? json_ref(waiting->nodes) : nodes_in_older_message(session, waiting->message);
+    AUTO_JSON json_object *nodes = find_awaited(session, steps, waiting);
     if (!nodes)
         return error_no_memory(error);
-    return watch_refuse_given_up(session, nodes, json_get(steps->request, "leaving"), steps->needed_service, error);
+    return watch_refuse_given_up(session, nodes, steps->needed_service, error);
 }
 
 /* Hands the answer's "progress" to the next call. Work that gets on has the usual time for each of its parts. */
 static int take_progress(struct session *session, const struct session_steps *steps, json_object *answer,
-                         struct limit *limit)
+                         struct wait *wait)
 {
     json_object *progress = json_get_object(answer, "progress");
     if (!progress || json_equal(progress, json_get(steps->request, "progress")))
         return 0;
-    *limit = find_limit(session, clock_monotonic_ms(), steps->extra_ms);
+
+    wait_clear(wait);
+    *wait = wait_by_default(session, default_limit_ms(session, steps));
     return json_set(steps->request, "progress", json_ref(progress));
 }
 
@@ -174,7 +178,7 @@ int session_repeat(struct session *session, const struct session_steps *steps, j
     session_say(session, MEMORIES_EVENT_PHASE, steps->slot_name, steps->doing);
     session_mark_stale(session); /* time has passed, and nodes may have changed */
     int64_t began = clock_monotonic_ms();
-    struct limit limit = find_limit(session, began, steps->extra_ms);
+    AUTO_WAIT struct wait wait = wait_by_default(session, default_limit_ms(session, steps));
     AUTO_WAITING struct waiting waiting = { 0 };
     struct peer_watch peers = { .began_ms = began };
     while (!atomic_load(&session->context->cancel)) {
@@ -200,13 +204,16 @@ int session_repeat(struct session *session, const struct session_steps *steps, j
         if (refuse_standstill(session, steps, &waiting, error) ||
             peer_watch_look(&peers, session, steps->request, json_get_object(answer, "peers"), error))
             return MEMORIES_FAILED;
-        if (take_progress(session, steps, answer, &limit))
+        if (take_progress(session, steps, answer, &wait))
             return error_no_memory(error);
-        int64_t left = limit.deadline_ms - clock_monotonic_ms();
-        int64_t pause = answer ? json_get_int(answer, "poll_after_ms", 200) : 500;
-        if (left <= 0)
-            return timed_out(session, steps, waiting.message, &limit, error);
-        session_wait(session, pause < left ? pause : left);
+        if (wait_is_over(&wait))
+            return timed_out(session, steps, waiting.message, &wait, error);
+
+        AUTO_JSON json_object *awaited = find_awaited(session, steps, &waiting);
+        int64_t pause_ms = answer ? json_get_int(answer, "poll_after_ms", 200) : 500;
+        failed = awaited ? wait_for_nodes(&wait, awaited, pause_ms, error) : error_no_memory(error);
+        if (failed)
+            return failed;
     }
     return session_cancelled(session, error);
 }

@@ -18,6 +18,7 @@
 #include "operations/session/options.h"
 #include "operations/session/resources.h"
 #include "operations/session/topology_request.h"
+#include "operations/session/wait.h"
 #include "operations/status/report.h"
 
 #define POLL_MS 200
@@ -34,7 +35,7 @@
 /* A gateway waits for open requests, beside the drain itself. */
 #define LINGER_MS 60000
 
-struct wait {
+struct traffic_wait {
     struct session *session;
     json_object *names;    /* of the nodes that it is about */
     json_object *recorded; /* the resources, whose addresses do not change meanwhile */
@@ -46,7 +47,7 @@ static int64_t drain_ms(const struct session *session)
     return balancer_drain_s(session->record) * 1000;
 }
 
-static int64_t waited_ms(const struct wait *wait)
+static int64_t waited_ms(const struct traffic_wait *wait)
 {
     return clock_monotonic_ms() - wait->began_ms;
 }
@@ -59,7 +60,7 @@ static int answer_with(json_object **answer, const char *message, int64_t pause_
     return *answer ? 0 : error_no_memory(error);
 }
 
-/* what: says what it waits for; ask: as in struct session_steps, with a struct wait. */
+/* what: says what it waits for; ask: as in struct session_steps, with a struct traffic_wait. */
 static int repeat(struct session *session, json_object *names, const char *what,
                   int (*ask)(json_object **, void *, memories_error **), memories_error **error)
 {
@@ -67,7 +68,7 @@ static int repeat(struct session *session, json_object *names, const char *what,
     AUTO_JSON json_object *recorded = session_recorded(session, error);
     if (!recorded)
         return MEMORIES_FAILED;
-    struct wait wait = { session, names, recorded, .began_ms = clock_monotonic_ms() };
+    struct traffic_wait wait = { session, names, recorded, .began_ms = clock_monotonic_ms() };
     const struct session_steps steps = { .slot_name = "balance",
                                          .ask = ask,
                                          .request = request,
@@ -145,7 +146,7 @@ static bool has_just_joined(const struct session *session, json_object *resource
 
 /* The balancer may reach a gateway that this machine does not. But its word is older than this machine's: it counts
  * against a closed port only when it has had the time to follow. */
-static bool may_serve_unseen(const struct wait *wait, json_object *entry)
+static bool may_serve_unseen(const struct traffic_wait *wait, json_object *entry)
 {
     if (!json_get(entry, "check_port") || gateway_is_down(wait->session, entry))
         return false;
@@ -153,7 +154,7 @@ static bool may_serve_unseen(const struct wait *wait, json_object *entry)
 }
 
 /* Without a word of the balancer, a gateway is taken to be in use when the balancer has had the time to notice it. */
-static bool gets_requests(const struct wait *wait, json_object *resources, json_object *entry)
+static bool gets_requests(const struct traffic_wait *wait, json_object *resources, json_object *entry)
 {
     const struct session *session = wait->session;
     bool is_serving = json_says(entry, "gateway", "serving");
@@ -167,7 +168,7 @@ static bool gets_requests(const struct wait *wait, json_object *resources, json_
 
 static int await_member(json_object **answer, void *user_data, memories_error **error)
 {
-    struct wait *wait = user_data;
+    struct traffic_wait *wait = user_data;
     struct session *session = wait->session;
     bool is_provided = balancer_is_provided(session); /* or else the provider has nothing to tell */
     AUTO_JSON json_object *resources = is_provided ? session_probe(session, NULL, error) : json_ref(wait->recorded);
@@ -196,7 +197,7 @@ static int await_member(json_object **answer, void *user_data, memories_error **
 
 static int await_drained(json_object **answer, void *user_data, memories_error **error)
 {
-    struct wait *wait = user_data;
+    struct traffic_wait *wait = user_data;
     AUTO_JSON json_object *entries = gateways_ask(wait->session, wait->names, wait->recorded, error);
     bool are_done = true;
     if (!entries)
@@ -358,7 +359,7 @@ static bool are_all_up(const struct session *session, json_object *entries)
 
 static int await_programs(json_object **answer, void *user_data, memories_error **error)
 {
-    struct wait *wait = user_data;
+    struct traffic_wait *wait = user_data;
     struct session *session = wait->session;
     AUTO_JSON json_object *entries = gateways_ask(session, wait->names, wait->recorded, error);
     AUTO_FREE char *fault = NULL;
@@ -397,7 +398,7 @@ json_object *traffic_await_addresses(struct session *session, memories_error **e
     if ((awaited || balancer_of(session->record)) && !(resources = session_recorded(session, error)))
         return NULL;
     AUTO_JSON json_object *ports = addresses_list(session, resources, session->command.converged);
-    int64_t deadline_ms = clock_monotonic_ms() + address_patience_ms(session);
+    AUTO_WAIT struct wait wait = wait_at_most(session, address_patience_ms(session));
     if (!ports)
         return error_null(error);
     for (int64_t round = 1;; round++) {
@@ -406,17 +407,14 @@ json_object *traffic_await_addresses(struct session *session, memories_error **e
         if (!dead)
             return STEAL(checks);
         bool is_in_vain = port_watch_look(&watch, session, resources, awaited, false, true, NULL);
-        if (is_in_vain || clock_monotonic_ms() >= deadline_ms || session_is_out_of_time(session)) {
+        if (is_in_vain || wait_is_over(&wait)) {
             session_say(session, MEMORIES_EVENT_WARNING, "connect", json_get_string(dead, "message"));
             return STEAL(checks);
         }
         if (round == 1)
             session_printf(session, MEMORIES_EVENT_PHASE, "connect", "waiting until %s takes connections",
                            json_get_string(dead, "endpoint"));
-        session_wait(session, round * POLL_MS < POLL_SLOWLY_MS ? round * POLL_MS : POLL_SLOWLY_MS);
-        if (atomic_load(&session->context->cancel)) {
-            session_cancelled(session, error);
+        if (wait_pause(&wait, round * POLL_MS < POLL_SLOWLY_MS ? round * POLL_MS : POLL_SLOWLY_MS, error))
             return NULL;
-        }
     }
 }

@@ -375,8 +375,7 @@ static int judge_programs(struct watch *watch, json_object *answer, memories_err
     return programs ? judge(watch, answer, programs, error) : error_no_memory(error);
 }
 
-int watch_refuse_given_up(struct session *session, json_object *nodes, json_object *leaving, const char *service,
-                          memories_error **error)
+int watch_refuse_given_up(struct session *session, json_object *nodes, const char *service, memories_error **error)
 {
     AUTO_JSON json_object *resources = session_recorded(session, NULL);
     AUTO_JSON json_object *programs = resources ? programs_ask(session, resources, 0, NULL) : NULL;
@@ -385,7 +384,7 @@ int watch_refuse_given_up(struct session *session, json_object *nodes, json_obje
     json_each(programs, program) {
         const char *node = json_get_string(program, "node");
         if (program_is_given_up(program) && node && (!nodes || json_has_string(nodes, node)) &&
-            !json_has_string(leaving, node) && (!service || json_says(program, "name", service)))
+            (!service || json_says(program, "name", service)))
             return give_up(&(struct watch){ .session = session }, program, error);
     }
     return 0;
@@ -400,9 +399,8 @@ static int refuse_closed_port(struct watch *watch, json_object *answer, memories
                            watch->is_new || !record_has_worked(session->record), error);
 }
 
-int watch_programs(json_object *answer, void *user_data, memories_error **error)
+int watch_programs(struct watch *watch, json_object *answer, memories_error **error)
 {
-    struct watch *watch = user_data;
     if (!json_get_bool(answer, "done", false) && session_is_cut_off_from_all(watch->session, watch->resources)) {
         watch->began_ms = clock_monotonic_ms(); /* a version's time begins again when it can be seen */
         return 0;

@@ -53,15 +53,14 @@ struct watch {
     unsigned lapses;  /* and how often it has ceased to be */
 };
 
-/* For session_steps.amend, with a struct watch: changes the answer "done" to "not yet" while a program keeps ending, or
+/* Changes the answer "done" to "not yet" while a program keeps ending, or
  * has not been running for long enough. Fails if a program will not recover. */
-int watch_programs(json_object *answer, void *watch, memories_error **error);
+int watch_programs(struct watch *watch, json_object *answer, memories_error **error);
 void watch_clear(struct watch *watch);
 #define AUTO_WATCH __attribute__((cleanup(watch_clear)))
 
 /* One look, for other waits: fails if a node has given up a program. Each of these may be NULL: nodes: the names of
- * the nodes that count; leaving: of those that don't; service: the only one that counts. */
-int watch_refuse_given_up(struct session *session, json_object *nodes, json_object *leaving, const char *service,
-                          memories_error **error);
+ * the nodes that count; service: the only one that counts. */
+int watch_refuse_given_up(struct session *session, json_object *nodes, const char *service, memories_error **error);
 
 #endif

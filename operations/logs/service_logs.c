@@ -7,7 +7,6 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/record/upgrade.h"
-#include "operations/session/cancel.h"
 #include "operations/session/resources.h"
 #include "operations/session/topology_request.h"
 
@@ -113,6 +112,6 @@ void service_logs_follow(struct service_logs *services, const atomic_bool *is_st
         service_logs_ask(services, is_stopped, &ignored);
         if (after_round)
             after_round(services->environment.user_data, began_ms);
-        session_wait(session, POLL_AFTER_MS);
+        clock_wait(POLL_AFTER_MS, &session->context->cancel);
     }
 }

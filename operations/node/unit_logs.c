@@ -5,12 +5,12 @@
 #include <string.h>
 
 #include "common/base/child.h"
+#include "common/base/clock.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/node/enter.h"
 #include "operations/node/node_command.h"
 #include "operations/node/units.h"
-#include "operations/session/cancel.h"
 #include "operations/session/events.h"
 #include "operations/session/resources.h"
 
@@ -204,7 +204,7 @@ static int follow(struct reading *reading, memories_error **error)
     int failed = 0;
     reading->is_first = false;
     while (!failed && !reading->is_stopped) {
-        session_wait(session, reading->missed ? REFRESH_AFTER_MS : POLL_AFTER_MS);
+        clock_wait(reading->missed ? REFRESH_AFTER_MS : POLL_AFTER_MS, &session->context->cancel);
         if (atomic_load(&session->context->cancel))
             break;
         json_object *present = reading->missed ? session_refresh(session, NULL) : NULL;

@@ -269,7 +269,7 @@ static int attempt_until_gone(struct forgetting *work, session_step *first, memo
         failed = forget_failed(work, problem, first, &is_done, error);
         /* A resource that does not answer may use up the caller's time, and the others must still have theirs. */
         if (work->session->options.timeout_ms)
-            session_set_timeout(work->session, session_elapsed_ms(work->session) + work->session->context->patience_ms);
+            session_set_timeout(work->session, work->session->context->patience_ms);
     }
     return failed;
 }

@@ -14,6 +14,7 @@
 #include "operations/session/options.h"
 #include "operations/session/recording.h"
 #include "operations/session/resources.h"
+#include "operations/session/wait.h"
 
 /* The pause between two looks for objects that are in doubt. */
 #define LOOK_MS 2000
@@ -351,10 +352,10 @@ int orphans_await(struct session *session, memories_error **error)
                            "what came of it",
                            (long long)(left_ms + 999) / 1000, keys ? keys : "something", session->provider->name);
         said = true;
-        session_wait(session, left_ms < LOOK_MS ? left_ms : LOOK_MS);
-        if (atomic_load(&session->context->cancel))
-            failed = session_cancelled(session, error);
-        else if (session_is_out_of_time(session))
+
+        AUTO_WAIT struct wait wait = wait_at_most(session, left_ms);
+        failed = wait_pause(&wait, LOOK_MS, error);
+        if (!failed && session_is_out_of_time(session))
             failed = still_in_doubt(session, keys, error);
     }
     return failed;

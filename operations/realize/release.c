@@ -10,7 +10,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/base/clock.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/store/resource.h"
@@ -18,11 +17,11 @@
 #include "operations/converge/run.h"
 #include "operations/converge/traffic.h"
 #include "operations/realize/forget_resources.h"
-#include "operations/session/cancel.h"
 #include "operations/session/options.h"
 #include "operations/session/recording.h"
 #include "operations/session/resources.h"
 #include "operations/session/topology_request.h"
+#include "operations/session/wait.h"
 #include "operations/status/programs.h"
 
 #define YOUNG_MS 5000 /* an earlier command may just have started such a program */
@@ -316,20 +315,21 @@ void release_expect_reunion(struct session *session, bool is_expected)
 static int ask_whether(struct session *session, json_object *request, json_object *losses, memories_error **error)
 {
     bool waits = session->command.certificates_ended || session->command.reunites;
-    int64_t began_ms = clock_monotonic_ms();
-    for (int64_t now_ms = began_ms;; now_ms = clock_monotonic_ms()) {
+    AUTO_WAIT struct wait wait = wait_at_most(session, REUNION_MS);
+    for (int64_t elapsed_ms = 0;; elapsed_ms = wait_elapsed_ms(&wait)) {
         AUTO_ERROR memories_error *problem = NULL;
         AUTO_JSON json_object *answer = NULL;
-        if (json_set_int(request, "elapsed_ms", now_ms - began_ms))
+        if (json_set_int(request, "elapsed_ms", elapsed_ms))
             return error_no_memory(error);
         int failed = call_document(session->topology, &session->environment, "release", request, &answer, &problem);
         bool may_pass =
             failed == MEMORIES_TRANSIENT || (failed == MEMORIES_CONFLICT && (waits || has_young_program(session)));
-        if (!may_pass || now_ms - began_ms >= REUNION_MS || session_is_out_of_time(session))
+        if (!may_pass || wait_is_over(&wait))
             return failed ? error_move(error, STEAL(problem)) : take_losses(answer, losses, error);
-        session_wait(session, REUNION_LOOK_MS);
-        if (atomic_load(&session->context->cancel))
-            return session_cancelled(session, error);
+
+        failed = wait_pause(&wait, REUNION_LOOK_MS, error);
+        if (failed)
+            return failed;
     }
 }
 

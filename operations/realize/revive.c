@@ -1,7 +1,6 @@
 /* revive.c - restarts nodes whose programs hang, see revive.h */
 #include "operations/realize/revive.h"
 
-#include "common/base/clock.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/store/resource.h"
@@ -13,6 +12,7 @@
 #include "operations/session/cancel.h"
 #include "operations/session/events.h"
 #include "operations/session/resources.h"
+#include "operations/session/wait.h"
 #include "operations/status/inspect.h"
 #include "operations/status/programs.h"
 #include "operations/status/report.h"
@@ -64,13 +64,12 @@ static json_object *find_silent(struct session *session, json_object *silent, me
 
 static json_object *await_silence(struct session *session, memories_error **error)
 {
-    int64_t began_ms = clock_monotonic_ms();
+    AUTO_WAIT struct wait wait = wait_at_most(session, SILENCE_MS);
     json_object *silent = find_silent(session, NULL, error);
     if (silent && json_object_object_length(silent))
         session_say(session, MEMORIES_EVENT_PHASE, "heal", "asking the nodes again that did not answer");
-    while (silent && json_object_object_length(silent) && clock_monotonic_ms() - began_ms < SILENCE_MS) {
-        session_wait(session, LOOK_EVERY_MS);
-        json_object *left = atomic_load(&session->context->cancel) ? NULL : find_silent(session, silent, error);
+    while (silent && json_object_object_length(silent) && !wait_is_over(&wait)) {
+        json_object *left = wait_pause(&wait, LOOK_EVERY_MS, error) ? NULL : find_silent(session, silent, error);
         json_replace(&silent, left);
     }
     return silent;
@@ -134,19 +133,16 @@ static json_object *find_hung(json_object *resources)
 /* Those that hang at each look for some time: a late answer on a busy machine is no reason to cut connections. */
 static json_object *await_hung(struct session *session, memories_error **error)
 {
-    int64_t began_ms = clock_monotonic_ms();
+    AUTO_WAIT struct wait wait = wait_at_most(session, SILENCE_MS);
     AUTO_JSON json_object *resources = session_recorded(session, error);
     for (;;) {
         AUTO_JSON json_object *hung = resources ? find_hung(resources) : NULL;
         if (!hung)
             return error_null(error);
-        if (!json_object_object_length(hung) || clock_monotonic_ms() - began_ms >= SILENCE_MS)
+        if (!json_object_object_length(hung) || wait_is_over(&wait))
             return STEAL(hung);
-        session_wait(session, LOOK_EVERY_MS);
-        if (atomic_load(&session->context->cancel)) {
-            session_cancelled(session, error);
+        if (wait_pause(&wait, LOOK_EVERY_MS, error))
             return NULL;
-        }
         json_replace(&resources, session_refresh(session, error));
     }
 }

@@ -166,12 +166,18 @@ static bool is_sound(json_object *set, json_object *copy)
     return !lineage_is_damaged(set, copy) && !(json_get(set, "went_back_to") && is_current(copy));
 }
 
+static bool is_better(json_object *copy, json_object *other)
+{
+    if (revision_of(copy) != revision_of(other))
+        return revision_of(copy) > revision_of(other);
+    return is_current(copy) && !is_current(other);
+}
+
 json_object *lineage_best(json_object *set, json_object *copies)
 {
     json_object *best = NULL;
     json_each(copies, copy)
-        if (lineage_kind_of(set, copy) == COPY_OWN && is_sound(set, copy) &&
-            (!best || revision_of(copy) > revision_of(best)))
+        if (lineage_kind_of(set, copy) == COPY_OWN && is_sound(set, copy) && (!best || is_better(copy, best)))
             best = copy;
     return best;
 }

@@ -1,14 +1,8 @@
-/* cancel.c - waits that can be cancelled, and the errors that end all work, see cancel.h */
+/* cancel.c - cancellation, and the errors that end all work, see cancel.h */
 #include "operations/session/cancel.h"
 
-#include "common/base/clock.h"
 #include "operations/session/lease.h"
 #include "operations/session/options.h"
-
-void session_wait(struct session *session, int64_t ms)
-{
-    clock_wait(ms, &session->context->cancel);
-}
 
 bool session_is_cancelled_by_caller(const struct session *session)
 {

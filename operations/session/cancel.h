@@ -1,11 +1,9 @@
-/* cancel.h - waits that can be cancelled, and the errors that end all work */
+/* cancel.h - cancellation, and the errors that end all work */
 #ifndef OPERATIONS_SESSION_CANCEL_H
 #define OPERATIONS_SESSION_CANCEL_H
 
 #include "operations/session/session.h"
 
-/* Waits until `ms` have passed or the call is cancelled. A cancellation is noticed within 50 ms. */
-void session_wait(struct session *session, int64_t ms);
 /* Whether the caller has cancelled the work. The loss of the lease also cancels it, but does not count. */
 bool session_is_cancelled_by_caller(const struct session *session);
 /* Sets the error of cancelled work: the caller has asked for that, or another process has the lease. */

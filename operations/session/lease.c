@@ -4,11 +4,11 @@
 #include "common/base/clock.h"
 #include "core/base/error.h"
 #include "operations/record/find.h"
-#include "operations/session/cancel.h"
 #include "operations/session/events.h"
 #include "operations/session/lease_renewer.h"
 #include "operations/session/options.h"
 #include "operations/session/recording.h"
+#include "operations/session/wait.h"
 #include "operations/shared/shared.h"
 
 #define BUSY_LOOK_MS 100 /* the pause between two looks whether another process still works on the deployment */
@@ -80,13 +80,13 @@ static int take_lease(struct session *session, memories_error **error)
             has_claimed = true;
             patience_ms = patience_ms > GIVE_WAY_MS ? patience_ms : GIVE_WAY_MS;
         }
-        int64_t left_ms = began_ms + patience_ms - clock_monotonic_ms();
-        if (failed != MEMORIES_BUSY || left_ms <= 0 || session_is_out_of_time(session))
+
+        AUTO_WAIT struct wait wait = wait_at_most(session, began_ms + patience_ms - clock_monotonic_ms());
+        if (failed != MEMORIES_BUSY || wait_is_over(&wait))
             return failed ? error_move(error, STEAL(problem)) : 0;
-        if (atomic_load(&session->context->cancel))
+        if (wait_pause(&wait, BUSY_LOOK_MS, NULL))
             return error_set(error, MEMORIES_CANCELLED, "stopped on request, before anything was done to %s",
                              session->id);
-        session_wait(session, left_ms < BUSY_LOOK_MS ? left_ms : BUSY_LOOK_MS);
     }
 }
 

@@ -30,10 +30,17 @@ json_object *session_forgetting(const struct session *session)
     return session->options.forgetting ? session->options.forgetting : pending_get(session->record, PENDING_FORGETTING);
 }
 
+void session_adopt_limit(struct session *session)
+{
+    session->options.timeout_ms = session->context->limit.timeout_ms;
+    session->options.deadline_ms = session->context->limit.deadline_ms;
+    session->environment.deadline_ms = session->options.deadline_ms;
+}
+
 void session_set_timeout(struct session *session, int64_t timeout_ms)
 {
-    session->options.timeout_ms = timeout_ms;
-    session->environment.deadline_ms = timeout_ms ? session_deadline_ms(session) : 0;
+    context_set_limit(session->context, timeout_ms);
+    session_adopt_limit(session);
 }
 
 int64_t session_elapsed_ms(const struct session *session)
@@ -43,7 +50,7 @@ int64_t session_elapsed_ms(const struct session *session)
 
 int64_t session_deadline_ms(const struct session *session)
 {
-    return session->command.began_ms + session->options.timeout_ms;
+    return session->options.deadline_ms;
 }
 
 bool session_is_out_of_time(const struct session *session)

@@ -16,7 +16,9 @@ void session_keep_design(struct session *session);
 /* PENDING_FORGETTING, or NULL in an automated call. Borrowed. */
 json_object *session_forgetting(const struct session *session);
 
-/* Sets the time limit, counted from the beginning of the call; 0: none. */
+/* All sessions of a call share its time limit. */
+void session_adopt_limit(struct session *session);
+/* Replaces that limit, counted from now, for this session and for those that the call opens later; 0: none. */
 void session_set_timeout(struct session *session, int64_t timeout_ms);
 int64_t session_elapsed_ms(const struct session *session);
 /* The end of the time limit on the monotonic clock. Meaningful only if there is a limit. */

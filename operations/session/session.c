@@ -113,7 +113,7 @@ static int open_services(struct session *session, memories_error **error)
                                                       .has_lost_lease = session_detect_lease_loss,
                                                       .session = session,
                                                       .user_data = session };
-    session_set_timeout(session, session->context->patience_ms);
+    session_adopt_limit(session);
     return 0;
 }
 

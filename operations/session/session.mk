@@ -23,4 +23,5 @@ operations_sources += \
 	%D%/static_ips.c \
 	%D%/topology_request.c %D%/topology_request.h \
 	%D%/verdict.c \
-	%D%/versions.c %D%/versions.h
+	%D%/versions.c %D%/versions.h \
+	%D%/wait.c %D%/wait.h

@@ -16,7 +16,6 @@
 #include "core/base/json.h"
 #include "operations/api/change/scale.h"
 #include "operations/api/inspect/metrics.h"
-#include "operations/session/cancel.h"
 
 #define INTERVAL_S 15
 #define PERIOD_S 60
@@ -284,11 +283,12 @@ int memories_autoscale(memories_context *context, const char *id, const struct m
     if (!loop.options.period_s)
         loop.options.period_s = PERIOD_S;
     for (;;) {
+        context_set_limit(context, context->patience_ms); /* for each turn */
         struct session *session = session_find(context, id, error);
         int failed = session ? take_turn(&loop, session, error) : MEMORIES_FAILED;
         bool last = failed || loop.ended || loop.is_once;
         if (!last)
-            session_wait(session, (int64_t)loop.options.interval_s * 1000);
+            clock_wait((int64_t)loop.options.interval_s * 1000, &session->context->cancel);
         session_free(session);
         if (last || atomic_load(&loop.context->cancel) != 0) {
             free(loop.refusal);

@@ -65,14 +65,6 @@ static int load_pair(memories_context *context, memories_config *config, const s
                          packing_replace_paths(context, config, config->topology, config->provider, NULL, error));
 }
 
-/* For the topology's plan, which needs no provider. */
-static struct call_environment plan_environment(memories_context *context, const char *id)
-{
-    return (struct call_environment){
-        .deployment = id, .cancel = &context->cancel, .on_log = context_on_log, .user_data = context
-    };
-}
-
 int memories_validate(memories_context *context, const memories_config *given, char **json, memories_error **error)
 {
     context_begin(context);
@@ -83,7 +75,7 @@ int memories_validate(memories_context *context, const memories_config *given, c
     if (!config || export_fill(context, config, &problem) || load_pair(context, config, &topology, &provider, &problem))
         return error_move(error, STEAL(problem));
     AUTO_FREE char *id = make_id(config->topology, config->provider, clock_now_ms(), 1);
-    const struct call_environment environment = plan_environment(context, id);
+    const struct call_environment environment = context_environment(context, id);
     AUTO_BLUEPRINT struct blueprint blueprint = { 0 };
     if (blueprint_plan(context, topology, provider, &environment, config, NULL, &blueprint, &problem) ||
         architecture_check(blueprint.config, blueprint.spec, provider->description, NULL, false, blueprint.notes,
@@ -167,7 +159,7 @@ static int plan_new(memories_context *context, const char *id, const struct plug
                     const struct plugin *provider, memories_config *config, struct blueprint *blueprint,
                     memories_error **error)
 {
-    const struct call_environment environment = plan_environment(context, id);
+    const struct call_environment environment = context_environment(context, id);
     int failed =
         FIRST_FAILURE(blueprint_begin(context, topology, provider, &environment, config, NULL, blueprint, error),
                       uses_read(blueprint, context, config->name, config, error),

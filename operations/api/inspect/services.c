@@ -6,13 +6,14 @@
 #include "core/store/resource.h"
 #include "operations/api/outcome.h"
 #include "operations/node/units.h"
-#include "operations/session/cancel.h"
 #include "operations/session/filter.h"
 #include "operations/session/resources.h"
 #include "operations/session/topology_request.h"
+#include "operations/session/wait.h"
 #include "operations/status/programs.h"
 
 #define TRIES 3
+#define ELECTION_MS 60000
 #define PAUSE_MS 500
 
 /* ---- Programs as services ---- */
@@ -97,18 +98,20 @@ static json_object *list_programs(struct session *session, json_object *resource
 /* A status that knows the services. A cluster that is only degraded, as during an election, is asked again. */
 static json_object *ask_status(struct session *session, json_object *resources, memories_error **error)
 {
+    AUTO_WAIT struct wait wait = wait_at_most(session, ELECTION_MS);
     for (int tries = 1;; tries++) {
         AUTO_JSON json_object *status = session_topology_status(session, resources, NULL, error);
         if (!json_get_bool(status, "services_unknown", false))
             return STEAL(status);
-        if (tries == TRIES || !json_says(status, "status", "degraded")) {
+        if (tries == TRIES || wait_is_over(&wait) || !json_says(status, "status", "degraded")) {
             error_set(error, MEMORIES_TRANSIENT, "the services of %s are not known now", session->id);
             if (json_get_string(status, "message"))
                 error_cause(error, "%s", json_get_string(status, "message"));
             error_hint(error, "look with: memories status %s", session->id);
             return NULL;
         }
-        session_wait(session, PAUSE_MS);
+        if (wait_pause(&wait, PAUSE_MS, error))
+            return NULL;
     }
 }
 

@@ -131,6 +131,7 @@ memories_deployment *memories_wait(memories_context *context, const char *id, co
     AUTO_FREE char *found = strdup(id);
     int failed = found ? 0 : error_no_memory(error);
     while (!failed && !deployment) {
+        context_set_limit(context, limit_ms); /* the last look begins at the deadline */
         failed = look(context, &found, status, &deployment, &other, &pause_ms, error);
         int64_t left_ms = limit_ms ? began_ms + limit_ms - clock_monotonic_ms() : INT64_MAX;
         if (failed || deployment)

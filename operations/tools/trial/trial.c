@@ -113,6 +113,7 @@ static int take_step(struct trial *trial, const struct trial_step *step)
     if (step->phase == TRIAL_REMOVES) /* the trial may have been cancelled before, and is removed all the same */
         atomic_store(&context->cancel, 0);
     context->patience_ms = cleans_up(step) ? 0 : trial->until_ms - began_ms;
+    context_set_limit(context, context->patience_ms);
     context_say(context, MEMORIES_EVENT_PHASE, trial->id, "trial", step->doing);
     int failed = step->run(trial, &text, &problem);
     /* Advice on how to go on with the deployment is of no use: it is about to be deleted. */
