@@ -25,7 +25,7 @@ equal "$(echo "$out" | jq '.unconfirmed // false')" false
 echo "the three rounds of a rotation share one deadline"
 touch "$moods/slow"
 expect 1 memories rotate pair --passwords --timeout 3 --json
-equal "$(echo "$out" | jq -r .error.code)" timeout
+equal "$(echo "$err" | tail -n 1 | jq -r .error.code)" timeout
 rm "$moods/slow"
 expect 0 memories resume pair
 expect 0 memories rotate pair --passwords
@@ -43,4 +43,4 @@ expect 0 memories stop pair
 touch "$moods/emptied"
 expect 0 memories start pair --timeout 90
 contains "$err" lost
-contains "$out" 'Status: degraded'
+contains "$out" "$id: degraded"
