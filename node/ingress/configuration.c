@@ -58,9 +58,21 @@ static unsigned long port_clients_max(const struct haproxy_setup *setup, enum pr
     return share < PORT_CLIENTS_MAX ? share : PORT_CLIENTS_MAX;
 }
 
-/* HAProxy adds a descriptor for each server in the file, and has to start even if that is over the limit. Version 2.4
- * hides the clients of a frontend that has ended, so it could not retire with HTTP/2 (generation.c). The workaround
- * keeps WebSockets on connections of their own. */
+/* Sets ALPN to the protocols that sites offer. By HTTP/2, HAProxy ends a truncated response like a complete one unless
+ * it has the fix "mux-h2: Properly handle full or truncated HTX messages on shut". Version 2.4 knows no `&&`. */
+static const char protocol_choice[] = ".if version_atleast(3.2)\n"
+                                      "    setenv ALPN h2,http/1.1\n"
+                                      ".elif version_atleast(3.1)\n"
+                                      ".elif version_atleast(3.0.9)\n"
+                                      "    setenv ALPN h2,http/1.1\n"
+                                      ".elif version_atleast(2.9)\n"
+                                      ".elif version_atleast(2.8.15)\n"
+                                      "    setenv ALPN h2,http/1.1\n"
+                                      ".endif\n"
+                                      "    presetenv ALPN http/1.1\n";
+
+/* HAProxy adds a descriptor for each server in the file, and has to start even if that is over the limit. The
+ * workaround keeps WebSockets on connections of their own. */
 static void write_global(struct buffer *text, const struct haproxy_setup *setup)
 {
     buffer_printf(text,
@@ -77,11 +89,10 @@ static void write_global(struct buffer *text, const struct haproxy_setup *setup)
                   "    tune.h2.initial-window-size %d\n"
                   ".if version_atleast(2.6)\n"
                   "    h2-workaround-bogus-websocket-clients\n"
-                  "    setenv ALPN h2,http/1.1\n"
-                  ".endif\n"
-                  "    presetenv ALPN http/1.1\n",
+                  ".endif\n",
                   connections_max(setup), haproxy_count_threads(),
                   setup->settings->trusted_proxies ? SHARED_WINDOW_BYTES : WINDOW_BYTES);
+    buffer_add(text, protocol_choice);
     site_policy_write_global(text, setup->settings);
 }
 
@@ -170,13 +181,16 @@ static void end_bind(struct buffer *text, const struct haproxy_setup *setup, boo
 }
 
 /* X-Forwarded-For is read from its end, where the nearest proxy has written, as far as trusted ones have written it.
- * Before HAProxy 2.6 a source that a request has set stays with its connection. */
+ * Before HAProxy 2.6 a source that a request has set stays with its connection. HAProxy reads IPv4 with a port,
+ * but not [IPv6]:PORT. */
 static void write_proxy_rules(struct buffer *text)
 {
     buffer_add(text, "    tcp-request session set-var(sess.peer) src\n"
                      "    acl is_from_proxy var(sess.peer) -m ip -f " PROXIES_FILE "\n"
                      "    http-request set-var(txn.scheme) req.hdr(x-forwarded-proto,-1),lower if is_from_proxy "
                      "{ req.hdr(x-forwarded-proto,-1) -i http https }\n"
+                     "    http-request replace-value X-Forwarded-For '^\\[([0-9A-Fa-f:.]+)\\](:[0-9]+)?$' '\\1' "
+                     "if is_from_proxy\n"
                      "    http-request set-src var(sess.peer) if is_from_proxy\n");
     for (int hop = 1; hop <= PROXY_HOPS_MAX; hop++) {
         buffer_printf(text, "    http-request set-src req.hdr(x-forwarded-for,-%d) if is_from_proxy", hop);
@@ -323,15 +337,6 @@ static void write_servers(struct buffer *text, const struct initial_servers *ini
     write_spare_slots(text, initial);
 }
 
-static void write_check(struct buffer *text, const struct ingress_route *route)
-{
-    buffer_add(text, "    option httpchk\n");
-    if (route->primary_check_port)
-        buffer_printf(text, "    http-check connect default port %u linger\n", route->primary_check_port);
-    buffer_printf(text, "    http-check send meth GET uri %s ver HTTP/1.1 hdr Host %s\n", route->check,
-                  route->check_host);
-}
-
 /* Without retry_reads only attempts to connect are repeated here, so no request reaches a target twice. The client of
  * "http-N" is an entry, which closes only if its own has cancelled the request. */
 static void write_backend(struct buffer *text, const struct settings *settings, const struct ingress_route *route,
@@ -351,7 +356,7 @@ static void write_backend(struct buffer *text, const struct settings *settings, 
     if (route->has_steps)
         buffer_add(text, route->check);
     else if (route->check)
-        write_check(text, route);
+        http_check_write_rules(text, route->check, route->check_host, route->primary_check_port);
     /* A statement may be silent for hours; this is near HAProxy's limit. */
     if (route->primary_check_port || route->leads_to_database)
         buffer_add(text, "    timeout tunnel 24d\n");

@@ -109,6 +109,8 @@ static void run_command(struct control_client *client, const char *command, stru
     client->pending = PENDING_PHASE;
     client->asked_ms = clock_monotonic_ms();
     client->quiet_since_ms = 0;
+    client->port = ANY_PORT;
+
     if (is_drain(command, &phase->drain_ms)) {
         phase_drain(phase);
     } else if (!strcmp(command, "serve")) {
@@ -116,14 +118,15 @@ static void run_command(struct control_client *client, const char *command, stru
     } else if (!strcmp(command, "hold")) {
         ingress_log("holds the requests to its targets");
         client->holds = true;
-        client->port = ANY_PORT;
         client->pending = PENDING_HELD;
     } else if (is_about_port(command, "await ", &client->port)) {
         client->pending = PENDING_WORKING;
     } else if (is_about_port(command, "retire ", &client->port)) {
         client->pending = PENDING_RETIRED;
+    } else if (!strcmp(command, "open") || is_about_port(command, "open ", &client->port)) {
+        client->pending = PENDING_OPEN;
     } else {
-        reply(client, "error: expected hold, drain, serve, await PORT or retire PORT");
+        reply(client, "error: expected hold, drain, serve, open [PORT], await PORT or retire PORT");
     }
 }
 
@@ -198,6 +201,9 @@ static void answer_about_targets(struct control_client *client, const struct pro
         bool works = targets.is_known && targets.working && !targets.failing;
         if (works || clock_monotonic_ms() - client->asked_ms >= CHECK_WAIT_MS)
             reply(client, works ? "working" : "failing");
+    } else if (client->pending == PENDING_OPEN) {
+        if (targets.is_known || clock_monotonic_ms() - client->asked_ms >= CHECK_WAIT_MS)
+            reply(client, SHORT_TEXT(16, "%u", targets.open[MODE_HTTP]));
     } else if (has_waited_enough(client, &targets, proxy->settings.hold_s)) {
         traffic_close_streams(proxy->generations, proxy->generation_count, client->port);
         reply(client, client->pending == PENDING_HELD ? "held" : "retired");

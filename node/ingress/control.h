@@ -11,7 +11,7 @@
 #define CONTROL_CLIENTS_MAX 16
 #define CONTROL_POLLED_MAX (1 + CONTROL_CLIENTS_MAX)
 
-enum pending_answer { PENDING_NOTHING, PENDING_PHASE, PENDING_HELD, PENDING_WORKING, PENDING_RETIRED };
+enum pending_answer { PENDING_NOTHING, PENDING_PHASE, PENDING_HELD, PENDING_WORKING, PENDING_RETIRED, PENDING_OPEN };
 
 /* At first all zero, but for `listener`, which is -1. */
 struct control {

@@ -58,6 +58,9 @@ static void write_reads(struct buffer *text, const struct ingress_route *route, 
     write_choice(text, route->id);
     buffer_printf(text, " if { method GET HEAD OPTIONS } { be_sess_rate ge %d } { be_conn le %lu } || is_repeated\n",
                   route_follows_name(route) ? 0 : BUSY_REQUESTS_PER_S, requests_max);
+    if (route->compresses && !route_follows_name(route))
+        site_policy_write_detour(text);
+
     write_choice(text, route->id);
     buffer_add(text, " if is_repeated { fc_pp_unique_id,field(3,:),strcmp(txn.kept) eq 0 }\n"
                      "    acl is_kept var(txn.kept) -m found\n");

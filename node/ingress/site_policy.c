@@ -10,11 +10,16 @@
 #define SCRIPT_FILE "sites.lua"
 #define VISITORS_MAX "100k"
 
-/* These are prefixes. Events have to arrive at once, so text/event-stream must not begin with any. */
-#define COMPRESSED_TYPES                                                                                    \
-    "text/html text/css text/plain text/csv text/xml text/markdown text/javascript application/javascript " \
-    "application/json application/ld+json application/geo+json application/manifest+json application/xml "  \
-    "application/xhtml+xml application/rss+xml application/atom+xml application/wasm image/svg+xml font/ttf font/otf"
+/* The compressed types: those that clients read while they arrive, and those that they need whole. These are prefixes.
+ * Events have to arrive at once, so text/event-stream must not begin with any. */
+#define STREAMED_TYPES \
+    "text/html text/plain text/csv text/xml text/markdown application/json application/xml application/xhtml+xml"
+#define WHOLE_TYPES                                                                                              \
+    "text/css text/javascript application/javascript application/ld+json application/geo+json application/wasm " \
+    "application/manifest+json application/rss+xml application/atom+xml image/svg+xml font/ttf font/otf"
+
+/* Such a version keeps the last bytes of each compressed piece back until the next one comes, which stalls a stream. */
+#define IF_COMPRESSION_LAGS ".if version_before(2.8.1)\n"
 
 /* An answer that ends while a body is on its way resets a stream of HTTP/2, and clients then don't show the answer. */
 #define AWAIT_SMALL_BODY "    http-request wait-for-body time 1s"
@@ -100,16 +105,22 @@ static void write_body_limit(struct buffer *text, int64_t bytes)
     buffer_add(text, ANSWER(413, "too-large") " if is_too_large\n");
 }
 
-/* An older HAProxy keeps the last byte of each piece back until the next one comes, which stalls a stream of lines. It
- * decides on compression before it runs the rules for answers, so only a backend behind the relay can exempt one. */
+/* HAProxy decides on compression before it runs the rules for answers, so only a backend behind the relay can exempt
+ * one. */
 void site_policy_write_exemption(struct buffer *text)
 {
-    buffer_add(
-        text,
-        ".if version_before(2.8.1)\n"
-        "    http-response add-header Content-Encoding identity if { res.hdr(transfer-encoding) -m found } "
-        "{ res.hdr(content-type) -i -m beg text/plain application/json } !{ res.hdr(content-encoding) -m found }\n"
-        ".endif\n");
+    buffer_add(text, IF_COMPRESSION_LAGS
+               "    http-response add-header Content-Encoding identity if { res.hdr(transfer-encoding) -m found } "
+               "{ res.hdr(content-type) -i -m beg " STREAMED_TYPES " } !{ res.hdr(content-encoding) -m found }\n"
+               ".endif\n");
+}
+
+void site_policy_write_detour(struct buffer *text)
+{
+    buffer_add(text, IF_COMPRESSION_LAGS
+               "    http-request unset-var(txn.kept) if { req.hdr(accept-encoding) -i -m beg gzip * } "
+               "!{ req.hdr(sec-fetch-dest) script style image font }\n"
+               ".endif\n");
 }
 
 static void write_compression(struct buffer *text)
@@ -117,7 +128,7 @@ static void write_compression(struct buffer *text)
     buffer_add(text,
                "    filter compression\n"
                "    compression algo gzip\n"
-               "    compression type " COMPRESSED_TYPES "\n"
+               "    compression type " STREAMED_TYPES " " WHOLE_TYPES "\n"
                "    http-response del-header Content-Encoding if { res.hdr(content-encoding) -m str identity }\n");
 }
 

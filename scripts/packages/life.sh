@@ -310,7 +310,8 @@ after_the_upgrade() {
     run memories start cluster
     ! programs | grep '(deleted)$' || fail "the last release still runs"
     on_host pgrep -x memories-gatewa || fail "the site has not the new gateway"
-    [ "$(await -o /dev/null -w '%{http_version}' "https://$domain")" = 2 ] || fail "the site does not speak HTTP/2"
+    if on_host /usr/sbin/haproxy -v | grep -q 'version 2[.]6'; then http=1.1; else http=2; fi
+    [ "$(await -o /dev/null -w '%{http_version}' "https://$domain")" = $http ] || fail "the site does not speak HTTP/$http"
     [ "$(grep -c 'Issued certificate' pebble.log)" = 1 ] || fail "the site has ordered another certificate"
 
     say "Backups of both releases can be restored"

@@ -112,11 +112,17 @@ def record(scenario: str, release: Release) -> bool:
     return as_expected
 
 
+def corrects(correction: Step, recording: str) -> bool:
+    if recording not in correction.directives["in"]:
+        return False
+    return all(subprocess.call([HERE / program]) for program in correction.directives.get("unless", []))
+
+
 def frozen_steps(scenario: str, release: Release) -> list[Step]:
     """Returns the recorded steps, with the results of corrections.txt in place of the wrong ones."""
     steps = transcript.read(HERE / release.name / f"{scenario}.txt")
     for correction in transcript.read(HERE / "corrections.txt"):
-        if f"{release.name}/{scenario}" in correction.directives["in"]:
+        if corrects(correction, f"{release.name}/{scenario}"):
             steps = [correction if step.command == correction.command else step for step in steps]
     return steps
 

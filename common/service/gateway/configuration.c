@@ -1,11 +1,11 @@
 /*
  * configuration.c - the sections of HAProxy's file, see configuration.h
  *
- *     port ──> "sorter" ──> tls.sock ───> "requests" ──> "service"
- *                       └─> plain.sock ─┘        ├─> "anonymous": the same service, for requests without a token
- *                                              ├─> "abortable": the same, for those that end with their client
- *                                              ├─> "refuser"
- *                                              └─> "head_refuser"
+ *     port ──> "sorter" ─┬─> "decrypter" ─┬─> "requests" ─┬─> "service"
+ *                        └────────────────┤               ├─> "anonymous": the same, for requests without a token
+ *                                         │               ├─> "abortable": for those that end with their client
+ *                                         │               └─> "refuser"
+ *                                         └─> "head_refuser"
  *     tunnel-N.sock ──> "tunnel-N" ──> an upstream, by TLS
  */
 #include "common/service/gateway/configuration.h"
@@ -22,15 +22,26 @@
 
 static const char word_ends[] = " \t\r\n#";
 
-/* A client takes two of HAProxy's connections, one in "sorter" and one in "requests", and the tunnels may take half as
- * many as there are clients. Each connection has two descriptors. */
-static unsigned long clients_max(const struct circumstances *circumstances)
+static bool has_tls(const struct gateway_settings *settings)
 {
-    unsigned long clients = (circumstances->open_files - SPARE_FILES) / 5;
+    return settings->identity.certificate || settings->site.certificate;
+}
+
+/* A client takes a connection in each frontend on its way, and the tunnels may take half as many as there are clients.
+ * Each connection has two descriptors. */
+static unsigned long files_per_client(const struct gateway_settings *settings)
+{
+    return has_tls(settings) ? 7 : 5;
+}
+
+static unsigned long clients_max(const struct gateway_settings *settings, const struct circumstances *circumstances)
+{
+    unsigned long clients = (circumstances->open_files - SPARE_FILES) / files_per_client(settings);
     return clients < CLIENTS_MAX ? clients : CLIENTS_MAX;
 }
 
-static void write_global(struct buffer *text, const struct circumstances *circumstances)
+static void write_global(struct buffer *text, const struct gateway_settings *settings,
+                         const struct circumstances *circumstances)
 {
     buffer_printf(text,
                   "global\n"
@@ -43,7 +54,7 @@ static void write_global(struct buffer *text, const struct circumstances *circum
                   "    h1-case-adjust cache-control Cache-Control\n"
                   "    h1-case-adjust content-length Content-Length\n"
                   "    h1-case-adjust content-type Content-Type\n",
-                  clients_max(circumstances) * 5 / 2, circumstances->threads);
+                  clients_max(settings, circumstances) * files_per_client(settings) / 2, circumstances->threads);
 }
 
 /* Only a connection that could not be made is tried again: nothing has been sent then. An hour is for routes at work
@@ -68,9 +79,49 @@ static void write_defaults(struct buffer *text, bool aborts_on_close)
         buffer_printf(text, "    errorfile %d " ERROR_FILE "\n", policy_error_status(i), policy_error_status(i));
 }
 
-static bool has_tls(const struct gateway_settings *settings)
+/* Waits until a connection's first head is whole and valid, or can't become so; configuration.h says why. */
+static void write_head_check(struct buffer *text)
 {
-    return settings->identity.certificate || settings->site.certificate;
+    buffer_printf(text,
+                  "    tcp-request content accept if HTTP\n"
+                  "    tcp-request content reject if !{ req.len gt 0 } || { be_conn(head_refuser) ge %d }\n",
+                  REFUSER_CONNECTIONS_MAX);
+}
+
+/* Ends a frontend. With `switch-mode` in place of the socket, HAProxy would drop a client that has already closed its
+ * half of the connection. */
+static void write_way_to_requests(struct buffer *text, const char *socket_name)
+{
+    buffer_printf(text,
+                  "    use_backend %s if HTTP\n"
+                  "    default_backend head_refuser\n"
+                  "\nbackend %s\n"
+                  "    mode tcp\n"
+                  "    server requests unix@%s.sock send-proxy-v2\n",
+                  socket_name, socket_name, socket_name);
+}
+
+/* Only HTTP/1.1: by HTTP/2 clients take a refused upload for a broken connection. The first certificate is the default.
+ */
+static void write_decrypter(struct buffer *text, const struct gateway_settings *settings)
+{
+    buffer_printf(text,
+                  "\nbackend tls\n"
+                  "    mode tcp\n"
+                  "    server decrypter unix@tls.sock send-proxy-v2\n"
+                  "\nfrontend decrypter\n"
+                  "    mode tcp\n"
+                  "    bind unix@tls.sock accept-proxy ssl alpn http/1.1%s%s\n"
+                  "    timeout client %lds\n"
+                  "    timeout client-fin %lds\n"
+                  "    tcp-request inspect-delay %lds\n",
+                  settings->identity.certificate ? " crt " CERTIFICATE_FILE : "",
+                  settings->site.certificate ? " crt " SITE_CERTIFICATE_FILE : "",
+                  READING_TIMEOUTS * settings->timeout_s, READING_TIMEOUTS * settings->timeout_s, settings->timeout_s);
+
+    write_head_check(text);
+    write_way_to_requests(text, DECRYPTED_SOCKET);
+    buffer_add(text, "    timeout tunnel 1h\n"); /* replaces the handshake's limit */
 }
 
 /* TLS begins with the byte 0x16, and no method of HTTP does. One address gets half of the places at most. */
@@ -89,18 +140,17 @@ static void write_sorter(struct buffer *text, const struct gateway_settings *set
                   "    tcp-request session track-sc0 src\n"
                   "    tcp-request session reject if { sc0_conn_cur gt %lu }\n"
                   "    tcp-request inspect-delay %lds\n"
-                  "    tcp-request content reject unless { req.len gt 0 }\n"
-                  "    default_backend plain\n",
+                  "    tcp-request content reject unless { req.len gt 0 }\n",
                   settings->listener, READING_TIMEOUTS * settings->timeout_s, clients, SOMAXCONN, 4 * clients,
                   clients / 2, settings->timeout_s);
     if (has_tls(settings))
-        buffer_add(text, "    use_backend tls if { req.payload(0,1) -m bin 16 }\n"
-                         "\nbackend tls\n"
-                         "    mode tcp\n"
-                         "    server requests unix@tls.sock send-proxy-v2\n");
-    buffer_add(text, "\nbackend plain\n"
-                     "    mode tcp\n"
-                     "    server requests unix@plain.sock send-proxy-v2\n");
+        buffer_add(text, "    acl is_tls req.payload(0,1) -m bin 16\n"
+                         "    tcp-request content accept if is_tls\n");
+    write_head_check(text);
+
+    if (has_tls(settings))
+        buffer_add(text, "    use_backend tls if is_tls\n");
+    write_way_to_requests(text, "plain");
 }
 
 /* A balancer that passes TLS on can't move a client to another server. So answers end connections: all before a stop,
@@ -124,29 +174,20 @@ static void write_closing(struct buffer *text)
                      "    http-request return status 204\n");
 }
 
-/* Only HTTP/1.1: by HTTP/2 clients take a refused upload for a broken connection. The first certificate is the default.
- * A connection becomes one of HTTP when its first head is known to be whole and valid; configuration.h says why. */
 static void write_requests(struct buffer *text, const struct gateway_settings *settings)
 {
     buffer_add(text, "\nfrontend requests\n"
-                     "    mode tcp\n"
                      "    bind unix@plain.sock accept-proxy\n");
     if (has_tls(settings))
-        buffer_printf(text, "    bind unix@tls.sock accept-proxy ssl alpn http/1.1%s%s\n",
-                      settings->identity.certificate ? " crt " CERTIFICATE_FILE : "",
-                      settings->site.certificate ? " crt " SITE_CERTIFICATE_FILE : "");
+        buffer_add(text, "    bind unix@" DECRYPTED_SOCKET ".sock accept-proxy name " DECRYPTED_SOCKET "\n");
     buffer_printf(text,
                   "    option disable-h2-upgrade\n"
                   "    option h1-case-adjust-bogus-client\n"
                   "    timeout http-request %lds\n"
                   "    timeout http-keep-alive 15s\n"
                   "    timeout client %lds\n"
-                  "    tcp-request inspect-delay %lds\n"
-                  "    tcp-request content switch-mode http if HTTP\n"
-                  "    tcp-request content reject if !HTTP !{ req.len gt 0 } || !HTTP { be_conn(head_refuser) ge %d }\n"
                   "    default_backend service\n",
-                  settings->timeout_s, READING_TIMEOUTS * settings->timeout_s, settings->timeout_s,
-                  REFUSER_CONNECTIONS_MAX);
+                  settings->timeout_s, READING_TIMEOUTS * settings->timeout_s);
     policy_write_rules(text, settings);
     write_last_answers(text, settings);
 }
@@ -217,8 +258,7 @@ static void write_other_service(struct buffer *text, const struct gateway_settin
                      "    timeout check 5s\n");
     policy_write_forwarding(text, settings);
     if (settings->health_path)
-        buffer_printf(text, "    option httpchk\n    http-check send meth GET uri %s ver HTTP/1.1 hdr Host localhost\n",
-                      settings->health_path);
+        http_check_write_rules(text, settings->health_path, "localhost", 0);
     for (size_t i = 0; i < settings->server_count; i++) {
         buffer_printf(text, "    server server-%zu ", i + 1);
         write_address(text, &settings->servers[i], circumstances);
@@ -255,7 +295,7 @@ static void write_tunnel(struct buffer *text, const struct gateway_settings *set
                   "    http-reuse never\n"
                   "    option abortonclose\n"
                   "    server upstream ",
-                  index, index, clients_max(circumstances) / 2 / count);
+                  index, index, clients_max(settings, circumstances) / 2 / count);
     write_address(text, &tunnel->upstream, circumstances);
     buffer_printf(text, " ssl alpn http/1.1 verify required ca-file " AUTHORITY_FILE " verifyhost %s sni str(%s)",
                   index, tunnel->name, tunnel->name);
@@ -267,10 +307,13 @@ static void write_tunnel(struct buffer *text, const struct gateway_settings *set
 void configuration_write(struct buffer *text, const struct gateway_settings *settings,
                          const struct circumstances *circumstances)
 {
-    write_global(text, circumstances);
+    write_global(text, settings, circumstances);
     write_resolver(text, settings, circumstances);
     write_defaults(text, false);
-    write_sorter(text, settings, clients_max(circumstances));
+    write_sorter(text, settings, clients_max(settings, circumstances));
+    if (has_tls(settings))
+        write_decrypter(text, settings);
+
     /* A frontend gets abortonclose only from defaults, and without it HAProxy 2.6 does not notice that a client has
      * closed (haproxy/haproxy#2344). Only this one backend acts on it. */
     write_defaults(text, !settings->server_count);

@@ -16,6 +16,10 @@
 #define ERROR_FILE "%d.http" /* with the status */
 #define KEY_SUFFIX ".key"
 
+/* Requests that have come by TLS reach their frontend through this socket. */
+#define DECRYPTED_SOCKET "decrypted"
+#define IS_BY_TLS "so_name -m str " DECRYPTED_SOCKET
+
 #define OPEN_FILES_MIN 128
 
 /* What the text depends on beside the settings. */
@@ -31,7 +35,7 @@ void configuration_write(struct buffer *text, const struct gateway_settings *set
 /* policy.c: the rules of the frontend, those of another service's backend, and the file of tokens. */
 void policy_write_rules(struct buffer *text, const struct gateway_settings *settings);
 void policy_write_forwarding(struct buffer *text, const struct gateway_settings *settings);
-/* For the backend of our own service: HAProxy warns of these rules in a frontend that begins in mode tcp. */
+/* For the backend of our own service. */
 void policy_write_call_rates(struct buffer *text, const struct gateway_settings *settings);
 void policy_write_tokens(struct buffer *text, const struct tokens *tokens);
 

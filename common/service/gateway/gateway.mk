@@ -6,5 +6,6 @@ service_sources += %D%/gateway.c
 service_sources += %D%/gateway.h
 service_sources += %D%/haproxy.c
 service_sources += %D%/haproxy.h
+service_sources += %D%/http_check.c
 service_sources += %D%/policy.c
 service_sources += %D%/refuser.c

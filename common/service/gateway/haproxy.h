@@ -86,4 +86,10 @@ void closing_refuse_clients(int listener);
 /* Rules for a backend of HAProxy: they remove all such headers, and set X-Forwarded-For. The caller's own follow. */
 void forwarding_write_rules(struct buffer *text);
 
+/* ---- http_check.c: a health check that judges the final response ---- */
+
+/* Rules for a backend of HAProxy: a server works while it answers GET with a status from 200 to 399. The path and the
+ * host must have no quote, backslash or dollar sign. port: 0 for the server's own. */
+void http_check_write_rules(struct buffer *text, const char *path, const char *host, unsigned port);
+
 #endif

@@ -161,7 +161,7 @@ static void write_classes(struct buffer *text, const struct gateway_settings *se
 /* Nobody is asked for a password on a connection that would expose it. */
 static void write_exposure(struct buffer *text)
 {
-    buffer_add(text, "    acl private ssl_fc\n"
+    buffer_add(text, "    acl private " IS_BY_TLS "\n"
                      "    acl private src 127.0.0.0/8 ::1\n");
     refuse_if(text, "guarded !private has_token",
               (struct refusal){ 403, "https_required",
@@ -296,8 +296,8 @@ static void write_sizes(struct buffer *text, const struct gateway_settings *sett
 
 static void write_scheme(struct buffer *text)
 {
-    buffer_add(text, "    http-request set-header X-Forwarded-Proto https if { ssl_fc }\n"
-                     "    http-request set-header X-Forwarded-Proto http unless { ssl_fc }\n");
+    buffer_add(text, "    http-request set-header X-Forwarded-Proto https if { " IS_BY_TLS " }\n"
+                     "    http-request set-header X-Forwarded-Proto http unless { " IS_BY_TLS " }\n");
 }
 
 /* Another service learns what the token may do, and not the token. CGI and its heirs take "_" in a header's name for
@@ -320,8 +320,7 @@ void policy_write_forwarding(struct buffer *text, const struct gateway_settings 
  * places of their own, and can't keep out the others, or a check of health. */
 static void write_backends(struct buffer *text, const struct gateway_settings *settings)
 {
-    buffer_add(text, "    use_backend head_refuser if !HTTP\n"
-                     "    use_backend refuser if refused\n");
+    buffer_add(text, "    use_backend refuser if refused\n");
     if (!settings->server_count)
         buffer_printf(text,
                       "    use_backend anonymous unless guarded || ruled !uploads { req.body_size eq 0 } "

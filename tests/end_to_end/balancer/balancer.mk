@@ -1,8 +1,8 @@
 # network.load_balancer on this machine; each cloud has its own tests of it.
 
 # The gateway alone
-sanitized_tests += %D%/gateway.sh %D%/gateway_public.sh %D%/gateway_sites.sh
-EXTRA_DIST += %D%/gateway.py %D%/gateway_parts.py %D%/gateway_public.py %D%/gateway_sites.py
+sanitized_tests += %D%/gateway.sh %D%/gateway_public.sh %D%/gateway_sites.sh %D%/gateway_transfers.sh
+EXTRA_DIST += %D%/gateway.py %D%/gateway_parts.py %D%/gateway_public.py %D%/gateway_sites.py %D%/gateway_transfers.py
 
 # The balancer of local
 plain_tests += %D%/local.sh %D%/local_crash.sh

@@ -3,11 +3,14 @@ import gzip
 import http.client
 import json
 import os
+import shutil
 import ssl
 import struct
 import subprocess
+import tempfile
 import time
 import unittest
+import unittest.mock
 import zlib
 
 from gateway import FORGED
@@ -175,6 +178,15 @@ class Crashes(PublicCase):
 
 
 class Http2(PublicCase):
+    def setUp(self):
+        """The variable turns HTTP/2 on in versions for which the gateway does not, so that these tests always run."""
+        directory = self.enterContext(tempfile.TemporaryDirectory())
+        with open(directory + "/haproxy", "w") as wrapper:
+            wrapper.write(f'#!/bin/sh\nexport ALPN=h2,http/1.1\nexec "{shutil.which("haproxy")}" "$@"\n')
+        os.chmod(wrapper.name, 0o700)
+        self.enterContext(unittest.mock.patch.dict(os.environ, PATH=f"{directory}:{os.environ['PATH']}"))
+        super().setUp()
+
     def steady_client(self, method):
         """Keeps its connection, and prints the status and version of each answer until it is ended."""
         command = self.curl_command("-X", method, "--rate", "50/s", "-o", "/dev/null", "-w",
@@ -348,6 +360,8 @@ class Proxies(PublicCase):
         for chain, visitor in (
                 ("192.0.2.1", "192.0.2.1"), ("6.6.6.6, 192.0.2.1", "192.0.2.1"), ("", "127.0.0.2"),
                 ("6.6.6.6, 2001:db8::1, 2001:db8:c::1,198.51.100.7", "2001:db8::1"), ("192.0.2.1:5000", "192.0.2.1"),
+                ("[2001:db8::2]:5000", "2001:db8::2"), ("6.6.6.6, [2001:DB8::3], [2001:db8:c::1]:1", "2001:db8::3"),
+                ("6.6.6.6, [2001:db8::4]:x", "127.0.0.2"),
                 ("6.6.6.6, unknown", "127.0.0.2"), ("6.6.6.6, 198.51.100.7, unknown", "127.0.0.2")):
             headers = {**FORGED, "Host": "a.test", "X-Forwarded-For": chain, "X-Forwarded-Proto": "HTTPS",
                        "Connection": "keep-alive"}

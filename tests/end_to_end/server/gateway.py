@@ -70,6 +70,18 @@ class Front(unittest.TestCase):
                 for send in exchange, OWN.exchange:
                     self.assertEqual(refusal(send(server, broken)), (400, "bad_request"), broken[:60])
 
+    def test_a_client_that_closes_its_half_gets_its_answer(self):
+        """With TCP_CORK, the request and its end arrive together."""
+        context = ssl.create_default_context(cafile=OWN.certificate)
+        with Server("--gateway", "--certificate", OWN.both) as server:
+            for has_tls in (False, True) * 5:
+                plain = connect(server)
+                with context.wrap_socket(plain, server_hostname=OWN.name) if has_tls else plain as connection:
+                    connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_CORK, 1)
+                    connection.sendall(head("GET", "/v1/memories"))
+                    socket.socket.shutdown(connection, socket.SHUT_WR)
+                    self.assertEqual(read_answer(connection).status, 200)
+
     @needs_namespaces
     def test_no_token_is_taken_in_the_clear_from_afar(self):
         for options in (), ("--gateway", "--certificate", OWN.both):

@@ -6,6 +6,8 @@
 . "$srcdir/tests/end_to_end/lib/own_site.sh"
 
 prepare_own_site "$@"
+http_version=1.1 http2_option=
+if "$srcdir/tests/end_to_end/lib/haproxy-has-http2"; then http_version=2 http2_option=--http2; fi
 cdn=192.0.2.1 stranger=192.0.2.2
 for client in $cdn $stranger; do ip address add "$client/32" dev lo; done
 build_shop app/shop
@@ -43,7 +45,7 @@ for name in www old; do
     equal "$(tell '%{http_code} %{redirect_url}' "https://$name.shop.test/a?b=c")" "308 https://shop.test/a?b=c"
 done
 head -c 1000000 /dev/zero >body
-equal "$(tell '%{http_code} %{http_version}' --data-binary @body https://shop.test/)" "200 2"
+equal "$(tell '%{http_code} %{http_version}' --data-binary @body https://shop.test/)" "200 $http_version"
 echo >>body
 equal "$(tell '%{http_code}' --http1.1 -H 'Expect: 100-continue' --data-binary @body https://shop.test/large)" 413
 logins() { for visitor; do by_cdn "$visitor" -o /dev/null -w '%{http_code} ' https://shop.test/login; done; }
@@ -66,7 +68,7 @@ memories logs shop --lines all | lacks hush
 update_under_load() {
     what=$1 encoding=$2
     shift 2
-    begin_load https://shop.test/ --authority site.crt --http2
+    begin_load https://shop.test/ --authority site.crt ${http2_option:+"$http2_option"}
     mv load.json second.json
     second_pid=$load_pid
     begin_load https://shop.test/ --authority site.crt
@@ -75,7 +77,7 @@ update_under_load() {
     nothing_lost "$what, HTTP/1.1"
     mv second.json load.json
     load_pid=$second_pid
-    nothing_lost "$what, HTTP/2"
+    nothing_lost "$what, HTTP/$http_version"
 }
 update_under_load "versions overlap" "" --set workload.environment.VERSION=two \
     --set network.request_log=short --set 'network.sites[3].compress=false'

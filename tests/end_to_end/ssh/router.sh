@@ -31,9 +31,11 @@ for site in other.test b.a.blog.test "$host"; do
     expect 35 curl -sk -m 30 "https://$site"
 done
 
-echo "a connection of HTTP/2 to one deployment is not for another one's names"
-equal "$(plain_status --http2 -H 'Host: shop.test' https://a.blog.test)" 421
-equal "$(plain_status --http2 -H 'Host: a.blog.test' --interface 10.0.0.2 https://shop.test)" 421
+if on_host 1 "$(cat "$srcdir/tests/end_to_end/lib/haproxy-has-http2")"; then
+    echo "a connection of HTTP/2 to one deployment is not for another one's names"
+    equal "$(plain_status --http2 -H 'Host: shop.test' https://a.blog.test)" 421
+    equal "$(plain_status --http2 -H 'Host: a.blog.test' --interface 10.0.0.2 https://shop.test)" 421
+fi
 
 echo "requests are logged, crowd out no other line, and fill no disk"
 has_request() { memories logs blog --service memories-gateway | finds "client=10.0.0.1 .* host=a.blog.test path=$1 "; }
