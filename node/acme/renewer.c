@@ -34,6 +34,7 @@ struct work {
     struct lifetime serving;              /* of the certificate that serves, which may be a former one */
     int64_t life_s;                       /* of this authority's certificates, or 0 */
     int64_t due_since_ms, ready_since_ms; /* 0 while no order is due, or none could begin */
+    int64_t failing_since_ms;             /* since when a name has had a problem while no order is due; or 0 */
     struct diagnosis order_failure, disk_failure, client_failure;
 
     struct renewal_status status;
@@ -456,7 +457,16 @@ static void publish(const struct work *work)
     unlock(work);
 }
 
-/* DNS that has gone wrong is told at once, and not only when the renewal is due. */
+static bool has_problem(const struct work *work)
+{
+    for (size_t i = 0; i < work->record->names.count; i++)
+        if (diagnose(work, i).cause)
+            return true;
+    return false;
+}
+
+/* DNS that has gone wrong is told at once, and not only when the renewal is due. A problem is checked as often as
+ * before an order, so that its end is reported soon. */
 static void await_renewal(struct work *work, int64_t renewal, int64_t now)
 {
     work->status = (struct renewal_status){ .next_try = renewal };
@@ -465,7 +475,12 @@ static void await_renewal(struct work *work, int64_t renewal, int64_t now)
         publish(work);
     work->due_since_ms = work->ready_since_ms = work->checked_ms = 0;
     check_names(work);
+
     work->pause_s = schedule_pause_s(work->life_s, now - renewal);
+    if (has_problem(work))
+        work->pause_s = MIN(work->pause_s, schedule_pause_s(work->life_s, seconds_since(&work->failing_since_ms)));
+    else
+        work->failing_since_ms = 0;
 }
 
 static void run_pass(struct work *work)

@@ -1,5 +1,5 @@
 # Domains and their certificates.
-sanitized_tests += %D%/limits.sh %D%/ordering.sh %D%/renewal.sh %D%/renewal_alone.sh %D%/resolver.sh
+sanitized_tests += %D%/limits.sh %D%/ordering.sh %D%/recheck.sh %D%/renewal.sh %D%/renewal_alone.sh %D%/resolver.sh
 sanitized_tests += %D%/cdn.sh %D%/names.sh %D%/revocation.sh
 EXTRA_DIST += %D%/stale_dns.py
 plain_tests += %D%/clouds.sh
