@@ -1,7 +1,11 @@
 """Tells the node gateway, if there is one, to hold requests, to drain, and to serve again; and limits its log."""
+from __future__ import annotations
+
+import json
 import os
 import socket
 import subprocess
+import threading
 import time
 from contextlib import ExitStack, suppress
 
@@ -9,9 +13,14 @@ from .base import spawn
 from .layout import GATEWAY, Layout
 from .node import Node
 from .processes import Process, ProcessTable
+from .routes import gateway_file
 from .settings import Settings
 
-ANSWER_S = 40  # The gateway waits 30 s for the requests that are open.
+FINISH_S = 30  # The gateway itself waits so long for open requests.
+ANSWER_S = FINISH_S + 10
+DEFAULT_HOLD_S = 90
+HOLD_SHARE = 2 / 3  # of the gateway's hold_s, for open requests. Held ones need the rest for the restart.
+DRAIN_LEASE_S = 60  # from the sender's last request to the node's stop, beside the time that the balancer needs
 HOLD_S = 60  # The sender may have ended before it has restarted the programs.
 LOG_BYTES_MAX = 50 << 20
 
@@ -47,39 +56,94 @@ def limit_log(layout: Layout) -> None:
                 subprocess.call(["logrotate", f"/etc/logrotate.d/{layout.stem}"], stderr=subprocess.DEVNULL)
 
 
-def tell_gateway(layout: Layout, order: str, stack: ExitStack) -> str:
-    """The answer; empty if no gateway runs. The connection lasts until `stack` ends."""
-    connection = stack.enter_context(socket.socket(socket.AF_UNIX))
-    connection.settimeout(ANSWER_S)
-    try:
-        directory = os.open(layout.gateway_control, os.O_PATH)  # A socket's path may have only 107 bytes.
-        stack.callback(os.close, directory)
-        connection.connect(f"/proc/self/fd/{directory}/control")
-        connection.sendall(order.encode() + b"\n")
-        with connection.makefile("rb") as answer:
-            return answer.readline(100).decode(errors="replace").strip()
-    except (FileNotFoundError, ConnectionError):
-        return ""
-    except socket.timeout:
-        return "late"
+class Control:
+    """A connection to the gateway's socket, which lasts until `stack` ends."""
+
+    def __init__(self, layout: Layout, stack: ExitStack) -> None:
+        self.connection = stack.enter_context(socket.socket(socket.AF_UNIX))
+        self.connection.settimeout(ANSWER_S)
+        with suppress(FileNotFoundError, ConnectionError, socket.timeout):
+            directory = os.open(layout.gateway_control, os.O_PATH)  # A socket's path may have only 107 bytes.
+            stack.callback(os.close, directory)
+            self.connection.connect(f"/proc/self/fd/{directory}/control")
+
+    def ask(self, order: str) -> str:
+        """The answer; empty if no gateway runs."""
+        try:
+            self.connection.sendall(order.encode() + b"\n")
+            with self.connection.makefile("rb") as answer:
+                return answer.readline(100).decode(errors="replace").strip()
+        except socket.timeout:
+            return "late"
+        except OSError:
+            return ""
+
+    def count_requests(self, port: int = 0) -> int:
+        """The open ones at this port of the programs, or at all. A gateway of an earlier release reports none."""
+        answer = self.ask(f"open {port}" if port else "open")
+        return int(answer) if answer.isdigit() else 0
 
 
 def ask_gateway(layout: Layout, order: str) -> str:
     with ExitStack() as stack:
-        answer = tell_gateway(layout, order, stack) if GATEWAY in layout.users else ""
+        answer = Control(layout, stack).ask(order) if GATEWAY in layout.users else ""
     return answer
 
 
-def drain(node: Node) -> bool:
-    """Returns whether the gateway is drained. It may have been started with another time than the settings have."""
-    gateway = node.processes.programs.get(GATEWAY)
-    command = gateway.command if gateway else []
-    seconds = command[command.index("--drain") + 1] if "--drain" in command else ""
-    return ask_gateway(node.layout, f"drain {seconds}".strip()) in ("drained", "")
+# ---- Open requests ----
+
+def finish_limit_s(settings: Settings, names: list[str]) -> float:
+    """How long open requests may delay the end of these services."""
+    timeouts_ms = [service.stop_timeout_ms or 0 for name, service in settings.services.items()
+                   if name in names and not name.startswith("memories-")]
+    return max(FINISH_S, max(timeouts_ms, default=0) / 1000)
 
 
-def end_drain(layout: Layout) -> None:
-    ask_gateway(layout, "serve")
+def finish_requests(node: Node, control: Control, names: list[str], port: int = 0) -> None:
+    """Returns when these services may be stopped. port: that of a version which gets no new requests.
+
+    Without a port, the gateway holds new requests for as long as `control` lasts.
+    """
+    settings, began = node.state.settings, time.monotonic()
+    order = f"retire {port}" if port else "hold"
+    answer = control.ask(order)
+    if answer.startswith("error"):  # The gateway is that of an earlier release.
+        control.ask("hold")
+    if answer not in ("retired", "held") or not control.count_requests(port):
+        return
+
+    limit_s, remedy = finish_limit_s(settings, names), "the service's stop_timeout_ms"
+    if not port:
+        hold_s = json.loads(gateway_file(settings).content).get("hold_s", DEFAULT_HOLD_S)
+        limit_s = min(limit_s, hold_s * HOLD_SHARE) if limit_s > FINISH_S else 0
+        remedy += ", which counts up to two thirds of network.load_balancer.hold_s"
+
+    while (count := control.count_requests(port)) and time.monotonic() < began + limit_s:
+        time.sleep(0.2)
+
+    if count:
+        node.warn(f"requests were still open after {time.monotonic() - began:.0f} s ({count} in all), and the stop of "
+                  f"{', '.join(names)} may have cut them off; to wait longer, raise {remedy}")
+    else:
+        control.ask(order)  # Only now does it close the streams.
+
+
+def report_requests(node: Node) -> dict[str, int]:
+    """For a sender that is about to restart the node."""
+    settings = node.state.settings
+    with ExitStack() as stack:
+        count = Control(node.layout, stack).count_requests()
+    return {"open": count, "limit_ms": int(finish_limit_s(settings, list(settings.services)) * 1000)}
+
+
+def retire(node: Node, name: str, port: int) -> None:
+    with ExitStack() as stack:
+        finish_requests(node, Control(node.layout, stack), [name], port)
+
+
+def hold_during(node: Node, names: list[str], stack: ExitStack) -> None:
+    """Lets the open requests of these services finish. New ones wait until `stack` ends."""
+    finish_requests(node, Control(node.layout, stack), names)
 
 
 def await_successors(table: ProcessTable, former: dict[str, Process], stack: ExitStack) -> None:
@@ -93,5 +157,35 @@ def hold(node: Node, names: list[str]) -> None:
     former = {name: running[name] for name in names if name in running and name in services and name != GATEWAY}
     if former and GATEWAY in services:
         with ExitStack() as stack:
-            tell_gateway(node.layout, "hold", stack)
+            hold_during(node, list(former), stack)
             spawn(await_successors, node.processes, former, stack.pop_all())
+
+
+# ---- Drains ----
+
+def end_drain(layout: Layout) -> None:
+    ask_gateway(layout, "serve")
+
+
+class DrainLease:
+    """A drain ends by itself unless its sender renews it, since the sender may have been killed."""
+
+    def __init__(self, node: Node) -> None:
+        self.node = node
+        self.lock = threading.Lock()
+        self.expiry: threading.Timer | None = None
+
+    def renew(self) -> bool:
+        """Returns whether the gateway is drained. It may have been started with another time than the settings have."""
+        gateway = self.node.processes.programs.get(GATEWAY)
+        command = gateway.command if gateway else []
+        seconds = command[command.index("--drain") + 1] if "--drain" in command else ""
+
+        with self.lock:
+            if self.expiry:
+                self.expiry.cancel()
+            self.expiry = threading.Timer(DRAIN_LEASE_S + int(seconds or 0), end_drain, [self.node.layout])
+            self.expiry.daemon = True
+            self.expiry.start()
+
+        return ask_gateway(self.node.layout, f"drain {seconds}".strip()) in ("drained", "")

@@ -16,7 +16,7 @@ from .base import Answer, Document, Refusal, digest_of, parse, remove, require, 
 from .build_report import BuildReport
 from .database import keep_postgresql
 from .files import put_files
-from .gateway import drain, end_drain, hold, limit_log, prepare_certificates, prepare_control
+from .gateway import DrainLease, end_drain, hold, limit_log, prepare_certificates, prepare_control, report_requests
 from .jobs import JobRecords, listen_for_runners
 from .launchers import listen_for_launchers
 from .layout import DATABASE, GATEWAY, Layout
@@ -66,6 +66,7 @@ class Handler:
     def __init__(self, layout: Layout) -> None:
         self.node = Node(layout)
         self.versions = Versions(self.node)
+        self.drain = DrainLease(self.node)
         self.timetable = Timetable(self.node, JobRecords())
         self.task: Task | None = None  # the one that began last
         self.node.make_way = self.make_way
@@ -79,7 +80,7 @@ class Handler:
         with node.store.lock, suppress(OSError):
             coming = task.update.settings.version if task and not task.has_ended.is_set() else []
             node.store.sweep({*node.state.former, *node.state.settings.bundles, *coming, *trees_in_use(node),
-                              *trees_of_releases(node)})
+                              *trees_of_releases(node), *node.state.prepared})
 
     def sweep_regularly(self) -> None:
         while True:
@@ -149,7 +150,7 @@ class Handler:
             task.answer = as_refusal(error).answer()
         if task.answer[0] == 507:  # What it has brought and built goes too.
             self.node.store.pending.update(dict.fromkeys(update.settings.bundles, 0))
-            self.node.state = replace(self.node.state, last_build=[])
+            self.node.state = replace(self.node.state, last_build=[], prepared=[])
         task.ended_at = time.monotonic()
         task.has_ended.set()
         with suppress(Exception):
@@ -186,22 +187,26 @@ class Handler:
         status, answer = task.answer
         return status, {**answer, **self.node.build_report.take()} if isinstance(answer, dict) else answer
 
-    def put_settings(self, body: IO[bytes]) -> Answer:
+    def put_settings(self, body: IO[bytes], action: Callable[[Update], object]) -> Answer:
         text = body.read(1 << 23)
         require(not body.read(1), "settings may have 8 MiB", 413)
         document = json.loads(text)
         require("services" in document, "malformed request: the settings have no services", 400)
-        return self.follow_task(document, Update.apply)
+        return self.follow_task(document, action)
 
     # ---- For the receiver ----
 
     def route(self, request: str, body: IO[bytes]) -> Answer:
         if request == "PUT /v1/settings":
-            return self.put_settings(body)
+            return self.put_settings(body, Update.apply)
+        if request == "PUT /v1/build":
+            return self.put_settings(body, Update.build_ahead)
         if request == "PUT /v1/overlap":
             return self.follow_task({}, Update.restart_beside)
         if request == "PUT /v1/drain":
-            return 200, {"done": drain(self.node)}
+            return 200, {"done": self.drain.renew()}
+        if request == "PUT /v1/requests":
+            return 200, report_requests(self.node)
         if request == "PUT /v1/jobs":
             return 200, self.timetable.report()
         if request.startswith("PUT /v1/bundles/"):

@@ -14,7 +14,7 @@ from dataclasses import replace
 
 from .base import Refusal, Tell, last_lines, listen_at, parse, peer_of, require, spawn, try_to_write
 from .files import put_files
-from .gateway import ask_gateway
+from .gateway import ask_gateway, retire
 from .health import check_problem, listens_on_loopback, takes_connections
 from .launchers import master_script, master_socket
 from .master import WAKE, Order, Report
@@ -184,8 +184,7 @@ class Versions:
         """Lets the version that does not serve finish its requests, and ends it."""
         node = self.node
         put_files(node, files_of(node, node.state.settings))
-        if ask_gateway(node.layout, f"retire {ports_in_turn(node, overlap)[1]}").startswith("error"):
-            ask_gateway(node.layout, "hold")  # The gateway is that of an earlier release.
+        retire(node, overlap.service, ports_in_turn(node, overlap)[1])
         self.clear_spare(overlap.service)
 
     def hand_over(self) -> None:

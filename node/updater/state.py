@@ -34,6 +34,7 @@ class Tree:
 class State:
     settings: Settings  # those that are in force
     former: list[str] = field(default_factory=list)  # the bundles and trees of the version before
+    prepared: list[str] = field(default_factory=list)  # the bundles of a version that waits for the node's restart
     written: dict[str, WrittenFile] = field(default_factory=dict)  # the files that are in place, by their paths
     done: list[list[str]] = field(default_factory=list)  # the commands that have run
     done_for_all: list[list[str]] = field(default_factory=list)  # `done` when a command without %p changed last

@@ -5,14 +5,15 @@ import os
 import pkgutil
 import subprocess
 import time
-from contextlib import suppress
+from contextlib import ExitStack, suppress
 from dataclasses import replace
 
 from .base import Tell, remove, try_to_write
 from .commands import run, run_tool
+from .database import relay_port
 from .executables import check_programs, check_start
 from .files import put_files
-from .gateway import end_drain, hold, prepare_certificates, prepare_control
+from .gateway import end_drain, hold, hold_during, prepare_certificates, prepare_control
 from .kept import end_adoption, prepare_kept, refuse_stale_copies, refuse_to_leave_behind, save_left_behind
 from .launchers import give_sockets, offer, restart, start_database
 from .layout import DATABASE, GATEWAY, Layout
@@ -58,12 +59,14 @@ def executables_of(settings: Settings) -> set[str]:
 
 
 class Update:
-    """The caller of apply, restart_beside and catch_up holds update_lock."""
+    """The caller of apply, build_ahead, restart_beside and catch_up holds update_lock."""
 
     def __init__(self, node: Node, versions: Versions, settings: Settings, occasion: Occasion) -> None:
         self.node, self.versions, self.settings, self.occasion = node, versions, settings, occasion
         self.step = "the unpacking"  # what is running, for the sender
         self.system = system_for(settings)
+        self.until_switched = ExitStack()  # ends after the switch, or when a failure has been undone
+        self.has_moved_database = False
 
     def begin(self, step: str) -> Tell:
         """Returns a function that adds a note to the step."""
@@ -84,6 +87,12 @@ class Update:
         self.node.accounts.look_up()
         give_sockets(self.node)
         prepare_control(self.node)
+
+    def build(self) -> None:
+        if self.settings.build:
+            self.begin("the build")
+        refuse_to_leave_behind(self.node, self.settings, self.occasion)
+        make_trees(self.node, self.settings, self.system, self.occasion)
 
     def run_commands(self) -> None:
         node, commands = self.node, self.settings.commands
@@ -106,14 +115,26 @@ class Update:
             if without_tree(node.layout, state.done) != without_tree(node.layout, state.done_for_all):
                 state.done_for_all = state.done
 
+    def change_database(self, wanted: dict[str, Program]) -> None:
+        """Requests wait while the database restarts. If it moves, they wait for programs that have its new address."""
+        node = self.node
+        current, coming = node.processes.programs.get(DATABASE), wanted.get(DATABASE)
+        self.begin("the start of the database")
+
+        with ExitStack() as until_started:
+            if current and coming and current.stamp != coming.stamp:
+                self.has_moved_database = relay_port(current) != relay_port(coming)
+                clients = [name for name, program in wanted.items() if program.stops_before == DATABASE]
+                hold_during(node, clients, self.until_switched if self.has_moved_database else until_started)
+            start_database(node, wanted)
+
     def migrate(self) -> list[str]:
         """Returns the services that were started for the release command."""
         def tell(step: str) -> None:
             self.step = step
 
         wanted = programs_of(self.node, self.settings)
-        self.begin("the start of the database")
-        start_database(self.node, wanted)
+        self.change_database(wanted)
         return run_release(self.node, self.settings, wanted, self.occasion, tell)
 
     def files_before_switch(self) -> dict[str, PlannedFile]:
@@ -131,7 +152,9 @@ class Update:
     def try_new_version(self, wanted: dict[str, Program]) -> bool:
         """Starts the new version of the service that overlaps beside the old one. Returns whether it is healthy."""
         overlap = self.settings.overlap
-        if not overlap or self.node.processes.stamp_of(overlap.service) in (None, wanted[overlap.service].stamp):
+        if not overlap or self.has_moved_database:
+            return False
+        if self.node.processes.stamp_of(overlap.service) in (None, wanted[overlap.service].stamp):
             return False
         tell = self.begin(f"the new version of {overlap.service} beside the old one")
         return self.versions.start_beside(self.settings, wanted, tell)
@@ -147,6 +170,7 @@ class Update:
                 run_tool(node, "sync", "-f", node.layout.trees)
                 state.former = state.settings.version
             state.settings = settings
+            state.prepared = []
         remove(node.layout.data + AWAITS_RELEASE)
 
     def prepare(self) -> tuple[list[str], bool]:
@@ -187,16 +211,18 @@ class Update:
         return [*restarted, settings.overlap.service] if overlaps and settings.overlap else restarted, left
 
     def apply(self) -> dict[str, object]:
+        with self.until_switched:
+            answer = self.prepare_and_switch()
+        return answer
+
+    def prepare_and_switch(self) -> dict[str, object]:
         node, settings, former = self.node, self.settings, self.node.state.settings
         node.warnings.clear()
         self.await_bootstrap()
         check_jobs(settings)
         prepare_certificates(node, settings)
         self.versions.prepare(settings)
-        if settings.build:
-            self.begin("the build")
-        refuse_to_leave_behind(node, settings, self.occasion)
-        make_trees(node, settings, self.system, self.occasion)
+        self.build()
         pack_build(node, builds_to_save(node, settings))
         try:
             started, overlaps = self.prepare()
@@ -221,6 +247,16 @@ class Update:
                 **({"tools": node.state.tools} if node.state.tools else {}),
                 **({"overlapped": True} if overlaps else {}),
                 **({"warnings": list(node.warnings)} if node.warnings else {})}
+
+    def build_ahead(self) -> dict[str, object]:
+        """Before the node restarts for these settings. `apply` then finds their bundles and their build's results."""
+        self.await_bootstrap()
+        self.build()
+
+        run_tool(self.node, "sync", "-f", self.node.layout.trees)
+        with self.node.changing() as state:
+            state.prepared = self.settings.bundles
+        return {"done": True}
 
     def restart_beside(self) -> dict[str, object]:
         """Starts the service that overlaps again, with the settings that are in force."""

@@ -239,12 +239,12 @@ int shipping_run(struct session *session, const struct shipping *shipping, memor
         return failed;
 
     const struct delivery delivery = {
-        .receiver = { .session = session, .shipper = &shipper },
+        .receiver = { .session = session, .shipper = &shipper, .only_builds = shipping->only_builds },
         .programs = &programs,
         .resources = resources,
         .entrances = json_get(json_get(request, "load_balancer"), "addresses"),
         .overlapped = shipping->overlapped,
-        .is_optional = shipping->is_optional,
+        .is_optional = shipping->is_optional || shipping->only_builds,
     };
     struct round round = {
         .session = session,

@@ -9,6 +9,7 @@ struct shipping {
     bool takes_turns;     /* after programs have restarted, the topology has to work before the next node is changed */
     bool hands_over;      /* the nodes take turns, and the topology is told before each */
     bool side_by_side;    /* nothing serves yet, so that the nodes need not wait for each other */
+    bool only_builds;     /* the programs stay as they are, and a node that does not answer is given up soon */
     json_object *only;    /* {node: true} of those that get their shipments now; NULL: all */
     json_object *reached; /* gets {node: true} of those that have their shipments; or NULL */
     json_object *overlapped; /* gets {node: "overlapped"} where a version has started beside its old one; or NULL */

@@ -34,6 +34,8 @@
 #define SPREAD_MS 300000
 /* A gateway waits for open requests, beside the drain itself. */
 #define LINGER_MS 60000
+/* A node ends a drain after a minute (node/updater/gateway.py). Most of that has to be left for its stop. */
+#define DRAIN_RENEWAL_MS 10000
 
 struct traffic_wait {
     struct session *session;
@@ -247,6 +249,12 @@ int traffic_drain(struct session *session, json_object *nodes, memories_error **
     return failed || !receiver_port(session) ? failed : repeat(session, names, "draining", await_drained, error);
 }
 
+int traffic_renew_drain(struct session *session, json_object *nodes, int64_t drained_ms, memories_error **error)
+{
+    bool is_due = receiver_port(session) && clock_monotonic_ms() - drained_ms > DRAIN_RENEWAL_MS;
+    return is_due ? traffic_drain(session, nodes, error) : 0;
+}
+
 static int let_rest(struct session *session, json_object *nodes, memories_error **error)
 {
     AUTO_JSON json_object *request = session_topology_request(session, session_traits(session)->word, NULL, error);
@@ -282,7 +290,11 @@ int traffic_hand_over(struct session *session, json_object *nodes, memories_erro
 
 int traffic_rest(struct session *session, json_object *nodes, memories_error **error)
 {
-    return FIRST_FAILURE(traffic_drain(session, nodes, error), traffic_hand_over(session, nodes, error));
+    int failed = traffic_drain(session, nodes, error);
+    int64_t drained_ms = clock_monotonic_ms();
+    if (!failed)
+        failed = traffic_hand_over(session, nodes, error);
+    return failed ? failed : traffic_renew_drain(session, nodes, drained_ms, error);
 }
 
 /* ---- Before a service restarts ---- */

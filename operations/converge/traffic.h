@@ -1,9 +1,9 @@
 /*
  * traffic.h - leads a load balancer's requests away from nodes, and waits until they reach the programs
  *
- * Nothing of this is on record: a drain ends with the node's restart, before that of another node, or with the next
- * traffic_await. Without a balancer in the spec these functions do nothing, except for traffic_hand_over
- * and traffic_await_addresses.
+ * Nothing of this is on record: a drain ends with the node's restart, before that of another node, with the next
+ * traffic_await, or after a minute. Without a balancer in the spec these functions do nothing, except for
+ * traffic_hand_over and traffic_await_addresses.
  */
 #ifndef OPERATIONS_CONVERGE_TRAFFIC_H
 #define OPERATIONS_CONVERGE_TRAFFIC_H
@@ -13,6 +13,8 @@
 /* Before these nodes ({name: …}) leave: waits until another member gets requests, and drains their shipped gateways.
  * What does not succeed is a warning, since the change may be what repairs the deployment. */
 int traffic_drain(struct session *session, json_object *nodes, memories_error **error);
+/* Just before the nodes stop: repeats that drain, unless it is recent. drained_ms: when it was done, monotonic. */
+int traffic_renew_drain(struct session *session, json_object *nodes, int64_t drained_ms, memories_error **error);
 /* Before they or their programs restart: a topology with `rests` moves their work to others, until its next converge.
  */
 bool traffic_can_hand_over(const struct session *session);

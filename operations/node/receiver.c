@@ -254,15 +254,19 @@ static int put_text(const struct receiver *receiver, const char *path, const cha
 static int put_settings(const struct receiver *receiver, const char *text, json_object **answer, memories_error **error)
 {
     const char *digest = strstr(script_updater, DIGEST_FOLLOWS) + strlen(DIGEST_FOLLOWS);
-    AUTO_FREE char *path = text_format("%.*s/settings", (int)strcspn(digest, "\""), digest);
+    const char *task = receiver->only_builds ? "build" : "settings";
+    AUTO_FREE char *path = text_format("%.*s/%s", (int)strcspn(digest, "\""), digest, task);
     AUTO_JSON json_object *taken = NULL;
     if (path && receiver->may_have_updater) {
         int failed = put_text(receiver, path, text, MAY_LACK_BUNDLES | MAY_BE_UNKNOWN, answer, error);
         if (failed || *answer)
             return failed;
     }
+
+    /* An older updater stays while it is at work, and knows only "settings". */
+    unsigned flags = MAY_LACK_BUNDLES | (receiver->only_builds ? MAY_BE_UNKNOWN : 0);
     int failed = put_text(receiver, "updater", script_updater, 0, &taken, error);
-    return failed ? failed : put_text(receiver, "settings", text, MAY_LACK_BUNDLES, answer, error);
+    return failed ? failed : put_text(receiver, task, text, flags, answer, error);
 }
 
 int receiver_offer(const struct receiver *receiver, json_object *settings, json_object **answer, memories_error **error)

@@ -11,6 +11,7 @@ struct receiver {
     int port;
     const struct shipper *shipper;
     bool may_have_updater; /* else it is sent without asking */
+    bool only_builds;      /* the node builds the offered settings, but does not put them into force */
     bool is_quiet;         /* no events tell of its transfers */
     uint32_t timeout_ms;   /* for an answer; 0: as long as a shipment may need */
 };
@@ -21,7 +22,8 @@ struct receiver {
 int receiver_offer(const struct receiver *receiver, json_object *settings, json_object **answer,
                    memories_error **error);
 
-/* order: "drain", "serve" or "hold/SERVICE", for the node's gateway; "jobs" or "overlap". *answer: a new reference. */
+/* order: "drain", "serve", "requests" or "hold/SERVICE", for the node's gateway; "jobs" or "overlap". *answer: a new
+ * reference. */
 int receiver_order(const struct receiver *receiver, const char *order, json_object **answer, memories_error **error);
 
 /* ---- early_offer.c: receiver_offer in a thread, so that a node gets its files while it is another one's turn ---- */

@@ -15,6 +15,7 @@
 #include "operations/realize/deletion.h"
 #include "operations/realize/leaving.h"
 #include "operations/realize/orphans.h"
+#include "operations/realize/prepare.h"
 #include "operations/realize/realize.h"
 #include "operations/realize/restarts.h"
 #include "operations/realize/revive.h"
@@ -69,11 +70,17 @@ const struct step path_to_running[] = {
     { settle_after_batch, IF_NOT_WAITING | ELSE_SWITCH_ON,
       .after = { leaving_find, session_prepare_secrets, versions_note_design, fetch_bundles } },
 
+    /* Before nodes restart, while the previous version serves: build, and let open requests finish. */
+    { prepare_builds, IF_WAITING,
+      .after = { ship_foresee, versions_note_design, fetch_bundles, session_prepare_secrets } },
+    { prepare_only_node, IF_WAITING, .after = { prepare_builds } },
+
     /* Change the machines. Older versions are locked out first. The engine deletes what is not wanted, so leaving nodes
      * are released before it runs. Static addresses go into the certificates of new nodes. */
     { leaving_release, ELSE_SWITCH_ON, .after = { leaving_find, session_prepare_secrets, versions_note_design } },
     { reservation_make, ELSE_SWITCH_ON, .after = { session_prepare_secrets } },
-    { create_before_revoking, ELSE_SWITCH_ON, .after = { leaving_release, reservation_make, fetch_bundles } },
+    { create_before_revoking, ELSE_SWITCH_ON,
+      .after = { leaving_release, reservation_make, fetch_bundles, prepare_only_node } },
     { create_all, ELSE_SWITCH_ON, .after = { create_before_revoking } },
 
     /* Give the programs what they need: access from the nodes' addresses, disk space, data and files. A program may

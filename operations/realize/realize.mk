@@ -9,6 +9,7 @@ operations_sources += \
 	%D%/old_keys.c \
 	%D%/orphans.c %D%/orphans.h \
 	%D%/paths.c %D%/paths.h \
+	%D%/prepare.c %D%/prepare.h \
 	%D%/realize.c %D%/realize.h \
 	%D%/release.c %D%/release.h \
 	%D%/renew.c \

@@ -10,6 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/clock.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/store/resource.h"
@@ -161,6 +162,7 @@ struct departure {
     json_object *recorded;
     json_object *leaving;
     json_object *request;
+    int64_t drained_ms;
 };
 
 /* Updates the nodes in the request to their present state. */
@@ -180,6 +182,8 @@ static int take_answer(json_object *answer, void *user_data, memories_error **er
     size_t count = 0;
     int failed = note_released(answer, going->leaving, &count, error);
     if (!failed && count)
+        failed = traffic_renew_drain(going->session, going->leaving, going->drained_ms, error);
+    if (!failed && count)
         failed = destroy_released(going->session, going->recorded, going->leaving, error);
     return !failed && count ? renew_request(going, error) : failed;
 }
@@ -190,7 +194,7 @@ static int release_all(struct session *session, json_object *recorded, json_obje
 {
     AUTO_JSON json_object *request = request_of(session, recorded, leaving, error);
     AUTO_JSON json_object *answer = NULL;
-    struct departure going = { session, recorded, leaving, request };
+    struct departure going = { session, recorded, leaving, .request = request };
     const struct session_steps steps = { .slot_name = "release",
                                          .request = request,
                                          .doing = "releasing nodes",
@@ -198,6 +202,7 @@ static int release_all(struct session *session, json_object *recorded, json_obje
                                          .on_answer = take_answer,
                                          .user_data = &going };
     int failed = request ? traffic_drain(session, leaving, error) : MEMORIES_NO_MEMORY;
+    going.drained_ms = clock_monotonic_ms();
     return failed ? failed : session_repeat(session, &steps, &answer, error);
 }
 

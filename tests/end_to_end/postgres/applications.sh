@@ -31,7 +31,18 @@ expect 1 move
 contains "$err" "its database shop has tables already"
 for name in queue shop; do expect 0 memories action db drop database=$name; done
 
-expect 0 move
+echo "requests wait while the programs have no database"
+eval "$(memories env shop | grep MEMORIES_ENDPOINT=)"
+holds_one() { curl -sS --noproxy '*' -m 60 "${MEMORIES_ENDPOINT%:*}:8436/status" | finds '"held":1'; }
+move --set 'workload.release=touch %d/copied; until test -e %d/go; do sleep 0.2; done' >said 2>&1 &
+moving=$!
+wait_until 120 memories exec shop -- test -e copied
+curl -sSf --noproxy '*' -m 300 -o /dev/null "$MEMORIES_ENDPOINT" &
+visitor=$!
+wait_until 30 holds_one
+memories exec shop -- touch go
+wait $moving || fail "$(cat said)"
+wait $visitor
 equal "$(sql_of shop 'TABLE orders')" '1|green tea'
 equal "$(memories run shop -- psql queue -XAtc 'TABLE tasks')" 7
 equal "$(sql_of shop 'SHOW timezone')" Asia/Tokyo

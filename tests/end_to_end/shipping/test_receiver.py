@@ -828,7 +828,8 @@ class Gateway(Case):
                 if command != "serve":
                     print(command, open(data + "/gateway-sees").read(), file=told)
                 client.sendall(b"held\\n" if command == "hold" else b"draining\\n")
-                client.recv(1)
+                while client.recv(100):
+                    client.sendall(b"0\\n")
                 if command == "hold":
                     print("released", file=told)"""
 

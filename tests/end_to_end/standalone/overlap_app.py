@@ -21,6 +21,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
     protocol_version = "HTTP/1.1" if VERSION == "wrapped" else "HTTP/1.0"
 
     def do_GET(self):
+        if self.path == "/upload":
+            pass_gate("upload")
         self.rfile.read(int(self.headers.get("Content-Length", 0)))
         if self.path == "/long":
             pass_gate("long")

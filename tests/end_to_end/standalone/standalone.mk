@@ -5,6 +5,6 @@ EXTRA_DIST += tests/end_to_end/lib/application.sh tests/end_to_end/lib/dockerfil
 
 # A new version beside the old one
 sanitized_tests += %D%/overlap.sh
-plain_tests += %D%/overlap_faults.sh %D%/overlap_sites.sh
+plain_tests += %D%/change_order.sh %D%/overlap_faults.sh %D%/overlap_sites.sh
 system_tests += %D%/overlap_booted.sh
 EXTRA_DIST += %D%/overlap_app.py tests/end_to_end/lib/overlap.sh
