@@ -29,6 +29,7 @@
 #define RULE_SHIP_LAUNCHER "ship_launcher"
 #define RULE_IMPORT_KEEPS_BOTH "import_keeps_both"
 #define RULE_FORGET_NEEDS_COUNT "forget_needs_count"
+#define RULE_WITHHOLD_TOKENS "withhold_tokens"
 
 /* A document without decisions has the defaults 1.1. Use the first function for a rule of 1.1, and the second for a
  * later rule. */

@@ -41,4 +41,7 @@ static inline char *specifiers_escape(const char *text)
     return escaped;
 }
 
+/* In a shipment, the node replaces this text with a password that it generates (node/updater/passwords.py). */
+#define NODE_PASSWORD "memories-cache-password"
+
 #endif

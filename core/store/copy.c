@@ -22,6 +22,10 @@ static const struct table {
     { "releases", "SELECT deployment, number, origin, unseal(sealed_content) FROM releases WHERE deployment = ?1",
       "INSERT INTO releases VALUES (?, ?, ?, seal(?))" },
     { "lineages", "SELECT * FROM lineages WHERE deployment = ?1", "INSERT INTO lineages VALUES (?, ?)" },
+    { "files",
+      "SELECT deployment, name, unseal(sealed_content) FROM files"
+      " WHERE deployment = ?1 AND name GLOB '" STORE_REGISTER "*'",
+      "INSERT INTO files VALUES (?, ?, seal(?))" },
 };
 
 static int copy_table(struct store *from, struct store *to, const struct table *table, const char *id,
@@ -48,7 +52,7 @@ static int copy_table(struct store *from, struct store *to, const struct table *
 
 static int copy(struct store *from, struct store *to, json_object *record, json_object *files, memories_error **error)
 {
-    int failed = FIRST_FAILURE(database_execute(to, CREATE_RELEASES CREATE_LINEAGES, DOING, error),
+    int failed = FIRST_FAILURE(database_execute(to, CREATE_RELEASES CREATE_LINEAGES CREATE_FILES, DOING, error),
                                deployment_insert(to, record, error));
     pthread_mutex_lock(&from->lock);
     for (size_t i = 0; !failed && i < ARRAY_COUNT(tables); i++)

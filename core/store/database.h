@@ -44,8 +44,8 @@ struct store {
 #define CREATE_LINEAGES                                                                                           \
     "CREATE TABLE IF NOT EXISTS lineages (deployment TEXT PRIMARY KEY " OF_DEPLOYMENT ", content TEXT NOT NULL) " \
     "STRICT;"
-#define CREATE_FILES                                                  \
-    "CREATE TABLE files (deployment TEXT NOT NULL " OF_DEPLOYMENT "," \
+#define CREATE_FILES                                                                \
+    "CREATE TABLE IF NOT EXISTS files (deployment TEXT NOT NULL " OF_DEPLOYMENT "," \
     " name TEXT NOT NULL, sealed_content BLOB NOT NULL, PRIMARY KEY (deployment, name)) STRICT;"
 
 int rows_open(struct store *store, memories_error **error);

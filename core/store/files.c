@@ -1,4 +1,4 @@
-/* files.c - named texts of a shared deployment, see replica.h */
+/* files.c - named texts of a deployment, see replica.h */
 #include "core/store/replica.h"
 
 #include "core/base/error.h"
@@ -11,7 +11,15 @@ json_object *store_file_list(struct store *store, const char *deployment, const 
     static const char sql[] = "SELECT name, unseal(sealed_content) FROM files"
                               " WHERE deployment = ?1 AND substr(name, 1, length(?2)) = ?2 ORDER BY name";
     AUTO_JSON json_object *files = json_object_new_object();
-    AUTO_RESET sqlite3_stmt *statement = files ? database_prepare_kept(store, sql, error) : error_null(error);
+    bool has_table;
+    if (!files)
+        return error_null(error);
+    if (database_has_table(store, "files", &has_table, error))
+        return NULL;
+    if (!has_table)
+        return STEAL(files);
+
+    AUTO_RESET sqlite3_stmt *statement = database_prepare_kept(store, sql, error);
     if (!statement)
         return NULL;
     bind_text(statement, 1, deployment);
@@ -32,6 +40,8 @@ int files_change(struct store *store, const char *deployment, int64_t fence, jso
                               " SET sealed_content = excluded.sealed_content WHERE unseal(sealed_content) <> ?3";
     static const char removal[] = "DELETE FROM files WHERE deployment = ?1 AND name = ?2 AND ?3 IS NULL";
     int failed = fence == STORE_WITHOUT_LEASE ? 0 : lease_check(store, deployment, fence, error);
+    if (!failed && json_first_entry(files))
+        failed = database_execute(store, CREATE_FILES, "record the deployment's files", error);
     json_each_member(files, name, text)
         if (!failed)
             failed = DATABASE_RUN(store, "record the deployment's files", error, text ? put : removal,

@@ -72,10 +72,12 @@ struct rows_lease {
 };
 int rows_lease(struct store *store, struct rows_lease *lease, memories_error **error);
 
-/* ---- files.c: named texts of a shared deployment, such as its keys. They are encrypted, and are deleted with
- * it. ---- */
+/* ---- files.c: named texts of a deployment, such as the keys of a shared one. They are encrypted, and are deleted
+ * with it. ---- */
 
 #define STORE_WITHOUT_LEASE (-1)
+/* The prefix of the files that store_deployment_copy carries over: the register of secrets. */
+#define STORE_REGISTER "register/"
 
 /* {name: text} of those whose names begin with `prefix`. The names are whole. */
 json_object *store_file_list(struct store *store, const char *deployment, const char *prefix, memories_error **error);

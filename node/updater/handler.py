@@ -24,6 +24,7 @@ from .manifest import files_in
 from .node import Node
 from .overlap import Versions
 from .own_programs import with_kept_programs
+from .passwords import current_passwords, replace_revoked
 from .processes import COMMAND
 from .programs import files_of, programs_of
 from .release import data_await_release, data_lack_release, helpers_among
@@ -192,7 +193,12 @@ class Handler:
         require(not body.read(1), "settings may have 8 MiB", 413)
         document = json.loads(text)
         require("services" in document, "malformed request: the settings have no services", 400)
-        return self.follow_task(document, action)
+        replace_revoked(document.pop("revoked_passwords", []))
+
+        status, answer = self.follow_task(document, action)
+        if isinstance(answer, dict) and (passwords := current_passwords()):
+            answer = {**answer, "passwords": passwords}
+        return status, answer
 
     # ---- For the receiver ----
 

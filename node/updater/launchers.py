@@ -13,7 +13,7 @@ from typing import Optional
 
 from .base import Refusal, listen_at, peer_of, spawn
 from .database import await_database, database_output, give_database, relay_port
-from .layout import DATABASE, Layout
+from .layout import CACHE, DATABASE, Layout
 from .node import Node
 from .processes import Process, Program, identity
 from .settings import Service
@@ -115,6 +115,13 @@ def restart(node: Node, outdated: Outdated) -> tuple[list[str], list[str]]:
     names = [name for name in outdated if name in table.programs]
     left = [name for name in names if outdated[name] and not table.is_current(name)]
     return [name for name in names if name not in left], left
+
+
+def restart_cache(node: Node, wanted: dict[str, Program]) -> None:
+    """A new version can only pass its health check if the cache has the same password."""
+    if CACHE in wanted and node.processes.stamp_of(CACHE) not in (None, wanted[CACHE].stamp):
+        outdated = offer(node, {**node.processes.programs, CACHE: replace(wanted[CACHE], restart="always")})
+        restart(node, {CACHE: outdated.get(CACHE)})
 
 
 def start_database(node: Node, wanted: dict[str, Program]) -> None:

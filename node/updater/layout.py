@@ -4,14 +4,13 @@ from __future__ import annotations
 import os
 import re
 from dataclasses import dataclass
-from functools import cached_property
 
-from .base import digest_of, load, read, save
+from .base import digest_of, read
+from .passwords import insert_passwords
 
 GATEWAY = "memories-gateway"
 DATABASE = "memories-database"
 CACHE = "memories-cache"
-CACHE_PASSWORD = "memories-cache-password"  # stands for it in the settings; a database with TCP has it too
 BUILDER = 65533  # Neither Debian nor systemd gives out this id, while `nobody` may be a service's.
 DATABASE_SOCKETS = "/.database/live"  # below the data directory
 
@@ -63,12 +62,6 @@ class Layout:
         path = self.data + DATABASE_SOCKETS
         return path if re.fullmatch(r"[\w/.-]{,93}", path, re.ASCII) else f"/tmp/{DATABASE}-{digest_of(path)[:32]}"
 
-    @cached_property
-    def cache_password(self) -> str:
-        if not load("cache.json"):
-            save("cache.json", {"password": os.urandom(24).hex()})
-        return str(load("cache.json")["password"])
-
     def unit(self, service: str) -> str:
         return f"{self.stem}-{service}.service"
 
@@ -76,5 +69,5 @@ class Layout:
         """Replaces the specifiers. tree: the path for %p."""
         places = dict(zip("cdlrp%", (self.configuration, self.data, self.log, self.advertised, tree, "%")))
         text = text.replace("%d" + DATABASE_SOCKETS, self.database_sockets)
-        text = text.replace(CACHE_PASSWORD, self.cache_password) if CACHE_PASSWORD in text else text
+        text = insert_passwords(text)
         return re.sub("%([cdlrp%])", lambda match: places[match[1]], text)

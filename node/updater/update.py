@@ -15,7 +15,7 @@ from .executables import check_programs, check_start
 from .files import put_files
 from .gateway import end_drain, hold, hold_during, prepare_certificates, prepare_control
 from .kept import end_adoption, prepare_kept, refuse_stale_copies, refuse_to_leave_behind, save_left_behind
-from .launchers import give_sockets, offer, restart, start_database
+from .launchers import give_sockets, offer, restart, restart_cache, start_database
 from .layout import DATABASE, GATEWAY, Layout
 from .node import Node
 from .overlap import Versions, needs_hold
@@ -135,6 +135,7 @@ class Update:
 
         wanted = programs_of(self.node, self.settings)
         self.change_database(wanted)
+        restart_cache(self.node, wanted)
         return run_release(self.node, self.settings, wanted, self.occasion, tell)
 
     def files_before_switch(self) -> dict[str, PlannedFile]:
@@ -234,6 +235,7 @@ class Update:
                 with suppress(Exception):
                     put_files(node, files_of(node, former))
                     programs = programs_of(node, former)
+                    restart_cache(node, programs)
                     if node.processes.programs[DATABASE].stamp != programs[DATABASE].stamp:
                         start_database(node, programs)
             raise

@@ -3,6 +3,7 @@
 
 #include <arpa/inet.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "core/base/error.h"
 #include "core/base/json.h"
@@ -59,6 +60,27 @@ static int note_users(const struct blueprint *blueprint, json_object *present, c
     return note(blueprint->spec, member, uses_get(present, member) ? users : NULL);
 }
 
+int uses_end_account(json_object *spec, json_object *account)
+{
+    const char *name = json_get_string(account, "name");
+    json_object *serials = json_ensure_object(json_ensure_object(spec, USES), "serials");
+    return json_set_int(serials, name, MAX(json_get_int(serials, name, 0), json_get_int(account, "serial", 0) + 1));
+}
+
+static int note_accounts(const struct blueprint *blueprint, json_object *present)
+{
+    AUTO_JSON json_object *serials = json_object_new_object();
+    int failed =
+        FIRST_FAILURE(json_set_all(serials, uses_get(present, "serials")), note_users(blueprint, present, "accounts"));
+    if (!failed && json_first_entry(serials))
+        failed = note(blueprint->spec, "serials", serials);
+
+    json_each_member(uses_get(present, "accounts"), id, account)
+        if (!failed && !json_get(uses_get(blueprint->spec, "accounts"), id))
+            failed = uses_end_account(blueprint->spec, account);
+    return failed;
+}
+
 int uses_add_tokens(json_object *spec)
 {
     json_each_member(uses_get(spec, "passwords"), member, generation) {
@@ -77,7 +99,7 @@ int uses_note(struct blueprint *blueprint)
     AUTO_JSON json_object *ever = json_object_new_array();
     return json_add_missing(ever, uses_get(present, "ever")) || json_add_missing(ever, json_get(used, "ids")) ||
            note(blueprint->spec, "used", used) || note(blueprint->spec, "ever", json_count(ever) ? ever : NULL) ||
-           note_users(blueprint, present, "users") || note_users(blueprint, present, "accounts") ||
+           note_users(blueprint, present, "users") || note_accounts(blueprint, present) ||
            note(blueprint->spec, "names", uses_get(present, "names")) ||
            note(blueprint->spec, "nodes", uses_get(present, "nodes")) ||
            note(blueprint->spec, "passwords", uses_get(present, "passwords")) || uses_add_tokens(blueprint->spec);

@@ -10,6 +10,7 @@
  *     "users"      {id: [CIDR]} of those that use it
  *     "accounts"   {id: account} of the same, if its topology has accounts
  *     "names"      {name: account} of present and previous users; {} for one that had no account
+ *     "serials"    {account's name: the "serial" for its next holder}, which grows whenever a user gives it up
  *     "nodes"      [CIDR] of its own nodes' public addresses, if a rule has that source
  *     "passwords"  {"generation", "stand_ins"}, see operations/change/passwords.h
  */
@@ -39,6 +40,8 @@ bool uses_is_own_secret(const char *name);
 int uses_recall(json_object *request, json_object *spec);
 /* Adds USES to the spec that the topology has just planned. 0 or non-zero. */
 int uses_note(struct blueprint *blueprint);
+/* Notes in "serials" that a user has given up this account. 0 or non-zero. */
+int uses_end_account(json_object *spec, json_object *account);
 /* Adds the tokens of its "passwords" to those of a spec. 0 or non-zero. */
 int uses_add_tokens(json_object *spec);
 /* Adds the CIDR of just this address to an array, if it is an IP address. 0 or non-zero. */

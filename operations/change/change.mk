@@ -5,6 +5,7 @@ operations_sources += \
 	%D%/membership.c %D%/membership.h \
 	%D%/named_addresses.c %D%/named_addresses.h \
 	%D%/passwords.c %D%/passwords.h \
+	%D%/recovered_passwords.c %D%/recovered_passwords.h \
 	%D%/redesign.c %D%/redesign.h \
 	%D%/releases.c %D%/releases.h \
 	%D%/rollback.c %D%/rollback.h \

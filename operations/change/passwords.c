@@ -1,6 +1,8 @@
 /* passwords.c - rotates the passwords of a deployment that others use, see passwords.h */
 #include "operations/change/passwords.h"
 
+#include "common/base/json_walk.h"
+#include "common/product/specifiers.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/store/resource.h"
@@ -8,9 +10,11 @@
 #include "operations/change/change.h"
 #include "operations/change/rollback.h"
 #include "operations/converge/admit.h"
+#include "operations/converge/shipping.h"
 #include "operations/pki/tokens.h"
 #include "operations/realize/realize.h"
 #include "operations/session/events.h"
+#include "operations/session/filter.h"
 #include "operations/session/lease.h"
 #include "operations/session/options.h"
 #include "operations/session/recording.h"
@@ -196,10 +200,47 @@ static int require_support(struct session *used, memories_error **error)
     return MEMORIES_UNSUPPORTED;
 }
 
+/* ---- The passwords that a node generates ---- */
+
+static int has_placeholder(json_object *text, void *unused)
+{
+    return strstr(json_object_get_string(text), NODE_PASSWORD) != NULL;
+}
+
+static bool has_only_node_passwords(json_object *record)
+{
+    return !has_accounts(record) && !rotates_tokens(record) &&
+           json_each_text(first_shipment(record), NULL, has_placeholder, NULL);
+}
+
+/* The first shipment changes nothing. Its answer has the node's passwords, which the register lacks after an upgrade or
+ * a recovery. */
+static int rotate_node_passwords(struct session *session, memories_error **error)
+{
+    session_set_reason(session, FOR_ROTATE);
+    int failed = FIRST_FAILURE(session_enter(session, error), session_refuse_deleted(session, error),
+                               session_require_running(session, error), uses_require_rest(session, error),
+                               shipping_run(session, &(struct shipping){ 0 }, error));
+    if (failed)
+        return failed;
+
+    const struct secret_register secrets = session_register(session);
+    failed = FIRST_FAILURE(session_set_pending(session, PENDING_SHIPPED, NULL, error),
+                           register_revoke_node_passwords(&secrets, session->lease->fence, error),
+                           session_set_goal(session, NULL, "rotating", error));
+    if (failed)
+        return failed;
+
+    session_audit(session, "rotate", json_build(JSON_BOOL("node_passwords", true)));
+    return session_realize(session, true, error);
+}
+
 json_object *passwords_rotate(memories_context *context, const char *id, bool cuts_off, memories_error **error)
 {
     for (;;) {
         AUTO_SESSION struct session *used = session_find(context, id, error);
+        if (used && has_only_node_passwords(used->record))
+            return rotate_node_passwords(used, error) ? NULL : json_ref(used->record);
         if (!used || require_support(used, error) || (is_rotating(used->record) && hand_over(used, cuts_off, error)) ||
             require_time(used, error) || take_round(used, cuts_off, error))
             return NULL;

@@ -6,6 +6,8 @@
  *
  * Tokens take the same three rounds, each a rolling update: the spare gets the new value; the two swap, and the users
  * follow; the spare gets a value that nobody uses.
+ *
+ * The passwords that a node generates take one round: the register revokes them, and the next shipment replaces them.
  */
 #ifndef OPERATIONS_CHANGE_PASSWORDS_H
 #define OPERATIONS_CHANGE_PASSWORDS_H

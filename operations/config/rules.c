@@ -135,6 +135,14 @@ const struct rule default_rules[] = {
         .without = "the tool `forget` deletes any number of notes if `max_count` is missing",
         .with = "the tool `forget` needs `max_count` for more than 20 notes",
     },
+    {
+        .name = RULE_WITHHOLD_TOKENS,
+        .since = DEFAULTS_1_2,
+        .scope = SCOPE_DIRECTORY,
+        .is_protection = true,
+        .without = "a file with a token that memories generated for another deployment is shipped",
+        .with = "a file with another deployment's token is left out when a directory is packed",
+    },
 };
 const size_t default_rule_count = ARRAY_COUNT(default_rules);
 

@@ -17,6 +17,7 @@
 #include "operations/node/units.h"
 #include "operations/session/cancel.h"
 #include "operations/session/events.h"
+#include "operations/session/filter.h"
 #include "operations/session/recording.h"
 #include "operations/session/versions.h"
 #include "operations/status/programs.h"
@@ -165,6 +166,15 @@ static int add_occasion(json_object *settings, const struct session *session)
     return json_set_new(occasion, "restored_bundles", bundles ? json_ref(bundles) : json_object_new_array());
 }
 
+static int add_revoked_passwords(json_object *settings, const struct session *session)
+{
+    const struct secret_register secrets = session_register(session);
+    AUTO_JSON json_object *digests = register_revoked_digests(&secrets, NULL);
+    if (!digests)
+        return MEMORIES_FAILED;
+    return json_count(digests) ? json_set(settings, "revoked_passwords", STEAL(digests)) : 0;
+}
+
 /* The settings for the receiver. It is not to end programs whose supervisor is on this machine: a restart that this is
  * asked for does not count as a crash, and does not wait for the pause after one. New reference. */
 static json_object *settings_of(const struct delivery *delivery, json_object *shipment)
@@ -178,6 +188,8 @@ static json_object *settings_of(const struct delivery *delivery, json_object *sh
     if (shipment_prepares_versions(shipment) && add_occasion(settings, delivery->receiver.session))
         return NULL;
     if (node_rules_add(delivery->receiver.session, settings))
+        return NULL;
+    if (add_revoked_passwords(settings, delivery->receiver.session))
         return NULL;
     return gateway_complete_acme(settings, delivery->entrances) ? NULL : STEAL(settings);
 }

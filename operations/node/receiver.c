@@ -62,6 +62,17 @@ static void tell_build_lines(struct session *session, json_object *lines)
     }
 }
 
+/* The same answer may quote them, so they are registered before it is filtered. */
+static int register_passwords(struct session *session, json_object *passwords, memories_error **error)
+{
+    if (!passwords || !session->lease)
+        return 0;
+
+    const struct secret_register secrets = session_register(session);
+    return FIRST_FAILURE(register_add(&secrets, session->lease->fence, REGISTER_NODE, passwords, error),
+                         filter_learn(session, REGISTER_WITH_ROWS, error));
+}
+
 static uint32_t answer_limit_ms(const struct session *session)
 {
     int64_t left_ms = session->options.timeout_ms ? session_deadline_ms(session) - clock_monotonic_ms() : ANSWER_MS;
@@ -108,8 +119,12 @@ static int ask(const struct receiver *receiver, const char *path, struct memorie
     if (flags & MAY_BE_UNKNOWN && (response->status == 404 || response->status == 503))
         return 0;
     bool is_answer = response->status == 200 || (flags & MAY_LACK_BUNDLES && response->status == 409);
-    AUTO_JSON json_object *body =
-        filter_document(session, json_parse(response->body ? response->body : "", "the receiver's answer", NULL));
+    AUTO_JSON json_object *body = json_parse(response->body ? response->body : "", "the receiver's answer", NULL);
+    failed = register_passwords(session, json_get_object(body, "passwords"), error);
+    if (failed)
+        return failed;
+
+    filter_document(session, body);
     tell_build_lines(session, json_get_array(body, "build_lines"));
     if (!json_object_is_type(body, json_type_object) || !is_answer)
         return refuse(receiver, response->status, body, error);

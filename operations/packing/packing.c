@@ -93,6 +93,7 @@ void packing_end(struct packing *packing)
     }
     json_object_put(packing->sources);
     json_object_put(packing->secrets);
+    secret_forms_clear(&packing->forms);
     intake_close(packing->intake);
     if (packing->purpose == PACK_TO_KEEP)
         packing_sweep(packing->context);
@@ -347,7 +348,7 @@ int packing_replace_paths(memories_context *context, const memories_config *conf
         return places ? 0 : error_no_memory(error);
     int failed = FIRST_FAILURE(config_check(config, schema, error), open_intake(context->packing, error),
                                shared_fetch_bundles(context, config->config, error),
-                               private_files_learn(context->packing, config, record) ? error_no_memory(error) : 0);
+                               private_files_learn(context->packing, config, record, error));
     json_each_while(places, place, !failed) {
         memories_error *problem = NULL;
         warn_of_old_selection(context, config, record, place);

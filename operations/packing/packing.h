@@ -10,17 +10,19 @@
 
 #include "operations/bundle/scan.h"
 #include "operations/context/context.h"
+#include "operations/packing/secret_forms.h"
 
 enum packing_purpose { PACK_TO_LOOK, PACK_TO_KEEP };
 
 struct packing {
     memories_context *context; /* may be NULL, as the argument of a public call */
     enum packing_purpose purpose;
-    struct intake *intake; /* open from the first bundle that is kept; it holds off the sweeping */
-    struct packed *packed; /* the paths that have been read */
-    json_object *sources;  /* of these, see sources.c; or NULL */
-    json_object *secrets;  /* {a secret's value or the configuration's text: its name}; or NULL */
-    size_t secret_bytes;   /* a longer file has none of them, in any encoding */
+    struct intake *intake;     /* open from the first bundle that is kept; it holds off the sweeping */
+    struct packed *packed;     /* the paths that have been read */
+    json_object *sources;      /* of these, see sources.c; or NULL */
+    json_object *secrets;      /* {a secret's value or the configuration's text: its name}; or NULL */
+    size_t secret_bytes;       /* a longer file has none of them, in any encoding */
+    struct secret_forms forms; /* of the same secrets */
 };
 
 /* Declares the packing of a public call, which is context->packing until the end of the scope. */
@@ -36,9 +38,10 @@ void packing_end(struct packing *packing);
 int packing_replace_paths(memories_context *context, const memories_config *config, const char *topology,
                           const char *provider, json_object *record, memories_error **error);
 
-/* private_files.c: learns what the call was given, and the secrets of `record` and of this machine's other deployments,
- * which may come from the same directory. Non-zero: no memory. */
-int private_files_learn(struct packing *packing, const memories_config *config, json_object *record);
+/* private_files.c: learns what the call was given, and the registers of `record` and of this machine's other
+ * deployments, which may come from the same directory. */
+int private_files_learn(struct packing *packing, const memories_config *config, json_object *record,
+                        memories_error **error);
 
 enum privacy {
     PRIVACY_NONE,

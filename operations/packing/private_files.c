@@ -1,23 +1,30 @@
 /* private_files.c - which files of a directory may hold secrets (docs/shipping.md) */
 #include <fnmatch.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "common/base/cleanup.h"
 #include "common/base/encoding.h"
+#include "common/product/rules.h"
+#include "core/base/error.h"
 #include "core/base/file.h"
 #include "operations/archive/source.h"
 #include "operations/config/config.h"
 #include "operations/packing/packing.h"
+#include "operations/record/find.h"
 #include "operations/record/record.h"
+#include "operations/record/register.h"
 #include "operations/shared/state.h"
 
 #define VERSION_CONTROL_NAMES "@(.hg|.svn|.jj|.bzr)"
 #define ENV_FILE_NAMES "@(.envrc|.flaskenv|.dev.vars*|?([.#]).env[-._~# ]*|*.env?(~|.bak|.old|.orig))"
 #define SAMPLE_NAMES "?(*[-._])@(example|sample|template|dist)?(.!(*local))"
 #define CONFIGURATION_NAMES "*.@(yaml|yml|json)*"
-/* The name of the configuration's text among the secrets. add_all takes no name with a slash. */
+/* The name of the configuration's text among the secrets. add_secret takes no name with a slash. */
 #define OWN_CONFIGURATION "/configuration"
 #define TELLING_BYTES 4 /* less, such as "1", is in many files by chance: then their names decide */
+/* A key file may also hold a chain of certificates. */
+#define KEY_FILE_BYTES 16384
 
 /* New string, without what editors and `echo` add. NULL without memory. */
 static char *bare_text(const char *bytes, size_t count)
@@ -28,34 +35,81 @@ static char *bare_text(const char *bytes, size_t count)
     return text;
 }
 
-static int add(struct packing *packing, const char *name, const char *value)
+static int add_text(struct packing *packing, const char *name, const char *value)
 {
     AUTO_FREE char *text = value ? bare_text(value, strlen(value)) : NULL;
-    size_t bytes = text ? 4 * strlen(text) + 16 : 0; /* room for UTF-16, CR LF and a mark */
-    packing->secret_bytes = bytes > packing->secret_bytes ? bytes : packing->secret_bytes;
+    size_t bytes = text ? 4 * strlen(text) + 16 : 0; /* enough for UTF-16 with CR LF, or for hexadecimal digits */
+    packing->secret_bytes = MAX(packing->secret_bytes, bytes);
     return value && (!text || (*text && json_set_string(packing->secrets, text, name)));
 }
 
-static int add_all(struct packing *packing, json_object *secrets)
+static int add_secret(struct packing *packing, const char *name, const char *value)
 {
-    int failed = 0;
-    json_each_member(secrets, name, value)
-        failed |= !strchr(name, '/') && add(packing, name, json_object_get_string(value)); /* not NAME/content */
-    return failed;
+    if (!value || strchr(name, '/')) /* NAME/content differs only by its line ends */
+        return 0;
+    return FIRST_FAILURE(add_text(packing, name, value), secret_forms_add(&packing->forms, value, strlen(value)));
 }
 
-int private_files_learn(struct packing *packing, const memories_config *config, json_object *record)
+static int add_register(struct packing *packing, const struct secret_register *secrets, enum register_extent extent,
+                        bool with_generated, memories_error **error)
+{
+    AUTO_JSON json_object *entries = register_list(secrets, extent, error);
+    json_each(entries, entry) {
+        bool counts = with_generated || json_says(entry, "kind", REGISTER_GIVEN);
+        if (counts && add_secret(packing, json_get_string(entry, "name"), json_get_string(entry, "value")))
+            return error_no_memory(error);
+    }
+    return entries ? 0 : MEMORIES_FAILED;
+}
+
+static int add_other_deployments(struct packing *packing, const memories_config *config, memories_error **error)
 {
     AUTO_FREE char *database = text_format("%s/memories.db", packing->context->state_dir);
     struct store *store = database && !access(database, F_OK) ? context_store(packing->context, NULL) : NULL;
-    AUTO_JSON json_object *others = store ? store_deployment_list(store, false, NULL) : NULL;
-    packing->secrets = packing->secrets ? packing->secrets : json_object_new_object();
-    int failed = !packing->secrets || add(packing, "passphrase", state_passphrase(packing->context)) ||
-                 add(packing, "passphrase", config->backup_file ? config->backup_file->passphrase : NULL) ||
-                 add(packing, OWN_CONFIGURATION, config->text);
-    json_each(others, other)
-        failed |= add_all(packing, record_secrets(other));
-    return failed || add_all(packing, record_secrets(record)) || add_all(packing, config->secrets);
+    AUTO_JSON json_object *records = store ? store_deployment_list(store, false, NULL) : NULL;
+    bool with_generated = defaults_have(config->defaults, RULE_WITHHOLD_TOKENS);
+
+    int failed = 0;
+    json_each_while(records, record, !failed) {
+        const struct secret_register secrets = { packing->context, store, record };
+        failed = add_register(packing, &secrets, REGISTER_WITH_ROWS, with_generated, error);
+    }
+    return failed;
+}
+
+static int add_own_deployment(struct packing *packing, json_object *record, memories_error **error)
+{
+    if (!record)
+        return 0;
+
+    struct store *store = find_store(packing->context, record_id(record));
+    const struct secret_register secrets = { packing->context, store, record };
+    return add_register(packing, &secrets, REGISTER_WITH_RELEASES, true, error);
+}
+
+static int add_command(struct packing *packing, const memories_config *config, memories_error **error)
+{
+    int failed = add_secret(packing, "passphrase", state_passphrase(packing->context));
+    if (config->backup_file)
+        failed |= add_secret(packing, "passphrase", config->backup_file->passphrase);
+    json_each_member(config->secrets, name, value)
+        failed |= add_secret(packing, name, json_object_get_string(value));
+    return failed ? error_no_memory(error) : 0;
+}
+
+int private_files_learn(struct packing *packing, const memories_config *config, json_object *record,
+                        memories_error **error)
+{
+    if (!packing->secrets)
+        packing->secrets = json_object_new_object();
+    if (!packing->secrets || add_text(packing, OWN_CONFIGURATION, config->text))
+        return error_no_memory(error);
+
+    int failed = FIRST_FAILURE(add_other_deployments(packing, config, error),
+                               add_own_deployment(packing, record, error), add_command(packing, config, error));
+    if (packing->forms.numbers)
+        packing->secret_bytes = MAX(packing->secret_bytes, KEY_FILE_BYTES);
+    return failed;
 }
 
 /* Such as that of another environment. */
@@ -81,6 +135,15 @@ static bool is_secret(const struct packing *packing, const char *name, const cha
     return secret && (strlen(text) >= TELLING_BYTES || strcasestr(name, secret));
 }
 
+/* Without memory to decide, the file is withheld. */
+static bool is_encoded_secret(const struct packing *packing, const char *bytes, size_t count)
+{
+    __attribute__((cleanup(secret_forms_clear))) struct secret_forms forms = { 0 };
+    if (!packing->forms.contents)
+        return false;
+    return secret_forms_add(&forms, bytes, count) || secret_forms_overlap(&forms, &packing->forms);
+}
+
 static enum privacy classify_content(const struct packing *packing, const char *path, size_t count)
 {
     const char *name = basename(path);
@@ -93,6 +156,8 @@ static enum privacy classify_content(const struct packing *packing, const char *
 
     if (is_secret(packing, name, text))
         return json_says(packing->secrets, text, OWN_CONFIGURATION) ? PRIVACY_SETTINGS : PRIVACY_SECRET;
+    if (is_encoded_secret(packing, bytes, count) || is_encoded_secret(packing, text, strlen(text)))
+        return PRIVACY_SECRET;
     return may_configure && is_configuration(text) ? PRIVACY_SETTINGS : PRIVACY_NONE;
 }
 

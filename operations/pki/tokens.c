@@ -110,6 +110,16 @@ int tokens_derive(char *token, const char *label)
     return 0;
 }
 
+const char *tokens_find(const char *text, const char *end)
+{
+    _Static_assert(TOKEN_LENGTH == sizeof PREFIX - 1 + 2 * RANDOM_BYTES, "a token is its prefix and its digits");
+
+    for (; (text = memmem(text, (size_t)(end - text), PREFIX, strlen(PREFIX))); text++)
+        if (strspn(text + strlen(PREFIX), "0123456789abcdef") == 2 * RANDOM_BYTES)
+            return text;
+    return NULL;
+}
+
 int tokens_keep_only(const char *directory, json_object *names, memories_error **error)
 {
     AUTO_FREE char *path = text_format("%s/" DIGESTS_FILE, directory);

@@ -14,6 +14,7 @@
 #define SECRET_DIGESTS "secret:tokens/digests"
 #define TOKENS_DIRECTORY "tokens"
 #define DIGESTS_FILE "tokens.sha256"
+#define TOKEN_LENGTH 52
 
 /* The names of the tokens that a spec asks for; NULL: none. Borrowed. */
 json_object *tokens_of(json_object *spec);
@@ -30,6 +31,9 @@ const char *tokens_fingerprint(struct secrets *secrets, const char *reference);
 
 /* Replaces a token by the one that is derived from it for a label, as in secret:token/NAME/LABEL. 0 or non-zero. */
 int tokens_derive(char *token, const char *label);
+
+/* The first text before `end` that has the form of a token, or NULL. *end must be a NUL. */
+const char *tokens_find(const char *text, const char *end);
 
 /* Removes all others, so that a name which comes back gets a new token. names: may be NULL. */
 int tokens_keep_only(const char *directory, json_object *names, memories_error **error);

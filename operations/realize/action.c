@@ -39,7 +39,7 @@ static json_object *take_steps(struct session *session, json_object *order, json
     const char *name = json_get_string(order, "action");
     AUTO_JSON json_object *answer = NULL;
     AUTO_FREE char *doing = text_format("running %s", name), *too_late = text_format("did not finish %s", name);
-    if (!doing || !too_late || filter_learn(session, json_get(order, "secrets")) ||
+    if (!doing || !too_late || filter_add(session, json_get(order, "secrets")) ||
         json_take_members(request, order, (const char *const[]){ "action", "arguments", "token", NULL }))
         return error_null(error);
     const struct session_steps steps = { .slot_name = "act", .request = request, .doing = doing, .too_late = too_late };

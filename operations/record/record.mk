@@ -7,6 +7,7 @@ operations_sources += \
 	%D%/pending.c %D%/pending.h \
 	%D%/reason.c %D%/reason.h \
 	%D%/record.c %D%/record.h \
+	%D%/register.c %D%/register.h \
 	%D%/software.c %D%/software.h \
 	%D%/upgrade.c %D%/upgrade.h \
 	%D%/warnings.c %D%/warnings.h

@@ -3,47 +3,80 @@
 
 #include <string.h>
 
+#include "common/base/clock.h"
 #include "common/base/json_walk.h"
 #include "common/base/mask.h"
 #include "core/base/error.h"
-#include "core/base/file.h"
 #include "operations/pki/tokens.h"
 
-int filter_learn(struct session *session, json_object *more)
+/* Less than a recorded secret needs to reach a node's log. */
+#define CATCH_UP_MS 50
+
+static int add_value(struct session *session, const char *value, size_t bytes_min)
 {
-    json_object *tokens = tokens_of(record_spec(session->record));
     LOCK_SCOPE(&session->context->event_lock);
-    int failed = !session->filter.mask && !(session->filter.mask = json_object_new_array());
-    json_each_member(record_secrets(session->record), name, value)
-        failed |= value && mask_add(session->filter.mask, json_object_get_string(value), MASK_BYTES_MIN);
-    for (size_t i = 0; i < json_count(more); i++)
-        failed |= mask_add(session->filter.mask, json_string_at(more, i), 1);
-    for (size_t i = 0; i < json_count(tokens); i++) { /* not by the cache: another process may yet replace them */
-        AUTO_FREE char *path =
-            text_format("%s/" TOKENS_DIRECTORY "/%s", secrets_directory(session->secrets), json_string_at(tokens, i));
-        AUTO_FREE char *token = path ? file_read(path, BUFSIZ, &(size_t){ 0 }, NULL) : NULL;
-        failed |= !path || (token && mask_add(session->filter.mask, token, MASK_BYTES_MIN));
-    }
+    if (!session->filter.mask)
+        session->filter.mask = json_object_new_array();
+    return mask_add(session->filter.mask, value, bytes_min);
+}
+
+static int learn(struct session *session, const struct secret_register *secrets, enum register_extent extent,
+                 memories_error **error)
+{
+    AUTO_JSON json_object *entries = register_list(secrets, extent, error);
+    json_each(entries, entry)
+        if (add_value(session, json_get_string(entry, "value"), MASK_BYTES_MIN))
+            return error_no_memory(error);
+    return entries ? 0 : MEMORIES_FAILED;
+}
+
+int filter_learn(struct session *session, enum register_extent extent, memories_error **error)
+{
+    const struct secret_register secrets = session_register(session);
+    return learn(session, &secrets, extent, error);
+}
+
+int filter_add(struct session *session, json_object *values)
+{
+    int failed = 0;
+    json_each_string_while(values, value, !failed)
+        failed = add_value(session, value, 1);
     return failed;
 }
 
-int filter_learn_former(struct session *session, memories_error **error)
+/* The log continues while the store can't be read, or after the deployment is deleted. */
+void filter_catch_up(struct session *session)
 {
-    AUTO_JSON json_object *origins = store_release_origins(session->store, session->id, NULL);
-    int failed = 0;
-    json_each(origins, origin) {
-        AUTO_JSON json_object *release = NULL; /* one that can't be read must not keep anybody from the logs */
-        store_release_find(session->store, session->id, json_get_int(origin, "number", 0), &release, NULL);
-        json_each_member(record_secrets(release), name, value)
-            failed |= value && mask_add(session->filter.mask, json_object_get_string(value), MASK_BYTES_MIN);
-    }
-    return failed ? error_no_memory(error) : 0;
+    if (clock_monotonic_ms() - session->filter.caught_up_ms < CATCH_UP_MS)
+        return;
+
+    store_refresh(session->store, NULL);
+    AUTO_JSON json_object *record = store_deployment_find(session->store, session->id, NULL);
+    const struct secret_register secrets = { session->context, session->store, record };
+    if (record)
+        learn(session, &secrets, REGISTER_WITH_ROWS, NULL);
+    session->filter.caught_up_ms = clock_monotonic_ms();
+}
+
+/* Plugins derive any number of passwords from a token, so these are recognized by their form. */
+static size_t remove_derived_tokens(char *bytes, size_t count)
+{
+    const char *token = tokens_find(bytes, bytes + count);
+    if (!token)
+        return count;
+
+    AUTO_JSON json_object *mask = json_object_new_array();
+    for (; token; token = tokens_find(token + TOKEN_LENGTH, bytes + count))
+        mask_add_text(mask, token, TOKEN_LENGTH, TOKEN_LENGTH);
+    return mask_apply(mask, bytes, count);
 }
 
 size_t filter_bytes(const struct session *session, char *bytes, size_t count)
 {
     LOCK_SCOPE(&session->context->event_lock);
-    return bytes && json_count(session->filter.mask) ? mask_apply(session->filter.mask, bytes, count) : count;
+    if (!bytes || !json_count(session->filter.mask))
+        return count;
+    return remove_derived_tokens(bytes, mask_apply(session->filter.mask, bytes, count));
 }
 
 char *filter_text(const struct session *session, char *text)

@@ -2,15 +2,22 @@
 #ifndef OPERATIONS_SESSION_FILTER_H
 #define OPERATIONS_SESSION_FILTER_H
 
+#include "operations/record/register.h"
 #include "operations/session/session.h"
 
-/* Adds the record's secrets, its tokens and `more` (an array, or NULL) to the values that are removed. Previous values
- * stay. Non-zero: no memory. */
-int filter_learn(struct session *session, json_object *more);
-/* Adds the secrets of earlier releases, which old log lines may contain. No other thread may use the session yet. */
-int filter_learn_former(struct session *session, memories_error **error);
+static inline struct secret_register session_register(const struct session *session)
+{
+    return (struct secret_register){ session->context, session->store, session->record };
+}
 
-/* These work in place, from any thread; all but the error may be NULL. In a document, only prose is filtered. */
+/* These add to the values that are removed: the register's entries, and an array of others (non-zero: no memory). */
+int filter_learn(struct session *session, enum register_extent extent, memories_error **error);
+int filter_add(struct session *session, json_object *values);
+/* Learns the secrets that other processes have recorded since the session began. For a log that is followed: calls must
+ * not overlap. */
+void filter_catch_up(struct session *session);
+
+/* These work in place, from any thread; all but the error may be NULL. filter_document changes only prose. */
 size_t filter_bytes(const struct session *session, char *bytes, size_t count);
 char *filter_text(const struct session *session, char *text);
 json_object *filter_document(const struct session *session, json_object *document);

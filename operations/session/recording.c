@@ -14,23 +14,29 @@ int session_use_record(struct session *session, json_object *record, memories_er
     admission_learn(&session->admission, record);
     session->environment.admission = session->tunnels ? NULL : &session->admission;
 
-    int failed = FIRST_FAILURE(record_upgrade(record), filter_learn(session, NULL));
-    return failed ? error_no_memory(error) : 0;
+    if (record_upgrade(record))
+        return error_no_memory(error);
+
+    /* A deployment with a damaged row can still be stopped and deleted. `logs` and the packer report the damage. */
+    bool is_damaged = filter_learn(session, REGISTER_WITH_ROWS, NULL);
+    return is_damaged ? filter_learn(session, REGISTER_CURRENT, error) : 0;
 }
 
 static int note_changes(struct session *session, json_object *changes, memories_error **error)
 {
-    if (json_set_all(session->record, changes) || filter_learn(session, NULL))
+    if (json_set_all(session->record, changes))
         return error_no_memory(error);
     if (record_choices(changes))
         admission_learn(&session->admission, session->record);
-    return 0;
+    return filter_learn(session, REGISTER_CURRENT, error);
 }
 
 int session_update(struct session *session, json_object *changes, memories_error **error)
 {
     AUTO_JSON json_object *owned = changes;
+    const struct secret_register secrets = session_register(session);
     return FIRST_FAILURE(shared_upload_bundles(session->store, record_config(owned), error),
+                         register_preserve(&secrets, session->lease->fence, owned, error),
                          store_deployment_update(session->store, session->id, session->lease->fence, owned, error),
                          note_changes(session, owned, error));
 }

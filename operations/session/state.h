@@ -37,7 +37,8 @@ struct event_filter {
     json_object *warned; /* {text: true}: the plugins' warnings, each of which is reported once */
 
     /* Written by session/filter.c */
-    json_object *mask; /* the secrets to remove from text */
+    json_object *mask;    /* the secrets to remove from text */
+    int64_t caught_up_ms; /* only filter_catch_up uses it, without the lock */
 };
 
 /* ---- What the caller has asked for ---- */

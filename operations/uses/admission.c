@@ -135,6 +135,11 @@ static int change_account(struct session *other, const struct pass *pass, memori
     AUTO_JSON json_object *changes = json_object_new_object();
     if (!spec || record_set_spec(changes, json_ref(spec)))
         return error_no_memory(error);
+
+    json_object *previous = json_get(uses_get(record_spec(other->record), "accounts"), pass->user);
+    if (previous && uses_end_account(spec, previous))
+        return error_no_memory(error);
+
     if (record_has_goal(other->record, "running") && uses_tell_topology(other, spec, pass->user, error))
         return MEMORIES_FAILED;
     if (!pass->account)

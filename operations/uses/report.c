@@ -61,11 +61,21 @@ bool uses_has_passwords(json_object *user, json_object *used)
                       uses_get(record_spec(used), "passwords"));
 }
 
+/* The label with which an account's password is derived from a token (docs/documents.md). New string, or NULL. */
+static char *label_of(json_object *account)
+{
+    const char *name = json_get_string(account, "name");
+    int serial = (int)json_get_int(account, "serial", 0);
+    if (!name)
+        return NULL;
+    return serial ? text_format("%s/%d", name, serial) : strdup(name);
+}
+
 static bool has_revoked(struct session *other, json_object *user, size_t index)
 {
     json_object *used = uses_get(record_spec(user), "used"),
                 *passwords = uses_get(record_spec(other->record), "passwords");
-    const char *account = json_get_string(json_get(json_get(used, "accounts"), other->id), "name");
+    AUTO_FREE char *account = label_of(json_get(json_get(used, "accounts"), other->id));
     if (passwords) /* during a rotation, the other's own status warns */
         return !json_get(passwords, "stand_ins") &&
                json_get_int(passwords, "generation", 0) !=

@@ -23,6 +23,7 @@
 #include "operations/blueprint/login_plan.h"
 #include "operations/bootstrap/explicit.h"
 #include "operations/bootstrap/notes.h"
+#include "operations/change/recovered_passwords.h"
 #include "operations/config/config.h"
 #include "operations/packing/packing.h"
 #include "operations/pki/login_key.h"
@@ -489,7 +490,8 @@ static int recover(struct recovery *recovery)
     session->record = new_record(recovery);
     if (!session->record)
         return error_no_memory(recovery->error);
-    failed = shared_place_new(session->context, session->record, &session->store, recovery->error);
+    failed = FIRST_FAILURE(recovered_passwords_note(session, recovery->adopted, recovery->error),
+                           shared_place_new(session->context, session->record, &session->store, recovery->error));
     AUTO_JSON json_object *keys = NULL;
     if (!failed && store_is_shared(session->store) &&
         !(keys = shared_secrets_read(session->context, session->id, recovery->error)))

@@ -11,6 +11,7 @@
 #include "operations/backup/backup_secrets.h"
 #include "operations/backup/restore_record.h"
 #include "operations/blueprint/secret_values.h"
+#include "operations/change/recovered_passwords.h"
 #include "operations/change/redesign.h"
 #include "operations/change/rollback.h"
 #include "operations/change/way_back.h"
@@ -164,6 +165,8 @@ static int carry_out(struct session *session, memories_backup_file *source, uint
                                method->prepare(session, &file, json_get_string(state, "token"), error));
     if (!failed && json_says(file.header, "deployment_id", session->id))
         failed = lineages_count_losses(session, json_get_int(file.header, "losses", 0), error);
+    if (!failed)
+        failed = recovered_passwords_supersede(session, error);
     bool is_lost = failed || !archiver_drain(session);
     if (!failed)
         failed = has_release ? put_on_record_with_release(session, state, source, whole, error)

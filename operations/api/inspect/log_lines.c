@@ -84,6 +84,7 @@ static void end_line(struct reader *reader, struct sender *sender, bool is_whole
     if (sender->time_ms > reader->latest_ms)
         reader->latest_ms = sender->time_ms;
     struct buffer *line = &sender->line;
+    filter_catch_up(reader->session);
     line->length =
         skipped + filter_bytes(reader->session, line->length ? line->data + skipped : NULL, line->length - skipped);
     size_t kept =
@@ -351,7 +352,8 @@ int memories_log_lines(memories_context *context, const char *id, const struct m
     reader.session = is_right ? session_find_partial(context, id, &problem) : NULL;
     if (!reader.session)
         return error_move(error, STEAL(problem));
-    int failed = filter_learn_former(reader.session, &problem) ? MEMORIES_NO_MEMORY : read_in_order(&reader, &problem);
+    int failed =
+        FIRST_FAILURE(filter_learn(reader.session, REGISTER_WITH_RELEASES, &problem), read_in_order(&reader, &problem));
     pthread_mutex_destroy(&reader.lock);
     sender_clear(&reader.provider);
     sender_clear(&reader.topology);

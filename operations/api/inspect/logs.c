@@ -20,7 +20,7 @@
 /* ---- One reader for both ---- */
 
 struct listener {
-    const struct session *session;
+    struct session *session;
     memories_log_fn *on_log;
     void *user_data;
     atomic_bool stopped;         /* for good */
@@ -59,6 +59,8 @@ static int release(struct listener *listener, size_t kept)
 
 static int send(struct listener *listener, const char *node, const char *bytes, size_t count)
 {
+    if (count)
+        filter_catch_up(listener->session);
     if (is_header(bytes, count) || (count && strcmp(node, listener->held_node)))
         release(listener, 0);
     if (is_header(bytes, count) || !count || !json_count(listener->session->filter.mask))
@@ -160,8 +162,8 @@ int memories_logs(memories_context *context, const char *id, const char *node, u
     session->environment.on_log = NULL; /* the text goes to the caller as the answer, and not as events */
     session->environment.on_stream = on_nodes;
     session->environment.user_data = &listener;
-    int failed =
-        FIRST_FAILURE(filter_learn_former(session, &problem), read_logs(session, &listener, &wanted, &problem));
+    int failed = FIRST_FAILURE(filter_learn(session, REGISTER_WITH_RELEASES, &problem),
+                               read_logs(session, &listener, &wanted, &problem));
     release(&listener, 0);
     buffer_clear(&listener.held);
     pthread_mutex_destroy(&listener.lock);

@@ -160,9 +160,23 @@ static char *redact_url(const char *url)
 
 /* ---- Lines ------------------------------------------------------------------------------------------------------- */
 
-static void write_line(const struct trace *trace, json_object *line)
+/* The environment offers the filter for errors, so the string passes it as a message. */
+static int filter_string(json_object *string, void *user_data)
 {
-    AUTO_FREE char *text = json_text(line);
+    const struct call_environment *environment = user_data;
+    AUTO_FREE char *text = strdup(json_object_get_string(string));
+    environment->filter_error(environment->session, &(memories_error){ .message = text });
+    return !json_object_set_string(string, text ? text : REDACTED);
+}
+
+/* Any string may quote a node, so all pass the deployment's filter. The line shares its strings with the call. */
+static void write_line(const struct trace *trace, const struct memories_call *call, json_object *line)
+{
+    AUTO_JSON json_object *copy = json_copy(line);
+    if (call->environment->filter_error && json_each_text(copy, NULL, filter_string, (void *)call->environment))
+        return;
+
+    AUTO_FREE char *text = copy ? json_text(copy) : NULL;
     AUTO_FREE char *whole = text ? text_format("%s\n", text) : NULL;
     LOCK_SCOPE(&lock);
     if (whole)
@@ -211,7 +225,7 @@ static void write_service(const struct memories_call *call, const char *service,
     const struct trace *trace = trace_of(call->plugin);
     AUTO_JSON json_object *owned = members, *line = members ? line_new(trace, call, "host") : NULL;
     if (!json_set_string(line, "service", service) && !json_set_all(line, members))
-        write_line(trace, line);
+        write_line(trace, call, line);
 }
 
 static const char *trace_secret(struct memories_call *call, const char *reference, size_t *bytes)
@@ -351,7 +365,7 @@ static void write_enter(const struct trace *trace, const struct invocation *invo
             failed = add_operation(operations, invocation->operations[i]);
     }
     if (!failed)
-        write_line(trace, line);
+        write_line(trace, call, line);
 }
 
 static int set_error(json_object *line, const memories_error *error)
@@ -387,7 +401,7 @@ static void write_leave(const struct trace *trace, const struct invocation *invo
     failed = failed || set_error(line, call->defect ? call->defect : call->failure);
     pthread_mutex_unlock(&call->lock);
     if (!failed)
-        write_line(trace, line);
+        write_line(trace, call, line);
 }
 
 static int32_t trace_call(struct decorator *decorator, const struct invocation *invocation, struct memories_call *call)

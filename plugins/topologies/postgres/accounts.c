@@ -3,6 +3,7 @@
  *
  * An account is {"name"}: of a role and its database. If `uses` names no database, the account also has "is_own", or
  * "is_common" for the shared database app. Existing data decide between these two, and only then the user's defaults.
+ * A role that previous users have given up has a "serial", which gives it another password.
  */
 #include <memories/kit/quote.h>
 #include <string.h>
@@ -166,6 +167,21 @@ static const char *write_note(const struct postgres *cluster, json_object *user,
                          name);
 }
 
+/* Users of one role share its password, and the operators share that of app. A recovered cluster has forgotten the
+ * serials, but the user has not. */
+static int64_t choose_serial(const struct postgres *cluster, json_object *user, const char *name)
+{
+    if (text_equals(name, COMMON_DATABASE))
+        return 0;
+
+    const char *holder = postgres_find_user(cluster, name, NULL);
+    if (holder)
+        return json_get_int(json_get(cluster->accounts, holder), "serial", 0);
+
+    json_object *own = json_get(user, "account");
+    return json_get_int(cluster->serials, name, json_says(own, "name", name) ? json_get_int(own, "serial", 0) : 0);
+}
+
 int32_t postgres_choose_account(const struct postgres *cluster, json_object *user, json_object *status)
 {
     const char *name = json_get_string(user, "database");
@@ -181,7 +197,10 @@ int32_t postgres_choose_account(const struct postgres *cluster, json_object *use
 
     json_object *account = json_set_new_object(status, "account");
     const char *note = write_note(cluster, user, database, name);
+    int64_t serial = choose_serial(cluster, user, name);
     int failed = json_set_string(account, "name", name);
+    if (serial)
+        failed |= json_set_int(account, "serial", serial);
     if (database != DATABASE_NAMED)
         failed |= json_set_bool(account, database == DATABASE_OWN ? "is_own" : "is_common", true);
     if (note)

@@ -21,6 +21,7 @@ int32_t postgres_read(struct postgres *cluster, struct memories_call *call, cons
     json_object *uses = json_get(spec, "memories_uses");
     cluster->has_accounts = json_get_bool(spec, "accounts", false);
     cluster->accounts = json_get_object(uses, "accounts");
+    cluster->serials = json_get_object(uses, "serials");
     cluster->generation = json_get_int(json_get(uses, "passwords"), "generation", 0);
     cluster->stand_ins = json_get_int(json_get(uses, "passwords"), "stand_ins", 0);
     cluster->deployment = json_get_string(cluster->request, "deployment");

@@ -20,7 +20,7 @@ const char *postgres_stand_in(const struct postgres *cluster, const char *role)
 }
 
 /* The first ones of the cluster's own roles are tokens, which the nodes have as files. All others are derived. */
-const char *postgres_password(const struct postgres *cluster, const char *role)
+static const char *password_of_role(const struct postgres *cluster, const char *role)
 {
     int64_t generation = strchr(role, '.') ? cluster->stand_ins : cluster->generation;
     if (generation)
@@ -31,9 +31,17 @@ const char *postgres_password(const struct postgres *cluster, const char *role)
     return plugin_format(cluster->call, "secret:token/%s%s", is_token ? "" : "superuser/", role);
 }
 
-static int32_t add_password(const struct postgres *cluster, const char *role, json_object *passwords)
+const char *postgres_password(const struct postgres *cluster, const char *role, json_object *account)
 {
-    const char *reference = role ? postgres_password(cluster, role) : NULL;
+    const char *reference = password_of_role(cluster, role);
+    int64_t serial = json_get_int(account, "serial", 0);
+    return reference && serial ? plugin_format(cluster->call, "%s/%" PRId64, reference, serial) : reference;
+}
+
+static int32_t add_password(const struct postgres *cluster, const char *role, json_object *account,
+                            json_object *passwords)
+{
+    const char *reference = role ? postgres_password(cluster, role, account) : NULL;
     const char *password = reference ? plugin_host->secret(cluster->call, reference, NULL) : NULL;
     if (reference && !password)
         return MEMORIES_NOT_FOUND;
@@ -45,16 +53,18 @@ static int32_t add_passwords(const struct postgres *cluster, json_object *passwo
     static const char *const own[] = { "postgres", "replicator", "app" };
     int32_t code = MEMORIES_OK;
     for (size_t i = 0; !code && i < COUNT_OF(own); i++)
-        code = add_password(cluster, own[i], passwords);
+        code = add_password(cluster, own[i], NULL, passwords);
     if (!code && cluster->stand_ins) /* users of an earlier release have no account on record */
-        code = add_password(cluster, postgres_stand_in(cluster, "app"), passwords);
+        code = add_password(cluster, postgres_stand_in(cluster, "app"), NULL, passwords);
     if (code || !cluster->accounts)
         return code;
     json_object_object_foreach(cluster->accounts, id, account) {
         const char *role = json_get_string(account, "name");
         (void)id;
-        if ((code = add_password(cluster, role, passwords)) ||
-            (cluster->stand_ins && (code = add_password(cluster, postgres_stand_in(cluster, role), passwords))))
+        code = add_password(cluster, role, account, passwords);
+        if (!code && cluster->stand_ins)
+            code = add_password(cluster, postgres_stand_in(cluster, role), account, passwords);
+        if (code)
             return code;
     }
     return MEMORIES_OK;

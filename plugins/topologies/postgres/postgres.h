@@ -48,6 +48,7 @@ struct postgres {
     size_t count;
     bool has_accounts;     /* the spec is not that of an earlier release, whose nodes take no orders */
     json_object *accounts; /* {id: account} of its users, see accounts.c; or NULL */
+    json_object *serials;  /* {role: the serial for its next holder}; or NULL */
     int64_t generation;    /* of the passwords */
     int64_t stand_ins;     /* during a rotation, the generation of theirs; else 0 */
     const char *upgrade;   /* after postgres_watch_upgrade: the order for one, or why it has failed; else NULL */
@@ -147,7 +148,7 @@ int32_t postgres_publish_launcher(const struct postgres *cluster, const char **w
 /* The role by which a role's users log in during a rotation, and the reference to either's password. NULL: no memory.
  */
 const char *postgres_stand_in(const struct postgres *cluster, const char *role);
-const char *postgres_password(const struct postgres *cluster, const char *role);
+const char *postgres_password(const struct postgres *cluster, const char *role, json_object *account);
 /* A step, with a primary: it has the spec's accounts, passwords and extensions. */
 int32_t postgres_give_orders(const struct postgres *cluster, const char **waiting);
 int32_t postgres_watch_upgrade(struct postgres *cluster);

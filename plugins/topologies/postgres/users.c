@@ -46,12 +46,13 @@ static int add_route(const struct postgres *cluster, struct way *way, json_objec
 
 /* Only this deployment's nodes have certificates of its authority, so their names need no check; but node's pg warns
  * without one. Some drivers send the options that they don't know to the server, which refuses them. */
-static int add_variables(const struct postgres *cluster, const struct way *way, const char *database, bool stands_in,
+static int add_variables(const struct postgres *cluster, const struct way *way, json_object *account, bool stands_in,
                          json_object *environment)
 {
     struct memories_call *call = cluster->call;
+    const char *database = account ? json_get_string(account, "name") : COMMON_DATABASE;
     const char *login = stands_in ? postgres_stand_in(cluster, database) : database;
-    const char *password = login ? postgres_password(cluster, login) : NULL;
+    const char *password = login ? postgres_password(cluster, login, account) : NULL;
     const char *more = plugin_format(call, "&target_session_attrs=read-write&connect_timeout=%s", way->timeout_s);
     const char *tls = way->is_route ? "sslmode=verify-full" AUTHORITY : "sslmode=verify-ca" AUTHORITY;
     if (!password || !more)
@@ -85,11 +86,11 @@ int32_t postgres_tell_clients(const struct postgres *cluster, json_object *statu
     int32_t code = user ? postgres_choose_account(cluster, user, status) : MEMORIES_OK;
     if (code || !way.authority)
         return code;
-    const char *database = user ? json_get_string(json_get(status, "account"), "name") : COMMON_DATABASE;
+    json_object *account = json_get(status, "account");
     bool has_gateway_rule = postgres_has_rule(user, "database_gateway");
     bool takes_route = has_gateway_rule && cluster->has_accounts && json_get_bool(user, "takes_route", false);
     int failed = (takes_route && add_route(cluster, &way, status)) ||
-                 add_variables(cluster, &way, database, user && cluster->stand_ins > cluster->generation,
+                 add_variables(cluster, &way, account, user && cluster->stand_ins > cluster->generation,
                                json_set_new_object(status, "environment"));
     if (failed)
         return plugin_no_memory(cluster->call);

@@ -3,6 +3,7 @@
 
 #include "common/base/json.h"
 #include "common/product/packages.h"
+#include "common/product/specifiers.h"
 
 #define SERVICE "memories-cache"
 #define CACHE_PORT 8439

@@ -10,8 +10,6 @@
 #include "sdk/kit/balancer.h"
 
 #define NODE "node1"
-/* The updater replaces this text with a password that the node makes up, for the servers on its loopback. */
-#define NODE_PASSWORD "memories-cache-password"
 #define WEB "web"
 /* In place of a command: that of the image. */
 #define IMAGE_COMMAND "CMD"

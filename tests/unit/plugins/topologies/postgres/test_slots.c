@@ -331,6 +331,12 @@ static const char *const users[][2] = {
     { ACCOUNTS("") USER("shop", ",'had_namesake':true"), "shop secret:token/superuser/shop" },
     { CLUSTER_1_0 USER("shop", ",'had_namesake':true"), "app secret:token/app" },
     { CLUSTER_1_0 "'user':{'id':'u','is_alone':true}", "app secret:token/app" },
+    /* a role that was given up gets another password, unless somebody still has it */
+    { ACCOUNTS(",'serials':{'shop':2}") USER("shop", ""), "shop secret:token/superuser/shop/2" },
+    { ACCOUNTS(",'serials':{'blog':2}") USER("shop", ",'database':'blog'"), "blog secret:token/superuser/blog" },
+    { ACCOUNTS(",'serials':{'app':2}") USER("shop", ",'database':'app'"), "app secret:token/app" },
+    { ACCOUNTS("") USER("shop", ",'account':{'name':'shop','is_own':true,'serial':1}"),
+      "shop secret:token/superuser/shop/1" },
     /* the two rounds of a rotation */
     { ACCOUNTS(",'passwords':{'generation':1,'stand_ins':2}") USER("shop", ""),
       "shop.2 secret:token/passwords-2/shop.2" },

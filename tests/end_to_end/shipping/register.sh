@@ -1,0 +1,63 @@
+#!/bin/sh
+# register.sh - a secret stays out of logs, traces and bundles after a rollback, and in other encodings
+# shellcheck disable=SC2016 # for the node's shell
+. "${srcdir:-.}/tests/env.sh"
+for program in python3 jq openssl ssh-keygen; do command -v $program >/dev/null || skip "$program is not installed"; done
+. "$srcdir/tests/end_to_end/lib/application.sh"
+
+shipped() { (cd "$(data)/../config/app/" && echo *); }
+# logs_hide LABEL - the logs have a line with this label, but no secret
+logs_hide() {
+    expect 0 memories logs a
+    contains "$out" "$1 (secret)"
+    echo "$out" | lacks hush
+}
+
+echo "a secret's file is left out in other encodings, but not its public key, another key or source code"
+echo hush-first >first
+openssl genpkey -quiet -algorithm RSA -pkeyopt rsa_keygen_bits:1024 -out rsa.pem
+openssl genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256 -out ec.pem
+openssl genpkey -algorithm ED25519 -out ed.pem
+for key in rsa ec ed; do openssl pkey -in $key.pem -outform DER -out app/$key.der; done
+for key in rsa ec; do
+    openssl pkey -in $key.pem -traditional -out app/$key.traditional
+    cp $key.pem app/$key.openssh
+    ssh-keygen -q -p -N '' -f app/$key.openssh >/dev/null
+done
+printf '{"kty": "OKP", "d": "%s"}' "$(tail -c 32 app/ed.der | base64 | tr +/ -_ | tr -d =)" >app/ed.jwk
+base64 app/ec.traditional >app/ec.base64
+base64 first >app/first.base64
+od -An -v -tx1 first >app/first.hex
+openssl pkey -in rsa.pem -pubout -out app/public.pem
+openssl genpkey -algorithm ED25519 -out app/other.pem
+echo "KEY = '''$(cat ed.pem)'''" >app/code.py
+configure 'environment: {KEY: "secret:key", RSA: "secret:rsa", EC: "secret:ec", ED: "secret:ed"}' \
+    'command: echo "start $KEY"; exec sleep 600'
+expect 0 memories deploy a.yaml --secret key=first --secret rsa=rsa.pem --secret ec=ec.pem --secret ed=ed.pem
+equal "$(shipped)" "code.py other.pem public.pem"
+
+echo "the secret of an update that was rolled back is hidden, also from a reader who began before it"
+memories logs a --follow >followed &
+follower=$!
+end_follower() { kill $follower 2>/dev/null || :; }
+at_exit end_follower
+wait_until 30 grep -q start followed
+echo hush-second >app/second
+expect 1 memories update a a.yaml --secret key=app/second --set 'workload.release=echo "release $KEY"; false'
+equal "$(memories show a --reveal key)" hush-first
+logs_hide release
+wait_until 30 grep -q 'release (secret)' followed
+lacks hush <followed
+end_follower
+
+echo "the store has it encrypted, and the next update leaves its file out"
+cat "$MEMORIES_STATE_DIR"/memories.db* | lacks hush
+expect 0 memories update a a.yaml
+equal "$(shipped)" "code.py other.pem public.pem"
+
+echo "a trace hides a secret in any field"
+memories show a --json | jq -er .deployment_id >id
+expect 0 memories update a --secret key=id
+expect 0 memories status a --trace-plugin local --trace-plugin standalone --trace-file trace
+jq -r '.deployment // empty' trace | finds '(secret)'
+lacks "$(cat id)" <trace
