@@ -72,6 +72,12 @@ equal "$(settings "" 'DEBUG, *ALLOWED_HOSTS, DATABASES["default"]["NAME"]')" "Fa
 equal "$(settings postgresql://u:p%40@%2FRun/n '*map(DATABASES["default"].get, ("PASSWORD", "HOST", "NAME"))')" "p@ /Run n"
 equal "$(settings postgresql://u:p@a:1,b:2/n '*map(DATABASES["default"].get, ("HOST", "PORT", "CONN_MAX_AGE"))')" "a,b 1,2 600"
 equal "$(settings "" '*SECURE_PROXY_SSL_HEADER')" "HTTP_X_FORWARDED_PROTO https"
+equal "$(settings "" 'MIDDLEWARE[0]')" memories_settings.trust_only_gateway
+scheme_from() {
+    settings "" "trust_only_gateway(lambda request: request.META.get('HTTP_X_FORWARDED_PROTO'))(
+        type('Request', (), {'META': {'REMOTE_ADDR': '$1', 'HTTP_X_FORWARDED_PROTO': 'https'}}))"
+}
+equal "$(scheme_from 127.0.0.1) $(scheme_from 203.0.113.7)" "https None"
 equal "$(settings "" STATIC_ROOT)" "$(pwd -P)/.static" # with its version, for a rollback
 finds 'command: .*collectstatic' <memories.yaml
 rm memories.yaml
