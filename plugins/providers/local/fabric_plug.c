@@ -142,8 +142,11 @@ int32_t fabric_plug(const struct local *local, const struct fabric_plug *plugs, 
     if (!links)
         return problem->code;
     for (size_t i = 0; i < count; i++) {
-        if (is_connected(&fabric, &plugs[i], links))
+        if (is_connected(&fabric, &plugs[i], links)) {
+            /* The namespace outlives a stop, and its rules may have been flushed. */
+            buffer_printf(&spaces, "netns exec %s nft -f firewall.nft\n", plugs[i].space);
             continue;
+        }
         write_node_side(&spaces, &fabric, &plugs[i]);
         write_translation(&translations, &plugs[i], add);
         write_port(&ports, &plugs[i]);

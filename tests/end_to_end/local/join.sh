@@ -79,6 +79,10 @@ rules() {
 }
 expect 0 memories update cache --timeout 60 --set network.security.rules="$(rules "$(block cache)")"
 reaches_not web cache || fail "cache's firewall does not hold"
+expect 0 memories exec cache -- nft delete table inet memories
+reaches web cache cache || fail "cache's firewall was not removed"
+expect 0 memories restart cache
+reaches_not web cache || fail "a restart does not load cache's firewall again"
 expect 0 memories update cache --timeout 60 --set network.security.rules="$(rules "$(block cache), $(block web)")"
 reaches web cache cache || fail "web does not reach cache, whose rules admit it"
 
