@@ -228,12 +228,13 @@ static json_object *with_firewalls(json_object *resources, const struct admissio
 }
 
 /* The record comes last, so that whoever is interrupted here finds the change still to be made. */
-int session_change_firewall(struct session *session, json_object *spec, bool applies, memories_error **error)
+static int change_firewall(struct session *session, json_object *spec, json_object *choices, bool applies,
+                           memories_error **error)
 {
     json_object *record = session->record;
     AUTO_BLUEPRINT struct blueprint blueprint = { .spec = json_ref(spec),
                                                   .secrets = json_ref(record_secrets(record)),
-                                                  .choices = json_ref(record_choices(record)) };
+                                                  .choices = json_ref(choices) };
     AUTO_JSON json_object *there = session_recorded(session, error);
     if (!there || blueprint_lower_again(session->provider, session->instance, &session->environment, &blueprint, error))
         return MEMORIES_FAILED;
@@ -243,11 +244,16 @@ int session_change_firewall(struct session *session, json_object *spec, bool app
     AUTO_JSON json_object *remaining = desired_as_recorded(there), *now = with_firewalls(remaining, &change);
     AUTO_JSON json_object *nodes = json_index(there, "node"), *changes = json_object_new_object();
     if (!wanted || !remaining || !now || !nodes || record_set_spec(changes, json_ref(spec)) ||
-        record_set_resources(changes, json_ref(wanted)))
+        record_set_resources(changes, json_ref(wanted)) || record_set_choices(changes, json_ref(choices)))
         return error_no_memory(error);
     const struct engine_exceptions exceptions = { .nodes = nodes };
     int failed = applies ? session_run_engine_except(session, now, false, &exceptions, error) : 0;
     return failed ? failed : session_update(session, STEAL(changes), error);
+}
+
+int session_change_firewall(struct session *session, json_object *spec, bool applies, memories_error **error)
+{
+    return change_firewall(session, spec, record_choices(session->record), applies, error);
 }
 
 int session_admit_nodes(struct session *session, bool *is_changed, memories_error **error)
@@ -294,12 +300,36 @@ static json_object *ask_with_machine(struct session *session, memories_error **e
     return is_known && !is_open ? json_ref(blueprint.choices) : NULL;
 }
 
+/* Whether the choices lack recorded addresses, whose time has ended, and add none. */
+static bool only_drops_addresses(const struct session *session, json_object *choices)
+{
+    json_object *before = json_get(record_choices(session->record), "operators");
+    json_object *after = json_get(choices, "operators");
+    return json_has_strings(before, after) && !json_has_strings(after, before);
+}
+
+static int drop_addresses(struct session *session, json_object *choices, memories_error **error)
+{
+    const struct admission_change change = { .blocks = json_get(choices, "operators"),
+                                             .team = json_get(choices, "team") };
+    AUTO_JSON json_object *remaining = choices_with(session, &change);
+    if (!remaining)
+        return error_no_memory(error);
+
+    session_say(session, MEMORIES_EVENT_PHASE, "admit", "removing expired addresses from the firewall");
+    return change_firewall(session, record_spec(session->record), remaining, true, error);
+}
+
 /* An interrupted deployment may have no firewall yet, so all that it is to have goes on record, for the main path. */
 static int admit_machine(struct session *session, memories_error **error)
 {
     AUTO_JSON json_object *choices = ask_with_machine(session, error);
     if (!choices)
         return 0;
+    if (only_drops_addresses(session, choices) && record_is_at_rest(session->record) &&
+        record_has_goal(session->record, "running"))
+        return drop_addresses(session, choices, error);
+
     struct admission_change change = change_to(session, choices);
     int failed = design(session, &change, error);
     if (!failed && (change.is_new || !json_equal(change.team, json_get(record_choices(session->record), "team")))) {
@@ -344,17 +374,49 @@ static bool is_left_out(struct session *session)
     return change.is_new || json_first_entry(openings);
 }
 
+static bool is_idle(json_object *record)
+{
+    return !record_is_leased(record) && !record_is_interrupted(record) && record_has_goal(record, "running");
+}
+
+static int admit_with_own_lease(struct session *reader, memories_error **error)
+{
+    AUTO_SESSION struct session *worker = session_for_record(reader->context, reader->record, error);
+    if (!worker)
+        return MEMORIES_FAILED;
+
+    session_set_reason(worker, FOR_UPDATE);
+    return FIRST_FAILURE(session_lock(worker, error), admit_machine(worker, error));
+}
+
 bool session_admit_reader(struct session *session)
 {
-    if (record_is_leased(session->record) || record_is_interrupted(session->record) ||
-        !record_has_goal(session->record, "running") || !is_left_out(session))
+    if (!is_idle(session->record) || !is_left_out(session))
         return false;
+
     AUTO_ERROR memories_error *problem = NULL;
-    AUTO_SESSION struct session *worker = session_for_record(session->context, session->record, &problem);
-    if (worker)
-        session_set_reason(worker, FOR_UPDATE);
-    if (worker && !session_lock(worker, &problem) && !admit_machine(worker, &problem))
+    if (!admit_with_own_lease(session, &problem))
         session_say(session, MEMORIES_EVENT_WARNING, "note", "the nodes' firewall lets this machine in from now on");
     warn_left_out(session, problem);
     return !problem;
+}
+
+static bool has_expired_machine(const struct session *session)
+{
+    json_each_member(json_get(record_choices(session->record), "team"), name, machine)
+        if (json_get_int(machine, "until_s", 0) <= store_now_ms(session->store) / 1000)
+            return true;
+    return false;
+}
+
+void session_expire_admissions(struct session *session)
+{
+    if (!is_idle(session->record) || !record_is_at_rest(session->record) || !has_expired_machine(session))
+        return;
+
+    AUTO_JSON json_object *choices = ask_with_machine(session, NULL);
+    AUTO_ERROR memories_error *problem = NULL;
+    if (choices && admit_with_own_lease(session, &problem))
+        session_printf(session, MEMORIES_EVENT_WARNING, "admit", "can't remove expired addresses from the firewall: %s",
+                       memories_error_message(problem));
 }

@@ -272,8 +272,13 @@ static memories_cluster_status *status_of(memories_context *context, const char 
     for (bool is_first = true;; is_first = false) {
         AUTO_SESSION struct session *session = session_find(context, id, error);
         AUTO_JSON json_object *status = session ? gather_status(session, flags, error) : NULL;
-        if (!status || !is_first || !may_be_left_out(session, status) || !session_admit_reader(session))
-            return status ? cluster_status_new(filter_document(session, STEAL(status)), error) : NULL;
+        if (!status)
+            return NULL;
+        if (is_first && may_be_left_out(session, status) && session_admit_reader(session))
+            continue;
+
+        session_expire_admissions(session);
+        return cluster_status_new(filter_document(session, STEAL(status)), error);
     }
 }
 
