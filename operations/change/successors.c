@@ -154,7 +154,6 @@ int successors_put(struct session *session, json_object *nodes, json_object *cha
         session_printf(session, MEMORIES_EVENT_PHASE, "replace", "%s gets a new machine, and keeps its data disk",
                        node);
     }
-    old_keys_warn(session, nodes);
     return failed || pending_put(changes, session->record, PENDING_REBUILDING, STEAL(machines)) ? error_no_memory(error)
                                                                                                 : 0;
 }

@@ -4,8 +4,11 @@
 #include "common/base/array.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/store/resource.h"
 #include "operations/blueprint/certificates.h"
+#include "operations/data/data_disks.h"
 #include "operations/session/recording.h"
+#include "operations/session/resources.h"
 #include "operations/session/secrets.h"
 
 /* Whether the operation creates a node that replaces an earlier one. A creation that was begun before a crash does not
@@ -59,6 +62,24 @@ static int date(struct session *session, const struct plan *plan, memories_error
     return !failed && dated ? session_update(session, STEAL(changes), error) : failed;
 }
 
+/* A node that keeps its data disk is not released, so its previous key is not revoked. */
+static int warn_of_unrevoked(struct session *session, json_object *successors, memories_error **error)
+{
+    AUTO_JSON json_object *recorded = session_recorded(session, error);
+    if (!recorded)
+        return MEMORIES_FAILED;
+
+    AUTO_JSON json_object *disks = data_disks_sound(session, recorded), *nodes = json_object_new_object();
+    json_each_member(disks, node, disk) {
+        bool keeps_disk = json_get(successors, node) && !json_get(session->command.blank_disks, resource_key(disk));
+        if (keeps_disk && json_set_bool(nodes, node, true))
+            return error_no_memory(error);
+    }
+
+    session_warn_of_valid_keys(session, nodes);
+    return disks ? 0 : error_no_memory(error);
+}
+
 int new_keys_make(struct session *session, const struct plan *plan, memories_error **error)
 {
     AUTO_JSON json_object *names = find_successors(plan);
@@ -67,6 +88,7 @@ int new_keys_make(struct session *session, const struct plan *plan, memories_err
         return error_no_memory(error);
     if (!json_count(json_get_array(spec, "nodes")))
         return 0;
-    int failed = session_issue_certificates(session, spec, record_choices(session->record), RENEW_NODES, error);
-    return failed ? failed : date(session, plan, error);
+    return FIRST_FAILURE(warn_of_unrevoked(session, names, error),
+                         session_issue_certificates(session, spec, record_choices(session->record), RENEW_NODES, error),
+                         date(session, plan, error));
 }

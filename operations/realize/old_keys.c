@@ -5,7 +5,6 @@
 
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/true_clock.h"
 #include "core/store/resource.h"
 #include "operations/blueprint/certificates.h"
 #include "operations/session/events.h"
@@ -39,30 +38,9 @@ int old_keys_revoke(struct session *session, json_object *nodes, memories_error 
     return shared_save_secrets(session->store, error);
 }
 
-/* A key that several nodes share does not count. Nor does that of a replaced node, if it only proves a server. */
-static bool leaves_valid_key(const struct session *session, const char *node)
-{
-    AUTO_FREE char *reference = text_format("secret:node/%s/certificate", node);
-    struct validity validity;
-    return reference && secrets_validity(session->secrets, reference, &validity) && !validity.is_revoked &&
-           validity.dates.until_ms > clock_true_ms() &&
-           (validity.is_client || !json_find(record_nodes(session->record), "name", node));
-}
-
-void old_keys_warn(struct session *session, json_object *nodes)
-{
-    bool has_valid = false;
-    json_each_member(nodes, name, unused)
-        has_valid = has_valid || leaves_valid_key(session, name);
-    if (has_valid && certificates_are_used(record_resources(session->record)))
-        session_printf(session, MEMORIES_EVENT_WARNING, "note",
-                       "whoever has a copy of a former machine's key can use it until: memories rotate %s --ca",
-                       session->id);
-}
-
 int old_keys_settle(struct session *session, json_object *left, memories_error **error)
 {
-    old_keys_warn(session, left);
+    session_warn_of_valid_keys(session, left);
     if (!old_keys_are_revoked(session))
         return 0;
     session_say(session, MEMORIES_EVENT_PHASE, "revoke",

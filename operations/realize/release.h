@@ -33,8 +33,6 @@ bool old_keys_are_revoked(const struct session *session);
  * reads a list. */
 int old_keys_revoke(struct session *session, json_object *nodes, memories_error **error);
 
-/* Warns if the machine of one of `nodes` ({name: …}) leaves a key that is still valid. */
-void old_keys_warn(struct session *session, json_object *nodes);
 /* To be called after the nodes in `left` ({name: …}) are deleted: warns, and records that others need the new list. */
 int old_keys_settle(struct session *session, json_object *left, memories_error **error);
 

@@ -158,6 +158,27 @@ int session_prepare_secrets(struct session *session, memories_error **error)
         renewed ? record_renewal(session, resources, error) : 0, session_judge_certificates(session, error));
 }
 
+/* A key that several nodes share does not count. Nor does that of a replaced node, if it only proves a server. */
+static bool leaves_valid_key(const struct session *session, const char *node)
+{
+    AUTO_FREE char *reference = text_format("secret:node/%s/certificate", node);
+    struct validity validity;
+    return reference && secrets_validity(session->secrets, reference, &validity) && !validity.is_revoked &&
+           validity.dates.until_ms > clock_true_ms() &&
+           (validity.is_client || !json_find(record_nodes(session->record), "name", node));
+}
+
+void session_warn_of_valid_keys(struct session *session, json_object *nodes)
+{
+    bool has_valid = false;
+    json_each_member(nodes, name, unused)
+        has_valid = has_valid || leaves_valid_key(session, name);
+    if (has_valid && certificates_are_used(record_resources(session->record)))
+        session_printf(session, MEMORIES_EVENT_WARNING, "note",
+                       "whoever has a copy of a former machine's key can use it until: memories rotate %s --ca",
+                       session->id);
+}
+
 /* ---- The tokens ---- */
 
 int session_drop_revoked_tokens(struct session *session, memories_error **error)

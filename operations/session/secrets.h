@@ -17,6 +17,8 @@ int session_prepare_secrets(struct session *session, memories_error **error);
 int session_judge_certificates(struct session *session, memories_error **error);
 /* Brings the certificate of a spec's `own_program` up to the addresses that the nodes have on record. */
 int session_certify_gateways(struct session *session, memories_error **error);
+/* Warns if the machine of one of `nodes` ({name: …}) leaves a key that is still valid. */
+void session_warn_of_valid_keys(struct session *session, json_object *nodes);
 
 /* Forgets the tokens that the spec does not name. Until the deployment has worked with it, or is stopped, a roll-back
  * needs them. */

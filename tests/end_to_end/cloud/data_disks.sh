@@ -30,10 +30,16 @@ expect 0 memories status group
 contains "$out" "the data of node1, node2, node3 are kept on their disks"
 case $out in *"data are lost"*) fail "$out" ;; esac
 expect 0 memories heal group
+contains "$err" "former machine's key"
 equal "$(client get colour --print-value-only)" green
 equal "$(members)" "$founders"
 equal "$(objects disk/)" "$disks"
 different "$(objects node/)" "$machines" "the machines are new"
+
+# Each command that replaces a machine warns of its key.
+cloud_lose node1
+expect 0 memories start group
+contains "$err" "former machine's key"
 
 # Sound members that are named take turns, and stay members.
 machines=$(objects node/node2)
@@ -44,6 +50,7 @@ equal "$(objects disk/)" "$disks"
 
 # With a new disk it is a new member, and gets the data from the others.
 expect 0 memories heal group --node node3 --new-disk
+echo "$err" | lacks "former machine's key"
 await_healthy 3 group
 different "$(members)" "$founders" "node3 has joined anew"
 equal "$(client get colour --print-value-only)" green
