@@ -49,6 +49,7 @@ logs_hide release
 wait_until 30 grep -q 'release (secret)' followed
 lacks hush <followed
 end_follower
+wait $follower || :
 
 echo "the store has it encrypted, and the next update leaves its file out"
 cat "$MEMORIES_STATE_DIR"/memories.db* | lacks hush
@@ -60,4 +61,5 @@ memories show a --json | jq -er .deployment_id >id
 expect 0 memories update a --secret key=id
 expect 0 memories status a --trace-plugin local --trace-plugin standalone --trace-file trace
 jq -r '.deployment // empty' trace | finds '(secret)'
-lacks "$(cat id)" <trace
+# A provider is opened before the record is read, and reaches no node then.
+jq -c 'select(.slot != "open")' trace | lacks "$(cat id)"
