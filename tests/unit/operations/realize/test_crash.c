@@ -22,6 +22,7 @@
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
+#include "tests/unit/support/valgrind.h"
 
 #define NODES 3
 #define POINTS_MAX 2000
@@ -102,7 +103,8 @@ static memories_deployment *call(memories_context *context, enum operation opera
 static int work(enum operation operation, int crash_at)
 {
     AUTO_FREE char *point = text_format("%d", crash_at);
-    setenv("MEMORIES_CRASH_AT", point, 1);
+    if (crash_at)
+        setenv("MEMORIES_CRASH_AT", point, 1);
     struct memories_context_options options = MEMORIES_CONTEXT_OPTIONS_INIT;
     options.state_dir = state_dir;
     options.plugin_path = plugin_path;
@@ -275,6 +277,17 @@ static void tear_down(void)
     free(test_dir);
 }
 
+/* Valgrind translates code when it first runs, which takes seconds. The children inherit these translations. */
+static void warm_up_valgrind(void)
+{
+    static const enum operation life[] = { DEPLOY, UPDATE, STOP, START, SCALE_UP, SCALE_BACK, HEAL, RESUME, DELETE };
+
+    set_up();
+    for (size_t i = 0; i < ARRAY_COUNT(life); i++)
+        ck_assert_int_eq(work(life[i], 0), 0);
+    tear_down();
+}
+
 static void copy_directory(const char *from, const char *to)
 {
     const char *const arguments[] = { "cp", "-a", from, to, NULL };
@@ -369,7 +382,7 @@ START_TEST(every_point_can_be_survived)
 {
     enum operation operation = walks[_i].operation, finished_by = walks[_i].finished_by;
     int step = walks[_i].is_repeated && !getenv("MEMORIES_TEST_EXHAUSTIVE") ? 3 : 1;
-    if (getenv("MEMORIES_UNDER_VALGRIND")) /* there, every point would take a quarter of an hour */
+    if (is_under_valgrind()) /* there, every point would take a quarter of an hour */
         step = 5;
     int point = 1, code;
     prepare(operation);
@@ -410,12 +423,13 @@ static char *find_plugins(void)
 int main(void)
 {
     plugin_path = find_plugins();
-    if (!plugin_path) {
-        puts("skipped: the test plugins are not built");
-        return 77;
-    }
+    if (!plugin_path)
+        return skip_program("the test plugins are not built");
+
     Suite *suite = suite_create("crash");
     TCase *walk = tcase_create("walk");
+    if (is_under_valgrind())
+        tcase_add_unchecked_fixture(walk, warm_up_valgrind, NULL);
     tcase_add_checked_fixture(walk, set_up, tear_down);
     tcase_set_timeout(walk, 600);
     tcase_add_loop_test(walk, every_point_can_be_survived, 0, (int)ARRAY_COUNT(walks));
