@@ -203,7 +203,7 @@ static int64_t expiry_ms(const struct plugin *plugin, const struct call_environm
     static const char *const transfers[] = { "backup", "restore", "objects", "logs", "service_logs", NULL };
     if (!environment || !environment->deadline_ms)
         return 0;
-    if (!plugin_is_program(plugin->path) && text_is_listed(slot, transfers))
+    if (!plugin_is_program(plugin->path) && (environment->limits_only_requests || text_is_listed(slot, transfers)))
         return 0;
 
     int64_t now_ms = clock_monotonic_ms();

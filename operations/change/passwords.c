@@ -82,14 +82,20 @@ static int update_user(memories_context *context, json_object *record, memories_
     const struct update update = { .reason = FOR_UPDATE, .config = config, .roll_back = MEMORIES_ROLL_BACK };
     int64_t generation = record_generation(user->record);
     int failed = change_carry_out(user, &update, 0, error);
+
+    const struct time_limit limit = context->limit; /* a rollback replaces it */
     if (record_generation(user->record) != generation)
         rollback_if_due(user, false, error);
+    context->limit = limit;
     return failed;
 }
 
 static int hold_up(struct session *used, const char *user, const char *why, bool cuts_off, memories_error **error)
 {
-    if (cuts_off && !atomic_load(&used->context->cancel) && !session_is_out_of_time(used)) {
+    if (require_time(used, error))
+        return MEMORIES_TIMEOUT;
+
+    if (cuts_off && !atomic_load(&used->context->cancel)) {
         session_printf(used, MEMORIES_EVENT_WARNING, "rotate", "%s is cut off until it is updated: %s", user, why);
         return 0;
     }

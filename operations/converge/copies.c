@@ -332,8 +332,8 @@ bool copies_note(struct session *session)
 void copies_observe(struct session *session)
 {
     bool may_differ = session->pass.has_leaving || session_traits(session)->has_new_config ||
-                      pending_get(session->record, PENDING_RESTORING);
-    if (!may_differ && json_first_entry(lineages_sets(session)))
+                      pending_get(session->record, PENDING_UNTRIED) || pending_get(session->record, PENDING_RESTORING);
+    if (!may_differ && !any_set_has(session, "given_up") && json_first_entry(lineages_sets(session)))
         json_object_put(look(session, 0, NULL));
 }
 

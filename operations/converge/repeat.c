@@ -212,6 +212,8 @@ int session_repeat(struct session *session, const struct session_steps *steps, j
         AUTO_JSON json_object *awaited = find_awaited(session, steps, &waiting);
         int64_t pause_ms = answer ? json_get_int(answer, "poll_after_ms", 200) : 500;
         failed = awaited ? wait_for_nodes(&wait, awaited, pause_ms, error) : error_no_memory(error);
+        if (failed == MEMORIES_FAILED && steps->judges_version)
+            error_from_converge(error, true);
         if (failed)
             return failed;
     }

@@ -156,7 +156,9 @@ json_object *session_topology_glance(struct session *session, json_object *resou
     AUTO_JSON json_object *programs = json_object_new_array();
     int64_t deadline_ms = session->environment.deadline_ms;
     session->environment.deadline_ms = clock_monotonic_ms();
+    session->environment.limits_only_requests = true;
     json_object *status = session_topology_status(session, resources, programs, NULL);
+    session->environment.limits_only_requests = false;
     session->environment.deadline_ms = deadline_ms;
     return status;
 }

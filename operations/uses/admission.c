@@ -206,7 +206,13 @@ static memories_error *admit(struct session *session, const char *id, json_objec
         return NULL;
     if (needs_rule(record, &pass))
         session_printf(session, MEMORIES_EVENT_PHASE, "admit", "changing the firewall of %s", id);
+
+    /* Nothing would resume this change, and it may revoke access. So it has a time limit of its own. */
+    const struct time_limit limit = session->context->limit;
+    context_set_limit(session->context, session->context->patience_ms);
     AUTO_SESSION struct session *other = session_for_record(session->context, record, &problem);
+    session->context->limit = limit;
+
     return other && !change(other, &pass, &problem) ? NULL : STEAL(problem);
 }
 

@@ -211,6 +211,7 @@ memories_deployment_list *memories_list(memories_context *context, memories_erro
         return NULL;
     AUTO_JSON json_object *list = json_object_new_array();
     json_each(records, record) {
+        context_set_limit(context, context->patience_ms); /* one that hangs must not make the next ones look ill */
         json_object *entry = list_entry(context, record);
         if (!entry || json_add(list, entry))
             return error_null(error);

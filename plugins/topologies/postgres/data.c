@@ -96,8 +96,8 @@ static int add_copy(const struct postgres *cluster, const struct node *node, jso
     return failed | json_set_bool(copy, "current", is_current);
 }
 
-/* The core takes the first copy with the highest revision for the one that a backup has. So the primary's goes first,
- * and no standby that streams from it is ahead. */
+/* An older core takes the first copy with the highest revision for the one that a backup has. So the primary's goes
+ * first, and no standby that streams from it is ahead. */
 int postgres_tell_data(const struct postgres *cluster, json_object *status)
 {
     json_object *set = json_set_new_object(json_set_new_object(status, "data"), SET);
