@@ -102,6 +102,7 @@ static EVP_PKEY *key;
 /* HOME/key.json with a new key, named by GOOGLE_APPLICATION_CREDENTIALS. */
 static void write_key(const char *more)
 {
+    EVP_PKEY_free(key);
     key = EVP_RSA_gen(2048);
     BIO *memory = BIO_new(BIO_s_mem());
     char *pem;
