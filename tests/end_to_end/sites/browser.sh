@@ -7,6 +7,7 @@
 for program in chromium chromedriver; do
     command -v $program >/dev/null || skip "$program is not installed (apt-get install chromium chromium-driver)"
 done
+"$srcdir/tests/end_to_end/lib/haproxy-has-http2" || skip "sites offer no HTTP/2 with this HAProxy"
 prepare_own_site "$@"
 cat >shop.yaml <<'END'
 topology: standalone
