@@ -7,8 +7,8 @@ done
 
 cd "$test_dir"
 mkdir scripts lib
-cp "$srcdir/scripts/lint.sh" scripts
-: >scripts/lint-later.list
+cp "$srcdir/scripts/lint.sh" "$srcdir/scripts/lint_copies.py" scripts
+echo "mypy scripts/lint_copies.py" >scripts/lint-later.list # it takes seconds
 # shellcheck disable=SC2016 # the texts of scripts
 {
     printf '%s\n' 'set -e' 'given=1' 'sum() { echo "$plain" "${braced}" $((1 + counted)); }' >lib/inner.sh
