@@ -6,8 +6,9 @@ postgresql_single = $(postgresql_base) %D%/tuning.py %D%/creation.py $(postgresq
 # The launcher is in the bootstrap: a change of its text restarts each cluster at its next update.
 postgresql_launcher = $(postgresql_base) %D%/tuning.py %D%/creation.py %D%/wal.py %D%/member.py %D%/patroni.py %D%/keeper.py \
 	%D%/launcher.py
-postgresql_steps = $(postgresql_base) $(postgresql_additions) %D%/wal.py %D%/restorable.py %D%/steps.py
+postgresql_steps = $(postgresql_base) $(postgresql_additions) %D%/wal.py %D%/restorable.py %D%/passwords.py %D%/steps.py
 join_python = $(AM_V_GEN)$(MKDIR_P) $(@D) && \
+	{ ! grep -H '^from \(postgresql\)\?\..*[(\]$$' $^ || { echo 'write each relative import on one line' >&2; false; }; } && \
 	{ $(SED) -s '/^from \(postgresql\)\?\./d; /^if __name__/,$$d' $^ && $(SED) -n '/^if __name__/,$$p' `echo $^ | $(SED) 's/.* //'`; } > $@.tmp && \
 	mv $@.tmp $@
 node/postgresql_single.py: $(postgresql_single)
@@ -22,4 +23,4 @@ postgresql_scripts = node/postgresql_single.py node/postgresql_launcher.py node/
 	node/postgresql_steps.py
 CLEANFILES += $(postgresql_scripts) $(postgresql_scripts:=.c) %D%/loader.py.c %D%/fetch_launcher.py.c
 EXTRA_DIST += %D%/__init__.py $(postgresql_launcher) $(postgresql_additions) $(single_parts) %D%/restorable.py %D%/steps.py \
-	%D%/adopting_launcher.py %D%/fetch_launcher.py
+	%D%/passwords.py %D%/adopting_launcher.py %D%/fetch_launcher.py

@@ -17,6 +17,7 @@ from typing import Any, Callable, NoReturn
 from .databases import owner_of
 from .foreign import check_target, import_dump
 from .names import AnyNameServer
+from .passwords import roles_with_other_passwords
 from .postgis import open_topologies
 from .restorable import obstacles
 from .server import MIB, WORKING_DIRECTORY, Failure, Server, enter_as_owner, identifier, run_program, size_of
@@ -38,6 +39,17 @@ def find_fault(server: Server, query: str) -> str:
         return result
     time.sleep(2)
     return server.query(query)
+
+
+def find_refusals(server: Server, query: str) -> str:
+    """A word for a fault of the whole cluster, or else a list of accounts. The orders are on standard input."""
+    passwords = json.load(sys.stdin).get("passwords", {})
+    result = find_fault(server, query) or "[]"
+    if not result.startswith("["):
+        return result
+
+    changed = [{"name": name, "reason": "password"} for name in roles_with_other_passwords(server, passwords)]
+    return json.dumps(json.loads(result) + changed)
 
 
 # ---- Pages ----
@@ -251,7 +263,7 @@ def drop(server: Server, database: str) -> None:
 
 STEPS: list[Callable[..., Any]] = [failures, scan, identify, log_start, log_end, compare_log, renew_slots, dump,
                                    rescue, obstacles, measure, begin, data_version, foresee, open_topologies, receive,
-                                   databases, find_data, drop, find_fault]
+                                   databases, find_data, drop, find_fault, find_refusals]
 
 
 def main(document: str, name: str, *arguments: str) -> None:

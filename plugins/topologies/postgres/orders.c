@@ -9,7 +9,6 @@
 
 #include "postgres.h"
 
-#define ORDERS_KEY "/memories/orders"
 #define UPGRADE_KEY "/memories/upgrade"
 
 /* ---- Passwords ---- */
@@ -76,7 +75,8 @@ static int32_t add_passwords(const struct postgres *cluster, json_object *passwo
 int32_t postgres_find_serial(const struct postgres *cluster, const char *role, int64_t *serial)
 {
     struct entry entry = { 0 };
-    int32_t code = plugin_etcd_has_quorum(cluster->etcd) ? postgres_get(cluster, ORDERS_KEY, &entry) : MEMORIES_OK;
+    int32_t code =
+        plugin_etcd_has_quorum(cluster->etcd) ? postgres_get(cluster, POSTGRES_ORDERS_KEY, &entry) : MEMORIES_OK;
     AUTO_JSON json_object *orders = entry.value ? json_tokener_parse(entry.value) : NULL;
     if (json_get(json_get(orders, "passwords"), role))
         *serial = json_get_int(json_get(orders, "serials"), role, 0);
@@ -128,7 +128,7 @@ int32_t postgres_give_orders(const struct postgres *cluster, const char **waitin
     if (!done || !cluster->has_accounts || postgres_is_rolling(cluster))
         return MEMORIES_OK;
     struct entry entry;
-    int32_t code = postgres_get(cluster, ORDERS_KEY, &entry);
+    int32_t code = postgres_get(cluster, POSTGRES_ORDERS_KEY, &entry);
     if (code)
         return code;
     AUTO_JSON json_object *present = entry.value ? json_tokener_parse(entry.value) : NULL;
@@ -144,7 +144,7 @@ int32_t postgres_give_orders(const struct postgres *cluster, const char **waitin
     if (is_given && json_get_int(done, "revision", 0) == entry.revision && json_get_object(done, "problems"))
         return report_problems(cluster, json_get_object(done, "problems"));
     *waiting = "the primary sets up its roles and extensions";
-    return is_given ? MEMORIES_OK : postgres_put(cluster, ORDERS_KEY, plugin_json_text(cluster->call, orders));
+    return is_given ? MEMORIES_OK : postgres_put(cluster, POSTGRES_ORDERS_KEY, plugin_json_text(cluster->call, orders));
 }
 
 /* ---- An upgrade ---- */

@@ -143,6 +143,7 @@ int32_t postgres_publish_launcher(const struct postgres *cluster, const char **w
 
 /* ---- orders.c ---- */
 
+#define POSTGRES_ORDERS_KEY "/memories/orders"
 #define POSTGRES_LATER_PASSWORDS "the nodes have later passwords than the record; run: memories rotate %s --passwords"
 
 /* The role by which a role's users log in during a rotation, and the reference to either's password. NULL: no memory.

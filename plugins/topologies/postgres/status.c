@@ -1,6 +1,7 @@
 /* status.c - the nodes' roles and lag, and whether commits succeed */
 #include <inttypes.h>
 #include <memories/kit/quote.h>
+#include <string.h>
 
 #include "damage.h"
 #include "data.h"
@@ -15,10 +16,11 @@
     "rolcanlogin AND (SELECT split_part(setting, '=', 2)::bool "                                               \
     "FROM pg_db_role_setting, unnest(setconfig) setting WHERE setting LIKE 'default_transaction_read_only=%' " \
     "AND setdatabase IN (0, d.oid) AND setrole IN (0, r.oid) ORDER BY setrole DESC, setdatabase DESC LIMIT 1)"
-/* The accounts that can't write, as [{"name", "is_locked_out"}]. */
-#define REFUSED_ACCOUNTS                                                                                        \
-    "(SELECT json_agg(json_build_object('name', datname, 'is_locked_out', (" IS_LOCKED_OUT ") IS TRUE))::text " \
-    "FROM pg_database d JOIN pg_authid r ON rolname = datname "                                                 \
+/* The accounts that can't write, as [{"name", "reason"}]. */
+#define REFUSED_ACCOUNTS                                                      \
+    "(SELECT json_agg(json_build_object('name', datname, 'reason', "          \
+    "CASE WHEN " IS_LOCKED_OUT " THEN 'locked' ELSE 'read-only' END))::text " \
+    "FROM pg_database d JOIN pg_authid r ON rolname = datname "               \
     "WHERE NOT rolsuper AND (" IS_LOCKED_OUT " OR " IS_READ_ONLY "))"
 /* Patroni's API shows none of this, and ALTER SYSTEM overrides its settings. */
 #define WRITE_STATE                                                                                                 \
@@ -102,9 +104,14 @@ static const char *find_outage(const struct postgres *cluster)
     return "there is no primary: only the last one or a synchronous standby can take over";
 }
 
-static const char *describe_refusal(struct memories_call *call, const char *name, bool is_locked_out)
+static const char *describe_refusal(const struct postgres *cluster, const char *name, const char *reason)
 {
-    if (is_locked_out)
+    struct memories_call *call = cluster->call;
+    if (text_equals(reason, "password"))
+        return plugin_format(
+            call, "the password of the role %s was changed outside of memories; run: memories rotate %s --passwords",
+            name, cluster->deployment);
+    if (text_equals(reason, "locked"))
         return plugin_format(call,
                              "the role %s can't connect to its database: check LOGIN, VALID UNTIL, CONNECTION LIMIT, "
                              "ALLOW_CONNECTIONS and the privilege CONNECT",
@@ -115,16 +122,16 @@ static const char *describe_refusal(struct memories_call *call, const char *name
 }
 
 /* `app` is the cluster's own account, but may be locked on purpose. Another one concerns only its application.
- * output: of REFUSED_ACCOUNTS. */
-static int32_t add_refused(struct memories_call *call, const char *output, json_object *conditions)
+ * output: of the step find_refusals. */
+static int32_t add_refused(const struct postgres *cluster, const char *output, json_object *conditions)
 {
     AUTO_JSON json_object *accounts = output ? json_tokener_parse(output) : NULL;
     int failed = 0;
     for (size_t i = 0; i < json_count(accounts); i++) {
         const char *name = json_get_string(json_at(accounts, i), "name");
-        bool is_locked_out = json_get_bool(json_at(accounts, i), "is_locked_out", false);
-        bool is_fault = text_equals(name, "app") && !is_locked_out;
-        const char *message = describe_refusal(call, name, is_locked_out);
+        const char *reason = json_get_string(json_at(accounts, i), "reason");
+        bool is_fault = text_equals(name, "app") && text_equals(reason, "read-only");
+        const char *message = describe_refusal(cluster, name, reason);
 
         json_object *condition = json_add_new_object(conditions);
         failed |= json_set_string(condition, "part", "database");
@@ -133,7 +140,7 @@ static int32_t add_refused(struct memories_call *call, const char *output, json_
         failed |= json_set_bool(condition, "needs_operator", is_fault);
         failed |= json_set_string(condition, "refuses_account", name);
     }
-    return failed ? plugin_no_memory(call) : MEMORIES_OK;
+    return failed ? plugin_no_memory(cluster->call) : MEMORIES_OK;
 }
 
 static int32_t add_unchecked(const struct postgres *cluster, const char *problem, json_object *conditions)
@@ -145,6 +152,25 @@ static int32_t add_unchecked(const struct postgres *cluster, const char *problem
     failed |= json_set_string(condition, "state", json_get_bool(rules, "strict_status", false) ? "unknown" : "warning");
     failed |= !message || json_set_string(condition, "message", message);
     return failed ? plugin_no_memory(cluster->call) : MEMORIES_OK;
+}
+
+/* MEMORIES_TRANSIENT if etcd does not return the orders, which have the roles' passwords. */
+static int32_t ask_primary(const struct postgres *cluster, const struct memories_command_result **result)
+{
+    struct entry orders;
+    int32_t code = postgres_get(cluster, POSTGRES_ORDERS_KEY, &orders);
+    if (code)
+        return code;
+
+    struct buffer step = plugin_buffer(cluster->call);
+    buffer_add(&step, "find_refusals ");
+    quote_shell(&step, WRITE_STATE);
+
+    struct memories_command command =
+        postgresql_command(POSTGRES_ON(cluster, cluster->primary), buffer_text(&step), QUESTION_MS);
+    command.input = orders.value ? orders.value : "{}";
+    command.input_bytes = (uint32_t)strlen(command.input);
+    return plugin_run(cluster->call, &command, 1, result);
 }
 
 /* Sets *refusal to why the primary takes no writes, which no restart would fix. Only a cluster that otherwise looks
@@ -160,11 +186,10 @@ static int32_t find_refusal(const struct postgres *cluster, const char **refusal
         postgres_first_problem(cluster))
         return MEMORIES_OK;
 
-    struct buffer step = plugin_buffer(cluster->call);
-    buffer_add(&step, "find_fault ");
-    quote_shell(&step, WRITE_STATE);
     const struct memories_command_result *result;
-    int32_t code = postgresql_run(POSTGRES_ON(cluster, cluster->primary), buffer_text(&step), QUESTION_MS, &result);
+    int32_t code = ask_primary(cluster, &result);
+    if (code == MEMORIES_TRANSIENT)
+        return add_unchecked(cluster, "etcd does not answer", conditions);
     if (code)
         return code;
 
@@ -180,7 +205,7 @@ static int32_t find_refusal(const struct postgres *cluster, const char **refusal
     else if (text_equals(result->output, "wraparound\n"))
         *refusal = POSTGRESQL_WRAPAROUND_MESSAGE;
     else
-        return add_refused(cluster->call, result->output, conditions);
+        return add_refused(cluster, result->output, conditions);
     return MEMORIES_OK;
 }
 

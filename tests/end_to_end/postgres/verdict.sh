@@ -48,6 +48,21 @@ locks_out "ALTER ROLE shop VALID UNTIL '2001-01-01'" "ALTER ROLE shop VALID UNTI
 locks_out 'ALTER ROLE shop NOLOGIN' 'ALTER ROLE shop LOGIN'
 equal "$(state_of shop uses)" ok
 
+echo "a password that ALTER ROLE has changed is named, and a rotation replaces it"
+for password in NULL "'other'"; do
+    as_superuser "ALTER ROLE shop PASSWORD $password"
+    expect 2 memories run shop -- psql -c ''
+    equal "$(state_of shop uses)" degraded
+done
+as_superuser "ALTER ROLE replicator PASSWORD 'other'"
+expect 0 memories status db --exit-code
+contains "$out$err" "the password of the role shop was changed"
+contains "$out$err" "the password of the role replicator was changed"
+expect 0 memories rotate db --passwords
+expect 0 memories run shop -- psql -c ''
+equal "$(state_of shop uses)" ok
+wait_until 60 postgres_is_settled db
+
 echo "a database has run out of transaction ids; PostgreSQL ignores one that is half dropped"
 alter_system() { as_superuser "ALTER SYSTEM $1"; }
 alter_system "SET autovacuum = off"
