@@ -8,12 +8,19 @@
 #include "core/store/resource.h"
 #include "operations/node/node_command.h"
 
-char *data_script_run(struct session *session, json_object *resources, const char *node, const char *script,
-                      int64_t timeout_ms)
+static bool has_own_mounts(json_object *resource)
 {
-    bool is_here = json_get_bool(session->provider->description, "local_data", false);
-    json_object *outputs = resource_outputs(json_find(resources, "node", node));
-    const char *directory = is_here ? json_get_string(outputs, "data_directory") : ".";
+    const char *isolation = json_get_string(resource_outputs(resource), "isolation");
+    return resource_state(resource) == RESOURCE_READY && isolation && !text_equals(isolation, "process");
+}
+
+char *data_script_run(struct session *session, json_object *resources, const char *node, enum data_view view,
+                      const char *script, int64_t timeout_ms)
+{
+    json_object *resource = json_find(resources, "node", node);
+    bool needs_login = view == DATA_AS_NODE_SEES && has_own_mounts(resource);
+    bool is_here = json_get_bool(session->provider->description, "local_data", false) && !needs_login;
+    const char *directory = is_here ? json_get_string(resource_outputs(resource), "data_directory") : ".";
     AUTO_FREE char *text = text_format("data=$1\n%s", script);
     if (!directory || !text)
         return NULL;

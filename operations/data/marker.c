@@ -190,7 +190,7 @@ const char marker_lost_script[] =
 static int add_kept(struct session *session, json_object *resources, json_object *copy, bool has_entries)
 {
     const char *node = json_get_string(copy, "node");
-    AUTO_FREE char *output = data_script_run(session, resources, node, marker_lost_script, LOGIN_MS);
+    AUTO_FREE char *output = data_script_run(session, resources, node, DATA_AS_STORED, marker_lost_script, LOGIN_MS);
     if (output && json_set_new(copy, "lost_paths", data_script_lines(output, "=lost ")))
         return MEMORIES_NO_MEMORY;
     return json_set_bool(copy, "has_kept", has_entries);

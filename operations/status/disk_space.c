@@ -27,7 +27,6 @@
 /* In the file of kept measurements: the node whose disk refused writes at the last check. */
 #define FAULTY_NODE "/faulty"
 #define LOGINS_MS 10000
-#define SEARCH_S 2 /* for outside.sh; only a backup needs a complete search */
 #define OUTPUT_BYTES_MAX 65536
 /* When a node is asked again: late enough for all to have a turn. */
 #define AGAIN_MS(session) (300000 + 3000 * (int64_t)json_count(record_nodes((session)->record)))
@@ -63,16 +62,18 @@ int disk_space_begin(struct disk_space *space, const struct session *session)
 {
     bool are_files = json_get_bool(session->topology->description, "data_are_files", false);
     space->is_for_inventory &= are_files && json_count(record_nodes(session->record)) == 1 && !care_lock_is_ours();
-    const char *outside = space->is_for_inventory ? script_outside : "";
-    bool has_archive = json_get(record_spec(session->record), "archive"); /* which includes mounted directories */
+    bool searches = space->is_for_inventory && !has_local_data(session);
+    AUTO_FREE char *outside = searches ? outside_files_script(session) : strdup("");
+    if (!outside)
+        return MEMORIES_NO_MEMORY;
+
     const char *lost = marker_expects_kept(session->record) ? marker_lost_script : "";
 
     const char *enough_mib = text_of_variable("MEMORIES_SPACE_ENOUGH_MIB");
     long long enough_kib = 1024LL * (enough_mib ? atoi(enough_mib) : INT32_MAX);
 
-    space->script = text_format(
-        "(low_percent=85 kept_min=10 enough_kib=%lld search_s=%d skips_mounts=%d %s\n%s\n%s\n%s\n%s)\n", enough_kib,
-        SEARCH_S, has_archive, directories_of(session), script_space, lost, outside, script_data);
+    space->script = text_format("(low_percent=85 kept_min=10 enough_kib=%lld %s\n%s\n%s\n%s\n%s)\n", enough_kib,
+                                directories_of(session), script_space, lost, outside, script_data);
     space->outputs = json_object_new_object();
     return space->script && space->outputs ? 0 : MEMORIES_NO_MEMORY;
 }
@@ -317,8 +318,9 @@ int disk_space_report(struct disk_space *space, struct session *session, json_ob
         const char *node = resource_node(resource);
         const char *output = node ? output_of(space, session, resource, kept) : NULL;
         failed = node && add_disks(json_ensure_array(status, "space"), node, output);
-        if (!failed && space->is_for_inventory)
-            failed = outside_files_note(status, node, output);
+        if (!failed && node && space->is_for_inventory)
+            failed = is_remote ? outside_files_note(status, node, output)
+                               : outside_files_glance(session, resources, node, status);
     }
     json_each(json_get(status, "space"), disk) {
         if (json_get(disk, "low"))
