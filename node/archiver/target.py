@@ -60,16 +60,23 @@ def find_stop(commits: Iterator[Mark], window: Window, moment: float, needs_comm
     """Returns the last commit's date with a position just after it, and whether all later commits are certainly late.
 
     needs_commit: they are those of the whole window, which has at least the commit of a mark.
+
+    Any long pause between two commits may be a step of the clock. So the search goes on until the moment has passed
+    also without those pauses.
     """
-    stop = window.before
+    stop = previous = window.before
+    at_least = window.before.at
     has_commit = has_undated = False
     first_late = 0
     try:
         for commit in commits:
             has_commit = True
             is_plausible = window.before.at - SLACK_S <= commit.at <= window.after.at + SLACK_S
-            if first_late and commit.position > first_late + LOOK_AHEAD_BYTES:
+            if first_late and at_least > moment and commit.position > first_late + LOOK_AHEAD_BYTES:
                 break
+
+            at_least += max(-SLACK_S, min(commit.at - previous.at, SLACK_S))
+            previous = commit
 
             if first_late:
                 has_undated |= is_plausible and commit.at < moment - SLACK_S

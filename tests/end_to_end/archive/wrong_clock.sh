@@ -5,7 +5,7 @@ PYTHONPATH=$srcdir/node python3 -B - <<'END'
 from archiver.moments import parts_at, reach_of
 from archiver.outcome import Outcome
 from archiver.target import Window, find_stop, find_window
-from archiver.wal import Mark
+from archiver.wal import SEGMENT_BYTES, Mark
 
 DAY_S = 86400
 window = Window(Mark(1000, 0), Mark(1100, 100))
@@ -20,6 +20,15 @@ for dates, expected in (
 ):
     stop, is_certain = find_stop((Mark(at, 10 * index) for index, at in enumerate(dates)), window, 1050)
     assert (stop.position, is_certain) == expected, (dates, stop, is_certain)
+
+# Format 1 has a segment for each transfer, and a window from the base backup to the end of the log.
+window = Window(Mark(0, 0), Mark(DAY_S, 9000 * SEGMENT_BYTES))
+for ahead, expected in (range(0), (151, True)), (range(10, 100), (10, False)):
+    commits = (Mark(20 * index + 3600 * (index in ahead), index * SEGMENT_BYTES) for index in range(9000))
+    stop, is_certain = find_stop(commits, window, 3010)
+    first_unread = next(commits).position // SEGMENT_BYTES
+    assert (stop.position // SEGMENT_BYTES + 1, is_certain) == expected, (ahead, stop, is_certain)
+    assert first_unread < 160, (ahead, first_unread)
 
 
 def period(step_s, *marks):
