@@ -4,7 +4,8 @@ archiver_files = %D%/sqlite_copy.py %D%/scan.py %D%/changes.py %D%/hooks.py %D%/
 	%D%/restored_tree.py %D%/file_restore.py %D%/releases.py
 archiver_database = %D%/wal.py %D%/primary.py %D%/shipper.py %D%/base_backups.py %D%/log_reader.py %D%/target.py %D%/replay.py \
 	%D%/database_restore.py
-archiver_upkeep = %D%/verify_objects.py %D%/verify_files.py %D%/verify_database.py %D%/emptied.py %D%/retention.py %D%/upkeep.py
+archiver_upkeep = %D%/verify_objects.py %D%/verify_files.py %D%/info_files.py %D%/verify_database.py %D%/emptied.py \
+	%D%/retention.py %D%/upkeep.py
 archiver_modules = $(archiver_places) $(archiver_access) $(archiver_files) $(archiver_database) $(archiver_upkeep) \
 	%D%/service.py %D%/steps.py
 node/archiver_steps.py: $(postgresql_base) $(archiver_modules)

@@ -24,8 +24,14 @@ def backup_folder(log: Settings, label: str) -> str:
     return f"database/{log['id']}/backup/db/{label}/"
 
 
+def describe_stanza(repository: Repository, log: Settings, *options: str) -> Any:
+    """Its status may quote any bytes of a damaged file."""
+    text = repository.stanza(log, "info", "--output=json", *options).decode(errors="replace")
+    return json.loads(text, strict=False)[0]
+
+
 def list_backups(repository: Repository, log: Settings, *options: str) -> Any:
-    stanza = json.loads(repository.stanza(log, "info", "--output=json", *options))[0]
+    stanza = describe_stanza(repository, log, *options)
     if not stanza["backup"]:
         raise Failure(f"pgBackRest lists no base backup: {stanza['status']['message']}")
     return stanza["backup"]
@@ -37,7 +43,7 @@ def relist_backups(repository: Repository, log: Settings) -> None:
 
 
 def repair_pair(repository: Repository, name: str, names: set[str]) -> bool:
-    """pgBackRest keeps its info files and manifests twice. Returns whether one of the two is left."""
+    """pgBackRest keeps each manifest twice. Returns whether one of the two is left."""
     pair = {name, f"{name}.copy"}
     if len(pair & names) == 1 and (stored := repository.place.get(min(pair & names))):
         repository.place.put(min(pair - names), stored)

@@ -2,6 +2,7 @@
 
 Both programs get all secrets in their environment.
 """
+import copy
 import json
 import os
 import re
@@ -62,6 +63,12 @@ class Repository:
         self.passphrase = access.get("passphrase") or ""
         self.objects = Objects(self.place, stretch_passphrase(self.passphrase))
         self.restic_turn = threading.RLock()  # One run at a time bounds the memory, and avoids conflicting locks.
+
+    def in_directory(self, directory: str) -> "Repository":
+        """For trials of pgBackRest with the same keys."""
+        trial = copy.copy(self)
+        trial.place = open_place({"to": directory})
+        return trial
 
     def variables(self, **more: str) -> dict[str, str]:
         return {"PATH": os.getenv("PATH", os.defpath), "TMPDIR": str(self.scratch), "TZ": "UTC",

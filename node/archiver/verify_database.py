@@ -3,7 +3,8 @@ import re
 from contextlib import suppress
 
 from postgresql.server import Failure, Settings
-from .base_backups import backup_folder, list_backups, reaches_end, relist_backups, repair_manifests, repair_pair
+from .base_backups import backup_folder, list_backups, reaches_end, relist_backups, repair_manifests
+from .info_files import repair_info_files
 from .programs import ProgramFailure
 from .repository import Repository, program_version
 from .verify_objects import EVERYTHING, find_lost
@@ -13,19 +14,13 @@ from .wal import timelines_of
 LABEL = r"\d{8}-\d{6}F(?:_\d{8}-\d{6}[DI])?"
 
 
-def repair_info_files(repository: Repository, log: Settings, names: set[str]) -> bool:
-    """Returns whether pgBackRest can open its repository."""
-    return all(repair_pair(repository, f"database/{log['id']}/{kind}/db/{kind}.info", names)
-               for kind in ("archive", "backup"))
-
-
 def repair_backup_list(repository: Repository, log: Settings) -> None:
     """pgBackRest drops a backup from its list while the manifest is missing, and `restore` then refuses it."""
     labels = {backup["label"] for backup in log["backups"]}
     with suppress(Failure):
         labels -= {listed["label"] for listed in list_backups(repository, log)}
     if labels:
-        with suppress(ProgramFailure):  # run_verify finds damaged info files.
+        with suppress(ProgramFailure):
             relist_backups(repository, log)
 
 
@@ -101,7 +96,7 @@ def verify_log(repository: Repository, log: Settings, reads_content: bool) -> li
     """Returns its losses. The log grows meanwhile, so only what it had at first is expected."""
     expected = log | {"backups": list(log["backups"])}
     names = set(repository.place.names(f"database/{log['id']}/"))
-    if not repair_info_files(repository, log, names):
+    if not repair_info_files(repository, log):
         log.pop("identity", None)
         names = set()
 

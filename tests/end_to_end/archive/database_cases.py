@@ -21,7 +21,7 @@ from archiver.repository import Repository
 from archiver.service import Archiver
 from archiver.shipper import Shipper
 from archiver.upkeep import Upkeep
-from archiver.verify_database import database_damage
+from archiver.verify_database import database_damage, verify_database
 from archiver.wal import SEGMENT_BYTES, lsn_of, segment_name, segment_number
 from archiver.writers import claim
 from postgresql.server import Failure, Server
@@ -173,6 +173,34 @@ class Verification(DatabaseCase):
         self.verify()
         self.assertEqual(describe_losses(self.catalog), [])
         self.assertEqual(self.restore(moment), (["1"], []))
+
+    def test_rotten_info_file_is_replaced_by_its_twin(self):
+        self.insert(1)
+        moment = self.transfer()
+        for names in ("archive.info", "backup.info.copy"), ("archive.info.copy", "backup.info"):
+            for name in names:
+                overwrite(self.stored(name), 100)
+            self.verify()
+
+        self.assertEqual((database_damage(self.catalog), describe_losses(self.catalog)), ("", []))
+        self.assertEqual(self.restore(moment), (["1"], []))
+
+    def test_rotten_info_files_end_the_log(self):
+        """They have the key to it."""
+        for kind, offset in ("archive", 100), ("backup", 0):
+            for path in self.archive.glob(f"database/{self.shipper.log['id']}/*/db/{kind}.info*"):
+                overwrite(path, offset)
+            verify_database(self.repository, self.catalog, reads_content=False)
+            self.assertIn("lost a part of the database", database_damage(self.catalog))
+            self.assertFalse(self.shipper.is_current())
+
+            self.shipper = Shipper(self.repository, self.server, self.catalog)
+            self.back_up()
+            self.verify()
+            self.assertEqual(database_damage(self.catalog), "")
+
+        self.insert(1)
+        self.assertEqual(self.restore(self.transfer()), (["1"], []))
 
     def test_rotten_first_segment_does_not_end_verification(self):
         """pgBackRest's verify gives up if it can't read the header of that one."""
