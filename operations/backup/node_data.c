@@ -129,7 +129,7 @@ static const struct {
     { "start", "start its services" },
     { "watch", "keep its services running" },
     { "receive", "take the data" },
-    { "fill", "fetch the data from the archive" },
+    { "fill", "restore the data from the archive" },
     { "hold_jobs", "hold its jobs" },
     { "clear", "take the data" },
     { "mend", "get its data directory back" },
