@@ -55,10 +55,10 @@ def shared_key_authorization(request: HttpRequest, account: str, key: str) -> st
     return f"SharedKey {account}:{azure_signature(key, lines)}"
 
 
-def delegation_sas(key: ElementTree.Element, container: str, expiry: str) -> str:
-    """It allows no more than the roles of the key's owner do."""
+def delegation_sas(key: ElementTree.Element, container: str, start: str, expiry: str) -> str:
+    """It allows no more than the roles of the key's owner do. An account's expiration policy demands the start."""
     fields = {name: key.findtext(element, "") for name, element in DELEGATION_KEY_FIELDS.items()}
-    fields |= {"sp": "rcwdl", "se": expiry, "spr": "https", "sv": AZURE_VERSION, "sr": "c"}
+    fields |= {"sp": "rcwdl", "st": start, "se": expiry, "spr": "https", "sv": AZURE_VERSION, "sr": "c"}
 
     signed = fields | {"resource": container}
     lines = [signed.get(name, "") for name in DELEGATION_SIGNED_FIELDS]
@@ -105,7 +105,7 @@ class AzurePlace(BucketPlace):
             key = parse_xml(answer.content(operation), "UserDelegationKey")
         except ValueError:
             raise Failure(f"can't {operation}: the answer has none") from None
-        return delegation_sas(key, f"/blob/{self.account}/{self.bucket}", expiry), DELEGATION_USE_S
+        return delegation_sas(key, f"/blob/{self.account}/{self.bucket}", start, expiry), DELEGATION_USE_S
 
     def credential(self) -> str:
         """The shared key, or a shared access signature."""

@@ -7,8 +7,9 @@ from postgresql.server import Failure
 from .bucket import HTTP_SILENCE_S, HttpRequest, HttpsClient
 
 METADATA_ADDRESS = "169.254.169.254"
-ROLE_MISSING_STATUSES = 400, 404, 410
-ROLE_PAUSES_S = 1, 2, 4, 8
+# For each status, how long to wait for another. With 410, Azure's service is being updated for up to 70 seconds.
+ROLE_PATIENCE_S = {400: 15, 404: 15, 410: 70}
+ROLE_PAUSES_S = 1, 2, 4, 8, 15, 15, 15, 15
 LOGIN_TIMEOUT_S = 60
 BRIEF_USE_S = 120  # for credentials that their source renews a few minutes before they expire
 
@@ -25,10 +26,14 @@ def ask_metadata(method: str, target: str, headers: dict[str, str]) -> bytes:
     request = HttpRequest(method, target, headers | {"connection": "close"})
 
     answer = client.send(operation, request)
+    waited_s = 0
     for pause_s in ROLE_PAUSES_S:
-        if answer.status in ROLE_MISSING_STATUSES:
-            time.sleep(pause_s)
-            answer = client.send(operation, request)
+        if waited_s >= ROLE_PATIENCE_S.get(answer.status, 0):
+            break
+
+        time.sleep(pause_s)
+        waited_s += pause_s
+        answer = client.send(operation, request)
     return answer.content(operation)
 
 

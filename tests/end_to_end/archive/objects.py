@@ -41,6 +41,9 @@ class Metadata(BaseHTTPRequestHandler):
     asked = []
     session_token = ""
 
+    def is_gone(self):
+        return False
+
     def content(self):
         path = unquote(self.path)
         token = {"token_type": "Bearer", "expires_in": 3600}
@@ -59,7 +62,7 @@ class Metadata(BaseHTTPRequestHandler):
     def do_GET(self):
         self.asked.append(self.path)
         body = (self.content() or "").encode()
-        self.send_response_only(200 if body else 404)
+        self.send_response_only(410 if self.is_gone() else 200 if body else 404)
         self.send_header("Metadata-Flavor", "Google")
         self.send_header("Content-Length", len(body))
         self.end_headers()
@@ -312,6 +315,16 @@ class GoogleRole(Role, unittest.TestCase):
 
 class AzureRole(Role, unittest.TestCase):
     address = AZURE
+
+    def test_signature_has_a_start(self):
+        """An account's expiration policy demands one."""
+        self.assertIn("&st=", self.place.credential())
+
+    def test_update_of_the_metadata_service(self):
+        pauses = []
+        with mock.patch("archiver.identity.time", mock.Mock(sleep=pauses.append)), \
+                mock.patch.object(Metadata, "is_gone", lambda _: sum(pauses) < 70):
+            self.assertIsNone(self.place.get("a"))
 
 
 class Login(Programs):
