@@ -74,8 +74,19 @@ with sqlite3.connect(sys.argv[1], timeout=30) as store:
 END
 }
 
+# The previous boot's rules may let the services in, so a running machine must not get the role.
+got_role_while_stopped() {
+    case $cloud in
+    aws) set -- StopInstances IamInstanceProfile ;;
+    gcp) set -- stop setServiceAccount ;;
+    azure) set -- powerOff virtualMachines.update ;;
+    esac
+    cloud_is "[word for call in calls for word in ('$1', '$2') if word in call and 'Describe' not in call][0]" "$1"
+}
+
 expect 0 "$cloud_program" deploy --no-wait --name node node.yaml $phrase
 has_role True
+cloud_is 'any("for command in" in line and "iptables" in line for text in look("shown") for line in text.splitlines())' True
 cloud_shows '1-4294967294 prohibit'
 cloud_hides $opening
 
@@ -97,4 +108,21 @@ cloud_hides $opening
 
 expect 0 "$cloud_program" update --no-wait node --set backup=null
 has_role False
+
+expect 0 "$cloud_program" update --no-wait node --set "backup.archive.to=$to" $phrase --secret archive-keys=lasting
+cloud_forget
+expect 0 "$cloud_program" update --no-wait node --set "backup.archive.role=$role"
+has_role True
+got_role_while_stopped
+
+# A stopped instance can't exchange its profile by one request.
+if [ "$cloud" = aws ]; then
+    cloud_steer profile '"memories-services"'
+    expect 0 "$cloud_program" update --no-wait node --set backup.archive.role=null --set "$key=memories-services" \
+        --secret archive-keys=lasting
+    cloud_forget
+    expect 0 "$cloud_program" update --no-wait node --set "backup.archive.role=$role" --set "$key=null"
+    has_role True
+    got_role_while_stopped
+fi
 expect 0 memories delete node --yes

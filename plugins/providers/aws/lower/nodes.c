@@ -147,7 +147,7 @@ static void lower_node(struct lowering *lowering, const struct placed_node *node
     /* The group goes last: an agent that has something left to tell makes it again. */
     if (watching->log_group)
         resources_depend(&lowering->resources, "logs");
-    lowering->resources.failed |= json_set(inputs, "bootstrap", json_ref(json_get_object(node->spec, "bootstrap")));
+    lowering->resources.failed |= json_set(inputs, "bootstrap", archive_role_bootstrap(lowering->config, node->spec));
 }
 
 void lower_nodes(struct lowering *lowering)

@@ -169,12 +169,23 @@ static void take_association(struct object_step *step, const struct aws_reply *r
     step_conclude(step, &explained);
 }
 
+/* The rules of the present boot may let the services ask for the archive's role. */
+static bool role_awaits_stop(struct object_step *step)
+{
+    json_object *inputs = step->object->inputs;
+    if (!json_get(inputs, "for_archive") || step->observed.state == MEMORIES_STATE_STOPPED)
+        return false;
+
+    const char *fingerprint = user_data_fingerprint(step->objects->call, inputs);
+    return !fingerprint || !instance_is_as_wanted(step->objects, step->object, &step->observed, fingerprint);
+}
+
 /* Only a running instance can exchange its profile by one request. */
 static bool set_profile(struct object_step *step, json_object *instance)
 {
     json_object *inputs = step->object->inputs, *present = find_association(step, "associated"), *parameters;
     const char *wanted = json_get_string(inputs, "profile"), *progress = "gets another instance profile";
-    if (!needs_profile(instance, inputs))
+    if (!needs_profile(instance, inputs) || role_awaits_stop(step))
         return false;
     if (step_lacks_list(step, LIST_ASSOCIATIONS))
         return true;
@@ -260,6 +271,7 @@ static void count_update(struct part_counts *counts, json_object *before, json_o
     bool hop_limit = differs(before, inputs, "open_to_services");
     bool profile = had != has || hop_limit || differs(before, inputs, "for_archive") ||
                    (json_get_string(inputs, "profile") && differs(before, inputs, "profile"));
+    bool is_stopped = json_get(inputs, "for_archive") && user_data_will_change(before, inputs);
     bool groups = json_object_is_type(json_at(json_get(inputs, "security_groups"), 0), json_type_string) &&
                   differs(before, inputs, "security_groups");
     size_t volumes = 0;
@@ -267,9 +279,9 @@ static void count_update(struct part_counts *counts, json_object *before, json_o
         volumes += differs(json_get(before, "volumes"), json_get(inputs, "volumes"), own_volumes[i]);
     size_t steps = volumes + groups + profile + hop_limit;
     counts->groups += groups;
-    counts->associated += profile && !had;
-    counts->replaced += profile && had && has;
-    counts->disassociated += profile && !has;
+    counts->associated += profile && (!had || is_stopped);
+    counts->replaced += profile && had && has && !is_stopped;
+    counts->disassociated += profile && (!has || (had && is_stopped));
     counts->hop_limits += hop_limit;
     counts->volumes += volumes;
     counts->steps = steps > counts->steps ? steps : counts->steps;

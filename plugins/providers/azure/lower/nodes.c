@@ -179,7 +179,7 @@ static void lower_node(struct lowering *lowering, const struct placed_node *node
     lowering_set_swap(lowering, inputs, node);
     if (collects_logs(lowering))
         resources->failed |= json_set_bool(inputs, "logs", true);
-    resources->failed |= json_set(inputs, "bootstrap", json_ref(json_get_object(node->spec, "bootstrap")));
+    resources->failed |= json_set(inputs, "bootstrap", archive_role_bootstrap(lowering->config, node->spec));
 }
 
 void lower_nodes(struct lowering *lowering)

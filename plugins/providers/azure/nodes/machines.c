@@ -151,6 +151,17 @@ static int32_t advance_restart(struct objects *objects, struct object *object, c
     return on && !is_on ? object_change(objects, object, "POST", "/start", NULL) : MEMORIES_OK;
 }
 
+/* The rules of the present boot may let the services ask for the archive's identity. */
+static bool identity_awaits_stop(struct objects *objects, const struct object *object, json_object *seen)
+{
+    bool is_for_archive = json_get(object->inputs, "managed_identity") && !json_get(object->inputs, "open_to_services");
+    if (!is_for_archive || !text_equals(power_of(seen), "running"))
+        return false;
+
+    const char *runs = user_data_fingerprint(objects->call, object->inputs);
+    return !runs || !is_same_id(json_get_string(json_get_object(seen, "tags"), TAG_RUNS), runs);
+}
+
 static int32_t machine_advance(struct objects *objects, struct object *object, const struct view *view,
                                json_object *seen)
 {
@@ -159,7 +170,7 @@ static int32_t machine_advance(struct objects *objects, struct object *object, c
     int32_t code = machine_advance_address(objects, object, view, seen);
     if (!is_deallocated && !text_equals(power, "running") && !text_equals(power, "stopped"))
         return code;
-    if (!code && !object->answered)
+    if (!code && !object->answered && !identity_awaits_stop(objects, object, seen))
         code = machine_advance_identity(objects, object, seen);
     if (!code && !object->answered)
         code = machine_advance_disks(objects, object, view, seen,

@@ -1,5 +1,6 @@
 /* nodes.c - the resources of nodes: instances, their data disks and static addresses; see lower.h */
 #include "common/base/json.h"
+#include "common/product/archive_role.h"
 #include "plugins/common/cloud/prepare/logins.h"
 #include "plugins/providers/gcp/lower/lower.h"
 #include "plugins/providers/gcp/nodes/user_data.h"
@@ -103,7 +104,7 @@ static void lower_node(struct lowering *lowering, const struct placed_node *node
         resources_set_text(resources, inputs, "ssh_keys", keys);
     if (has_router(lowering))
         resources_depend(resources, "router");
-    resources->failed |= json_set(inputs, "bootstrap", json_ref(json_get_object(node->spec, "bootstrap")));
+    resources->failed |= json_set(inputs, "bootstrap", archive_role_bootstrap(lowering->config, node->spec));
     if (lowering_is_member(lowering, node))
         resources->failed |= redirect_set(inputs, lowering->balancer);
 }

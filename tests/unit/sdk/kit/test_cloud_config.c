@@ -372,6 +372,7 @@ static void try_fence(const struct cloud_config *config, const char *steps)
     ck_assert_int_eq(system(machine), 0);
 }
 
+/* A socket that is bound to a device ignores a routing rule that refuses it. */
 START_TEST(only_root_and_agents_reach_what_tells_secrets)
 {
     static const char steps[] = "echo other 1234 >/run/accounts\n"
@@ -392,8 +393,15 @@ START_TEST(only_root_and_agents_reach_what_tells_secrets)
                                 "eval \"$FENCE\"\n"
                                 "reach 60 80 $(as 1235)\n"
                                 "shut 60 80 $(as 1234)\n"
+                                "bound() { \"$@\" python3 -c 'import socket; s = socket.socket(); s.settimeout(1)\n"
+                                "s.setsockopt(socket.SOL_SOCKET, socket.SO_BINDTODEVICE, b\"169.254.169\")\n"
+                                "print(s.connect_ex((\"169.254.169.254\", 80)))'; }\n"
+                                "refused=$(bound env)\n"
+                                "[ \"$(bound $(as 1234))\" != \"$refused\" ]\n"
                                 "shut 0.2 80 ip netns exec n10.9.0\n"
-                                "iptables -t mangle -nvxL FORWARD | grep -q \"^ *[1-9].*DROP\"";
+                                "iptables -t mangle -nvxL FORWARD | grep -q \"^ *[1-9].*DROP\"\n"
+                                "iptables -t mangle -F\n"
+                                "shut 60 80 $(as 1234)";
     AUTO_JSON json_object *bootstrap = json_tokener_parse(bootstrap_text);
     try_fence(
         &(struct cloud_config){
