@@ -25,7 +25,7 @@ contains "$err" 'the keys of the shared state'
 expect 0 memories deploy shop.yaml $secrets
 sed 's/simulated secret/wrong secret/' keys >wrong
 expect 1 memories update shop --secret archive-keys=wrong
-contains "$err" '403 (Forbidden)'
+contains "$err" 'HTTP 403 SignatureDoesNotMatch'
 wait_until 30 has_beaten "$(beats)"
 sql_of shop "INSERT INTO orders (item) VALUES ('before')"
 before=$(now)

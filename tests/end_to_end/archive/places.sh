@@ -6,7 +6,7 @@
 command -v rclone >/dev/null || skip "rclone is not installed"
 . "$srcdir/tests/end_to_end/lib/vendors.sh"
 
-# write_archive ADDRESS OPTION… - the row is so large that its segment is sent in parts
+# write_archive ADDRESS OPTION… - the row is so large that its segment, once it is ended, is sent in parts
 write_archive() {
     write_shop 1 "to: \"$1\", every: 2s"
     shift
@@ -14,6 +14,7 @@ write_archive() {
     equal "$(echo "$err" | matching 'the archive at')" ''
     among_data shop 'echo first >upload'
     sql_of shop "INSERT INTO orders (item) SELECT string_agg(md5(n::text), '') FROM generate_series(1, 400000) n"
+    memories exec shop --service memories-database -- psql -XAtq -U postgres app -c 'SELECT pg_switch_wal()' >/dev/null
     await_archive shop
     moment=$(now)
     among_data shop 'sleep 0.1; echo second >upload'
