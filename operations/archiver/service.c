@@ -196,8 +196,8 @@ void archiver_warn_of_deletion(struct session *session)
         return;
 
     session_printf(session, MEMORIES_EVENT_WARNING, "warning",
-                   "the archive at %s stays, but its passphrase is deleted with %s; nothing can be restored from it "
-                   "without your own copy of that passphrase",
+                   "the archive at %s stays, but its passphrase is deleted from the secrets of %s; a restore needs "
+                   "another copy of that passphrase",
                    json_get_string(care_archive_key(record_config(session->record)), "to"), session->id);
 }
 
