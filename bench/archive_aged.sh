@@ -30,7 +30,14 @@ write_shop 1 "to: 's3://bucket/shop', every: 10m, keep: ${DAYS:-14}d" 'isolation
 expect 0 memories deploy shop.yaml $secrets
 home=$(memories exec shop --service memories-archive -- printenv MEMORIES_ARCHIVE)
 expect 0 memories stop shop
+
+# A node with a database sees its directory at another path, and the archive has recorded that one.
+seen=${home%/config/archive}
+mount --bind "$(echo "$MEMORIES_STATE_DIR"/local/*/nodes/node1)" "$seen"
+release_node() { umount "$seen"; }
+at_exit release_node
 aging age
+weed filer.copy -c 8 aged/* http://127.0.0.1:8888/buckets/bucket/shop/ >/dev/null # five times as fast as by S3
 expect 0 memories start shop
 
 before=$(log_bytes)

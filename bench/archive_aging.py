@@ -20,7 +20,10 @@ SNAPSHOT_EVERY_S = CHANGES_MAX * EVERY_S
 
 
 def age(repository: Repository, writer: CatalogWriter) -> None:
-    """Adds the snapshots and change sets of `keep` and of one more step, and the pieces of the rest of that step."""
+    """Adds the snapshots and change sets of `keep` and of one more step, and the pieces of the rest of that step.
+
+    Those tens of thousands of objects go to the directory `aged`, which the caller uploads.
+    """
     part = writer.catalog["files"][-1]
     begin = part["from"] - writer.catalog["keep_s"] - STEP_S_MAX - 60
     names = [f"pieces/earlier/{number}" for number in range(STEP_S_MAX // EVERY_S - CHANGES_MAX)]
@@ -35,7 +38,9 @@ def age(repository: Repository, writer: CatalogWriter) -> None:
 
     content = os.urandom(2000)
     for name in names:
-        repository.place.put(name, content + repository.objects.tag(name, content))
+        path = Path("aged", name)
+        path.parent.mkdir(parents=True, exist_ok=True)
+        path.write_bytes(content + repository.objects.tag(name, content))
     repository.restic("rebuild-index")  # as each expiry does
     part["snapshots"][:0] = earlier
     writer.write()
