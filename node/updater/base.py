@@ -85,6 +85,13 @@ def sync_directory(path: str) -> None:
     os.close(directory)
 
 
+def flush_file_systems(directories: list[str]) -> None:
+    """Those that have these directories. A plain `sync` would also wait for the network's and other people's."""
+    by_device = {os.stat(path).st_dev: path for path in directories if os.path.isdir(path)}
+    result = subprocess.run(["sync", "-f", *by_device.values()], stderr=subprocess.PIPE, text=True, errors="replace")
+    require(not result.returncode, f"can't write to the disk: {result.stderr.strip()}", 500)
+
+
 def try_to_write(name: str, content: bytes) -> None:
     """A full disk must not keep a program from starting."""
     with suppress(OSError):
@@ -105,6 +112,14 @@ def remove(path: str) -> None:
     if subprocess.call(["rm", "-rf", path], stderr=subprocess.DEVNULL) and os.getuid():
         subprocess.call(["chmod", "-R", "u+rwX", path])  # Builds may close their directories, as Go does.
         subprocess.call(["rm", "-rf", path])
+
+
+def empty_directory(path: str) -> None:
+    """Creates it if it is missing. If it was removed, a full disk might have no block for another one."""
+    with suppress(OSError):
+        os.makedirs(path, exist_ok=True)
+        for name in os.listdir(path):
+            remove(f"{path}/{name}")
 
 
 # ---- Sockets and threads ----

@@ -326,5 +326,6 @@ def finish_switch(node: Node, former: Settings) -> None:
                                   f"{former.tree}: {reason}")
 
     end_adoption(node)
-    with suppress(OSError), node.changing() as state:
-        state.unsaved = None
+    if node.state.unsaved:
+        with suppress(OSError, Refusal), node.recording_done() as state:
+            state.unsaved = None

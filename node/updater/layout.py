@@ -13,6 +13,7 @@ DATABASE = "memories-database"
 CACHE = "memories-cache"
 BUILDER = 65533  # Neither Debian nor systemd gives out this id, while `nobody` may be a service's.
 DATABASE_SOCKETS = "/.database/live"  # below the data directory
+SYSTEM_DIRECTORIES = "/", "/etc", "/opt", "/srv", "/usr", "/usr/local", "/var", "/var/lib", "/var/tmp"
 
 
 @dataclass(frozen=True)
@@ -50,6 +51,11 @@ class Layout:
     @property
     def builds(self) -> str:
         return self.shipping + "/builds/"
+
+    @property
+    def written_directories(self) -> list[str]:
+        """Where builds and commands leave their results. Each may be a file system of its own."""
+        return [self.shipping, self.data, *([] if self.is_local else SYSTEM_DIRECTORIES)]
 
     @property
     def gateway_control(self) -> str:

@@ -10,7 +10,7 @@ from contextlib import contextmanager, suppress
 from typing import Callable, Iterator
 
 from .accounts import Accounts
-from .base import load, save
+from .base import flush_file_systems, load, save
 from .build_report import BuildReport
 from .layout import Layout
 from .processes import ProcessTable, Program
@@ -49,8 +49,15 @@ class Node:
             save_state(changed)
             self.state = changed
 
-    def note_built(self, *keys: str) -> None:
+    @contextmanager
+    def recording_done(self) -> Iterator[State]:
+        """As `changing`, for each record that keeps work from being done again. It flushes that work first."""
+        flush_file_systems(self.layout.written_directories)
         with self.changing() as state:
+            yield state
+
+    def note_built(self, *keys: str) -> None:
+        with self.recording_done() as state:
             state.built = [*state.built, *keys]
 
     def variables_for_root(self, program: Program) -> dict[str, str]:

@@ -37,13 +37,12 @@ def read_released(layout: Layout) -> list[str] | None:
     return None
 
 
-def write_released(node: Node, keys: list[str]) -> None:
-    """An empty directory stays so: it has no schema, and programs such as initdb refuse any other."""
+def write_released(node: Node, keys: list[str]) -> bool:
+    """Returns False for an empty directory, which stays so: it has no schema, and initdb refuses any other."""
     has_data, keys = bool(set(os.listdir(node.layout.data)) - {"lost+found"}), keys[-RELEASED_MAX:]
     if has_data and read_released(node.layout) != keys:
         write_among_data(node, RELEASED, io.BytesIO("".join(key + "\n" for key in keys).encode()))
-    with node.changing() as state:
-        state.data_tell = has_data
+    return has_data
 
 
 def data_await_release(node: Node) -> bool:
@@ -125,8 +124,8 @@ def note_release(node: Node, settings: Settings, in_data: list[str], is_treeless
     if key == node.state.settings.release_key and any(process.tree for process in node.processes.alive()):
         with node.changing() as state:
             state.migrations += 1
-    write_released(node, list(dict.fromkeys([*in_data, key])))
-    with node.changing() as state:
+    with node.recording_done() as state:
+        state.data_tell = write_released(node, list(dict.fromkeys([*in_data, key])))
         state.released = list(dict.fromkeys([*state.released, key]))[-RELEASED_MAX:]
         state.treeless = [*state.treeless, key][-RELEASED_MAX:] if is_treeless else state.treeless
     note_tree(node, settings, replace(tree_of(node, settings), is_bare=False))
@@ -153,7 +152,8 @@ def run_release(node: Node, settings: Settings, wanted: dict[str, Program], occa
     is_bare = tree_of(node, settings).is_bare and key not in state.treeless
     comes_back = settings.repeat_release and occasion.is_update and key != state.settings.release_key
     if key in in_data and key in state.released and not is_bare and not comes_back:
-        write_released(node, in_data)
+        with node.changing() as changed:
+            changed.data_tell = write_released(node, in_data)
         return []
 
     current_key = state.settings.release_key

@@ -70,7 +70,6 @@ def unpack_build(node: Node, keys: list[str]) -> None:
             require(stat.S_ISDIR(os.lstat(f"{directory}/{key}").st_mode), "not a directory")
             remove(builds + key)
             os.rename(f"{directory}/{key}", builds + key)
-        run_tool(node, "sync", "-f", builds)
         node.note_built(*keys)
     except (OSError, Refusal):
         node.warn("the backup's copy of the build can't be unpacked, so the build runs again")

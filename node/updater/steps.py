@@ -122,7 +122,6 @@ def run_step(node: Node, build: Build, step: Step, earlier: list[Step]) -> None:
         require(os.path.lexists(f"{directory}/{path}"), f"the build has not made its output {path}")
     if earlier:
         share_unchanged(layout.builds + earlier[-1].key, directory)
-    run_tool(node, "sync", "-f", directory)
 
 
 def run_step_in_space(node: Node, build: Build, step: Step, earlier: list[Step]) -> None:

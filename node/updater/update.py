@@ -10,7 +10,7 @@ from contextlib import ExitStack, suppress
 from dataclasses import replace
 
 from .base import Refusal, Tell, remove, try_to_write
-from .commands import run, run_tool
+from .commands import run
 from .database import relay_port
 from .executables import check_programs, check_start
 from .files import put_files
@@ -131,7 +131,7 @@ class Update:
             finally:
                 if node.accounts.owners:
                     node.accounts.give_data()
-            with node.changing() as state:
+            with node.recording_done() as state:
                 state.done = commands[:index + 1]
         with node.changing() as state:
             if without_tree(node.layout, state.done) != without_tree(node.layout, state.done_for_all):
@@ -210,9 +210,8 @@ class Update:
         save_choices(node)
         note_release_number(node, settings, self.occasion)
         store_passwords(self.passwords)
-        with node.changing() as state:
+        with node.recording_done() as state:
             if settings.version != state.settings.version:
-                run_tool(node, "sync", "-f", node.layout.trees)
                 state.former = state.settings.version
             if settings.tree_name != state.settings.tree_name and can_scan(node, state.settings):
                 state.unsaved = state.settings.tree_name
@@ -326,8 +325,7 @@ class Update:
         self.await_bootstrap()
         self.build()
 
-        run_tool(self.node, "sync", "-f", self.node.layout.trees)
-        with self.node.changing() as state:
+        with self.node.recording_done() as state:
             state.prepared = self.settings.bundles
         return {"done": True}
 

@@ -28,7 +28,7 @@ static const char functions[] =
            "    digest=$(command_digest \"$@\") number=$1 record=" DONE_COMMANDS "\n"
            "    shift\n"
            "    command_note begun\n" /* it may undo what former ones in its place have done, also if it fails */
-           "    \"$@\" || fail \"command $number failed\"\n"
+           "    \"$@\" && sync -f / /usr /var . || fail \"command $number failed\"\n"
            "    command_note \"$digest\"\n"
            "}\n";
 
