@@ -18,17 +18,23 @@
 #     STEM/removal       the provider's commands for the node's removal
 #     STEM/docker        how the host was before the node's Docker first ran, and which of its paths were missing
 #     STEM/stopped       the node was stopped
-#     STEM/reason        what the bootstrap waits for, or has last complained of
+#     STEM/reason        as /run/STEM.reason, from the bootstrap of release 1.1.0 or earlier
+#
+# A boot must not need a free block of the disk, so these are in /run:
+#
+#     STEM.reason        what the bootstrap waits for, or has last complained of
+#     STEM.requested     a command of memories has started the bootstrap since the boot
 set -eu
 umask 022
 trap '' HUP PIPE
 export LC_ALL=C PATH=/usr/sbin:/usr/bin:/sbin:/bin
 cd /
-lock=/run/memories.guests.lock claim='' is_locked=''
+lock=/run/memories.guests.lock claim='' is_locked='' retry_s=15
 
 name_places() {
     record=$guests/$stem bootstrap=$stem-bootstrap.service data_top=/var/lib/$stem
     coming=$record/coming next=$record/next held=/etc/systemd/system/$stem-.service.d
+    reason_file=/run/$stem.reason requested=/run/$stem.requested
 }
 name_places
 
@@ -188,6 +194,7 @@ start_bootstrap() {
     systemctl --quiet enable --no-reload "$bootstrap"
     sync /etc/systemd/system/multi-user.target.wants
     systemctl reset-failed "$bootstrap" 2>/dev/null || :
+    : >"$requested"
     systemctl start --no-block "$bootstrap"
 }
 
@@ -350,10 +357,19 @@ apply() {
 
 # The bootstrap's unit calls this first. It finishes an installation that a power cut has interrupted.
 before_bootstrap() {
-    rm -f "$record/reason"
+    rm -f "$reason_file" "$record/reason"
     [ -e "$next" ] || return 0
     take_lock
     [ ! -e "$next" ] || apply
+}
+
+# The unit calls this last. A command reports the failure of its own start, but nobody waits for that of a boot.
+# Stopping or removing the node resets the failure, which ends the attempts.
+after_bootstrap() {
+    [ "$SERVICE_RESULT" != success ] && [ ! -e "$requested" ] || return 0
+    systemd-run --quiet --collect --no-block --on-active=$retry_s --timer-property=AccuracySec=1 \
+        --description "memories: another attempt of $bootstrap" \
+        sh -c "! systemctl --quiet is-failed $bootstrap || systemctl start --no-block $bootstrap"
 }
 
 # ---- What Docker changes outside its data directory ----
@@ -476,6 +492,7 @@ remove_all() {
     done
     for tree in "$configuration" "$data_top" "$logs" "$scripts"; do remove_tree "$tree"; done
     rm -rf "$held" "/run/$stem-gateway" "/var/lib/$stem-gateway" "/run/sysctl.d/zz-$stem.conf" "/etc/apt/apt.conf.d/$stem"
+    rm -rf "$reason_file" "$requested" "/run/systemd/system/$stem-.service.d"
     lines "$guests/directories" | sort -r | while IFS= read -r path; do rmdir "$path" 2>/dev/null || :; done
     for name in $(lines "$record/passwd"); do remove_name passwd "$name" userdel; done
     for name in $(lines "$record/group"); do remove_name group "$name" groupdel; done
@@ -498,8 +515,8 @@ state() {
     if [ ! -d "$record" ] || is_foreign; then echo absent && return; fi
     if [ -e "$record/removing" ]; then echo 'half-removed its removal was interrupted' && return; fi
     job=$(property Job)
-    active=$(property ActiveState) reason=''
-    [ ! -s "$record/reason" ] || reason=$(lines "$record/reason" | head -n 1)
+    active=$(property ActiveState)
+    reason=$({ lines "$reason_file" && lines "$record/reason"; } | head -n 1)
     if [ -n "$job" ] || [ "$active" = activating ]; then
         printf '%s\n' "pending $reason"
     elif [ -e "$next" ] || [ ! -e "$record/label" ]; then

@@ -5,7 +5,7 @@
 # node's services run in their place. install_packages needs retry.sh, `say TEXT` and `fail TEXT`.
 policy=/usr/sbin/policy-rc.d policy_line='exit 101 # while memories installs packages'
 cluster_policy=/etc/postgresql-common/createcluster.d/memories.conf
-packages_lock=/run/memories.packages.lock
+packages_lock=/run/memories.packages.lock reason_file=/run/$stem.reason
 due_packages=$guests/$stem/packages # they may be installed by now, but their units are not yet disabled
 
 # lock_packages [OPTION of flock]...: until the subshell ends.
@@ -85,7 +85,7 @@ install_packages() {
         { printf '%s\n' $new_packages >"$due_packages" && sync -f "$due_packages" &&
             retry 600 "install$wanted_packages" try_packages $wanted_packages; } ||
             fail "these packages can't be installed:$wanted_packages"
-        rm -f "$guests/$stem/reason"
+        rm -f "$reason_file"
         sync -f /etc
     fi
     rm -f "$due_packages"

@@ -12,7 +12,7 @@ from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from typing import IO, Callable
 
-from .base import Answer, Document, Refusal, digest_of, load, parse, remove, require, save, spawn
+from .base import Answer, Document, Refusal, digest_of, empty_directory, load, parse, remove, require, save, spawn
 from .build_report import BuildReport
 from .database import keep_postgresql
 from .files import put_files
@@ -288,10 +288,9 @@ class Handler:
         node, settings = self.node, self.node.state.settings
         if command := node.processes.running.get(COMMAND):
             command.send(signal.SIGKILL)
-        for path in "incoming", "tree":
-            remove(path)
+        remove("tree")
+        empty_directory("incoming")
         if settings.is_unreadable:
-            os.mkdir("incoming")
             return
         link_app(node)
         refresh_list(node, marks_losses=True)
@@ -303,7 +302,7 @@ class Handler:
             prepare_control(node)
             self.versions.prepare(settings)
             prepare_certificates(node, settings)
-            for path in "objects", "manifests", node.layout.trees, "incoming":
+            for path in "objects", "manifests", node.layout.trees:
                 os.makedirs(path, exist_ok=True)
             put_files(node, files_of(node, settings), is_start=not node.processes.alive())
         except Exception as error:

@@ -25,7 +25,7 @@ extern const char script_ssh_sampler[];
 /* It comes first, since the firewall's rules name the router's account. */
 static const char join_at_boot[] =
     "said=$(exec 2>&1\n" HOST_LOCK "[ ! -e $own/sites ] || sh $own/router join $name <$own/sites) ||\n"
-    "    { echo \"$said\" | tee /var/lib/memories.guests/$name/reason; kill $$; exit 1; }\n";
+    "    { echo \"$said\" | tee /run/$name.reason; kill $$; exit 1; }\n";
 
 /* Without its firewall the bootstrap must not go on. The sampler ends when the node is stopped. The timer of a new
  * logrotate would wait for the next boot. The services need not wait for these. */

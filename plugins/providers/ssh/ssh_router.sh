@@ -9,15 +9,23 @@
 #     retry   waits until port 80 is free, and gives it to the router
 #
 # For the first three, the caller holds the host's lock. docs/formats.md says what deployments of different versions share.
-version=2
+version=3
 set -eu
 umask 077
 export LC_ALL=C PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
 name=memories_router guests=/var/lib/memories.guests
 router=$guests/$name record=$guests/$2 socket=/run/$name/control
+configuration=/run/$name.cfg
 
 fail() { printf '%s\n' "$*" >&2 && exit 1; }
 commit() { sync "$1.new" && mv "$1.new" "$1" && sync "${1%/*}"; }
+# put FILE <CONTENT - writes only what has changed, since a boot may find the disk full.
+put() {
+    content=$(cat)
+    [ "$(cat "$1" 2>/dev/null)" != "$content" ] || return 0
+    printf '%s\n' "$content" >"$1.new"
+    commit "$1"
+}
 holder() { cut -d ' ' -f 1 "$1/claim"; }
 has_claims() { set -- "$guests"/*/sites && [ -e "$1" ]; }
 
@@ -110,9 +118,10 @@ configure() {
     port_80_rival=$(find_rival_for_80)
     text=$(write_frame && write_backends)
     wanted=$(printf %s "$text" | sha256sum | cut -c 1-16)
-    printf 'global\n    description %s\n%s\n' "$wanted" "$text" >"$router/haproxy.cfg.new"
-    said=$(haproxy -c -f "$router/haproxy.cfg.new" 2>&1) || fail "HAProxy refuses the router's configuration: $said"
-    mv "$router/haproxy.cfg.new" "$router/haproxy.cfg"
+    printf 'global\n    description %s\n%s\n' "$wanted" "$text" >$configuration.new
+    said=$(haproxy -c -f $configuration.new 2>&1) || fail "HAProxy refuses the router's configuration: $said"
+    mv $configuration.new $configuration
+    [ -L "$router/haproxy.cfg" ] || ln -sf $configuration "$router/haproxy.cfg" # a running router reloads this path
 }
 
 # ---- The process ----
@@ -162,7 +171,8 @@ start() {
     stop
     systemd-run --quiet --collect --unit $name.service --description 'memories: the router of ports 80 and 443' \
         -p Restart=always -p RestartSec=500ms -p StartLimitIntervalSec=0 -p RuntimeDirectory=$name -p LimitNOFILE=65536 \
-        -p NoNewPrivileges=yes -p ProtectSystem=full -p ProtectHome=yes haproxy -W -db -f "$router/haproxy.cfg"
+        -p NoNewPrivileges=yes -p ProtectSystem=full -p ProtectHome=yes -p OOMScoreAdjust=-500 \
+        haproxy -W -db -f "$router/haproxy.cfg"
 }
 
 # Former workers keep their connections. HAProxy ignores the signal while it starts.
@@ -229,12 +239,10 @@ join() {
     refuse_taken "$claim"
     own=/usr/local/lib/$1/router
     grep -q 'router leave' "$record/removal" || sed -i "1i [ ! -e $own ] || sh $own leave $1 || exit" "$record/removal"
-    printf '%s\n' "$claim" >"$record/sites.new"
-    commit "$record/sites"
+    printf '%s\n' "$claim" | put "$record/sites"
     mkdir -p "$router/empty"
-    printf 'port %s/tcp\n' 80 443 >"$router/reserved.new"
-    commit "$router/reserved"
-    cmp -s "$0" "$router/script" || { cp "$0" "$router/script.new" && commit "$router/script"; }
+    printf 'port %s/tcp\n' 80 443 | put "$router/reserved"
+    put "$router/script" <"$0"
     getent passwd $name >/dev/null || useradd --system --user-group --home-dir /nonexistent --shell /usr/sbin/nologin $name
     settle
 }
@@ -251,7 +259,7 @@ leave() {
     stop
     ! getent passwd $name >/dev/null || userdel --force $name
     ! getent group $name >/dev/null || groupdel $name
-    rm -rf "$router"
+    rm -rf "$router" $configuration
 }
 
 mend() { ! has_claims || settle; }

@@ -36,9 +36,9 @@ static const char compact_retry_part[] =
     "apt_get() { apt-get -q -y --no-install-recommends \"$@\"; }\n"
     "apt_install() { apt_get update && apt_get install \"$@\"; }\n";
 
-/* A guest leaves the console alone. guest.sh reads the reason. */
-static const char guest_report_part[] = "say() { echo \"$*\" | tee $guests/$stem/reason; }\n"
-                                        "finish() { rm -f $guests/$stem/reason; echo \"memories: $*\"; }\n"
+/* A guest leaves the console alone. guest.sh reads the reason. A log on a full disk is no failure. */
+static const char guest_report_part[] = "say() { echo \"$*\" | tee $reason_file; }\n"
+                                        "finish() { rm -f $reason_file; echo \"memories: $*\" || :; }\n"
                                         "fail() { printf 'memories: '; say \"$*\"; exit 1; }\n";
 
 /* Shipments and restores wait for the script. It makes the first try itself, so that their commands don't meet apt's
@@ -227,6 +227,9 @@ const char *setup_script(const struct setup *setup)
     return buffer_text(&script);
 }
 
+static const char guest_hooks[] = "ExecStartPre=@scripts@/guest before_bootstrap\n"
+                                  "ExecStopPost=-@scripts@/guest after_bootstrap\n";
+
 const char *setup_script_unit(const struct setup *setup)
 {
     struct buffer text = plugin_buffer(setup->call);
@@ -235,7 +238,7 @@ const char *setup_script_unit(const struct setup *setup)
                   "After=network-online.target\n\n[Service]\nType=oneshot\nRemainAfterExit=yes\n"
                   "%sExecStart=@scripts@/bootstrap\nTimeoutStartSec=infinity\n\n"
                   "[Install]\nWantedBy=multi-user.target\n",
-                  setup->is_guest ? "ExecStartPre=@scripts@/guest before_bootstrap\n" : "");
+                  setup->is_guest ? guest_hooks : "");
     return buffer_text(&text);
 }
 
