@@ -68,7 +68,7 @@ updater_modules = \
 	node/updater/restrictions.py node/updater/space.py node/updater/trees.py node/updater/update.py \
 	node/updater/container.py node/updater/image.py node/updater/kept.py node/updater/languages.json \
 	node/updater/languages.py node/updater/static_site.py node/updater/steps.py node/updater/tools.py \
-	node/updater/kept_list.py node/updater/versions.py node/scripts/image.sh
+	node/updater/kept_list.py node/updater/memory.py node/updater/versions.py node/scripts/image.sh
 CLEANFILES += node/receiver.py node/receiver.py.c node/updater.py node/updater.py.c
 EXTRA_DIST += node/strip.awk node/receiver/receiver.py node/pack.py node/updater_stub.py $(updater_modules)
 strip_python = $(AM_V_GEN)$(MKDIR_P) $(@D) && $(AWK) -f $(srcdir)/node/strip.awk $< > $@.tmp && mv $@.tmp $@

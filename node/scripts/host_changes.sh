@@ -54,6 +54,18 @@ compare_database() {
     fi
 }
 
+# Builds, jobs and other commands report their own kills.
+report_memory_kills() {
+    kills=$(printf '%s\n' "$memory_kills" | sed -n "s#^\([^ ]*\) .*/$units\([^/,]*\)[.]service,.*#\1 \2#p" | grep -v ' memories-receiver$')
+    [ -n "$kills" ] || return 0
+    services=$(echo "$kills" | cut -d ' ' -f 2 | sort -u | paste -s -d ,)
+    last=$(echo "$kills" | tail -n 1 | cut -c 12-16)
+    total_kib=$(sed -n 's/^MemTotal: *\([0-9]*\).*/\1/p' /proc/meminfo)
+    echo "~memory the kernel has killed a process of $services for lack of memory, last at $last UTC" \
+        "(kills in the last hour: $(echo "$kills" | wc -l); the machine has $((total_kib / 1024)) MiB); $memory_remedy"
+}
+
+report_memory_kills
 compare_database memories-database "$data/.database/live/cluster"
 compare_database patroni "$data/postgres/data"
 compare_system

@@ -34,6 +34,19 @@ END
 
 journal() { journalctl --quiet --boot --unit "$unit" --since -5min --lines 200 --output cat; }
 
+# The kernel's lines on this node's processes that it has killed for lack of memory within the last hour.
+memory_kills=''
+if grep -qs '^oom_kill [1-9]' /proc/vmstat; then
+    memory_kills=$(journalctl --quiet --dmesg --since -1h --output short-iso | grep "oom-kill:.*,task_memcg=[^,]*/$units")
+fi
+memory_remedy='add swap, use a larger machine, or have it use less memory'
+
+# explain_kill EXIT: a shell reports its child's signal 9 as 137.
+explain_kill() {
+    case $1 in 'signal 9' | 'exit 137') ;; *) return ;; esac
+    case $memory_kills in *"/$unit,"*) echo "memories: the kernel has killed it for lack of memory; $memory_remedy" ;; esac
+}
+
 # any_file NAME PATTERN: whether that file in /proc matches for one of the unit's processes.
 any_file() {
     file=$1 pattern=$2
@@ -126,5 +139,6 @@ for unit in $(echo "$list" | grep -Fx "${units}bootstrap.service") $(echo "$list
     if [ "$sub/$restarts" = start-pre/0 ]; then ending=; fi # the delay of a start that was asked for
     echo "$name $state $restarts $short_runs $started_s $up_s $ending"
     last_lines "$logs/$name.log" "$ending" 2>/dev/null | cut -b 1-1000 | sed 's/^/|/'
+    [ "$lines" = 0 ] || explain_kill "$ending" | sed 's/^/|/'
     if [ -e /run/reboot-required ]; then echo '!node'; elif is_replaced; then echo '!program'; fi
 done

@@ -12,11 +12,16 @@ from typing import IO, Callable, Iterable
 
 from .base import BLOCK, Refusal, Tell, last_lines
 from .build_report import BuildReport
+from .memory import count_kills, describe_shortage, starting_command
 from .node import Node
 from .processes import COMMAND, UNBUFFERED, Process, identity, open_process
 from .runner import Credentials
 
 TOOL_TIMEOUT_S = 3600
+
+
+class OutOfMemory(Refusal):
+    """Another try would fail too."""
 
 
 def in_place_of(node: Node, service: str) -> tuple[Credentials, dict[str, str]]:
@@ -78,10 +83,12 @@ def run(node: Node, what: str, command: list[str], timeout_s: float, directory: 
     tell: gets the notes in it, such as those of install_haproxy.sh. ends_group: also root's children end with it.
     """
     account, variables = in_place_of(node, service)
+    kills = count_kills()
     try:
-        child = subprocess.Popen(command, cwd=directory or node.layout.data, env={**variables, **(environment or {})},
-                                 bufsize=0, stdin=stdin, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
-                                 start_new_session=True, **vars(account))
+        with starting_command():
+            child = subprocess.Popen(command, cwd=directory or node.layout.data, env=variables | (environment or {}),
+                                     bufsize=0, stdin=stdin, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
+                                     start_new_session=True, **vars(account))
     except OSError as error:
         raise Refusal(422, f"{what}: can't execute {command[0]}: {error.strerror}")
     assert child.stdout
@@ -95,7 +102,10 @@ def run(node: Node, what: str, command: list[str], timeout_s: float, directory: 
     if code := child.returncode:
         why = f"did not end within {timeout_s} s" if not has_ended else (
             f"failed with exit code {code}" if code > 0 else f"ended with signal {-code}")
-        raise Refusal(422, f"{what} {why}", last_lines(output.decode(errors="replace"), 20))
+        lines = last_lines(output.decode(errors="replace"), 20)
+        if count_kills() > kills:
+            raise OutOfMemory(422, f"{what} {why}: {describe_shortage()}", lines)
+        raise Refusal(422, f"{what} {why}", lines)
 
 
 def run_tool(node: Node, *command: str, directory: str = "") -> None:

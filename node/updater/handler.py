@@ -23,6 +23,7 @@ from .kept_list import refresh_list, refresh_regularly
 from .launchers import listen_for_launchers
 from .layout import DATABASE, GATEWAY, Layout
 from .manifest import files_in
+from .memory import guard_memory
 from .node import Node
 from .overlap import Versions
 from .own_programs import with_kept_programs
@@ -327,6 +328,7 @@ class Handler:
         spawn(self.sweep_regularly)
         spawn(refresh_regularly, node)
         spawn(limit_log, node.layout)
+        spawn(guard_memory, node.layout)
         if data_lack_release(node) and node.update_lock.acquire():
             self.task = Task("", Update(node, self.versions, node.state.settings, Occasion()))
             spawn(self.catch_up, self.task.update)

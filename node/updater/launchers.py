@@ -14,6 +14,7 @@ from typing import Optional
 from .base import Refusal, listen_at, peer_of, spawn
 from .database import await_database, database_output, give_database, relay_port
 from .layout import CACHE, DATABASE, Layout
+from .memory import rank_service
 from .node import Node
 from .processes import Process, Program, identity
 from .settings import Service
@@ -52,6 +53,7 @@ def serve_launcher(node: Node, name: str, listener: socket.socket) -> None:
                 if who[:1] != [uid]:  # The launcher has ended, and its number may be another's.
                     continue
                 table.note(name, Process(pid, who, program.tree, program.stamp))
+            rank_service(node.layout, name, pid)
             if name == DATABASE:
                 give_database(node)
             elif program.stops_before == DATABASE:

@@ -18,6 +18,7 @@ from .gateway import ask_gateway, retire
 from .health import check_problem, listens_on_loopback, takes_connections
 from .launchers import master_script, master_socket
 from .master import WAKE, Order, Report
+from .memory import as_new_version, count_kills, describe_shortage, explain_misfit, promote_new_version
 from .node import Node
 from .processes import Process, Program
 from .programs import files_of, is_named, ports_in_turn, programs_of
@@ -58,9 +59,10 @@ class Versions:
 
     # ---- The master process ----
 
-    def order_of(self, program: Program, port: int) -> Order:
+    def order_of(self, program: Program, port: int, is_spare: bool) -> Order:
         layout = self.node.layout
-        return Order(program.command_in(program.directory or layout.data), {**program.variables, "PORT": str(port)},
+        command = program.command_in(program.directory or layout.data)
+        return Order(as_new_version(layout, command) if is_spare else command, {**program.variables, "PORT": str(port)},
                      program.stamp, program.stop_number, program.stop_timeout_s(layout))
 
     def answer(self, name: str, pid: int, reports: dict[int, Report]) -> list[tuple[int, Order | None]]:
@@ -72,7 +74,7 @@ class Versions:
             if reports.get(program.ports[0], Report()).stamp == program.stamp != master.stamp:
                 self.table.note(name, replace(master, stamp=program.stamp, tree=program.tree))
             self.table.change.notify_all()
-            return [(port, self.order_of(each, port) if each else None)
+            return [(port, self.order_of(each, port, port != program.ports[0]) if each else None)
                     for port, each in zip(program.ports, [program, *self.spare])]
 
     def serve(self, name: str, listener: socket.socket) -> None:
@@ -133,11 +135,18 @@ class Versions:
             return False
         return takes_connections(own_routes(settings, overlap)[0].address, web.ports[0]) and self.clear_spare(web.name)
 
+    def fits_twice(self, name: str) -> bool:
+        if misfit := explain_misfit(self.node.layout, self.table.running[name].pid):
+            self.node.warn(f"{name} is restarted while requests wait, because two versions of it don't fit: {misfit}; "
+                           "add swap, use a larger machine, or set update.overlap: false")
+        return not misfit
+
     def await_health(self, overlap: Overlap, routes: list[Route], master: Process, port: int, tell: Tell) -> bool:
         """False if the master process has ended with its old version."""
         address, host = routes[0].address, self.node.layout.advertised
         checks = [overlap.health, *(route.health for route in routes)]
         deadline, reachable_at = time.monotonic() + overlap.start_timeout_s, time.monotonic()
+        kills = count_kills()
         while True:
             problem = next(filter(None, (check_problem(address, port, check, host) for check in checks)), "")
             if problem and listens_on_loopback(port) and not takes_connections(address, port):
@@ -159,6 +168,8 @@ class Versions:
             else:
                 time.sleep(0.1)
                 continue
+            if count_kills() > kills:
+                why += f": {describe_shortage()}; if one version fits, set update.overlap: false"
             data = ", and no migration is undone" if self.node.state.settings.release else ""
             raise Refusal(422, f"the new version of {overlap.service} {why}; the old one goes on serving{data}",
                           last_lines(report.output, 20))
@@ -167,6 +178,9 @@ class Versions:
         """True when the new version works; false if it needs a restart. Call `withdraw` after an exception."""
         if not (overlap := settings.overlap) or not self.can_overlap(settings, overlap, wanted):
             return False
+        if not self.fits_twice(overlap.service):
+            return False
+
         name, port, routes = overlap.service, ports_in_turn(self.node, overlap)[1], own_routes(settings, overlap)
         require(not takes_connections(routes[0].address, port),
                 f"the new version of {name} needs port {port}, which is in use; free it, or turn update.overlap off")
@@ -183,6 +197,7 @@ class Versions:
     def retire_spare(self, overlap: Overlap) -> None:
         """Lets the version that does not serve finish its requests, and ends it."""
         node = self.node
+        promote_new_version(node.layout, self.table.running[overlap.service].pid)
         put_files(node, files_of(node, node.state.settings))
         retire(node, overlap.service, ports_in_turn(node, overlap)[1])
         self.clear_spare(overlap.service)

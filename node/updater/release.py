@@ -13,7 +13,7 @@ from contextlib import suppress
 from dataclasses import replace
 
 from .base import Refusal, Tell, require
-from .commands import run
+from .commands import OutOfMemory, run
 from .executables import check_start
 from .files import open_among_data, write_among_data
 from .launchers import offer, restart
@@ -103,6 +103,8 @@ def execute_release(node: Node, settings: Settings, release: Release, helpers_si
         try:
             return run(node, "the release command", program.entry + release.command, release.timeout_s, directory,
                        program.variables, "" if program.entry else service, ends_group=True)
+        except OutOfMemory:
+            raise
         except Refusal:
             if helpers_since is None or time.monotonic() > helpers_since + release.start_period_s:
                 raise

@@ -21,6 +21,7 @@ from dataclasses import dataclass, field
 from typing import Any, Callable
 
 from .base import Refusal, members_of, parse, write_fully
+from .memory import count_kills, describe_shortage, starting_command
 from .restrictions import explain_failed_start, restrict_like
 
 RUN_SOCKET = "run.socket"
@@ -114,7 +115,7 @@ class Runner:
         self.order, self.receiver, self.log, self.record = order, receiver, log, record
         self.relays: list[threading.Thread] = []
         self.receiver_seen = self.reader_seen = time.monotonic()
-        self.ending = ""  # why this process has ended the command
+        self.ending = ""  # why this process, or the kernel, has ended the command
         self.is_late = False
 
     def to_log(self, line: bytes) -> None:
@@ -173,8 +174,9 @@ class Runner:
                 order.environment["TERM"] = os.environ.get("TERM", "dumb")
                 options.update(stdin=slave, stdout=slave, stderr=slave,
                                preexec_fn=lambda: fcntl.ioctl(0, termios.TIOCSCTTY, 0))
-            child = subprocess.Popen(order.command, cwd=order.directory, env=order.environment,
-                                     start_new_session=True, **options)
+            with starting_command():
+                child = subprocess.Popen(order.command, cwd=order.directory, env=order.environment,
+                                         start_new_session=True, **options)
         if master >= 0:
             self.relay(lambda: os.read(0, 4096), master)
             self.relays.append(self.relay(lambda: os.read(master, 4096), 1))
@@ -233,6 +235,7 @@ class Runner:
         signal.set_wakeup_fd(wakeup)
         for number in signal.SIGHUP, signal.SIGINT, signal.SIGQUIT, signal.SIGTERM, signal.SIGCHLD:
             signal.signal(number, lambda *_: None)
+        kills = count_kills()
         with ExitStack() as until_ended:
             try:
                 child = self.start(until_ended)
@@ -248,9 +251,13 @@ class Runner:
         code = child.returncode
         if self.ending:
             return RUN_TIMED_OUT if self.is_late else 128 + signal.SIGTERM, self.ending
-        if code < 0:
-            return 128 - code, f"ended with signal {-code}"
-        return code, f"failed with exit code {code}" if code else ""
+        if not code:
+            return 0, ""
+
+        problem = f"ended with signal {-code}" if code < 0 else f"failed with exit code {code}"
+        if count_kills() > kills:
+            problem = self.ending = f"{problem}: {describe_shortage()}"
+        return 128 - code if code < 0 else code, problem
 
     def execute_job(self) -> int:
         self.to_log(b"started")

@@ -27,10 +27,8 @@ COVER = ('while [ "$1" != -- ]; do [ ! -d "$1" ] || mount -n -t tmpfs -o mode=75
          'mount -n --bind "$0/$name" /etc/$name || exit; done && exec "$@"')
 # podman 4.3 can't mount a secret from a file system with other flags.
 PLAIN_MOUNTS = 'mount -n -o remount,bind,dev,suid,relatime "$0"; mount -n -t tmpfs none /dev/shm; exec "$@"'
-# If memory runs out, the kernel ends the build, and not the version that serves.
 # Secrets come by the standard input, since all users can read a command's arguments.
-YIELD = ('{ echo 1000 >/proc/self/oom_score_adj; } 2>/dev/null; umask 22; eval "$(cat)"; '
-         'cd "$0" && exec nice "$@" </dev/null')
+YIELD = 'umask 22; eval "$(cat)"; cd "$0" && exec nice "$@" </dev/null'
 
 
 @dataclass(frozen=True)
