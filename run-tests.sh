@@ -1,12 +1,13 @@
 #!/bin/sh
-# run-tests.sh - installs what is missing, lints, builds memories, and runs one of three tiers of tests (tests/tiers.txt)
+# run-tests.sh - installs what is missing, lints, builds memories, and runs one of four tiers of tests (tests/tiers.txt)
 #
 #     (nothing)           for each commit: unit tests, and the lives of some deployments; in the build of quickstart.sh
 #                         if that is there, or else in one without optimization
 #     --ci                a test for each promise of README.md, and the main cases of the rest; in two builds: the
 #                         optimized one of quickstart.sh, and one with AddressSanitizer and UBSan
-#     --all               every test, in these builds
+#     --all               every test but those of --vm, in these builds
 #     --all --part N/M    the Nth of M parts of them; the first has the linters
+#     --vm [--part N/M]   as root: the tests on a virtual machine with 1 GB, one at a time, in the build of the first tier
 #     --record            runs nothing: writes what the tests of the last run have taken to tests/durations.txt
 #
 # Each test runs once, in the build that build_for chooses by its list (tests/tests.mk). What failed is run once more, alone.
@@ -24,6 +25,7 @@ ci_packages='clang cmake meson abigail-tools doxygen libjansson-dev xz-utils sys
 all_packages='python3-azure python3-botocore awscli qemu-user-static chromium chromium-driver chromium-headless-shell libnss3-tools
     debhelper cloud-guest-utils fdisk xfsprogs postgresql-postgis postgresql-postgis-scripts python3-psycopg python3-sqlalchemy
     python3-asyncpg ruby-activerecord ruby-pg default-jdk-headless libpostgresql-jdbc-java zstd'
+vm_packages='qemu-system-x86 qemu-utils debootstrap openssh-client'
 
 results=$build/results.txt # as scripts/pool.py writes it
 record_durations() {
@@ -31,13 +33,15 @@ record_durations() {
     exec /usr/bin/python3 -B "$root/scripts/durations.py" "$root/tests/durations.txt" "$results" <"$build/lists.txt"
 }
 
-usage() { fail "usage: ./run-tests.sh [--ci | --all [--part N/M] | --record]"; }
+usage() { fail "usage: ./run-tests.sh [--ci | --all [--part N/M] | --vm [--part N/M] | --record]"; }
 part=1/1 budget_minutes=
 case $#:$* in
 0: | 1:--quick) tier=quick budget_minutes=8 ;;
 1:--ci) tier=ci budget_minutes=40 ;;
 1:--all) tier=all ;;
 3:'--all --part '*) tier=all part=$3 ;;
+1:--vm) tier=vm ;;
+3:'--vm --part '*) tier=vm part=$3 ;;
 1:--record) record_durations ;;
 *) usage ;;
 esac
@@ -50,10 +54,13 @@ export MEMORIES_SHARED_DIR="${MEMORIES_SHARED_DIR:-$(dirname "$root")/shared}"
     export JSON_SCHEMA_TEST_SUITE="${JSON_SCHEMA_TEST_SUITE:-$MEMORIES_SHARED_DIR/specs/json-schema}"
 export MEMORIES_MACHINE_ROOT="${MEMORIES_MACHINE_ROOT:-$build/machine-root}"
 export MEMORIES_RELEASES_DIR="${MEMORIES_RELEASES_DIR:-$build/releases}"
-[ $tier != all ] || export MEMORIES_TEST_LIMIT_S="${MEMORIES_TEST_LIMIT_S:-1800}"
+case $tier in all | vm) export MEMORIES_TEST_LIMIT_S="${MEMORIES_TEST_LIMIT_S:-1800}" ;; esac
+[ $tier != vm ] || export MEMORIES_VM_DIR="${MEMORIES_VM_DIR:-$build/vm}"
+
+has_one_build() { [ $tier = quick ] || [ $tier = vm ]; }
 
 plain=$build/tree sanitized=$build/asan
-if [ $tier = quick ]; then
+if has_one_build; then
     grep -qs '^CHECK_LIBS = .' "$plain/Makefile" || plain=$build/quick
     [ ! "$root/configure.ac" -nt "$plain/Makefile" ] || plain=$build/quick # that of an earlier release
     sanitized=$plain
@@ -80,7 +87,8 @@ logged() {
 
 install_all() {
     packages="$build_packages $run_packages $lint_packages $quick_packages"
-    [ $tier = quick ] || packages="$packages $ci_packages"
+    has_one_build || packages="$packages $ci_packages"
+    [ $tier != vm ] || packages="$packages $vm_packages"
     [ $tier != all ] || packages="$packages $all_packages"
     if [ $tier = all ] && [ -n "$cross_packages" ]; then
         packages="$packages $cross_packages" cross_root=$build/cross-root
@@ -102,7 +110,7 @@ beside() {
 # It runs beside apt, which leaves a processor idle. Only root can boot machines; swarm/booted.sh wants needrestart,
 # lib/hosts.sh sudo and nftables, and lib/django_site.sh Django.
 begin_machine_root() {
-    [ $tier != quick ] && [ "$(id -u)" -eq 0 ] || return 0
+    ! has_one_build && [ "$(id -u)" -eq 0 ] || return 0
     install_packages debootstrap
     # shellcheck disable=SC2046 # a list of words
     beside machine-root "$root/plugins/providers/local/machine/memories-machine-root" --package needrestart \
@@ -117,11 +125,12 @@ begin_machine_root() {
 begin_side_work() {
     case $tier:$part in
     quick:*) beside lint "$root/scripts/lint.sh" --changed && linting=$! ;;
-    *:1/*) beside lint "$root/scripts/lint.sh" && linting=$! ;;
+    ci:* | all:1/*) beside lint "$root/scripts/lint.sh" && linting=$! ;;
     esac
     case $tier in
     ci) beside clients "$root/scripts/install-clients.sh" "$build/clients" && fetching=$! ;;
     all) beside clients "$root/scripts/install-clients.sh" --all "$build/clients" && fetching=$! ;;
+    vm) beside machine-root "$root/scripts/vm-image.sh" "$MEMORIES_VM_DIR/image" && rooting=$! ;;
     esac
 }
 
@@ -137,7 +146,7 @@ finish_side_work() {
 
 configure_builds() {
     copy_sources
-    if [ $tier = quick ]; then
+    if has_one_build; then
         [ "$plain" = "$build/tree" ] || configure_in "$plain" --enable-werror --prefix="$plain/install" CFLAGS=-O0
     else
         with_plain_options configure_in "$plain" --prefix="$build/install"
@@ -167,7 +176,7 @@ choose_tests() {
     : >"$build/chosen.txt"
     : >"$build/left-out.txt"
     while read -r its_tier traits name; do
-        case $tier:$its_tier in all:* | ci:ci | *:quick) file=chosen ;; *) file=left-out ;; esac
+        case $tier:$its_tier in vm:vm) file=chosen ;; vm:* | *:vm) file=left-out ;; all:* | ci:ci | *:quick) file=chosen ;; *) file=left-out ;; esac
         [ $tier = all ] || [ "$its_tier" != quick ] || traits=$traits,newcomer
         echo "$its_tier $traits $name $(build_for "$its_tier" "${traits%%,*}" "$name")" >>"$build/$file.txt"
     done <"$build/tiers.txt"
@@ -202,7 +211,7 @@ try_quickstart() (
 # Both builds at once, since one leaves processors idle while it links and installs.
 build_all() {
     find "$plain/tests" "$sanitized/tests" -name '*.trs' -delete
-    if [ $tier = quick ]; then
+    if has_one_build; then
         build_plain
     else
         # gold links the hundreds of test programs in a third of the time. Its plugins show more symbols than they should.
@@ -230,7 +239,9 @@ pool() { /usr/bin/python3 "$root/scripts/pool.py" "$@"; }
 # AddressSanitizer records the stack of each malloc and free. Two frames cost less, and it finds the same errors; the second try
 # has its default, and so whole stacks.
 run_chosen() {
-    cut -d ' ' -f 2- "$build/chosen.txt" | ASAN_OPTIONS="malloc_context_size=2${ASAN_OPTIONS:+:$ASAN_OPTIONS}" pool "$results"
+    alone=
+    [ $tier != vm ] || alone=--alone
+    cut -d ' ' -f 2- "$build/chosen.txt" | ASAN_OPTIONS="malloc_context_size=2${ASAN_OPTIONS:+:$ASAN_OPTIONS}" pool $alone "$results"
 }
 
 # ended PATTERN FILE - prints the tests, each with its traits and build, whose result in this file matches
@@ -317,8 +328,9 @@ show_costliest() {
 }
 
 show_left_out() {
+    [ $tier != vm ] || return 0
     [ $tier != quick ] || echo "Left out: the sanitizers, and linting what was not changed lately."
-    for later in ci all; do
+    for later in ci all vm; do
         count=$(grep -c "^$later " "$build/left-out.txt") || continue
         echo "Left out, and run by ./run-tests.sh --$later: $count tests. By folder; their names are in $build/left-out.txt"
         sed -n "s,^$later [^ ]* tests/\(end_to_end/\)\?\([^/ ]*\).*,\2,p" "$build/left-out.txt" | sort | uniq -c |
@@ -368,7 +380,7 @@ skipped=$(ended SKIP "$results" | wc -l)
 unsteady= json_c_result=
 show_failures --brief >"$build/first.log"
 [ "$failed" -eq 0 ] || try_again
-[ $tier = quick ] || run_with_debian13_json_c
+has_one_build || run_with_debian13_json_c
 
 say "Result"
 show_skips

@@ -6,7 +6,7 @@
 # A step also fails if run-tests.sh reports an unsteady test or an unlisted skip; findings.txt collects those.
 set -eu
 root=$(cd "$(dirname "$0")/.." && pwd)
-steps='all-1 all-2 all-3 all-4 distcheck fresh-minimal root-bookworm user-bookworm root-trixie user-trixie packages-bookworm packages-trixie'
+steps='all-1 all-2 all-3 all-4 vm distcheck fresh-minimal root-bookworm user-bookworm root-trixie user-trixie packages-bookworm packages-trixie'
 fail() { echo "release-check.sh: $*" >&2; exit 1; }
 
 # make_in_copy TARGET - in a copy, since autoreconf writes into the sources and the other steps need them clean.
@@ -19,6 +19,7 @@ run_step() (
     cd "$clone" || exit
     case $1 in
     all-*) ./run-tests.sh --all --part "${1#*-}/4" ;;
+    vm) ./run-tests.sh --vm ;;
     distcheck | fresh-minimal) make_in_copy "$1" ;;
     root-*) scripts/fresh.sh "${1#*-}" ;;
     user-*) scripts/fresh.sh --user "${1#*-}" ;;

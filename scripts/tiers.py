@@ -12,7 +12,7 @@ import sys
 
 from durations import read_durations, read_rows
 
-TIERS = ("quick", "ci", "all")
+TIERS = ("quick", "ci", "all", "vm")
 DEFAULT_TIER = "ci"
 ROOM = "room"
 
@@ -63,8 +63,10 @@ def main() -> None:
     known = {name: duration.wall_s for name, duration in read_durations(sys.argv[2]).items()}
     seconds = {name: known.get(name) or guess_seconds(lists[name], name) for name in lists}
     names = sorted(lists, key=lambda name: (-seconds[name], name))
-    for name in take_part(names, seconds, int(part[1]), int(part[2])):
-        print(tiers.get(name, DEFAULT_TIER), lists[name] + (f",{ROOM}" if name in with_room else ""), name)
+    for is_vm in False, True:  # These run apart from all others, so they have parts of their own.
+        group = [name for name in names if (tiers.get(name) == "vm") == is_vm]
+        for name in take_part(group, seconds, int(part[1]), int(part[2])):
+            print(tiers.get(name, DEFAULT_TIER), lists[name] + (f",{ROOM}" if name in with_room else ""), name)
 
 
 if __name__ == "__main__":

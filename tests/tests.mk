@@ -33,6 +33,7 @@ include tests/cli/cli_tests.mk
 include tests/kit/kit.mk
 include tests/kit/tarballs/tarballs.mk
 include tests/python/python.mk
+include tests/vm/vm.mk
 include tests/partial.mk
 
 if PARTIAL_BUILD

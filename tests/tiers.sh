@@ -19,6 +19,13 @@ equal "$(tiers 1/2 | cut -d ' ' -f 3 | xargs)" "b.sh a.sh"
 equal "$(tiers 2/2 | cut -d ' ' -f 3 | xargs)" "unit/slow c.sh unit/fast"
 equal "$(for part in 1 2 3 4 5 6 7; do tiers $part/7; done | sort)" "$(tiers | sort)"
 
+# The tests on virtual machines are dealt out apart.
+cp tiers other_tiers
+sed -i '1a vm a.sh c.sh' tiers
+equal "$(tiers 1/2 | cut -d ' ' -f 1,3 | xargs)" "all b.sh vm c.sh"
+equal "$(tiers 2/2 | matching ^vm)" "vm plain a.sh"
+mv other_tiers tiers
+
 # A run's passed tests get new durations, others keep theirs, and those that no list has lose them.
 mkdir -p checkout/tests checkout/build
 cp -R "$srcdir/run-tests.sh" "$srcdir/scripts" checkout
@@ -51,7 +58,7 @@ expect 1 tiers
 contains "$err" '"never" is not a tier'
 
 export MEMORIES_BUILD_DIR="$test_dir/build"
-for options in '--all --part 3/2' '--all --part 0/2' '--all --part' '--part 1/2' '--ci --all' '--ci --record' --nonsense; do
+for options in '--all --part 3/2' '--all --part 0/2' '--all --part' '--part 1/2' '--ci --all' '--vm --part 3/2' '--ci --record' --nonsense; do
     # shellcheck disable=SC2086 # words
     expect 1 "$srcdir/run-tests.sh" $options
     contains "$err" "usage: ./run-tests.sh"
