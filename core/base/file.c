@@ -48,8 +48,10 @@ int file_put(const char *path, const char *text, bool sync, memories_error **err
     AUTO_FREE char *copy = path ? strdup(path) : NULL;
     if (!copy)
         return error_no_memory(error);
+    if (!text && unlink(path))
+        return errno == ENOENT ? 0 : error_set_errno(error, errno, "can't remove %s", path);
     if (!text)
-        return unlink(path) && errno != ENOENT ? error_set_errno(error, errno, "can't remove %s", path) : 0;
+        return sync ? file_sync_name(path, error) : 0;
     return FIRST_FAILURE(directory_make(dirname(copy), 0700, error),
                          file_write(path, text, strlen(text), 0600, sync, error));
 }
@@ -104,7 +106,7 @@ int directory_make(const char *path, mode_t mode, memories_error **error)
 {
     struct fs_fault fault;
     /* Without the flag ~/.local would belong to root after `sudo -E`. */
-    int number = fs_make_directory(path, mode, FS_INHERIT_OWNER, &fault);
+    int number = fs_make_directory(path, mode, FS_INHERIT_OWNER | FS_SYNC_NAME, &fault);
     if (number == ENOMEM)
         return error_no_memory(error);
     return number ? error_set_errno(error, number, "can't make the directory %s", fault.name)

@@ -21,8 +21,8 @@ int file_put(const char *path, const char *text, bool sync, memories_error **err
 int file_sync_name(const char *path, memories_error **error);
 /* Waits until everything that was written to the file system of `path` is on disk. */
 int file_sync_disk(const char *path, memories_error **error);
-/* Creates the directory and its missing parents. An existing directory must belong to this user, and others must not be
- * able to write to it. */
+/* Creates the directory and its missing parents, durably. An existing directory must belong to this user, and others
+ * must not be able to write to it. */
 int directory_make(const char *path, mode_t mode, memories_error **error);
 /* The sorted names in a directory, without "." and "..". New reference; NULL with errno. */
 struct json_object *directory_names(const char *path);

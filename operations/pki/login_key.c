@@ -33,7 +33,7 @@ static int write_key(const struct secrets *secrets, const char *name, EVP_PKEY *
     AUTO_STREAM BIO *memory = BIO_new(BIO_s_mem());
     if (!key || !memory || !PEM_write_bio_PrivateKey(memory, key, NULL, NULL, 0, NULL, NULL))
         return error_set(error, MEMORIES_FAILED, "can't make the login key of %s", secrets->deployment);
-    return secrets_write_stream(path, memory, true, error);
+    return secrets_write_stream(path, memory, error);
 }
 
 /* The type, the curve and the point, each after its length (RFC 5656, section 3.1). */

@@ -89,21 +89,20 @@ static struct pair read_pair(const struct secrets *secrets, const char *name)
     return (struct pair){ read_key(secrets, name), read_certificate(secrets, name) };
 }
 
-static int write_key(const struct secrets *secrets, const char *name, EVP_PKEY *key, bool sync, memories_error **error)
+static int write_key(const struct secrets *secrets, const char *name, EVP_PKEY *key, memories_error **error)
 {
     AUTO_FREE char *path = path_of(secrets, name, "key");
     AUTO_STREAM BIO *memory = BIO_new(BIO_s_mem());
     return memory && PEM_write_bio_PrivateKey(memory, key, NULL, NULL, 0, NULL, NULL)
-               ? secrets_write_stream(path, memory, sync, error)
+               ? secrets_write_stream(path, memory, error)
                : openssl_error("write the key", name, error);
 }
 
-static int write_certificate(const struct secrets *secrets, const char *name, X509 *certificate, bool sync,
-                             memories_error **error)
+static int write_certificate(const struct secrets *secrets, const char *name, X509 *certificate, memories_error **error)
 {
     AUTO_FREE char *path = path_of(secrets, name, "crt");
     AUTO_STREAM BIO *memory = BIO_new(BIO_s_mem());
-    return memory && PEM_write_bio_X509(memory, certificate) ? secrets_write_stream(path, memory, sync, error)
+    return memory && PEM_write_bio_X509(memory, certificate) ? secrets_write_stream(path, memory, error)
                                                              : openssl_error("write the certificate", name, error);
 }
 
@@ -154,7 +153,7 @@ static int64_t first_until_ms(const struct secrets *secrets, const struct profil
 static int make_pair(const struct secrets *secrets, const char *name, const struct profile *profile,
                      const struct pair *issuer, struct pair *pair, memories_error **error)
 {
-    bool sync = !issuer, is_new_key = !pair->key;
+    bool is_new_key = !pair->key;
     if (is_new_key && !(pair->key = EVP_EC_gen("P-256")))
         return openssl_error("make the key", name, error);
     AUTO_X509 X509 *replaced = pair->certificate;
@@ -162,13 +161,12 @@ static int make_pair(const struct secrets *secrets, const char *name, const stru
         certificate_make(pair->key, profile, issuer, replaced, first_until_ms(secrets, profile, replaced));
     if (!pair->certificate)
         return openssl_error("make the certificate", name, error);
-    int failed = is_new_key ? write_key(secrets, name, pair->key, sync, error) : 0;
-    return failed ? failed : write_certificate(secrets, name, pair->certificate, sync, error);
+    int failed = is_new_key ? write_key(secrets, name, pair->key, error) : 0;
+    return failed ? failed : write_certificate(secrets, name, pair->certificate, error);
 }
 
 /* Reads key and certificate NAME, or makes them when they do not fit. An existing key is kept unless it is to be
- * renewed. Only the authority's files (no issuer) are synced to disk: it can sign all others again after a loss of
- * power. */
+ * renewed. */
 static int obtain_pair(const struct secrets *secrets, const char *name, const struct profile *profile,
                        const struct pair *issuer, enum secrets_renewal renewal, struct pair *pair,
                        memories_error **error)

@@ -105,7 +105,7 @@ int revocation_remember(const char *directory, const char *name, X509 *certifica
         is_whole = PEM_write_bio_X509(memory, former);
         X509_free(former);
     }
-    return is_whole ? secrets_write_stream(path, memory, false, error) : error_no_memory(error);
+    return is_whole ? secrets_write_stream(path, memory, error) : error_no_memory(error);
 }
 
 /* ---- Writing ---- */
@@ -138,7 +138,7 @@ static int write_list(const char *directory, X509_CRL *list, int64_t number, con
                    X509_CRL_set1_lastUpdate(list, X509_get0_notBefore(authority->certificate)) &&
                    X509_CRL_set1_nextUpdate(list, X509_get0_notAfter(authority->certificate)) &&
                    X509_CRL_sign(list, authority->key, EVP_sha256()) && PEM_write_bio_X509_CRL(memory, list);
-    return is_made ? secrets_write_stream(path, memory, true, error) : error_no_memory(error);
+    return is_made ? secrets_write_stream(path, memory, error) : error_no_memory(error);
 }
 
 int revocation_prepare(const char *directory, const struct pair *authority, bool is_only_authority,

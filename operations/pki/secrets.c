@@ -167,13 +167,13 @@ char *secrets_path_of(const struct secrets *secrets, const char *reference)
     return file ? secrets_path(secrets, file) : NULL;
 }
 
-int secrets_write_stream(const char *path, BIO *memory, bool sync, memories_error **error)
+int secrets_write_stream(const char *path, BIO *memory, memories_error **error)
 {
     char *bytes = NULL;
     long count = BIO_get_mem_data(memory, &bytes);
     if (!path || count <= 0)
         return error_no_memory(error);
-    int failed = file_write(path, bytes, (size_t)count, 0600, sync, error);
+    int failed = file_write(path, bytes, (size_t)count, 0600, true, error);
     OPENSSL_cleanse(bytes, (size_t)count);
     return failed;
 }

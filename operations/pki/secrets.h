@@ -28,8 +28,8 @@ static inline void drop_own_errors(const int *marked)
 #define AUTO_STREAM __attribute__((cleanup(free_stream)))
 DEFINE_CLEANUP(free_stream, BIO, BIO_free)
 
-/* Writes what a stream in memory holds to a private file, and wipes it. path: NULL without memory. */
-int secrets_write_stream(const char *path, BIO *memory, bool sync, memories_error **error);
+/* Writes what a stream in memory holds durably to a private file, and wipes it. path: NULL without memory. */
+int secrets_write_stream(const char *path, BIO *memory, memories_error **error);
 
 /* The path of a file in the directory. New string; NULL without memory. */
 char *secrets_path(const struct secrets *secrets, const char *name);

@@ -101,9 +101,9 @@ static int prepare_key(const struct secrets *secrets, const char *key_reference,
     bool is_made = key && pem && derived && PEM_write_bio_PrivateKey_traditional(pem, key, NULL, NULL, 0, NULL, NULL) &&
                    (names ? write_request(derived, key, names) : write_thumbprint(derived, key));
     EVP_PKEY_free(key);
-    int failed = is_made ? secrets_write_stream(derived_path, derived, true, error)
+    int failed = is_made ? secrets_write_stream(derived_path, derived, error)
                          : error_set(error, MEMORIES_FAILED, "OpenSSL can't make %s", derived_path);
-    return failed ? failed : secrets_write_stream(key_path, pem, true, error);
+    return failed ? failed : secrets_write_stream(key_path, pem, error);
 }
 
 static int prepare_peer_key(struct secrets *secrets, memories_error **error)

@@ -41,6 +41,34 @@ START_TEST(root_leaves_homes_to_their_users)
 }
 END_TEST
 
+static ino_t last_synced;
+
+/* In place of the system's. */
+int fsync(int fd)
+{
+    struct stat info;
+    ck_assert_int_eq(fstat(fd, &info), 0);
+    last_synced = info.st_ino;
+    return 0;
+}
+
+START_TEST(a_new_directory_and_a_removal_outlast_a_power_cut)
+{
+    char home[] = "/tmp/memories-file.XXXXXX";
+    struct stat info;
+    ck_assert_ptr_nonnull(mkdtemp(home));
+    ck_assert_int_eq(stat(home, &info), 0);
+    AUTO_FREE char *directory = text_format("%s/secrets", home), *file = text_format("%s/joined", home);
+
+    ck_assert_int_eq(file_put(file, "text", false, NULL), 0);
+    last_synced = 0;
+    ck_assert_int_eq(_i ? file_put(file, NULL, true, NULL) : directory_make(directory, 0700, NULL), 0);
+    ck_assert_uint_eq(last_synced, info.st_ino);
+
+    ck_assert_int_eq(directory_remove(home, NULL), 0);
+}
+END_TEST
+
 START_TEST(an_error_is_utf8_whatever_the_name_is)
 {
     AUTO_ERROR memories_error *error = NULL;
@@ -54,6 +82,7 @@ int main(void)
     Suite *suite = suite_create("file");
     TCase *tests = tcase_create("directories");
     tcase_add_test(tests, root_leaves_homes_to_their_users);
+    tcase_add_loop_test(tests, a_new_directory_and_a_removal_outlast_a_power_cut, 0, 2);
     tcase_add_test(tests, an_error_is_utf8_whatever_the_name_is);
     suite_add_tcase(suite, tests);
     SRunner *runner = srunner_create(suite);

@@ -384,7 +384,7 @@ START_TEST(a_lost_key_is_made_anew)
 }
 END_TEST
 
-/* Only the authority is synced to the disk: files of the others may be found empty or short. */
+/* Earlier releases have synced only the authority: files of the others may be found empty or short. */
 START_TEST(what_a_loss_of_power_spoilt_is_made_anew)
 {
     static const char *const files[] = { "nodes/node1.key", "nodes/node1.crt", "client.key", "client.crt" };
