@@ -8,7 +8,7 @@ archiver_upkeep = %D%/verify_objects.py %D%/verify_files.py %D%/info_files.py %D
 	%D%/retention.py %D%/upkeep.py
 archiver_modules = $(archiver_places) $(archiver_access) $(archiver_files) $(archiver_database) $(archiver_upkeep) \
 	%D%/service.py %D%/steps.py
-node/archiver_steps.py: $(postgresql_base) $(archiver_modules)
+node/archiver_steps.py: $(postgresql_base) node/postgresql/durable.py $(archiver_modules)
 	$(join_python)
 CLEANFILES += node/archiver_steps.py node/archiver_steps.py.c
 EXTRA_DIST += %D%/__init__.py $(archiver_modules)

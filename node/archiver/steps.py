@@ -23,7 +23,8 @@ from math import inf
 from pathlib import Path
 from urllib.parse import urlsplit
 
-from postgresql.server import Failure, Server, Settings, put_file, run_program, say
+from postgresql.durable import put_durably
+from postgresql.server import Failure, Server, Settings, run_program, say
 from .catalog import read_catalog
 from .database_restore import DatabaseRestore, cluster_version
 from .file_restore import FileRestore
@@ -93,7 +94,7 @@ def require_takeover(repository: Repository, settings: Settings, problem: str) -
             return
 
     del settings["takeover"]
-    put_file(HOME / "settings.json", json.dumps(settings | {"stays_copy": True}))
+    put_durably(HOME / "settings.json", json.dumps(settings | {"stays_copy": True}))
     raise Failure(f"the archive was not taken over: {problem}")
 
 
@@ -124,9 +125,9 @@ def supply(repository: Repository, request: Settings) -> None:
     HOME.mkdir(exist_ok=True)
     queue_release(HOME / "releases", request)
     (HOME / "had-data").unlink(missing_ok=True)
-    put_file(HOME / "settings.json", json.dumps(settings))
-    put_file(HOME / "archiver.py", request["program"])
-    subprocess.call(["sync", HOME / "settings.json", HOME / "archiver.py", HOME, HOME.parent])
+    put_durably(HOME / "settings.json", json.dumps(settings))
+    put_durably(HOME / "archiver.py", request["program"])
+    subprocess.call(["sync", HOME, HOME.parent])  # for the new directories, and the removal
 
     problem = await_settings(is_new, takes_over)
     if problem and takes_over and request["is_strict"]:

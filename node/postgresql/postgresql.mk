@@ -1,7 +1,7 @@
 # Four scripts, each joined from its last prerequisite and the modules before it, see __init__.py.
 postgresql_base = %D%/server.py %D%/loader.py %D%/databases.py
 postgresql_additions = %D%/names.py %D%/postgis.py %D%/foreign.py
-single_parts = %D%/single.py %D%/single_move.py %D%/single_main.py
+single_parts = %D%/durable.py %D%/single.py %D%/single_move.py %D%/single_main.py
 postgresql_single = $(postgresql_base) %D%/tuning.py %D%/creation.py $(postgresql_additions) $(single_parts)
 # The launcher is in the bootstrap: a change of its text restarts each cluster at its next update.
 postgresql_launcher = $(postgresql_base) %D%/tuning.py %D%/creation.py %D%/wal.py %D%/member.py %D%/patroni.py %D%/keeper.py \

@@ -22,6 +22,7 @@ from urllib.parse import urlsplit
 from .creation import ALTERED, FIRST_STATEMENTS, begin_data, is_outdated, load_dump, require_trust, seal_data
 from .creation import set_aside, upgrade_data
 from .databases import extend_all
+from .durable import put_durably
 from .names import AnyNameServer
 from .postgis import open_topologies
 from .server import Failure, leave_root, literal, move_durably, put_file, say
@@ -50,13 +51,20 @@ def configure(guard: DiskGuard) -> bool:
                     as_configuration(asked_parameters(SINGLE.settings) | guard.parameters()))
 
 
+def put_access_first(rule: str) -> None:
+    """Our two rules may stand in any order, so a start usually writes nothing."""
+    path = SINGLE.data / "pg_hba.conf"
+    text = path.read_text()
+    if not text.replace(ACCESS_BY_TCP if rule == ACCESS_FOR_SCANS else ACCESS_FOR_SCANS, "").startswith(rule):
+        put_durably(path, rule + text.replace(rule, ""))
+
+
 def prepare_start(guard: DiskGuard) -> str:
     """Returns the option for its settings. The account has another name on each host."""
     os.chmod(SINGLE.data, 0o700)
     put_file(SINGLE.data / "pg_ident.conf",
              f'superuser root postgres\nsuperuser "{pwd.getpwuid(os.getuid()).pw_name}" postgres\n')
-    access = SINGLE.data / "pg_hba.conf"
-    put_file(access, ACCESS_FOR_SCANS + access.read_text().replace(ACCESS_FOR_SCANS, ""))
+    put_access_first(ACCESS_FOR_SCANS)
     configure(guard)
     return f"--config_file={CONFIGURATION.resolve()}"
 
@@ -133,10 +141,10 @@ def take_home() -> int:
 
 def prepare_tcp(guard: DiskGuard) -> list[str]:
     """Returns the server's options. Restored data have another node's password, so each start sets it."""
-    url, access = urlsplit(SINGLE.settings.get("tcp_url", "")), SINGLE.data / "pg_hba.conf"
+    url = urlsplit(SINGLE.settings.get("tcp_url", ""))
     if not url.password:
         return ["-h", ""]
-    put_file(access, ACCESS_BY_TCP + access.read_text().replace(ACCESS_BY_TCP, ""))
+    put_access_first(ACCESS_BY_TCP)
     with SINGLE.running_alone(prepare_start(guard)) as alone:
         alone.query(f"ALTER ROLE app PASSWORD {literal(url.password)}")
     Path(SINGLE.host, f".s.PGSQL.{SINGLE.port}").symlink_to(f".s.PGSQL.{url.port}")  # the port names the socket too

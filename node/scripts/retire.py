@@ -7,6 +7,7 @@ import json
 import os
 import re
 import shutil
+import subprocess
 import sys
 from pathlib import Path
 
@@ -76,10 +77,15 @@ def clear_secrets(configuration: Path, data: Path) -> None:
 
 def main() -> None:
     configuration = find_configuration().resolve(strict=True)
+    data, certificates = Path.cwd(), configuration / "shipping/certificates"
+    above_certificates = certificates.resolve().parent
     try:
-        clear_secrets(configuration, Path.cwd())
+        clear_secrets(configuration, data)
     finally:
-        remove_certificates(configuration / "shipping/certificates")
+        remove_certificates(certificates)
+
+    # The core does not ask again, so a power cut must not bring the keys back.
+    subprocess.run(["sync", "-f", *filter(Path.exists, [configuration, data, above_certificates])], check=True)
 
 
 if __name__ == "__main__":

@@ -60,4 +60,3 @@ def seal_image(node: Node, key: str, running: list[str]) -> None:
     for other in (f"{node.layout.builds}{each}/{IMAGE}" for each in running if each != key):
         if os.path.isdir(other):
             share_unchanged(other + "/root", image + "/root")
-    run_tool(node, "sync", "-f", image)

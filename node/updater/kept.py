@@ -3,6 +3,7 @@ from __future__ import annotations
 
 import filecmp
 import os
+import pkgutil
 import re
 import time
 from contextlib import suppress
@@ -29,17 +30,6 @@ DATABASE_NAME = re.compile(r"(?!.*cache).*\.(db|sqlite3?)(-wal)?", re.IGNORECASE
 CACHE_ADVICE = "if they hold data, add their paths to workload.keep"
 CACHE_FILES_MAX = 2000  # how many files of each cache a status reads
 NAMED_MAX = 5
-# sh -c FILL file|directory PLACE SOURCE…: adds what is missing. SQLite's -wal goes only with its own database.
-FILL = """place=$1; shift
-if [ "$0" = file ]; then mkdir -p "${place%/*}"; else mkdir -p "$place"; fi || exit
-for source; do
-    [ -e "$source" ] && [ ! -L "$source" ] && [ ! -f "$place" ] || continue
-    name=${source##*/} wal= skipped=
-    [ ! -f "$source-wal" ] || wal=$name-wal
-    [ "$0" = file ] || [ -z "$(ls -A "$place")" ] || skipped=--exclude=*-wal
-    tar -C "${source%/*}" --exclude='*.~*~' --exclude='*-shm' ${skipped:+"$skipped"} -cf - -- "$name" ${wal:+"$wal"} |
-        tar -C "${place%/*}" -xf - --skip-old-files --no-same-owner --no-same-permissions || exit
-done"""
 
 
 def paths_of(settings: Settings) -> list[str]:
@@ -77,7 +67,9 @@ def place_of(node: Node, path: str) -> str:
 def fill(node: Node, settings: Settings, path: str, *sources: str) -> None:
     is_file = path + "/" not in (settings.keep or []) and is_kept_file(path) and not any(map(os.path.isdir, sources))
     kind = "file" if is_file or any(map(os.path.isfile, [place_of(node, path), *sources])) else "directory"
-    run_for_application(node, f"keep: the filling of {path}", "sh", "-c", FILL, kind, place_of(node, path), *sources)
+    script = (pkgutil.get_data(__package__, "fill.py") or b"").decode()
+    run_for_application(node, f"keep: the filling of {path}", "python3", "-I", "-S", "-c", script, kind,
+                        place_of(node, path), *sources)
 
 
 def end_adoption(node: Node) -> None:

@@ -59,6 +59,7 @@ class Node:
     def note_built(self, *keys: str) -> None:
         with self.recording_done() as state:
             state.built = [*state.built, *keys]
+            state.unflushed_boot = None
 
     def variables_for_root(self, program: Program) -> dict[str, str]:
         """Without those that lead to code which another account, or a build, has written; as in as_root.sh."""

@@ -96,12 +96,23 @@ def files_with(secrets: dict[str, str], directory: str) -> list[str]:
                           errors="replace").stdout.splitlines()
 
 
+def open_home(node: Node, home: str) -> None:
+    """After a power cut the caches may have empty files, and most tools would build with these."""
+    boot = read("/proc/sys/kernel/random/boot_id").strip()
+    if node.state.unflushed_boot not in (None, boot):
+        remove(home)
+    with node.changing() as state:
+        state.unflushed_boot = boot
+
+    os.makedirs(home, 0o700, exist_ok=True)
+
+
 def run_confined(node: Node, command: list[str], directory: str, environment: dict[str, str], timeout_s: int,
                  what: str = "the build", secrets: dict[str, str] | None = None, is_podman: bool = False) -> None:
     """The directory is the command's while it runs. Afterwards all can read it, and only the receiver can write."""
     builds = node.layout.builds
     home, reserve = builds + BUILD_HOME, spare_bytes(0) // 2  # It may take half of what is free, however little.
-    os.makedirs(home, 0o700, exist_ok=True)
+    open_home(node, home)
     if not os.getuid():  # Some tools fail for an id without a name.
         account = f"memories-build:x:{BUILDER}:{BUILDER}::{home}:/bin/sh\n"
         Path(builds, "passwd").write_text(account + read("/etc/passwd"))

@@ -46,6 +46,7 @@ class State:
     listed: dict[str, str] = field(default_factory=dict)  # the tree of each release that the sender keeps, by number
     built: list[str] = field(default_factory=list)  # the keys of the build steps whose results are whole
     last_build: list[str] = field(default_factory=list)  # the keys of all steps of the build that began last
+    unflushed_boot: str | None = None  # the boot in which a step has used the builds' caches, until their flush
     tools: dict[str, str] = field(default_factory=dict)  # the version that was chosen for "TOOL RANGE"
     adopting: dict[str, int] = field(default_factory=dict)  # when the places of newly kept paths were filled, in ns
     unsaved: str | None = None  # the previous tree, until the files that programs have written to it are copied

@@ -11,7 +11,7 @@ import time
 from contextlib import contextmanager, suppress
 from typing import IO, Iterator
 
-from .base import BLOCK, remove, require
+from .base import BLOCK, flush_file_systems, remove, require
 from .layout import Layout
 from .manifest import ENTRIES_MAX, Entry, entries, files_in
 
@@ -76,7 +76,7 @@ def place(source: str, target: str, mode: int, may_share: bool) -> None:
 
 @contextmanager
 def build_tree(bundle: str, path: str, may_share: bool) -> Iterator[str]:
-    """Unpacks a bundle, lets the caller add to it, and only then moves it to `path`.
+    """Unpacks a bundle, lets the caller add to it, and moves it to `path` once it and its objects are on the disk.
 
     Small files are linked only if `may_share` says that no program can write to them. If the tree is there already,
     what commands have added to it stays: they may not run again.
@@ -95,6 +95,7 @@ def build_tree(bundle: str, path: str, may_share: bool) -> Iterator[str]:
     yield os.path.abspath("tree")
     if os.path.isdir(path):
         subprocess.call(["cp", "-aln", path + "/.", "tree"])
+    flush_file_systems(["."])
     remove(path)
     os.renames("tree", path)
 

@@ -111,7 +111,7 @@ int32_t local_file_write(const char *path, const char *content, size_t bytes, mo
                          struct problem *problem)
 {
     struct fs_fault fault;
-    int number = !path ? ENOMEM : fs_replace(path, content, bytes, mode, durable ? FS_SYNC_CONTENT : 0, &fault);
+    int number = !path ? ENOMEM : fs_replace(path, content, bytes, mode, durable ? FS_DURABLE : 0, &fault);
     if (!number || number == ENOMEM)
         return number ? problem_no_memory(problem) : MEMORIES_OK;
 

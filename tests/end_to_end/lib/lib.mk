@@ -1,6 +1,6 @@
 # What the tests of several folders source, import or run. No file here is a test.
 EXTRA_DIST += %D%/inbox.py %D%/inbox.sh
-EXTRA_DIST += %D%/agent.sh %D%/looks.sh %D%/full_disk.sh %D%/gated.sh
+EXTRA_DIST += %D%/agent.sh %D%/looks.sh %D%/full_disk.sh %D%/gated.sh %D%/power_cut.sh
 EXTRA_DIST += %D%/aws.sh %D%/aws_cloud.py %D%/azure.sh %D%/azure_cloud.py %D%/cloud.sh %D%/cloud_balancer.sh %D%/cloud_booted.sh \
 	%D%/cloud_doubt.py %D%/cloud_life.sh %D%/cloud_recover.sh %D%/cloud_refusals.py %D%/cloud_role.sh \
 	%D%/cloud_static_ips.sh %D%/cloud_swarmed.sh %D%/cloud_walk.py %D%/fork_server.py %D%/gcp.sh %D%/gcp_cloud.py \

@@ -60,6 +60,12 @@ int commands_note_done(int directory, json_object *commands, size_t count)
                : renameat(directory, NODE_COMMANDS_FILE ".new", directory, NODE_COMMANDS_FILE);
 }
 
+int commands_note_success(int directory, json_object *commands, size_t count)
+{
+    AUTO_FD int disk = openat(directory, ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    return disk < 0 || syncfs(disk) ? -1 : commands_note_done(directory, commands, count);
+}
+
 /* The list comes first: without it the mark would stand for the new commands. A node without commands is set up. */
 int commands_prepare_change(int directory, json_object *commands)
 {

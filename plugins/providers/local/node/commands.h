@@ -23,6 +23,8 @@ size_t commands_count_done(int directory, json_object *commands);
 bool commands_are_done(int directory, json_object *commands);
 /* Records that the first `count` of them have succeeded, and forgets all others. */
 int commands_note_done(int directory, json_object *commands, size_t count);
+/* The same after the last of them has run: it flushes that command's work to the disk first. */
+int commands_note_success(int directory, json_object *commands, size_t count);
 
 /* To be called before the definition with `commands` is replaced by one with others. */
 int commands_prepare_change(int directory, json_object *commands);

@@ -125,7 +125,7 @@ static void command_ended(struct supervisor *supervisor, int status)
         fail_commands(supervisor, STATUS_TEXT(status));
         return;
     }
-    if (commands_note_done(supervisor->setup.directory, supervisor->definition->command_list, ++commands->next))
+    if (commands_note_success(supervisor->setup.directory, supervisor->definition->command_list, ++commands->next))
         log_file_printf(&supervisor->log, "can't write " NODE_COMMANDS_FILE ", the command will run again: %s",
                         strerror(errno));
     if (!supervisor->stopping)
