@@ -47,10 +47,10 @@ has_package() {
 }
 
 # One that dpkg is in the middle of, as during the host's upgrades, is waited for, but is not new.
-wanted_packages='' new_packages=''
+wanted_packages='' new_packages='' was_interrupted=''
 want_package() {
     if [ -s "$due_packages" ] && grep -qsxF -e "$1" "$due_packages"; then
-        new_packages="$new_packages $1"
+        new_packages="$new_packages $1" was_interrupted=yes
     else
         ! has_package "$@" || return 0
         case $(package_status "$1") in '' | not-installed | config-files) new_packages="$new_packages $1" ;; esac
@@ -59,16 +59,29 @@ want_package() {
 }
 
 # Descriptions are two fifths of the lists. A host that has them keeps them: apt would delete what it does not fetch.
+# A power cut may have left empty lists, which apt would take for current ones.
 update_lists() {
+    find /var/lib/apt/lists -maxdepth 1 -type f -name '*_*' -empty -delete
     set -- /var/lib/apt/lists/*_Translation-*
     if [ -e "$1" ]; then apt_get update; else apt_get -o Acquire::Languages=none update; fi
 }
+
+# dpkg may have unpacked a part of a package, or one without those that it needs. apt mends neither unless it is asked.
+# shellcheck disable=SC2046 # a word for each
+finish_interrupted() {
+    [ -n "$was_interrupted" ] || return 0
+    dpkg --force-confold --configure -a || :
+    install_keeping --fix-broken --reinstall $(dpkg-query -W -f '${binary:Package} ${db:Status-Status}\n' |
+        sed -n 's/ half-installed$//p')
+}
+
+install_keeping() { apt_get install --no-remove -o Dpkg::Options::=--force-confold "$@"; }
 
 # Like apt_install of retry.sh. The bootstrap reloads systemd later.
 # shellcheck disable=SC2086 # a word for each
 try_packages() (
     lock_packages && { update_lists || [ $tries -ge 3 ]; } || exit
-    add_policy && add_cluster_policy && apt_get install --no-remove -o Dpkg::Options::=--force-confold "$@"
+    add_policy && add_cluster_policy && finish_interrupted && install_keeping "$@"
     code=$?
     drop_policy
     for unit in $(dpkg -L $new_packages 2>/dev/null |
@@ -86,8 +99,8 @@ install_packages() {
             retry 600 "install$wanted_packages" try_packages $wanted_packages; } ||
             fail "these packages can't be installed:$wanted_packages"
         rm -f "$reason_file"
-        sync -f /etc
+        sync -f /etc /usr /var
     fi
     rm -f "$due_packages"
-    wanted_packages='' new_packages=''
+    wanted_packages='' new_packages='' was_interrupted=''
 }

@@ -28,5 +28,6 @@ EXTRA_DIST += tests/kit/jansson/plugin.sh tests/kit/jansson/topology.c tests/kit
 EXTRA_DIST += tests/kit/broken.sh tests/kit/life.c tests/kit/mistakes.py tests/kit/mistakes.txt
 
 # The library's scripts for machines that exist.
+plain_tests += tests/kit/guest_packages.sh
 system_tests += tests/kit/guest_booted.sh
 EXTRA_DIST += tests/kit/guest_script.c
