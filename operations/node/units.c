@@ -106,6 +106,11 @@ int units_parse(char *output, const char *node, json_object *programs)
 
 /* ---- Asking ---- */
 
+static bool reads_by_login(const struct session *session)
+{
+    return json_get_bool(session->provider->description, "read_probes", false);
+}
+
 /* New string. */
 static char *script_with(const struct units_extra *extra)
 {
@@ -138,7 +143,7 @@ int units_query(struct session *session, json_object *resources, const char *nod
 json_object *units_refresh(struct session *session, uint32_t lines, const struct units_extra *extra,
                            memories_error **error)
 {
-    if (!units_are_used(session) || !json_get_bool(session->provider->description, "read_probes", false))
+    if (!units_are_used(session) || !reads_by_login(session))
         return session_refresh(session, error);
     AUTO_FREE char *script = script_with(extra);
     if (!script)
@@ -187,24 +192,27 @@ int units_ask_node(struct session *session, json_object *resources, const char *
 }
 
 /* A program that asks for the status each minute would get this each time, and can do nothing about it. */
-static void warn(struct session *session, const char *node, const memories_error *problem)
+static void warn(struct session *session, const char *node, bool is_healthy, const memories_error *problem)
 {
     if (care_lock_is_ours() && !session->lease)
         return;
+    if (is_healthy && !reads_by_login(session)) /* a cloud's firewall may be meant to drop logins */
+        return;
+
     const char *hint = memories_error_hint(problem);
-    session_printf(session, MEMORIES_EVENT_WARNING, "note",
-                   "the exit codes and last lines of the programs on %s are unknown: %s%s%s", node,
+    const char *unknown = is_healthy ? "kills for lack of memory and other changes of the machine"
+                                     : "the exit codes and last lines of the programs";
+    session_printf(session, MEMORIES_EVENT_WARNING, "note", "%s on %s are unknown: %s%s%s", unknown, node,
                    memories_error_message(problem), hint ? "; " : "", hint ? hint : "");
 }
 
 /* {node: true} of those that are off, lost or still starting, or have just not answered a probe. New reference. */
 static json_object *find_unready(const struct session *session, json_object *resources)
 {
-    bool probes = json_get_bool(session->provider->description, "read_probes", false);
     AUTO_JSON json_object *nodes = json_object_new_object();
     json_each(resources, resource) {
         const char *node = resource_node(resource);
-        bool is_silent = probes && resource_is_unseen(resource);
+        bool is_silent = reads_by_login(session) && resource_is_unseen(resource);
         if (node && (is_silent || resource_state(resource) != RESOURCE_READY) && json_set_bool(nodes, node, true))
             return NULL;
     }
@@ -261,8 +269,8 @@ json_object *units_ask(struct session *session, json_object *resources, json_obj
         }
         asked++;
         AUTO_JSON json_object *told = json_object_new_array();
-        if (units_ask_node(session, resources, node, lines, extra, told, &problem) && !is_healthy)
-            warn(session, node, problem);
+        if (units_ask_node(session, resources, node, lines, extra, told, &problem))
+            warn(session, node, is_healthy, problem);
         if (!told || add_unstarted(session, node, told) || json_add_all(programs, told))
             return NULL;
     }

@@ -87,6 +87,11 @@ on_host 1 'cmp /etc/os-release /etc/memories_*/app/built-on'
 serves shop.test shop
 tells "it has started with debian 99, Python 3.11, and now has debian 100, Python 3.11; reboot"
 
+echo "a host that answers too slowly is not taken for unchanged"
+on_host 1 'sed -i "1a sleep 30" /usr/local/lib/memories_*/changes'
+tells "other changes of the machine on node1 are unknown"
+on_host 1 'sed -i 2d /usr/local/lib/memories_*/changes'
+
 echo "the database's version"
 on_host 1 'install -D /dev/null /usr/lib/postgresql/99/bin/postgres'
 tells "the data stay with PostgreSQL 15, though 99 is installed"
