@@ -9,6 +9,7 @@
 # the data directory; "." is all of it. SECONDS: how long services may take to start, and end meanwhile. PATH: a directory that
 # changes as a whole; the caller switches its node off for `put` and `back`. /LOCK: a directory that only this script locks.
 # A step that was cut off can be called again, and then finishes its work. The step `pause` needs way_back.sh before this script.
+# With is_alone=yes before it, a boot finishes an interrupted `put` or `back`, and starts the services.
 #
 # Data that are not in use have one of these names, in .memories-restore of the data directory or behind "PATH.":
 #
@@ -42,6 +43,8 @@ esac
 shift 2
 here=$(pwd -P) coming=${prefix}coming keeping=${prefix}keeping kept=${prefix}kept dropped=${prefix}dropped
 held=/etc/systemd/system/$units.service.d/held.conf held_until_boot=/run/${units}held.conf
+boot_unit=/etc/systemd/system/${units%-}.restore.service boot_wish=${held%/*}/restore.conf boot_command=${held%/*}/command
+is_attended=/run/${units}restore
 moves_as_one() { [ "$live" != . ]; }
 
 # Only one program works on a deployment, so an earlier step that is still there has lost its connection. It may end by itself, or wait
@@ -60,6 +63,10 @@ end_former() {
     fail "an earlier step still uses $here: processes" $(holders)
 }
 exec 9<"$lock"
+if [ -n "${boot_mount:-}" ]; then
+    [ "$(stat --format=%m .)" = "$boot_mount" ] || fail "the disk of $here is not mounted"
+    flock -n 9 || exit 0 # the operator's side has come back
+fi
 flock -w "$lock_timeout_s" 9 || end_former
 
 # ---- Services ----
@@ -69,6 +76,28 @@ if [ -L "$held" ] && [ ! -e "$held" ]; then
     rm "$held"
     systemctl daemon-reload
 fi
+
+# Has the next boot repeat this process's command line. A full disk must not keep `back` from its work.
+prepare_boot() {
+    [ -n "${is_alone:-}" ] && [ -z "${boot_mount:-}" ] || return 0
+    : >"$is_attended"
+    mkdir -p "${held%/*}"
+    write_boot_files || forget_boot
+}
+
+# systemd starts what a unit wants even if that unit is held.
+write_boot_files() {
+    printf '%s\n' '[Unit]' 'Description=memories: finishes an interrupted restore' Wants=network-online.target \
+        After=network-online.target "ConditionPathExists=!$is_attended" '[Service]' Type=oneshot \
+        "ExecStart=xargs -0 -a $boot_command env" >"$boot_unit" &&
+        printf '%s\0' -C "$here" "boot_mount=$(stat --format=%m .)" | cat - /proc/$$/cmdline >"$boot_command.new" &&
+        printf '[Unit]\nWants=%s\n' "${boot_unit##*/}" >"$boot_wish" &&
+        sync "$boot_unit" "$boot_command.new" "$boot_wish" &&
+        mv "$boot_command.new" "$boot_command" &&
+        sync "${held%/*}"
+}
+
+forget_boot() { rm -f "$boot_wish" "$boot_command" "$boot_command.new" "$boot_unit" "$is_attended"; }
 
 # hold [FILE] - off, also if the machine boots in between: a program must not find half of its data. With FILE, only as long as
 # that exists.
@@ -89,6 +118,7 @@ hold() {
 # As at a boot: those that run go on.
 start() {
     rm -f "$held" "$held_until_boot"
+    forget_boot
     [ ! -d "${held%/*}" ] || rmdir --ignore-fail-on-non-empty "${held%/*}"
     sync -f "${held%/*/*}"
     systemctl daemon-reload
@@ -298,9 +328,11 @@ await) systemctl start "${units}bootstrap.service" ;; # until the machine has be
 look) systemctl cat "${units}bootstrap.service" >/dev/null ;;
 pause | start | watch | receive | fill | hold_jobs | mend | set_aside) $step "$@" ;;
 put | back)
+    prepare_boot
     moves_as_one || hold
     moves_as_one || refuse_links
     $step "$@"
+    [ -z "${boot_mount:-}" ] || start
     ;;
 clear)
     refuse_kept

@@ -187,10 +187,17 @@ static int add_arguments(struct session *session, json_object *words, json_objec
     return login_add_words(words, false, command);
 }
 
+/* The members of a cluster have to change their data together. */
+static bool is_alone(const struct session *session)
+{
+    return !node_data_are_here(session->provider) && json_count(record_nodes(session->record)) == 1;
+}
+
 static json_object *make_command(struct session *session, json_object *node, const struct step *step)
 {
     AUTO_JSON json_object *words = json_object_new_array();
-    AUTO_FREE char *script = text_format("%s%s", strcmp(step->name, "pause") ? "" : script_way_back, script_node_data);
+    AUTO_FREE char *script = text_format("%s%s%s", is_alone(session) ? "is_alone=yes\n" : "",
+                                         strcmp(step->name, "pause") ? "" : script_way_back, script_node_data);
     const char *const start[] = { "sh", "-c", script, "sh", step->name, NULL };
     int failed = !script || login_add_words(words, false, start) || json_add_string(words, units_prefix(session)) ||
                  add_arguments(session, words, node, step);
@@ -421,6 +428,15 @@ static int for_nodes(struct session *session, const struct retries *retries, jso
 int node_data_step(struct session *session, const char *step, memories_error **error)
 {
     return for_nodes(session, &(struct retries){ .step = step }, NULL, error);
+}
+
+bool node_data_may_go_on_alone(struct session *session)
+{
+    if (!is_alone(session))
+        return false;
+
+    AUTO_JSON json_object *lost = session_find_lost(session, NULL);
+    return lost && !json_first_entry(lost) && node_data_step(session, "look", NULL) == MEMORIES_TRANSIENT;
 }
 
 int node_data_insist(struct session *session, const char *step, json_object *left_out, memories_error **error)

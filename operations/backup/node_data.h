@@ -22,8 +22,10 @@ int node_data_sync(struct session *session, memories_error **error);
 
 /* Runs one step of the script on every node that holds data. */
 int node_data_step(struct session *session, const char *step, memories_error **error);
-/* The same for a step that must succeed: after a lost connection it is repeated for some minutes. left_out:
- * {node: true}, or NULL. */
+/* Whether the only node is out of reach, but not lost. It finishes a restore by itself when it boots. */
+bool node_data_may_go_on_alone(struct session *session);
+/* The same as node_data_step for a step that must succeed: after a lost connection it is repeated for some
+ * minutes. left_out: {node: true}, or NULL. */
 int node_data_insist(struct session *session, const char *step, json_object *left_out, memories_error **error);
 /* Repeats the step "await" until new machines are ready to be used as nodes. */
 int node_data_await(struct session *session, memories_error **error);

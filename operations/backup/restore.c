@@ -164,6 +164,12 @@ bool restore_undo(struct session *session, int failed, memories_error **error)
     if (!may_undo(session, failed))
         return false;
 
+    /* A rollback that is only recorded now would later discard what the node has acknowledged meanwhile. */
+    if (!restore_is_live(session->topology) && node_data_may_go_on_alone(session)) {
+        error_deployment_hint(error, "when the node is back, finish the restore: memories resume %s", session->id);
+        return false;
+    }
+
     bool was_tried = pending_is_restoring(session->record, "check");
     session_printf(session, MEMORIES_EVENT_PHASE, "undo", "%s: putting back what was there",
                    was_tried ? "the restored data do not work" : "the restore has failed");

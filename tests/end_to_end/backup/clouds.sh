@@ -47,6 +47,7 @@ END
 cat >"$test_dir/far.bin/sleep" <<'END'
 #!/bin/sh
 [ ! -e "$FAR/broken" ] || echo ended >>"$FAR.restarts"
+[ ! -e "$FAR.fails" ] || touch "$FAR.closed"
 END
 chmod +x "$test_dir/bin/ssh" "$test_dir/bin/sudo" "$test_dir/bin/systemctl" "$test_dir/far.bin/sleep"
 PATH=$test_dir/bin:$PATH
@@ -110,6 +111,17 @@ contains "$err" "runs with the data that it had before"
 contains "$err" "can't keep its services running"
 contains "$err" "memories-workload.service (active, exit status 0, restarts: 2)"
 log stopped "started with green" stopped "started with blue"
+
+echo "what a node writes after an outage in a restore is not rolled back later"
+touch "$FAR.fails"
+expect 1 "$cloud_program" restore far "$test_dir/broken.backup"
+contains "$err" "when the node is back, finish the restore: memories resume"
+rm "$FAR.fails" "$FAR.closed" "$FAR/broken"
+echo blue >"$FAR/colour"
+echo since >"$FAR/written"
+expect 0 "$cloud_program" resume far
+log stopped "started with green" "started with blue"
+rm "$FAR/written"
 
 echo "a backup of data that change is none"
 cat >"$test_dir/bin/tar" <<END

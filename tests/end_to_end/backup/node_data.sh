@@ -112,6 +112,32 @@ while begin && step 0 put . && ! step $cut back .; do
 done
 [ $cut -gt 15 ] || fail "it has ended before move $cut"
 
+echo "a node that is alone finishes at its next boot"
+# boot - what the unit runs
+boot() {
+    rm "$test_dir/run/memories-restore"
+    finds -x Wants=memories.restore.service "$test_dir/units/memories-.service.d/restore.conf"
+    CUT=0 PATH="$test_dir/bin:$PATH" sh -c "$(sed -n 's/^ExecStart=//p' "$test_dir/units/memories.restore.service")"
+    equal "$(tail -n 1 "$TOLD")" "restart memories-bootstrap.service"
+    prints_nothing ls "$test_dir/units"
+}
+mkdir "$test_dir/run"
+member_script=$script
+script=$(echo is_alone=yes && printf %s "$member_script" | sed "s,=/run/,=$test_dir/run/,")
+begin
+expect 137 step 5 put .
+boot
+step 0 put .
+step 0 start
+step 0 forget
+is restored
+begin
+step 0 put .
+expect 137 step 5 back .
+boot
+is former
+script=$member_script
+
 echo "one directory of it"
 begin
 step 0 put etcd
