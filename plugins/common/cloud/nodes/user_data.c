@@ -18,6 +18,8 @@
 #define LOGIN_KEY_BYTES 120
 #define BYTES_PER_GB 1e9
 #define MEMORY_LEVEL_MIN 4
+#define PEM_END "-----END "
+#define PEM_LENGTH_MAX 2000
 #define AUTHORITY "secret:ca/certificate"
 
 /* ---- What all clouds tell a node ---- */
@@ -65,19 +67,38 @@ struct cloud_config user_data_config(json_object *inputs, const char *const *nod
 
 /* ---- Size ---- */
 
-/* gzip, which cloud-init unpacks. NULL: no memory. */
+/* Where the first series of keys and certificates ends; 0 if there is none. */
+static size_t find_end_of_keys(const char *text)
+{
+    const char *end = strstr(text, PEM_END);
+    if (!end)
+        return 0;
+
+    for (const char *next; (next = strstr(end + 1, PEM_END)) && next - end < PEM_LENGTH_MAX;)
+        end = next;
+    return (size_t)(end - text);
+}
+
+/* gzip, which cloud-init unpacks. Base64 and scripts need different codes, so a block ends between them. NULL: no
+ * memory. */
 static const char *compress_text(struct memories_call *call, const char *text, int memory_level, size_t *bytes)
 {
     z_stream stream = { 0 };
     if (deflateInit2(&stream, Z_BEST_COMPRESSION, Z_DEFLATED, 15 + 16, memory_level, Z_DEFAULT_STRATEGY) != Z_OK)
         return NULL;
-    uLong most = deflateBound(&stream, *bytes);
+
+    size_t head_bytes = find_end_of_keys(text);
+    uLong most = deflateBound(&stream, head_bytes) + deflateBound(&stream, *bytes - head_bytes);
     unsigned char *packed = plugin_allocate(call, most);
     stream.next_in = (Bytef *)(uintptr_t)text;
-    stream.avail_in = (uInt)*bytes;
+    stream.avail_in = (uInt)head_bytes;
     stream.next_out = packed;
     stream.avail_out = (uInt)most;
-    int result = packed ? deflate(&stream, Z_FINISH) : Z_MEM_ERROR;
+    int result = packed ? deflate(&stream, Z_BLOCK) : Z_MEM_ERROR;
+    stream.avail_in += (uInt)(*bytes - head_bytes);
+    if (result == Z_OK)
+        result = deflate(&stream, Z_FINISH);
+
     *bytes = stream.total_out;
     deflateEnd(&stream);
     return result == Z_STREAM_END ? (const char *)packed : NULL;
