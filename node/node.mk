@@ -68,7 +68,8 @@ updater_modules = \
 	node/updater/restrictions.py node/updater/space.py node/updater/trees.py node/updater/update.py \
 	node/updater/container.py node/updater/image.py node/updater/kept.py node/updater/languages.json \
 	node/updater/languages.py node/updater/static_site.py node/updater/steps.py node/updater/tools.py \
-	node/updater/kept_list.py node/updater/memory.py node/updater/versions.py node/scripts/image.sh
+	node/updater/kept_list.py node/updater/memory.py node/updater/memory_guard.py node/updater/versions.py \
+	node/scripts/image.sh
 CLEANFILES += node/receiver.py node/receiver.py.c node/updater.py node/updater.py.c
 EXTRA_DIST += node/strip.awk node/receiver/receiver.py node/pack.py node/updater_stub.py $(updater_modules)
 strip_python = $(AM_V_GEN)$(MKDIR_P) $(@D) && $(AWK) -f $(srcdir)/node/strip.awk $< > $@.tmp && mv $@.tmp $@
@@ -90,6 +91,10 @@ node/nvme_name.py: node/scripts/nvme_name.py node/strip.awk
 CLEANFILES += node/short_stand_in.py node/short_stand_in.py.c
 EXTRA_DIST += node/scripts/short_stand_in.py
 node/short_stand_in.py: node/scripts/short_stand_in.py node/strip.awk
+	$(strip_python)
+
+CLEANFILES += node/memory_guard.py node/memory_guard.py.c
+node/memory_guard.py: node/updater/memory_guard.py node/strip.awk
 	$(strip_python)
 
 # The relay is an argument of a login's command.

@@ -56,9 +56,12 @@ compare_database() {
 
 # Builds, jobs and other commands report their own kills.
 report_memory_kills() {
-    kills=$(printf '%s\n' "$memory_kills" | sed -n "s#^\([^ ]*\) .*/$units\([^/,]*\)[.]service,.*#\1 \2#p" | grep -v ' memories-receiver$')
+    kills=$(printf '%s\n' "$memory_kills" | sed -En "\#/${units}memories-receiver[.]service,#d
+        s#^([^ ]*) .*task_memcg=[^,]*/$units([^/,]*)[.]service,.*#\1 \2#p
+        s#^([^ ]*) .*CONSTRAINT_MEMCG.*#\1 a container at its own limit#p
+        s#^([^ ]*) .*task_memcg=.*#\1 a container#p")
     [ -n "$kills" ] || return 0
-    services=$(echo "$kills" | cut -d ' ' -f 2 | sort -u | paste -s -d ,)
+    services=$(echo "$kills" | cut -d ' ' -f 2- | sort -u | paste -s -d , | sed 's/,/, /g')
     last=$(echo "$kills" | tail -n 1 | cut -c 12-16)
     total_kib=$(sed -n 's/^MemTotal: *\([0-9]*\).*/\1/p' /proc/meminfo)
     echo "~memory the kernel has killed a process of $services for lack of memory, last at $last UTC" \

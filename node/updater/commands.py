@@ -12,7 +12,8 @@ from typing import IO, Callable, Iterable
 
 from .base import BLOCK, Refusal, Tell, last_lines
 from .build_report import BuildReport
-from .memory import count_kills, describe_shortage, starting_command
+from .memory import describe_shortage, starting_command
+from .memory_guard import count_kills
 from .node import Node
 from .processes import COMMAND, UNBUFFERED, Process, identity, open_process
 from .runner import Credentials

@@ -18,7 +18,8 @@ from .gateway import ask_gateway, retire
 from .health import check_problem, listens_on_loopback, takes_connections
 from .launchers import master_script, master_socket
 from .master import WAKE, Order, Report
-from .memory import as_new_version, count_kills, describe_shortage, explain_misfit, promote_new_version
+from .memory import as_new_version, describe_shortage, explain_misfit, promote_new_version
+from .memory_guard import count_kills
 from .node import Node
 from .processes import Process, Program
 from .programs import files_of, is_named, ports_in_turn, programs_of

@@ -21,7 +21,8 @@ from dataclasses import dataclass, field
 from typing import Any, Callable
 
 from .base import Refusal, members_of, parse, write_fully
-from .memory import count_kills, describe_shortage, starting_command
+from .memory import describe_shortage, starting_command
+from .memory_guard import count_kills
 from .restrictions import explain_failed_start, restrict_like
 
 RUN_SOCKET = "run.socket"

@@ -88,7 +88,7 @@ noinst_LTLIBRARIES += sdk/kit/libkit.la
 sdk_kit_libkit_la_SOURCES = $(kit_sources)
 nodist_sdk_kit_libkit_la_SOURCES = node/memories_server.py.c node/retry.sh.c node/guest.sh.c node/guest_packages.sh.c
 nodist_sdk_kit_libkit_la_SOURCES += node/reliance.sh.c
-nodist_sdk_kit_libkit_la_SOURCES += node/short_stand_in.py.c
+nodist_sdk_kit_libkit_la_SOURCES += node/short_stand_in.py.c node/memory_guard.py.c
 sdk_kit_libkit_la_CFLAGS = $(plugin_cflags)
 sdk_kit_libkit_la_LIBADD = common/base/libbase.la
 

@@ -34,7 +34,8 @@ struct cloud_config {
     /* For user data that are large: a stand-in, which runs only until its program is shipped, is a short script,
      * and our scripts lose indentation. */
     bool has_short_stand_in;
-    /* For user data that are too large otherwise: the console gets only the result, and retries are silent. */
+    /* For user data that are too large otherwise: the console gets only the result, retries are silent, and the node
+     * has neither a reserve of disk space nor a memory guard. */
     bool is_compact;
     int64_t swap_bytes; /* 0: none */
     /* A shell function find_data_disk that prints the device of the data disk, which is formatted at the first boot if

@@ -18,7 +18,10 @@ static const struct own_script {
     enum language language;
 } own_scripts[] = {
     { CLOUD_SCRIPT, SHELL },
+    { KEEP_SCRIPT, SHELL },
+    { CLOUD_SCRIPT_DIRECTORY "/accounts", SHELL },
     { "/etc/memories/shipping/receiver.py", PYTHON },
+    { CLOUD_SCRIPT_DIRECTORY "/" GUARD_SCRIPT_NAME, PYTHON },
 };
 
 /* Python keeps one space for each level. Python that is quoted in a shell script stays as it is. */

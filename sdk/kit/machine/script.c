@@ -21,7 +21,7 @@ static const char report_part[] =
     "    failed=$(systemctl list-units --failed --plain --no-legend | cut -d ' ' -f 1 | xargs)\n"
     "    tell \"host $(hostname); image $image; packages$versions; failed units: ${failed:-none}\"\n"
     "    tell \"$*\"\n"
-    "    echo \"memories: $*\"\n"
+    "    echo \"memories: $*\" || :\n"
     "}\n"
     "fail() { finish \"$*\"; exit 1; }\n"
     "tell 'the bootstrap begins'\n";
@@ -62,6 +62,23 @@ static const char install_part[] =
     "    sed -n 's#^\\(/usr\\)\\{0,1\\}/lib/systemd/system/\\([^/@]*\\.\\(service\\|socket\\)\\)$#\\2#p'); do\n"
     "    systemctl disable --now \"$unit\" || true\n"
     "done\n";
+
+/* The boot commands have given up on the disk. It may still be attached, or repaired. */
+static const char mount_retry_part[] =
+    "mountpoint -q " CLOUD_DATA_DIRECTORY " || systemd-run --on-active=30 sh -c "
+    "'cloud-init single --name bootcmd --frequency always; systemctl start " CLOUD_SCRIPT_UNIT "'\n";
+
+/* A container has the memory and the kernel of its host. */
+static const char guard_part[] =
+    "[ -e /run/systemd/container ] || systemd-run --collect --unit @stem@.memory.service -p "
+    "PartOf=@stem@-bootstrap.service "
+    "-p Restart=on-failure -p OOMScoreAdjust=-500 python3 -IS @scripts@/" GUARD_SCRIPT_NAME " @stem@\n";
+
+bool setup_needs_guard(const struct cloud_config *config)
+{
+    json_object *services = json_get_array(config->bootstrap, "services");
+    return json_count(services) && !json_find(services, "name", "memories-receiver") && !config->is_compact;
+}
 
 static void append_packages(struct buffer *script, json_object *packages)
 {
@@ -149,6 +166,8 @@ static void prepare_own_machine(struct buffer *script, const struct cloud_config
     setup_files_note(script, config->bootstrap);
     if (config->may_forget) /* before a command or a service changes them */
         buffer_add(script, "[ -e " KEPT_FILES " ] || sh " KEEP_SCRIPT "\n");
+    if (config->find_data_disk && !config->is_compact)
+        buffer_add(script, mount_retry_part);
     if (config->find_data_disk) /* cloud-init goes on when a boot command has failed */
         buffer_add(script, "mountpoint -q " CLOUD_DATA_DIRECTORY " || fail 'the data disk is not mounted'\n");
     append_packages(script, json_get_array(config->bootstrap, "packages"));
@@ -212,6 +231,8 @@ const char *setup_script(const struct setup *setup)
         prepare_own_machine(&script, config);
     if (!config->is_compact)
         append_reliance(&script, layout, json_get_array(config->bootstrap, "packages"));
+    if (setup_needs_guard(config))
+        layout_add(&script, layout, guard_part);
     setup_accounts_create(&script, layout, services, config->find_data_disk);
     if (config->closed) /* again: only now there are the accounts, and an iptables for sure */
         buffer_add(&script, "sh " CLOUD_FENCE_SCRIPT "\n");

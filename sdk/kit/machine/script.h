@@ -15,10 +15,18 @@
 #define CLOUD_SCRIPT_UNIT "memories-bootstrap.service"
 #define KEEP_SCRIPT CLOUD_SCRIPT_DIRECTORY "/keep-files"
 #define KEPT_FILES CLOUD_SCRIPT_DIRECTORY "/files.tar"
+#define GUARD_SCRIPT_NAME "memory_guard.py"
+
+/* On a full disk, cloud-init would empty each file that it writes: the node's, the network's settings and its own. So a
+ * boot begins by deleting this file, and takes back what is left of its space before any service starts. */
+#define BOOT_RESERVE "/var/lib/cloud/memories-reserve"
 
 /* The main script, and the unit that runs it. */
 const char *setup_script(const struct setup *setup);
 const char *setup_script_unit(const struct setup *setup);
+
+/* Whether the script starts node/updater/memory_guard.py, which is otherwise a part of the receiver. */
+bool setup_needs_guard(const struct cloud_config *config);
 
 /* KEEP_SCRIPT, for a machine whose user data may lose their secrets. */
 const char *setup_keep_script(struct memories_call *call, json_object *files, json_object *services);

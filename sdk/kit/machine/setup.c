@@ -12,7 +12,9 @@
 #include "sdk/kit/quote.h"
 
 /* Those that add_own_files may add. */
-#define OWN_FILES_MAX 7
+#define OWN_FILES_MAX 9
+
+extern const char script_memory_guard[];
 
 /* memories_server.py and short_stand_in.py: packages that no distribution has come as a file. */
 extern const char script_memories_server[], script_short_stand_in[];
@@ -167,6 +169,11 @@ static void add_own_files(const struct setup *setup, struct setup_files *list, j
     add(list, plugin_format(call, "/etc/logrotate.d/%s", layout->stem), logrotate(call, layout, services), "0644");
     add(list, plugin_format(call, "/etc/needrestart/conf.d/%s.conf", layout->stem),
         setup_service_exemptions(call, layout, services), "0644");
+    if (!setup->is_guest && !setup->config->is_compact)
+        add(list, UNIT_DIRECTORY "/cloud-init-local.service.d/memories.conf",
+            "[Service]\nExecStartPre=-rm -f " BOOT_RESERVE "\n", "0644");
+    if (setup_needs_guard(setup->config))
+        add_script(setup, list, GUARD_SCRIPT_NAME, script_memory_guard);
     add(list, layout_unit_path(call, layout, "bootstrap"), setup_script_unit(setup), "0644");
     if (setup->config->is_taken) /* the script has the commands */
         return;

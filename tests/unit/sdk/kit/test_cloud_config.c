@@ -586,7 +586,8 @@ static const struct {
 
 static const char node_shell[] =
     "here() { printf %s \"$1\" | sed \"s#/usr/local/lib/memories#$PWD/lib#g; s#/var/lib/memories#$PWD/data#g;"
-    " s#/var/log/memories#$PWD/log#g; s#/etc/#$PWD/etc/#g; s#/dev/console#$PWD/console#g\"; }\n"
+    " s#/var/lib/cloud/#$PWD/#g; s#/var/log/memories#$PWD/log#g; s#/etc/#$PWD/etc/#g; s#/dev/console#$PWD/console#g\"; "
+    "}\n"
     "cd \"$NODE\" && PATH=$PWD/bin:$PATH || exit\n"
     "if [ ! -e lib ]; then\n"
     "    mkdir bin lib data && here \"$RELEASED\" >lib/bootstrap && touch lib/commands-done\n"
@@ -629,9 +630,11 @@ static const char console_shell[] =
     "sleep() { clock=$((clock + 60)); }; hostname() { echo n; }\n"
     "sync() { :; }; dpkg() { :; }; mountpoint() { $IS_MOUNTED; }\n"
     "systemctl() { [ $1 != list-units ] || echo 'a.service loaded failed'; }\n"
+    "fake_run() { case $* in *bootcmd*) echo retry ;; *guard*) echo guard ;; esac >>console; }\n"
     "fake_query() { printf ' cloud-init=24'; [ -e \"$NODE/installed\" ]; }\n"
     "fake_apt() { [ $clock -ge $((FAILURES * 60)) ] && touch installed || ! echo 'E: http://u:hidden@m/hidden 503'; }\n"
-    "{ (eval \"$(printf %s \"$SCRIPT\" | sed -E \"s#/(usr|var|etc)/#$PWD&#g; s#/dev/console#$PWD/console#g;"
+    "{ (eval \"$(printf %s \"$SCRIPT\" | sed -E \"s#/(usr|var|etc|run)/#$PWD&#g; s#/dev/console#$PWD/console#g;"
+    " s/systemd-run/fake_run/;"
     " s/apt-get/fake_apt/; s/dpkg-query/fake_query/; s/^now.*//\")\"); touch ended; } 3>&1 | cat\n"
     "uniq console; ls usr/sbin; rm -r \"$NODE\"";
 
@@ -647,7 +650,7 @@ static const struct {
     { "9", "true", "true", BEGUN TRYING FACTS "memories: done\n" },
     { "999", "true", "true", BEGUN TRYING FACTS "memories: these packages can't be installed: tool\n" },
     { "0", "true", "echo hidden; false", BEGUN FACTS "memories: command 1 failed\n" },
-    { "0", "false", "true", BEGUN FACTS "memories: the data disk is not mounted\n" },
+    { "0", "false", "true", BEGUN "retry\n" FACTS "memories: the data disk is not mounted\n" },
 };
 
 static void check_console(const struct cloud_config *config, const char *expected)
@@ -684,6 +687,21 @@ START_TEST(the_script_waits_only_for_the_first_try_of_an_agent)
                                 "timeout 60 sh -c 'until [ -e ended ]; do sleep 0.05; done' && fail 'no agent'";
     check_console(&(struct cloud_config){ .hostname = "n", .finally = agent }, BEGUN FACTS
                   "memories: done\nmemories: tried\nmemories: no agent\nmemories: what comes last failed\n");
+}
+END_TEST
+
+START_TEST(a_node_without_a_receiver_starts_a_memory_guard)
+{
+    AUTO_JSON json_object *plain = json_tokener_parse("{'services': [{'name': 'web', 'command': ['a']}]}");
+    AUTO_JSON json_object *shipping =
+        json_tokener_parse("{'services': [{'name': 'memories-receiver', 'command': ['a']}]}");
+    struct cloud_config config = { .hostname = "n", .bootstrap = plain };
+    AUTO_JSON json_object *document = render(&config);
+    contains(file_of(document, CLOUD_SCRIPT_DIRECTORY "/" GUARD_SCRIPT_NAME, "0755"), "/proc/pressure/memory");
+    check_console(&config, BEGUN "guard\n" FACTS "memories: done\n");
+
+    config.bootstrap = shipping;
+    check_console(&config, BEGUN FACTS "memories: done\n");
 }
 END_TEST
 
@@ -807,6 +825,7 @@ int main(void)
     tcase_add_loop_test(cases, the_console_tells_failures_and_no_secret, 0, (int)ARRAY_COUNT(consoles));
     tcase_add_test(cases, the_script_waits_only_for_the_first_try_of_an_agent);
     tcase_add_loop_test(cases, only_nodes_with_docker_keep_forwarding, 0, 2);
+    tcase_add_test(cases, a_node_without_a_receiver_starts_a_memory_guard);
     tcase_add_test(cases, a_missing_secret_is_told);
     tcase_add_test(cases, memory_may_run_out_anywhere);
     suite_add_tcase(suite, cases);
