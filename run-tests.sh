@@ -8,6 +8,7 @@
 #     --all               every test but those of --vm, in these builds
 #     --all --part N/M    the Nth of M parts of them; the first has the linters
 #     --vm [--part N/M]   as root: the tests on a virtual machine with 1 GB, one at a time, in the build of the first tier
+#     --vm --release      the selection of them that a release has to pass
 #     --record            runs nothing: writes what the tests of the last run have taken to tests/durations.txt
 #
 # Each test runs once, in the build that build_for chooses by its list (tests/tests.mk). What failed is run once more, alone.
@@ -25,7 +26,7 @@ ci_packages='clang cmake meson abigail-tools doxygen libjansson-dev xz-utils sys
 all_packages='python3-azure python3-botocore awscli qemu-user-static chromium chromium-driver chromium-headless-shell libnss3-tools
     debhelper cloud-guest-utils fdisk xfsprogs postgresql-postgis postgresql-postgis-scripts python3-psycopg python3-sqlalchemy
     python3-asyncpg ruby-activerecord ruby-pg default-jdk-headless libpostgresql-jdbc-java zstd'
-vm_packages='qemu-system-x86 qemu-utils debootstrap openssh-client'
+vm_packages='qemu-system-x86 qemu-utils debootstrap openssh-client pebble'
 
 results=$build/results.txt # as scripts/pool.py writes it
 record_durations() {
@@ -33,14 +34,15 @@ record_durations() {
     exec /usr/bin/python3 -B "$root/scripts/durations.py" "$root/tests/durations.txt" "$results" <"$build/lists.txt"
 }
 
-usage() { fail "usage: ./run-tests.sh [--ci | --all [--part N/M] | --vm [--part N/M] | --record]"; }
-part=1/1 budget_minutes=
+usage() { fail "usage: ./run-tests.sh [--ci | --all [--part N/M] | --vm [--part N/M | --release] | --record]"; }
+part=1/1 budget_minutes= wanted_trait=
 case $#:$* in
 0: | 1:--quick) tier=quick budget_minutes=8 ;;
 1:--ci) tier=ci budget_minutes=40 ;;
 1:--all) tier=all ;;
 3:'--all --part '*) tier=all part=$3 ;;
 1:--vm) tier=vm ;;
+2:'--vm --release') tier=vm wanted_trait=release budget_minutes=60 ;;
 3:'--vm --part '*) tier=vm part=$3 ;;
 1:--record) record_durations ;;
 *) usage ;;
@@ -177,6 +179,7 @@ choose_tests() {
     : >"$build/left-out.txt"
     while read -r its_tier traits name; do
         case $tier:$its_tier in vm:vm) file=chosen ;; vm:* | *:vm) file=left-out ;; all:* | ci:ci | *:quick) file=chosen ;; *) file=left-out ;; esac
+        case $traits in *"$wanted_trait"*) ;; *) file=left-out ;; esac
         [ $tier = all ] || [ "$its_tier" != quick ] || traits=$traits,newcomer
         echo "$its_tier $traits $name $(build_for "$its_tier" "${traits%%,*}" "$name")" >>"$build/$file.txt"
     done <"$build/tiers.txt"

@@ -19,7 +19,7 @@ run_step() (
     cd "$clone" || exit
     case $1 in
     all-*) ./run-tests.sh --all --part "${1#*-}/4" ;;
-    vm) ./run-tests.sh --vm ;;
+    vm) ./run-tests.sh --vm --release ;;
     distcheck | fresh-minimal) make_in_copy "$1" ;;
     root-*) scripts/fresh.sh "${1#*-}" ;;
     user-*) scripts/fresh.sh --user "${1#*-}" ;;

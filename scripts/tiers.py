@@ -3,7 +3,7 @@
 usage: tiers.py TIERS DURATIONS [N/M] <LISTS
 
 LISTS has lines of LIST TEST. This prints them as TIER LIST TEST, the longest first; with N/M only the Nth of M parts,
-which take about the same time. A test that needs room has LIST,room in place of LIST.
+which take about the same time. A test's traits follow its list, as in LIST,room.
 TIERS and DURATIONS are tests/tiers.txt and tests/durations.txt.
 """
 import fnmatch
@@ -14,26 +14,26 @@ from durations import read_durations, read_rows
 
 TIERS = ("quick", "ci", "all", "vm")
 DEFAULT_TIER = "ci"
-ROOM = "room"
+TRAITS = ("room", "release")
 
 
-def read_marks(path: str, names: list[str]) -> tuple[dict[str, str], set[str]]:
-    """Returns the tiers of the tests that the file names, and the tests that need room."""
+def read_marks(path: str, names: list[str]) -> tuple[dict[str, str], dict[str, set[str]]]:
+    """Returns the tiers of the tests that the file names, and the tests that have each trait."""
     tiers: dict[str, str] = {}
-    with_room: set[str] = set()
+    traits: dict[str, set[str]] = {trait: set() for trait in TRAITS}
     for mark, *patterns in read_rows(path):
-        if mark not in (*TIERS, ROOM):
-            sys.exit(f"{path}: \"{mark}\" is not a tier; a line begins with {', '.join(TIERS)} or {ROOM}")
+        if mark not in TIERS + TRAITS:
+            sys.exit(f"{path}: \"{mark}\" is not a tier; a line begins with one of {', '.join(TIERS + TRAITS)}")
         for pattern in patterns:
             matches = fnmatch.filter(names, pattern)
             # Which unit tests there are depends on the libraries that configure has found.
             if not matches and pattern.endswith(".sh"):
                 sys.exit(f"{path}: {pattern} matches no test")
-            if mark == ROOM:
-                with_room.update(matches)
+            if mark in TRAITS:
+                traits[mark].update(matches)
             else:
                 tiers = dict.fromkeys(matches, mark) | tiers
-    return tiers, with_room
+    return tiers, traits
 
 
 def guess_seconds(list_name: str, name: str) -> int:
@@ -59,14 +59,15 @@ def main() -> None:
     if not part or int(part[1]) > int(part[2]):
         sys.exit(f"\"{sys.argv[3]}\" is not a part like 2/4")
     lists = {name: list_name for list_name, name in map(str.split, sys.stdin)}
-    tiers, with_room = read_marks(sys.argv[1], list(lists))
+    tiers, traits = read_marks(sys.argv[1], list(lists))
     known = {name: duration.wall_s for name, duration in read_durations(sys.argv[2]).items()}
     seconds = {name: known.get(name) or guess_seconds(lists[name], name) for name in lists}
     names = sorted(lists, key=lambda name: (-seconds[name], name))
     for is_vm in False, True:  # These run apart from all others, so they have parts of their own.
         group = [name for name in names if (tiers.get(name) == "vm") == is_vm]
         for name in take_part(group, seconds, int(part[1]), int(part[2])):
-            print(tiers.get(name, DEFAULT_TIER), lists[name] + (f",{ROOM}" if name in with_room else ""), name)
+            its_traits = [trait for trait in TRAITS if name in traits[trait]]
+            print(tiers.get(name, DEFAULT_TIER), ",".join([lists[name], *its_traits]), name)
 
 
 if __name__ == "__main__":

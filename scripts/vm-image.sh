@@ -9,7 +9,8 @@ fail() { echo "vm-image.sh: $*" >&2; exit 1; }
 
 system_packages='linux-image-cloud-amd64 initramfs-tools systemd-sysv libpam-systemd dbus udev kmod e2fsprogs procps netbase
     openssh-server sudo curl ufw apparmor'
-node_packages='python3 iproute2 logrotate ca-certificates nftables haproxy postgresql pgbackrest restic etcd-server'
+node_packages='python3 iproute2 logrotate ca-certificates nftables haproxy lego postgresql pgbackrest restic etcd-server
+    docker.io docker-cli'
 
 [ $# = 1 ] || fail "usage: scripts/vm-image.sh DIRECTORY"
 image=$(realpath -m "$1")
@@ -48,7 +49,7 @@ inside apt-get -q -y --no-install-recommends -o Dpkg::Options::=--force-unsafe-i
 inside apt-get clean
 rm -r "$tree/usr/sbin/policy-rc.d" "$tree"/var/lib/apt/lists/*
 
-inside systemctl disable haproxy postgresql etcd
+inside systemctl disable haproxy postgresql etcd docker docker.socket containerd
 inside systemctl mask apt-daily.timer apt-daily-upgrade.timer dpkg-db-backup.timer e2scrub_all.timer e2scrub_reap.service fstrim.timer
 for file in /etc/apt/sources.list /etc/resolv.conf /etc/machine-id; do put $file </dev/null; done
 

@@ -13,5 +13,5 @@ equal "$(vm_kills)" python3
 equal "$(essentials)" "$before"
 
 expect 0 memories wait shop --timeout 2m
-expect 0 memories status shop --json
-contains "$(echo "$out" | jq -r '.host_changes[] | select(.kind == "memory") | .warning')" "killed a process of web for lack of memory"
+wait_until 60 knows_machine shop
+contains "$told" "killed a process of web for lack of memory"

@@ -1,5 +1,5 @@
 # shellcheck shell=sh disable=SC2154 # srcdir, test_dir: of tests/env.sh
-# machine.sh - a server with its own kernel, one CPU, 1 GB and no swap, under QEMU; sourced
+# machine.sh - a server with its own kernel, two CPUs, 1 GB and no swap, under QEMU; sourced
 #
 # It is `server` to ssh, at 10.0.0.11, in a network of the script's own. MEMORIES_VM_DIR has image/, from scripts/vm-image.sh.
 #
@@ -9,6 +9,7 @@
 #     vm_cut_power                 whatever it has not flushed to its disk is lost
 #     on_vm LINE…                  runs a shell line there, as root
 #     vm_kills                     prints the names of the processes that its kernel has killed for lack of memory
+#     knows_machine ID             whether `status` has got the machine's answer; its output is in $told
 . "$srcdir/tests/end_to_end/lib/cloud.sh"
 
 vm_image=${MEMORIES_VM_DIR:-/nonexistent}/image
@@ -43,10 +44,16 @@ on_vm() {
 
 vm_kills() { on_vm "dmesg | sed -n 's/.*Killed process [0-9]* (\([^)]*\)).*/\1/p' | xargs"; }
 
+# An emulated machine may take longer than `status` waits for its answer; the command then has to say so.
+knows_machine() {
+    told=$(memories status "$1" 2>&1) || fail "status has failed: $told"
+    echo "$told" | lacks "are unknown"
+}
+
 # vm_run [OPTION of QEMU…]. With cache=unsafe, QEMU's file has all that the machine has written, but this machine's disk may not.
 # Without random addresses, an emulator can reuse its translation of a program.
 vm_run() {
-    qemu-system-x86_64 -accel kvm -accel tcg -cpu Nehalem -m 1024 -nodefaults -display none \
+    qemu-system-x86_64 -accel kvm -accel tcg -cpu Nehalem -smp 2 -m 1024 -nodefaults -display none \
         -kernel "$vm_image/kernel" -initrd "$vm_image/initrd" \
         -append 'root=/dev/vda ro console=ttyS0 quiet norandmaps mitigations=off tsc=reliable cryptomgr.notests' \
         -drive "if=virtio,file=$vm/disk.qcow2,cache=unsafe" -device virtio-rng-pci \
@@ -68,20 +75,7 @@ vm_boot() {
     wait_until 120 vm_accepts_logins
 }
 
-# vm_monitor COMMAND - one of QEMU's human monitor, which prints nothing if it succeeds
-vm_monitor() {
-    prints_nothing python3 - "$vm/control" "$1" <<'END'
-import json, socket, sys
-
-with socket.socket(socket.AF_UNIX) as control:
-    control.connect(sys.argv[1])
-    answers = (answer for answer in map(json.loads, control.makefile()) if "return" in answer or "error" in answer)
-    for request in {"execute": "qmp_capabilities"}, {"execute": "human-monitor-command", "arguments": {"command-line": sys.argv[2]}}:
-        control.sendall(json.dumps(request).encode())
-        result = next(answers)["return"]
-    print(result, end="")
-END
-}
+vm_monitor() { prints_nothing python3 "$srcdir/tests/vm/monitor.py" "$vm/control" run "$1"; }
 
 vm_save() {
     vm_monitor stop
