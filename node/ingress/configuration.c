@@ -7,7 +7,7 @@
  *     tcp:   "port-N" ─────────────────────────────────────────────────> "tcp-N" ──┤
  *     sites: "port-N" ── name, path (site_rules.h) ──────> "entry-N" ──> "http-N" ─┘
  *
- * An entry (entry.c) sends reads to the targets itself.
+ * An entry (entry.c) sends most requests of a busy route to the targets itself.
  */
 #include "node/ingress/configuration.h"
 
@@ -36,6 +36,10 @@
  * many visitors. */
 #define WINDOW_BYTES (1 << 20)
 #define SHARED_WINDOW_BYTES (1 << 17)
+
+/* Clients resume by tickets, which need no memory here. Only those of TLS 1.2 that know no tickets use the cache. It is
+ * allocated at the start, and HAProxy's default takes 4 MB. */
+#define CACHED_SESSIONS_MAX 2000
 
 /* A connection takes two descriptors. */
 static unsigned long connections_max(const struct haproxy_setup *setup)
@@ -72,7 +76,8 @@ static const char protocol_choice[] = ".if version_atleast(3.2)\n"
                                       "    presetenv ALPN http/1.1\n";
 
 /* HAProxy adds a descriptor for each server in the file, and has to start even if that is over the limit. The
- * workaround keeps WebSockets on connections of their own. */
+ * workaround keeps WebSockets on connections of their own. HAProxy's own HTTP client is never used, but would load all
+ * public authorities. */
 static void write_global(struct buffer *text, const struct haproxy_setup *setup)
 {
     buffer_printf(text,
@@ -87,11 +92,13 @@ static void write_global(struct buffer *text, const struct haproxy_setup *setup)
                   "    set-var " CLOSING_VARIABLE " bool(false)\n"
                   "    tune.http.maxhdr 256\n"
                   "    tune.h2.initial-window-size %d\n"
+                  "    tune.ssl.cachesize %d\n"
                   ".if version_atleast(2.6)\n"
                   "    h2-workaround-bogus-websocket-clients\n"
+                  "    httpclient.ssl.verify none\n"
                   ".endif\n",
                   connections_max(setup), haproxy_count_threads(),
-                  setup->settings->trusted_proxies ? SHARED_WINDOW_BYTES : WINDOW_BYTES);
+                  setup->settings->trusted_proxies ? SHARED_WINDOW_BYTES : WINDOW_BYTES, CACHED_SESSIONS_MAX);
     buffer_add(text, protocol_choice);
     site_policy_write_global(text, setup->settings);
 }
@@ -369,6 +376,19 @@ static void write_backend(struct buffer *text, const struct settings *settings, 
     placeholder_write_frontend(text, mode, route->id);
 }
 
+/* Each has its own line: HAProxy 3.0.11 does not pass `pool-conn-name` on from `server-template` or `default-server`. */
+static void write_entry_servers(struct buffer *text, const struct ingress_route *route, size_t count,
+                                const char *options)
+{
+    for (size_t number = 1; number <= count; number++) {
+        buffer_printf(text,
+                      "    server " SERVER_NAME " " UNUSED_ADDRESS " disabled backup pool-purge-delay 100ms tcp-ut 12s%s",
+                      role_name(route_role(route)), number, options);
+        write_transport(text, route_role(route), route->verifies_targets);
+        buffer_add(text, "\n");
+    }
+}
+
 /* An entry's servers have no checks: they follow those of "http-N". They are in the file, since one that is added later
  * can't have `tcp-ut`, which ends the wait on a kept connection to a machine that has died. An idle connection is
  * closed long before any target would close it, and so never blocks one that serves one at a time. */
@@ -382,11 +402,14 @@ static void write_entry(struct buffer *text, const struct haproxy_setup *setup, 
     size_t count = 2 * servers_count_role(&initial->wanted, route_role(route)) + SPARE_KEPT_SLOTS;
     if (route_follows_name(route))
         count += SPARE_KEPT_SLOTS_OF_NAME;
-    buffer_printf(text,
-                  "    server-template %s- %zu " UNUSED_ADDRESS " disabled backup pool-purge-delay 100ms tcp-ut 12s",
-                  role_name(route_role(route)), count < KEPT_SLOTS_MAX ? count : KEPT_SLOTS_MAX);
-    write_transport(text, route_role(route), route->verifies_targets);
-    buffer_add(text, "\n");
+    if (count > KEPT_SLOTS_MAX)
+        count = KEPT_SLOTS_MAX;
+
+    buffer_add(text, IF_WRITES_GO_DIRECTLY);
+    write_entry_servers(text, route, count, " pool-conn-name var(" POOL_VARIABLE ")");
+    buffer_add(text, ".else\n");
+    write_entry_servers(text, route, count, "");
+    buffer_add(text, ".endif\n");
 }
 
 /* A server that is added later can only name a file that HAProxy has read at its start. */

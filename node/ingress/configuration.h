@@ -77,13 +77,14 @@ void request_log_word(char *record, struct buffer *lines);
 /* ---- entry.c: the backend in which a route's requests begin: a site's policy, and the connections that are kept ----
  *
  *     "entry-N" ─┬─ a read, while the route is busy ──────> a kept connection to a target
- *                └─ any other, and a read that failed ────> "relay" ──> "http-N": a new connection, or the queue
+ *                ├─ a small write, likewise (HAProxy 3) ──> a new connection to a target
+ *                └─ any other, and one that failed ───────> "relay" ──> "http-N": a new connection, or the queue
  *
  * A target may close a kept connection just as a request is sent, and nobody can tell that from a crash. So only reads
  * use one, and they have one more attempt, which does not wait: a target that has died of a request does not get it
  * again after its restart.
  *
- * The relay is a socket of HAProxy to itself. If a target closes without an answer, HAProxy gives 502 only for the
+ * The relay is a socket of HAProxy to itself. If a target closes without an answer, HAProxy 2 gives 502 only for the
  * first request of a client's connection. Of others, and of all in HTTP/2, it says that they may be repeated, and
  * clients do so even with a POST. Behind the relay each request is a first one. */
 
@@ -91,6 +92,11 @@ void request_log_word(char *record, struct buffer *lines);
  * "ENTRY:TIME:SERVER", with the server to which a read has gone at that time, or none. The relay adds ":again" for one
  * that it has sent back. */
 #define ENTRY_HISTORY "    unique-id-format %b:%[date(0,ms)]:%[var(txn.kept)]"
+
+/* From this version a new connection that ends without an answer always gives 502, and pools of connections have names.
+ * Each of an entry's targets has to take that name from the variable. */
+#define IF_WRITES_GO_DIRECTLY ".if version_atleast(3.0)\n"
+#define POOL_VARIABLE "txn.pool"
 
 /* Names a route's servers by numbers from 0. It has to be cleared before one of them is taken out. */
 #define ENTRY_SERVERS_FILE "kept-%u.map"

@@ -12,6 +12,9 @@
 #define REFUSAL_MS_MAX (3 * CONNECT_TIMEOUT_MS)
 #define TICK_MS 20 /* by which HAProxy's clocks may differ */
 
+/* A socket takes so much even if its program does not read. With more, `tcp-ut` would end the wait for a slow one. */
+#define DIRECT_BODY_BYTES_MAX 32768
+
 int entry_write_files(const char *directory, const struct settings *settings, struct problem *problem)
 {
     array_each(settings->routes, settings->route_count, route)
@@ -41,13 +44,13 @@ void entry_write_relay(struct buffer *text, unsigned long requests_max)
                      "    use_backend http-%[fc_pp_unique_id,word(2,-:)]\n");
 }
 
-/* Begins a rule that chooses the next server in turn. */
-static void write_choice(struct buffer *text, unsigned id)
+/* Begins a rule that puts the next server in turn into the variable. */
+static void write_choice(struct buffer *text, const char *variable, unsigned id)
 {
     buffer_printf(text,
-                  "    http-request set-var(txn.kept) var(" TURN_VARIABLE "),add(1),mod(" COUNT_VARIABLE "),"
+                  "    http-request set-var(%s) var(" TURN_VARIABLE "),add(1),mod(" COUNT_VARIABLE "),"
                   "set-var(" TURN_VARIABLE "),map_int(" ENTRY_SERVERS_FILE ")",
-                  id, id, id, id);
+                  variable, id, id, id, id);
 }
 
 /* The targets behind a name come and go by themselves, so there each read needs its second attempt. That goes to
@@ -55,15 +58,18 @@ static void write_choice(struct buffer *text, unsigned id)
  * long may have been failing of it. */
 static void write_reads(struct buffer *text, const struct ingress_route *route, unsigned long requests_max)
 {
-    write_choice(text, route->id);
+    write_choice(text, "txn.kept", route->id);
     buffer_printf(text, " if { method GET HEAD OPTIONS } { be_sess_rate ge %d } { be_conn le %lu } || is_repeated\n",
                   route_follows_name(route) ? 0 : BUSY_REQUESTS_PER_S, requests_max);
     if (route->compresses)
         site_policy_write_detour(text);
 
-    write_choice(text, route->id);
-    buffer_add(text, " if is_repeated { fc_pp_unique_id,field(3,:),strcmp(txn.kept) eq 0 }\n"
-                     "    acl is_kept var(txn.kept) -m found\n");
+    /* Most requests of a busy route need no further rule. */
+    buffer_add(text, "    acl is_kept var(txn.kept) -m found\n"
+                     "    http-request allow if is_kept !is_repeated\n");
+
+    write_choice(text, "txn.kept", route->id);
+    buffer_add(text, " if is_repeated { fc_pp_unique_id,field(3,:),strcmp(txn.kept) eq 0 }\n");
     buffer_printf(text, ANSWER(502, "ended") " if !is_kept is_repeated { date(0,ms),sub(txn.first_ms) gt %d }\n",
                   REFUSAL_MS_MAX);
     buffer_add(text, "    retry-on conn-failure empty-response\n"
@@ -72,6 +78,24 @@ static void write_reads(struct buffer *text, const struct ingress_route *route, 
         site_policy_write_detour_retry(text);
     buffer_add(text, "    http-request disable-l7-retry unless may_repeat !is_repeated\n"
                      "    use-server %[var(txn.kept)] if is_kept\n");
+}
+
+/* A pool of its own is empty, so the write gets a new connection. It is not in the history, and write_reads has turned
+ * its repetition off: the relay gets it only if that connection can't be made, and takes it for one that was not tried.
+ */
+static void write_direct_writes(struct buffer *text, const struct ingress_route *route, unsigned long requests_max)
+{
+    buffer_add(text, IF_WRITES_GO_DIRECTLY);
+    write_choice(text, "txn.direct", route->id);
+    buffer_printf(text,
+                  " if !{ method GET HEAD OPTIONS } { be_sess_rate ge %d } { be_conn le %lu } "
+                  "{ req.hdr(content-length) -m int le %d } !{ req.hdr(upgrade) -m found }\n",
+                  BUSY_REQUESTS_PER_S, requests_max, DIRECT_BODY_BYTES_MAX);
+    buffer_add(text, "    acl is_direct var(txn.direct) -m found\n"
+                     "    http-request set-var(" POOL_VARIABLE ") uuid if is_direct\n"
+                     "    http-request add-header Connection close if is_direct\n"
+                     "    use-server %[var(txn.direct)] if is_direct\n"
+                     ".endif\n");
 }
 
 /* The relay is the only server that HAProxy chooses by itself, so it takes each second attempt. `safe` gives the first
@@ -88,8 +112,10 @@ void entry_write_backend(struct buffer *text, const struct ingress_route *route,
                   "    acl is_repeated var(txn.first_ms) -m found\n",
                   mode_name(MODE_ENTRY), route->id, CONNECT_TIMEOUT_MS);
     site_policy_write(text, route);
-    if (settings->reuses_connections)
+    if (settings->reuses_connections) {
         write_reads(text, route, requests_max);
+        write_direct_writes(text, route, requests_max);
+    }
     buffer_printf(text,
                   "    server " SERVER_NAME " unix@relay.sock maxconn %lu send-proxy-v2 proxy-v2-options unique-id\n",
                   role_name(ROLE_RELAY), (size_t)0, requests_max);

@@ -98,7 +98,7 @@ static bool keep_open(const int *descriptors, size_t count)
 
 /* In the child of a process with threads: only calls that are async-signal-safe. HAProxy gets a process group of its
  * own and ignores SIGTERM, which systemd sends to all processes of a unit, so that it does not end before the service.
- * It gets no environment, where a token may be. */
+ * It gets no environment, where a token may be, and no huge pages, of which jemalloc would leave most unused. */
 static void become_haproxy(const struct haproxy *haproxy, pid_t parent)
 {
     const char *const arguments[] = { "haproxy", "-db", "-f", CONFIGURATION_FILE, "-f", READY_FILE, NULL };
@@ -106,6 +106,7 @@ static void become_haproxy(const struct haproxy *haproxy, pid_t parent)
     sigset_t none;
     sigemptyset(&none);
     signal(SIGTERM, SIG_IGN);
+    prctl(PR_SET_THP_DISABLE, 1L, 0L, 0L, 0L);
     if (!prctl(PR_SET_PDEATHSIG, SIGKILL) && getppid() == parent && !setpgid(0, 0) &&
         !sigprocmask(SIG_SETMASK, &none, NULL) && dup2(haproxy->messages, STDERR_FILENO) >= 0 &&
         !chdir(haproxy->directory))

@@ -1,9 +1,11 @@
 """What a site of memories-gateway does for the open internet, with the real HAProxy. curl speaks HTTP/2."""
+import glob
 import gzip
 import http.client
 import json
 import os
 import shutil
+import socket
 import ssl
 import struct
 import subprocess
@@ -175,6 +177,53 @@ class Crashes(PublicCase):
             self.busy_connection()
             self.assertEqual(self.curl("--http2", "-X", method, path="/mute")[0], 502)
             self.assertLessEqual(self.a.requests.count((method, "/mute")), most)
+
+
+class DirectWrites(PublicCase):
+    """With HAProxy 3, the small writes of a busy route don't pass the relay. They have to behave as all others do."""
+
+    def count_relayed(self):
+        [path] = glob.glob(self.gateway.directory + "/*/runtime.sock")
+        with socket.socket(socket.AF_UNIX) as control:
+            control.connect(path)
+            control.sendall(b"show stat\n")
+            return int(next(line for line in control.makefile() if line.startswith("relay,")).split(",")[7])
+
+    def is_relayed(self, body):
+        connection, before = self.busy_connection(), self.count_relayed()
+        self.assertEqual(Pending(connection, "POST", body=body).answer()["status"], 200)
+        return self.count_relayed() > before
+
+    def test_only_small_ones_skip_the_relay(self):
+        self.need_haproxy_3("would tell clients to repeat them")
+        self.serve_site(self.a)
+        wait_until(lambda: not self.is_relayed(b"x" * 32768))
+        self.assertTrue(self.is_relayed(b"x" * 32769))
+        self.assertTrue(self.is_relayed([b"in", b"chunks"]))
+
+    def test_each_has_a_connection_of_its_own(self):
+        self.serve_site(self.a, self.b)
+        connection = self.busy_connection()
+        answers = [Pending(connection, "POST", body=b"{}", headers={"Connection": "keep-alive"}).answer()
+                   for _ in range(20)]
+        self.assertEqual({(each["turn"], each["closes"]) for each in answers}, {(1, False)})
+        self.assertEqual({each["name"] for each in answers}, {"a", "b"})
+
+    def test_one_without_an_answer_is_not_repeated(self):
+        self.serve_site(self.a, self.b)
+        for count, version in enumerate(VERSIONS, 1):
+            self.busy_connection()
+            self.assertEqual(self.curl(version, "-d", "{}", path="/mute")[0], 502)
+            self.assertEqual((self.a.requests + self.b.requests).count(("POST", "/mute")), count)
+
+    def test_one_that_is_refused_waits_for_its_target(self):
+        self.serve_site(self.a)
+        connection = self.busy_connection()
+        self.a.kill()
+        pending = Pending(connection, "POST", "/once", b"{}")
+        self.gateway.await_route(held=1)
+        self.a.start()
+        self.assertEqual((pending.answer()["status"], self.a.requests.count(("POST", "/once"))), (200, 1))
 
 
 class Http2(PublicCase):
