@@ -1,7 +1,6 @@
 """The updater as the one text that receivers of all releases take. node/pack.py adds the zip of node/updater.
 
-The receiver executes it, and then calls `handle` and `pause`. With `run`, `run-versions` or `enter` it is a
-program.
+The receiver executes it, and then calls `handle` and `pause`. With `run` or `enter` it is a program.
 """
 import binascii
 import os
@@ -26,9 +25,6 @@ mount_zip()
 if sys.argv[1] == "run":
     from updater.runner import run_as_requested
     os._exit(run_as_requested(*sys.argv[2:]))  # Relays may still be reading.
-elif sys.argv[1] == "run-versions":
-    from updater.master import run_versions
-    run_versions(sys.argv[2], sys.argv[3])
 elif sys.argv[1] == "enter":
     from updater.container import enter
     enter(*sys.argv[2:])

@@ -17,6 +17,7 @@ from .build_report import BuildReport
 from .database import keep_postgresql
 from .files import put_files
 from .gateway import DrainLease, end_drain, hold, limit_log, prepare_certificates, prepare_control, report_requests
+from .heap import share_heap, trim_heap
 from .jobs import JobRecords, listen_for_runners
 from .kept import report_written
 from .kept_list import refresh_list, refresh_regularly
@@ -192,6 +193,7 @@ class Handler:
                 forget_removed_trees(self.node)
         self.node.update_lock.release()
         self.timetable.has_news.set()
+        trim_heap()
 
     def describe_obstacle(self) -> str:
         """A command goes on when its sender has given up, since a migration that is cut off may do harm."""
@@ -320,6 +322,7 @@ class Handler:
 
     def start(self) -> None:
         node = self.node
+        share_heap()
         self.resume()
         keep_postgresql(node.layout)
         listen_for_launchers(node)
@@ -335,3 +338,4 @@ class Handler:
         spawn(self.timetable.run)
         spawn(undo_interrupted_rotation, node)
         spawn(self.versions.finish_interrupted)
+        trim_heap()

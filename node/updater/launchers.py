@@ -26,7 +26,7 @@ Outdated = dict[str, Optional[Process]]  # the services that have to start, each
 
 
 def master_script(layout: Layout) -> str:
-    """A copy of the updater that services can read, for master.py."""
+    """A copy of master.py that services can read."""
     return layout.shipping + "/keeper.py"
 
 

@@ -5,6 +5,8 @@ It reports to overlap.py when something has happened, and gets orders in return.
 
     report  {PORT: Report}
     orders  [[PORT, Order], …], the first of which serves. Others are stopped. An Order of null is kept, not started
+
+overlap.py has both as classes. This file runs alone and for as long as the service does, so it imports little.
 """
 from __future__ import annotations
 
@@ -12,13 +14,14 @@ import json
 import os
 import signal
 import socket
+import sys
 import threading
 import time
 from contextlib import suppress
-from dataclasses import dataclass
-from typing import NoReturn
 
-from .base import parse
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from typing import NoReturn
 
 WAKE = signal.SIGURG  # There are new orders. A process that does not expect this signal ignores it.
 PASSED_ON = (signal.SIGHUP, signal.SIGINT, signal.SIGQUIT, signal.SIGTERM, signal.SIGUSR1, signal.SIGUSR2,
@@ -27,20 +30,11 @@ PASSED_ON = (signal.SIGHUP, signal.SIGINT, signal.SIGQUIT, signal.SIGTERM, signa
 GUARD = f"trap '' {' '.join(str(int(number)) for number in PASSED_ON)}; read -r _; kill -KILL 0"
 
 
-@dataclass(frozen=True)
 class Order:
-    command: list[str]
-    environment: dict[str, str]
-    stamp: str
-    stop_signal: int
-    stop_timeout_s: float
-
-
-@dataclass(frozen=True)
-class Report:
-    stamp: str = ""
-    code: int | None = None  # None while the version runs; negative for a signal
-    output: str = ""
+    def __init__(self, command: list[str], environment: dict[str, str], stamp: str, stop_signal: int,
+                 stop_timeout_s: float, **_of_later_releases: object) -> None:
+        self.command, self.environment, self.stamp = command, environment, stamp
+        self.stop_signal, self.stop_timeout_s = stop_signal, stop_timeout_s
 
 
 class Version:
@@ -99,14 +93,14 @@ class Version:
 
 def fetch_orders(path: str, versions: dict[int, Version]) -> dict[int, Order | None] | None:
     """None if the receiver does not answer."""
-    told = {port: vars(Report(each.order.stamp, each.code, each.output.decode(errors="replace")))
+    told = {port: {"stamp": each.order.stamp, "code": each.code, "output": each.output.decode(errors="replace")}
             for port, each in versions.items()}
     with suppress(OSError, ValueError), socket.socket(socket.AF_UNIX) as connection:
         connection.settimeout(2)
         connection.connect(path)
         connection.sendall(json.dumps(told).encode() + b"\n")
         with connection.makefile("rb") as answer:
-            return {port: order and parse(Order, order) for port, order in json.load(answer)}
+            return {port: order and Order(**order) for port, order in json.load(answer)}
     return None
 
 
@@ -155,3 +149,7 @@ def run_versions(path: str, supervisor: str) -> NoReturn:
             if supervisor != "systemd" or event.si_pid != 1:  # It signals all processes of a unit itself.
                 version.send(event.si_signo)
     end_with(versions[serving].code or 0)
+
+
+if __name__ == "__main__":
+    run_versions(sys.argv[2], sys.argv[3])

@@ -7,17 +7,18 @@ from __future__ import annotations
 
 import json
 import os
+import pkgutil
 import socket
 import time
 from contextlib import suppress
-from dataclasses import replace
+from dataclasses import dataclass, replace
 
 from .base import Refusal, Tell, last_lines, listen_at, parse, peer_of, require, spawn, try_to_write
 from .files import put_files
 from .gateway import ask_gateway, retire
 from .health import check_problem, listens_on_loopback, takes_connections
 from .launchers import master_script, master_socket
-from .master import WAKE, Order, Report
+from .master import WAKE
 from .memory import as_new_version, describe_shortage, explain_misfit, promote_new_version
 from .memory_guard import count_kills
 from .node import Node
@@ -28,6 +29,22 @@ from .settings import Overlap, Settings
 
 REPORT_S = 10
 LOOPBACK_S = 15  # A program may set itself up on loopback first.
+
+
+@dataclass(frozen=True)
+class Order:
+    command: list[str]
+    environment: dict[str, str]
+    stamp: str
+    stop_signal: int
+    stop_timeout_s: float
+
+
+@dataclass(frozen=True)
+class Report:
+    stamp: str = ""
+    code: int | None = None  # None while the version runs; negative for a signal
+    output: str = ""
 
 
 def own_routes(settings: Settings, overlap: Overlap) -> list[Route]:
@@ -94,8 +111,7 @@ class Versions:
         name, script = settings.overlap.service, master_script(self.node.layout)
         path = master_socket(self.node.layout, name)
         if name not in self.listened:
-            with open("updater.py", "rb") as file:
-                try_to_write(script, file.read())
+            try_to_write(script, pkgutil.get_data(__package__, "master.py") or b"")
             require(os.path.exists(script), f"can't write {script}", 507)
             spawn(self.serve, name, listen_at(path))
             self.listened.add(name)
