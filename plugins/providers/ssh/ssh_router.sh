@@ -15,7 +15,7 @@ umask 077
 export LC_ALL=C PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
 name=memories_router guests=/var/lib/memories.guests
 router=$guests/$name record=$guests/$2 socket=/run/$name/control
-configuration=/run/$name.cfg
+configuration=/run/$name.cfg pid_file=/run/$name/pid
 
 fail() { printf '%s\n' "$*" >&2 && exit 1; }
 commit() { sync "$1.new" && mv "$1.new" "$1" && sync "${1%/*}"; }
@@ -32,7 +32,8 @@ has_claims() { set -- "$guests"/*/sites && [ -e "$1" ]; }
 # ---- The configuration ----
 
 # A reload closes idle HTTP connections, on which a request may be under way: so port 80 keeps none. The timeouts are
-# longer than the gateways'. The rule for a missing name waits until the ClientHello is whole.
+# longer than the gateways'. The rule for a missing name waits until the ClientHello is whole. HAProxy's own HTTP client
+# is never used, but would load all public authorities.
 write_frame() {
     cat <<END
     user $name
@@ -40,6 +41,9 @@ write_frame() {
     chroot $router/empty
     noreuseport
     stats socket $socket mode 600 expose-fd listeners
+.if version_atleast(2.6)
+    httpclient.ssl.verify none
+.endif
 
 defaults
     timeout connect 5s
@@ -166,19 +170,32 @@ stop() {
     systemctl stop $name.service 2>/dev/null || :
 }
 
-# The unit is transient: after a boot, the first node with sites starts it.
+# The unit is transient: after a boot, the first node with sites starts it. systemd does the work of HAProxy's master
+# process, which would take as much memory as the router. So would jemalloc's huge pages. $MAINPID in a transient unit
+# would not outlast `systemctl daemon-reload`.
 start() {
     stop
-    systemd-run --quiet --collect --unit $name.service --description 'memories: the router of ports 80 and 443' \
+    command="$(command -v haproxy) -D -p $pid_file -f $router/haproxy.cfg"
+    # shellcheck disable=SC2086 # words
+    systemd-run --quiet --no-block --collect --unit $name.service --description 'memories: the router of ports 80 and 443' \
+        -p Type=forking -p PIDFile=$pid_file -p "ExecReload=/usr/bin/xargs -a $pid_file $command -x $socket -sf" \
+        -E MALLOC_CONF=thp:never \
         -p Restart=always -p RestartSec=500ms -p StartLimitIntervalSec=0 -p RuntimeDirectory=$name -p LimitNOFILE=65536 \
         -p NoNewPrivileges=yes -p ProtectSystem=full -p ProtectHome=yes -p OOMScoreAdjust=-500 \
-        haproxy -W -db -f "$router/haproxy.cfg"
+        $command
 }
 
-# Former workers keep their connections. HAProxy ignores the signal while it starts.
+unit_property() { systemctl show --value --property "$1" $name.service; }
+
+# Former processes keep their connections. A router that an earlier version has started has a master process, which
+# ignores the signal while it starts.
 reload() {
     for _ in 1 2 3 4; do
-        kill -USR2 "$(systemctl show --value --property MainPID $name.service | grep -vx 0)" || :
+        if [ "$(unit_property Type)" = forking ]; then
+            systemctl reload $name.service || :
+        else
+            kill -USR2 "$(unit_property MainPID | grep -vx 0)" || :
+        fi
         [ "$(ask "$wanted")" != "$wanted" ] || return 0
     done
     fail "the router keeps its former configuration: see journalctl -u $name"

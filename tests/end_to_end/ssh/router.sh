@@ -90,5 +90,16 @@ done
 expect 0 memories delete blog
 equal "$(plain_status http://a.blog.test)" 404
 nothing_lost "a neighbour comes and goes; no orders"
+
+echo "a router with a master process, as earlier releases start it, is reloaded and not replaced"
+router=/var/lib/memories.guests/memories_router
+on_host 1 "systemctl stop memories_router &&
+    systemd-run --quiet --collect --unit memories_router -p RuntimeDirectory=memories_router haproxy -W -db -f $router/haproxy.cfg"
+wait_until 30 serves shop.test shop
+master=$(on_host 1 systemctl show --value --property MainPID memories_router)
+expect 0 on_host 1 "sed -i '\$a name more.test' /var/lib/memories.guests/*/sites && sh $router/script mend none"
+on_host 1 "grep -q more.test $router/haproxy.cfg"
+equal "$(on_host 1 systemctl show --value --property MainPID memories_router)" "$master"
+
 expect 0 memories delete shop
 host_files 1 | diff before -
