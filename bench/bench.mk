@@ -9,12 +9,12 @@ bench_plan_SOURCES = bench/plan.c
 bench_plan_CFLAGS = $(AM_CFLAGS) $(JSON_C_CFLAGS)
 bench_plan_LDADD = $(library_libs)
 bench_scripts += bench/clouds.sh bench/formation.sh bench/nodes.sh bench/plan.sh bench/shipping.sh bench/startup.sh
-bench_scripts += bench/agent.sh bench/gateway.sh bench/maps.sh bench/server.sh bench/window.sh
+bench_scripts += bench/agent.sh bench/gateway.sh bench/maps.sh bench/memory.sh bench/server.sh bench/window.sh
 bench_scripts += bench/overlap.sh bench/postgres.sh bench/search.sh bench/ssh.sh bench/team.sh
 bench_scripts += bench/archive.sh bench/archive_aged.sh bench/archive_large.sh bench/build.sh bench/first_site.sh bench/idle.sh bench/postgres_speed.sh
 EXTRA_DIST += bench/init.sh
 EXTRA_DIST += bench/bare_debian.sh bench/wheels.py
-EXTRA_DIST += bench/delay.py bench/gateway.py bench/maps.py bench/window.py
+EXTRA_DIST += bench/delay.py bench/gateway.py bench/maps.py bench/memory.py bench/window.py
 EXTRA_DIST += $(bench_scripts) bench/server/compare.py bench/server/contender.py bench/server/memories_server.py \
 	bench/server/text_peers.py \
 	bench/server/libraries.py bench/server/postgres.py bench/server/search.py bench/server/trials.py \

@@ -41,7 +41,7 @@ frontend site
     option forwardfor
     default_backend target
 backend target
-    http-reuse always
+    {reuse}
     server target 127.0.0.1:{target}
 """
 NGINX = """
@@ -97,6 +97,7 @@ https://:{port} {{
     }}
 }}
 """
+NO_REUSE = "http-reuse never\n    option http-server-close"  # the least that a new connection for each write costs
 CLIENTS_BY_KIND = {"GET by HTTP/1.1": "--h1", "GET by HTTP/2": "-m1", "POST by HTTP/2": "-m1 -d /etc/debian_version"}
 
 
@@ -155,8 +156,8 @@ def processor_s(pids: list[int]) -> float:
 def measure(port: int, pids: list[int], seconds: int, client: str) -> tuple[float, float]:
     """Requests a second, and microseconds of these processes for each."""
     before = processor_s(pids)
-    report = subprocess.check_output(["h2load", f"-c{CLIENTS}", f"-D{seconds}", *client.split(), "--connect-to",
-                                      f"127.0.0.1:{port}", f"https://{HOST}/api/notes"], text=True)
+    report = subprocess.check_output(["h2load", f"-c{CLIENTS}", f"-D{seconds}", *client.split(), "--groups=X25519",
+                                      f"--connect-to=127.0.0.1:{port}", f"https://{HOST}/api/notes"], text=True)
     count = re.search(r"([1-9]\d*) succeeded, 0 failed, 0 errored", report)
     if not count:
         sys.exit(report)
@@ -168,17 +169,19 @@ def start_contenders(stack: contextlib.ExitStack, program: str, target: int) -> 
     directory = stack.enter_context(tempfile.TemporaryDirectory(dir="/tmp"))
     pair = Path(directory, "pair.pem")
     pair.write_bytes(subprocess.check_output(MAKE_PAIR.split(), stderr=subprocess.DEVNULL))
-    own, bare, nginx, caddy = free_port(), free_port(), free_port(), free_port()
+    own, bare, fresh, nginx, caddy = (free_port() for _ in range(5))
     route = {"names": [HOST], "targets": [f"127.0.0.1:{target}"], "certificate": str(pair)}
     sites = {"http_port": free_port(), "https_port": own, "default_certificate": str(pair), "routes": [route]}
     Path(directory, "routes.json").write_text(json.dumps({"routes": [], "sites": sites}))
-    Path(directory, "bare.cfg").write_text(BARE.format(port=bare, pair=pair, target=target))
+    Path(directory, "bare.cfg").write_text(BARE.format(port=bare, pair=pair, target=target, reuse="http-reuse always"))
+    Path(directory, "fresh.cfg").write_text(BARE.format(port=fresh, pair=pair, target=target, reuse=NO_REUSE))
     Path(directory, "nginx.conf").write_text(NGINX.format(port=nginx, pair=pair, target=target))
     Path(directory, "Caddyfile").write_text(CADDY.format(port=caddy, pair=pair, target=target))
     contenders = {}
     for name, port, command in (
             ("the gateway", own, [program, "--ingress", "routes.json", "--port", "0"]),
             ("HAProxy", bare, ["haproxy", "-db", "-f", "bare.cfg"]),
+            ("… without reuse", fresh, ["haproxy", "-db", "-f", "fresh.cfg"]),
             ("nginx", nginx, ["nginx", "-p", directory, "-c", "nginx.conf", "-e", "stderr"]),
             ("Caddy", caddy, ["env", "GOGC=400", "caddy", "run", "--config", "Caddyfile", "--adapter", "caddyfile"])):
         pid = stack.enter_context(running(command, directory, port, "https"))
@@ -196,7 +199,7 @@ def compare_peers(program: str, target: int, seconds: int) -> None:
             for i, name in enumerate(contenders):
                 rate, cost = map(statistics.median, zip(*(results[i] for results in rounds)))
                 ratio = statistics.median(results[0][1] / results[i][1] for results in rounds)
-                print(f"{kind:15} {name:12} {rate:6.0f} requests/s {cost:6.1f} µs each; "
+                print(f"{kind:15} {name:15} {rate:6.0f} requests/s {cost:6.1f} µs each; "
                       f"the gateway: {ratio:.2f} times that", flush=True)
 
 
@@ -250,6 +253,7 @@ def compare_sites(program: str, target: int, seconds: int) -> None:
 
 def main() -> None:
     program, seconds, target = os.path.abspath(sys.argv[1]), int(sys.argv[2]), free_port()
+    print(*subprocess.check_output(["haproxy", "-v"], text=True).split()[:3])
     with haproxy(TARGET.format(port=target), target):
         for subject in sys.argv[3:] or ("peers", "sites"):
             {"peers": compare_peers, "sites": compare_sites}[subject](program, target, seconds)

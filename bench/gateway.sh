@@ -5,6 +5,7 @@
 #
 # It prints requests a second, and the processor time of the proxy for each request, by TLS and with a log. `sites`
 # compares a site with a port, and with one among many. It needs the packages caddy, nginx and nghttp2-client.
+# The first haproxy in PATH counts, for the gateway too.
 srcdir=${srcdir:-$(dirname "$0")/..}
 may_fail=yes
 . "$srcdir/tests/env.sh"
