@@ -19,5 +19,5 @@ cut_restore() {
 }
 
 store 1
-expect 0 memories backup shop shop.backup --timeout 10m
+expect 0 memories backup shop shop.backup
 each_cut cut_restore
