@@ -18,6 +18,7 @@
 #     keeping    a part of the former data, which is being moved there or back
 #     kept       all of the former data
 #     dropped    data that were put in place and did not work
+#     boot       a file with the id of the boot in which `put` began; empty after a later boot has finished it
 #
 # The data directory may be a service's own: no link that it may have laid there is followed.
 set -eu
@@ -44,7 +45,7 @@ shift 2
 here=$(pwd -P) coming=${prefix}coming keeping=${prefix}keeping kept=${prefix}kept dropped=${prefix}dropped
 held=/etc/systemd/system/$units.service.d/held.conf held_until_boot=/run/${units}held.conf
 boot_unit=/etc/systemd/system/${units%-}.restore.service boot_wish=${held%/*}/restore.conf boot_command=${held%/*}/command
-is_attended=/run/${units}restore
+is_attended=/run/${units}restore boot_id=/proc/sys/kernel/random/boot_id
 moves_as_one() { [ "$live" != . ]; }
 
 # Only one program works on a deployment, so an earlier step that is still there has lost its connection. It may end by itself, or wait
@@ -64,7 +65,10 @@ end_former() {
 }
 exec 9<"$lock"
 if [ -n "${boot_mount:-}" ]; then
-    [ "$(stat --format=%m .)" = "$boot_mount" ] || fail "the disk of $here is not mounted"
+    if [ "$(stat --format=%m .)" != "$boot_mount" ]; then
+        mount "$boot_mount" || : # for the next attempt
+        fail "the disk of $here was not mounted"
+    fi
     flock -n 9 || exit 0 # the operator's side has come back
 fi
 flock -w "$lock_timeout_s" 9 || end_former
@@ -88,7 +92,7 @@ prepare_boot() {
 # systemd starts what a unit wants even if that unit is held.
 write_boot_files() {
     printf '%s\n' '[Unit]' 'Description=memories: finishes an interrupted restore' Wants=network-online.target \
-        After=network-online.target "ConditionPathExists=!$is_attended" '[Service]' Type=oneshot \
+        After=network-online.target "ConditionPathExists=!$is_attended" '[Service]' Type=oneshot Restart=on-failure RestartSec=30 \
         "ExecStart=xargs -0 -a $boot_command env" >"$boot_unit" &&
         printf '%s\0' -C "$here" "boot_mount=$(stat --format=%m .)" | cat - /proc/$$/cmdline >"$boot_command.new" &&
         printf '[Unit]\nWants=%s\n' "${boot_unit##*/}" >"$boot_wish" &&
@@ -97,7 +101,20 @@ write_boot_files() {
         sync "${held%/*}"
 }
 
-forget_boot() { rm -f "$boot_wish" "$boot_command" "$boot_command.new" "$boot_unit" "$is_attended"; }
+# Without its file, the running unit would get systemd's default time limit.
+forget_boot() {
+    rm -f "$boot_wish" "$boot_command" "$boot_command.new" "$is_attended"
+    [ -n "${boot_mount:-}" ] || rm -f "$boot_unit"
+}
+
+note_boot() {
+    [ -n "${is_alone:-}" ] && [ -d "$area" ] || return 0
+    if [ -n "${boot_mount:-}" ]; then
+        : >"$area/boot"
+    elif [ ! -e "$area/boot" ]; then
+        cat "$boot_id" >"$area/boot" || rm -f "$area/boot"
+    fi
+}
 
 # hold [FILE] - off, also if the machine boots in between: a program must not find half of its data. With FILE, only as long as
 # that exists.
@@ -161,6 +178,12 @@ watch() {
         left=$((left - steady_s))
     done
     fail "after their start these services have failed, or keep ending:$(printf '%s\n\n' "$before" "$after" | ailing)"
+}
+
+# Fails if the node has booted since `put` began, and runs with the restored data. They may then have acknowledged writes.
+allow_back() {
+    [ -e "$kept" ] && [ ! -e "$held" ] && [ -e "$area/boot" ] && [ "$(cat "$area/boot")" != "$(cat "$boot_id")" ] || return 0
+    ! (watch 0)
 }
 
 # ---- Data ----
@@ -326,13 +349,16 @@ set_aside() {
 case $step in
 await) systemctl start "${units}bootstrap.service" ;; # until the machine has become a node
 look) systemctl cat "${units}bootstrap.service" >/dev/null ;;
-pause | start | watch | receive | fill | hold_jobs | mend | set_aside) $step "$@" ;;
+pause | start | watch | allow_back | receive | fill | hold_jobs | mend | set_aside) $step "$@" ;;
 put | back)
     prepare_boot
     moves_as_one || hold
     moves_as_one || refuse_links
+    [ "$step" != put ] || note_boot
     $step "$@"
-    [ -z "${boot_mount:-}" ] || start
+    [ -n "${boot_mount:-}" ] || exit 0
+    start
+    rm -f "$boot_unit"
     ;;
 clear)
     refuse_kept

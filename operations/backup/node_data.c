@@ -135,6 +135,7 @@ static const struct {
     { "mend", "get its data directory back" },
     { "set_aside", "keep its former data" },
     { "put", "put the restored data in place" },
+    { "allow_back", "put its former data back" },
     { "back", "put its former data back" },
     { "forget", "remove what is left of the restore" },
 };
@@ -436,7 +437,10 @@ bool node_data_may_go_on_alone(struct session *session)
         return false;
 
     AUTO_JSON json_object *lost = session_find_lost(session, NULL);
-    return lost && !json_first_entry(lost) && node_data_step(session, "look", NULL) == MEMORIES_TRANSIENT;
+    if (lost && json_first_entry(lost))
+        return false;
+
+    return node_data_step(session, "allow_back", NULL) != 0;
 }
 
 int node_data_insist(struct session *session, const char *step, json_object *left_out, memories_error **error)

@@ -22,7 +22,7 @@ int node_data_sync(struct session *session, memories_error **error);
 
 /* Runs one step of the script on every node that holds data. */
 int node_data_step(struct session *session, const char *step, memories_error **error);
-/* Whether the only node is out of reach, but not lost. It finishes a restore by itself when it boots. */
+/* Whether the only node has booted, and serves with the restored data; or may do so, since it can't be asked. */
 bool node_data_may_go_on_alone(struct session *session);
 /* The same as node_data_step for a step that must succeed: after a lost connection it is repeated for some
  * minutes. left_out: {node: true}, or NULL. */

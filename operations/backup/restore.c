@@ -164,9 +164,11 @@ bool restore_undo(struct session *session, int failed, memories_error **error)
     if (!may_undo(session, failed))
         return false;
 
-    /* A rollback that is only recorded now would later discard what the node has acknowledged meanwhile. */
+    /* A rollback would discard what the node acknowledges after its boot. */
     if (!restore_is_live(session->topology) && node_data_may_go_on_alone(session)) {
-        error_deployment_hint(error, "when the node is back, finish the restore: memories resume %s", session->id);
+        session_printf(session, MEMORIES_EVENT_WARNING, "restore",
+                       "the restore is not rolled back, since the node may have taken new writes");
+        error_deployment_hint(error, "remove the cause, and finish the restore: memories resume %s", session->id);
         return false;
     }
 

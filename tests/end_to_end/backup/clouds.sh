@@ -115,10 +115,16 @@ log stopped "started with green" stopped "started with blue"
 echo "what a node writes after an outage in a restore is not rolled back later"
 touch "$FAR.fails"
 expect 1 "$cloud_program" restore far "$test_dir/broken.backup"
-contains "$err" "when the node is back, finish the restore: memories resume"
+contains "$err" "the restore is not rolled back"
+contains "$err" "finish the restore: memories resume"
 rm "$FAR.fails" "$FAR.closed" "$FAR/broken"
 echo blue >"$FAR/colour"
 echo since >"$FAR/written"
+echo earlier >"$FAR/.memories-restore/boot"
+cloud_steer faults '[{"action": "DescribeInstances", "kind": "refuse", "why": "permission", "count": 0}]'
+expect 1 "$cloud_program" resume far
+contains "$err" "the restore is not rolled back"
+cloud_steer faults '[]'
 expect 0 "$cloud_program" resume far
 log stopped "started with green" "started with blue"
 rm "$FAR/written"
