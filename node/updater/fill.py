@@ -23,6 +23,12 @@ def draft_of(target: Path) -> Path:
     return target.with_name(DRAFT + hashlib.sha256(os.fsencode(target.name)).hexdigest()[:16])
 
 
+def enter_directory(path: Path, target: Path) -> list[tuple[Path, Path]]:
+    with suppress(FileExistsError):
+        target.mkdir(stat.S_IMODE(path.stat().st_mode) | 0o700)
+    return [(each, target / each.name) for each in path.iterdir()] if target.is_dir() else []
+
+
 def find_missing(source: Path, place: Path) -> Iterator[tuple[Path, Path]]:
     """Yields files and links with their targets, and creates their directories.
 
@@ -42,10 +48,8 @@ def find_missing(source: Path, place: Path) -> Iterator[tuple[Path, Path]]:
             if not os.path.lexists(target):
                 yield path, target
         elif os.path.isdir(path) and os.access(path, os.R_OK | os.X_OK):
-            with suppress(FileExistsError):
-                target.mkdir(stat.S_IMODE(path.stat().st_mode) | 0o700)
-            if target.is_dir():
-                waiting += [(each, target / each.name) for each in path.iterdir()]
+            with suppress(FileNotFoundError):  # The running version has deleted it meanwhile.
+                waiting += enter_directory(path, target)
 
 
 def copy(path: Path, draft: Path) -> None:
@@ -62,6 +66,15 @@ def copy(path: Path, draft: Path) -> None:
     os.utime(draft, ns=(info.st_atime_ns, info.st_mtime_ns))
 
 
+def publish(draft: Path, target: Path) -> None:
+    """A link never replaces what the running version has just written, but some file systems have no links."""
+    try:
+        os.link(draft, target, follow_symlinks=False)
+    except OSError:
+        if not os.path.lexists(target):
+            draft.rename(target)
+
+
 def add_missing(source: Path, place: Path) -> None:
     targets: list[Path] = []
     try:
@@ -75,8 +88,7 @@ def add_missing(source: Path, place: Path) -> None:
             subprocess.run(["sync", "-f", place if place.is_dir() else place.parent], check=True)
 
         for target in sorted(targets, reverse=True):  # A -wal comes before its database.
-            if not os.path.lexists(target):
-                draft_of(target).rename(target)
+            publish(draft_of(target), target)
     finally:
         for target in targets:
             draft_of(target).unlink(missing_ok=True)
