@@ -65,7 +65,8 @@ static const char install_part[] =
 
 /* The boot commands have given up on the disk. It may still be attached, or repaired. */
 static const char mount_retry_part[] =
-    "mountpoint -q " CLOUD_DATA_DIRECTORY " || systemd-run --on-active=30 sh -c "
+    "mountpoint -q " CLOUD_DATA_DIRECTORY " || systemd-run --unit memories.disk.service "
+    "-p Restart=on-failure -p RestartSec=30 sh -c "
     "'cloud-init single --name bootcmd --frequency always; systemctl start " CLOUD_SCRIPT_UNIT "'\n";
 
 /* A container has the memory and the kernel of its host. */
