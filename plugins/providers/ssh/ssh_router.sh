@@ -9,7 +9,7 @@
 #     retry   waits until port 80 is free, and gives it to the router
 #
 # For the first three, the caller holds the host's lock. docs/formats.md says what deployments of different versions share.
-version=3
+version=4
 set -eu
 umask 077
 export LC_ALL=C PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
@@ -42,7 +42,9 @@ write_frame() {
     noreuseport
     stats socket $socket mode 600 expose-fd listeners
 .if version_atleast(2.6)
+.if feature(OPENSSL)
     httpclient.ssl.verify none
+.endif
 .endif
 
 defaults
