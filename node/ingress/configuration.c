@@ -376,14 +376,14 @@ static void write_backend(struct buffer *text, const struct settings *settings, 
     placeholder_write_frontend(text, mode, route->id);
 }
 
-/* Each has its own line: HAProxy 3.0.11 does not pass `pool-conn-name` on from `server-template` or `default-server`. */
+/* Each has its own line: HAProxy 3.0.11 ignores `pool-conn-name` in `server-template` and `default-server`. */
 static void write_entry_servers(struct buffer *text, const struct ingress_route *route, size_t count,
                                 const char *options)
 {
     for (size_t number = 1; number <= count; number++) {
-        buffer_printf(text,
-                      "    server " SERVER_NAME " " UNUSED_ADDRESS " disabled backup pool-purge-delay 100ms tcp-ut 12s%s",
-                      role_name(route_role(route)), number, options);
+        buffer_printf(
+            text, "    server " SERVER_NAME " " UNUSED_ADDRESS " disabled backup pool-purge-delay 100ms tcp-ut 12s%s",
+            role_name(route_role(route)), number, options);
         write_transport(text, route_role(route), route->verifies_targets);
         buffer_add(text, "\n");
     }

@@ -38,6 +38,15 @@ static bool read_slot(char *const *cells, struct slot *slot)
     return false;
 }
 
+/* HAProxy does not write its table at one instant, so the parts may exceed the sum. */
+static unsigned count_pausing(const struct backend *backend, unsigned all)
+{
+    unsigned placed = backend->held + backend->relay.open;
+    for (size_t i = 0; i < backend->slot_count; i++)
+        placed += backend->slots[i].open;
+    return all > placed ? all - placed : 0;
+}
+
 /* The line of a backend follows those of its servers. `next` is where the next slot goes. */
 static void read_line(char *const *cells, struct stats *stats, struct slot **next)
 {
@@ -65,6 +74,7 @@ static void read_line(char *const *cells, struct stats *stats, struct slot **nex
             backend->has_fixed_slots = stats->is_old || mode == MODE_ENTRY;
             backend->held = number_in(cells[STAT_QUEUED]);
             backend->slots = *next - backend->slot_count;
+            backend->pausing = count_pausing(backend, number_in(cells[STAT_SESSIONS]));
             stats->backend_count++;
         }
     }

@@ -29,6 +29,7 @@ struct backend {
     enum mode mode;
     unsigned id; /* of its route */
     unsigned held;
+    unsigned pausing; /* requests that have neither a server nor a place in the queue, as after a refused connection */
     struct slot *slots;
     size_t slot_count;
     bool has_fixed_slots; /* it can't get more servers */

@@ -21,7 +21,7 @@ static void add_backend(struct traffic *traffic, const struct settings *settings
     const struct ingress_route *route = generation_find_route(generation, backend, settings);
     if (route)
         traffic->routes[route - settings->routes].held += backend->held;
-    traffic->open += backend->held + backend->relay.open;
+    traffic->open += backend->held + backend->pausing + backend->relay.open;
     for (size_t i = 0; i < backend->slot_count; i++)
         traffic->open += backend->slots[i].open;
 }
