@@ -34,12 +34,11 @@ END
 
 journal() { journalctl --quiet --boot --unit "$unit" --since -5min --lines 200 --output cat; }
 
-# The kernel's lines on this node's processes that it has killed for lack of memory within the last hour.
-memory_kills='' own_groups=$units
+# The kernel's lines on this node's processes that it has killed for lack of memory within the last hour, also before a boot.
+own_groups=$units
 [ ! -e "/etc/systemd/system/${units}dockerd.service" ] || own_groups="($units|docker)"
-if grep -qs '^oom_kill [1-9]' /proc/vmstat; then
-    memory_kills=$(journalctl --quiet --dmesg --since -1h --output short-iso | grep -E "oom-kill:.*,task_memcg=[^,]*/$own_groups")
-fi
+memory_kills=$(journalctl --quiet _TRANSPORT=kernel --since -1h --output short-iso |
+    grep -E "oom-kill:.*,task_memcg=[^,]*/$own_groups")
 memory_remedy='add swap, use a larger machine, or have it use less memory'
 
 # explain_kill EXIT: a shell reports its child's signal 9 as 137.

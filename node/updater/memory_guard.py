@@ -9,12 +9,14 @@ The guard is a thread of the receiver. A node without a receiver has this file i
 """
 from __future__ import annotations
 
+import ctypes
 import fcntl
 import os
 import re
 import select
 import subprocess
 import sys
+import threading
 import time
 from contextlib import suppress
 from enum import IntEnum
@@ -22,7 +24,9 @@ from pathlib import Path
 
 RESERVE_BYTES = 64 << 20  # about the code of systemd, sshd, the gateway and PostgreSQL
 STALL_TRIGGER = b"some 50000 500000\0"  # microseconds: how long tasks stall, and within which time
-KILL_S = 5
+KILL_S_MAX = 5
+FREED_BYTES_PER_S = 64 << 20  # at least, by a process that has been killed
+MLOCK_ONFAULT = 1
 MACHINE_LOCK = "/run/memories.memory.lock"
 # By default systemd stops a whole unit, with both versions of a service, when one of its processes is killed.
 UNIT_SETTINGS = "[Service]\nOOMPolicy=continue\n"
@@ -74,8 +78,12 @@ def set_rank(pid: object, rank: int) -> None:
         Path(f"/proc/{pid}/oom_score_adj").write_text(f"{rank:d}")
 
 
-def prepare_kill() -> bool:
-    """Ranks the services that have no launcher. False if the victim would be another program of the machine."""
+def resident_bytes(pid: str) -> int:
+    return sum(map(int, read_proc(f"{pid}/statm").split()[1:2])) * os.sysconf("SC_PAGESIZE")
+
+
+def prepare_kill() -> str | None:
+    """Ranks the services that have no launcher, and returns the victim, unless that is another program."""
     cgroups = list_cgroups()
     services = {pid: match[1] for pid, cgroup in cgroups.items() if (match := OWN_SERVICE.search(cgroup))}
     for pid, service in services.items():
@@ -85,7 +93,7 @@ def prepare_kill() -> bool:
     victim = max(cgroups, key=lambda pid: int(read_proc(f"{pid}/oom_score") or 0))
     is_container = "dockerd" in services.values() and "/docker" in cgroups[victim]
     is_command = rank_of(victim) == Rank.COMMAND  # one that came by a login is in no unit
-    return victim in services or is_container or is_command
+    return victim if victim in services or is_container or is_command else None
 
 
 def relieve_machine(lock: int) -> None:
@@ -93,11 +101,14 @@ def relieve_machine(lock: int) -> None:
     fcntl.flock(lock, fcntl.LOCK_EX)
     try:
         kills = count_kills()
-        if spare_memory() >= 0 or not prepare_kill() or count_kills() != kills:
+        victim = spare_memory() < 0 and prepare_kill()
+        if not victim or count_kills() != kills:
             return
 
+        # The end of a small command may free too little, and then the next kill can't wait.
+        wait_s = min(resident_bytes(victim) / FREED_BYTES_PER_S, KILL_S_MAX)
         Path("/proc/sysrq-trigger").write_text("f")
-        deadline = time.monotonic() + KILL_S
+        deadline = time.monotonic() + wait_s
         while spare_memory() < 0 and time.monotonic() < deadline:
             time.sleep(0.05)
     finally:
@@ -113,6 +124,15 @@ def keep_units_running(stem: str) -> None:
         subprocess.call(["systemctl", "daemon-reload"])
 
 
+def stay_responsive() -> None:
+    """Keeps in memory the code that this process uses, or the guard would stall with the others."""
+    libc = ctypes.CDLL(None)
+    for start, end in re.findall(r"(?m)^(\w+)-(\w+) r.* /", read_proc("self/maps")):
+        size = int(end, 16) - int(start, 16)
+        libc.mlock2(ctypes.c_void_p(int(start, 16)), ctypes.c_size_t(size), MLOCK_ONFAULT)
+    os.setpriority(os.PRIO_PROCESS, threading.get_native_id(), -20)
+
+
 def guard_machine(stem: str) -> None:
     try:
         keep_units_running(stem)
@@ -122,6 +142,9 @@ def guard_machine(stem: str) -> None:
     except OSError as error:
         print(f"a lack of memory can stall this machine: {error}", flush=True)
         return
+
+    with suppress(OSError, AttributeError):  # The C library may lack mlock2.
+        stay_responsive()
 
     while True:
         select.select([], [], [pressure])

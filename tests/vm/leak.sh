@@ -15,3 +15,21 @@ equal "$(essentials)" "$before"
 expect 0 memories wait shop --timeout 2m
 wait_until 60 knows_machine shop
 contains "$told" "killed a process of web for lack of memory"
+
+echo "a quick leak beside a small command, whose end frees too little"
+memories run shop -- sh -c 'echo begun; sleep 600; sleep 600' >command.log 2>&1 &
+command=$!
+wait_until 60 grep -q begun command.log
+leaking=$(visit)
+visit '/{leak,leak,leak,leak,leak}' >/dev/null
+wait_until 30 has_restarted
+expect 137 wait $command
+equal "$(essentials)" "$before"
+
+echo "a boot does not hide the kills"
+on_vm journalctl --sync
+vm_cut_power
+vm_boot
+wait_until 120 serves first
+wait_until 60 knows_machine shop
+contains "$told" "killed a process of web for lack of memory"
