@@ -7,7 +7,7 @@
 #                         optimized one of quickstart.sh, and one with AddressSanitizer and UBSan
 #     --all               every test but those of --vm, in these builds
 #     --all --part N/M    the Nth of M parts of them; the first has the linters
-#     --vm [--part N/M]   as root: the tests on a virtual machine with 1 GB, one at a time, in the build of the first tier
+#     --vm [--part N/M]   as root: the tests on a virtual machine with 1 GB, one at a time, in a build without optimization
 #     --vm --release      the selection of them that a release has to pass
 #     --record            runs nothing: writes what the tests of the last run have taken to tests/durations.txt
 #
@@ -26,7 +26,7 @@ ci_packages='clang cmake meson abigail-tools doxygen libjansson-dev xz-utils sys
 all_packages='python3-azure python3-botocore awscli qemu-user-static chromium chromium-driver chromium-headless-shell libnss3-tools
     debhelper cloud-guest-utils fdisk xfsprogs postgresql-postgis postgresql-postgis-scripts python3-psycopg python3-sqlalchemy
     python3-asyncpg ruby-activerecord ruby-pg default-jdk-headless libpostgresql-jdbc-java zstd'
-vm_packages='qemu-system-x86 qemu-utils debootstrap openssh-client pebble'
+vm_packages='qemu-system-x86 qemu-system-arm qemu-user-static qemu-utils debootstrap openssh-client pebble'
 
 results=$build/results.txt # as scripts/pool.py writes it
 record_durations() {
@@ -65,6 +65,7 @@ plain=$build/tree sanitized=$build/asan
 if has_one_build; then
     grep -qs '^CHECK_LIBS = .' "$plain/Makefile" || plain=$build/quick
     [ ! "$root/configure.ac" -nt "$plain/Makefile" ] || plain=$build/quick # that of an earlier release
+    [ $tier != vm ] || plain=$build/vm-tree # it has the programs for arm64 too
     sanitized=$plain
 fi
 # The plain build is optimized as a user's is, which some warnings need. Without optimization a build takes half the time, and no
@@ -92,9 +93,7 @@ install_all() {
     has_one_build || packages="$packages $ci_packages"
     [ $tier != vm ] || packages="$packages $vm_packages"
     [ $tier != all ] || packages="$packages $all_packages"
-    if [ $tier = all ] && [ -n "$cross_packages" ]; then
-        packages="$packages $cross_packages" cross_root=$build/cross-root
-    fi
+    case $tier in all | vm) [ -z "$cross_packages" ] || packages="$packages $cross_packages" cross_root=$build/cross-root ;; esac
     # shellcheck disable=SC2086 # a list of words on purpose
     install_packages $packages
     [ -z "$cross_root" ] || [ -f "$cross_root/usr/sbin/haproxy" ] || rm -rf "$cross_root" # of an older release
@@ -134,6 +133,9 @@ begin_side_work() {
     all) beside clients "$root/scripts/install-clients.sh" --all "$build/clients" && fetching=$! ;;
     vm) beside machine-root "$root/scripts/vm-image.sh" "$MEMORIES_VM_DIR/image" && rooting=$! ;;
     esac
+    if [ $tier = vm ] && [ -z "$wanted_trait" ]; then
+        beside arm64-image "$root/scripts/vm-image.sh" "$MEMORIES_VM_DIR/image-arm64" arm64 && imaging=$!
+    fi
 }
 
 finish_side_work() {
@@ -143,13 +145,15 @@ finish_side_work() {
     [ -z "$fetching" ] || cat "$build/clients.log"
     [ $tier != all ] || PATH=$PATH:$build/clients/bin
     [ -z "$rooting" ] || wait "$rooting" || { tail -n 40 "$build/machine-root.log"; fail "no root file system for machines"; }
+    [ -z "$imaging" ] || wait "$imaging" || { tail -n 40 "$build/arm64-image.log"; fail "no image for arm64"; }
     groups=
 }
 
 configure_builds() {
     copy_sources
     if has_one_build; then
-        [ "$plain" = "$build/tree" ] || configure_in "$plain" --enable-werror --prefix="$plain/install" CFLAGS=-O0
+        [ "$plain" = "$build/tree" ] ||
+            configure_in "$plain" --enable-werror --prefix="$plain/install" CFLAGS=-O0 ${cross_root:+"--with-cross-server=$cross_root"}
     else
         with_plain_options configure_in "$plain" --prefix="$build/install"
         configure_in "$sanitized" --enable-werror --enable-sanitizers=trap --prefix="$sanitized/install" CFLAGS='-O0 -g1'
@@ -355,7 +359,7 @@ show_budget() {
 
 mkdir -p "$build"
 began=$(date +%s)
-groups= linting= fetching= rooting=
+groups= linting= fetching= rooting= imaging=
 # shellcheck disable=SC2086 # a list of words on purpose
 trap '[ -z "$groups" ] || kill -TERM $groups 2>/dev/null || :' EXIT
 trap 'exit 130' INT TERM

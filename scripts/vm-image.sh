@@ -1,5 +1,5 @@
 #!/bin/sh
-# vm-image.sh DIRECTORY - builds the Debian 13 server that the tests in tests/vm boot, from the mirror that apt uses here
+# vm-image.sh DIRECTORY [arm64] - builds the Debian 13 server that the tests in tests/vm boot, from the mirror that apt uses here
 #
 # DIRECTORY gets disk.raw, the kernel and initrd for a direct boot, a login key and known_hosts. The machine will have no
 # mirror, so it has all packages that a site needs. An image from this version of the script is kept. For root.
@@ -7,17 +7,34 @@ set -eu
 umask 022
 fail() { echo "vm-image.sh: $*" >&2; exit 1; }
 
-system_packages='linux-image-cloud-amd64 initramfs-tools systemd-sysv libpam-systemd dbus udev kmod e2fsprogs procps netbase
+system_packages='initramfs-tools systemd-sysv libpam-systemd dbus udev kmod e2fsprogs procps netbase
     openssh-server sudo curl ufw apparmor'
-node_packages='python3 iproute2 logrotate ca-certificates nftables haproxy lego postgresql pgbackrest restic etcd-server
-    docker.io docker-cli'
+node_packages='python3 iproute2 logrotate ca-certificates nftables haproxy lego postgresql'
+services='haproxy postgresql'
 
-[ $# = 1 ] || fail "usage: scripts/vm-image.sh DIRECTORY"
+architecture=${2:-amd64}
+case $#:$architecture in
+1:amd64)
+    node_packages="$node_packages pgbackrest restic etcd-server docker.io docker-cli"
+    services="$services etcd docker docker.socket containerd"
+    ;;
+2:arm64) ;;
+*) fail "usage: scripts/vm-image.sh DIRECTORY [arm64]" ;;
+esac
+
 image=$(realpath -m "$1")
 recipe=$(cksum <"$0")
 [ "$(cat "$image/recipe" 2>/dev/null)" != "$recipe" ] || exit 0
 [ "$(id -u)" = 0 ] || fail "only root can build $image"
 [ ! -e "$image" ] || [ -e "$image/recipe" ] || fail "$image exists, and is not an image: name another directory"
+
+# Where no systemd has registered qemu-user-static, the registration lasts as long as this mount namespace.
+handlers=/proc/sys/fs/binfmt_misc
+if [ "$architecture" = arm64 ] && [ ! -e $handlers/qemu-aarch64 ]; then
+    exec unshare --mount sh -ec "mount -t binfmt_misc none $handlers
+        [ -e $handlers/qemu-aarch64 ] || cat /usr/lib/binfmt.d/qemu-aarch64.conf >$handlers/register
+        exec \"\$@\"" sh "$0" "$@"
+fi
 
 draft=$image.new tree=$image.new/tree
 rm -rf --one-file-system "$draft"
@@ -35,7 +52,7 @@ inside() {
 # ---- Packages ----
 
 mirror=$(apt-get indextargets --format '$(CODENAME) $(REPO_URI)' 'Created-By: Packages' | awk '$1 !~ /-/ { print $2; exit }')
-unshare --mount debootstrap --variant=minbase trixie "$tree" "${mirror:-http://deb.debian.org/debian}"
+unshare --mount debootstrap --arch="$architecture" --variant=minbase trixie "$tree" "${mirror:-http://deb.debian.org/debian}"
 
 echo 'exit 101' | install -m 755 /dev/stdin "$tree/usr/sbin/policy-rc.d"
 echo '/dev/vda / ext4 defaults 0 1' | put /etc/fstab
@@ -45,11 +62,13 @@ echo 'create_main_cluster = false' | put /etc/postgresql-common/createcluster.d/
 
 inside apt-get -q update
 # shellcheck disable=SC2086 # lists of words
-inside apt-get -q -y --no-install-recommends -o Dpkg::Options::=--force-unsafe-io install $system_packages $node_packages
+inside apt-get -q -y --no-install-recommends -o Dpkg::Options::=--force-unsafe-io install \
+    "linux-image-cloud-$architecture" $system_packages $node_packages
 inside apt-get clean
 rm -r "$tree/usr/sbin/policy-rc.d" "$tree"/var/lib/apt/lists/*
 
-inside systemctl disable haproxy postgresql etcd docker docker.socket containerd
+# shellcheck disable=SC2086 # a list of words
+inside systemctl disable $services
 inside systemctl mask apt-daily.timer apt-daily-upgrade.timer dpkg-db-backup.timer e2scrub_all.timer e2scrub_reap.service fstrim.timer
 for file in /etc/apt/sources.list /etc/resolv.conf /etc/machine-id; do put $file </dev/null; done
 

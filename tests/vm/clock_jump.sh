@@ -1,5 +1,5 @@
 #!/bin/sh
-# clock_jump.sh - a site serves, runs its jobs and takes updates after its clock has jumped forward, and back again
+# clock_jump.sh - a site serves and runs its jobs while its clock jumps forward and back; an update names a wrong clock
 . "${srcdir:-.}/tests/env.sh"
 . "$srcdir/tests/vm/site.sh"
 
@@ -12,17 +12,22 @@ jump() {
     on_vm "date --set @$((($(date +%s) + $1) / 60 * 60 + 50))"
     wait_until 30 has_run "$before"
     [ "$(runs)" -le $((before + 3)) ] || fail "the job has run for each minute that the clock has skipped"
-
-    change_site "$2"
-    expect 0 update
-    serves "$2"
-    expect 0 memories wait shop --timeout 5m
 }
 
 configure "jobs: {tick: {command: python3 shop.py tick, at: '* * * * *'}}"
 expect 0 update
 begin_visits
-jump $((30 * 86400)) ahead
-jump 0 corrected
+
+echo "to a node that is a month ahead, the operator's certificate has expired"
+jump $((30 * 86400))
+change_site second
+expect 1 memories update shop shop.yaml --timeout 30s
+contains "$err" "s ahead of this machine's"
+serves first
+
+jump 0
+expect 0 update
+serves second
+expect 0 memories wait shop --timeout 5m
 end_visits
 equal "$failed_visits" 0

@@ -2,6 +2,7 @@
 # leak_without_receiver.sh - a node that ships nothing has a memory guard too, which ends with the node
 . "${srcdir:-.}/tests/env.sh"
 . "$srcdir/tests/vm/site.sh"
+. "$srcdir/tests/end_to_end/lib/agent.sh"
 
 guards() { on_vm "systemctl list-units --plain --no-legend 'memories*.memory.service'"; }
 has_killed() { [ -n "$(vm_kills)" ]; }
@@ -25,6 +26,12 @@ equal "$(vm_kills)" python3
 on_vm dmesg | finds 'Manual OOM execution'
 wait_until 60 knows_machine plain
 contains "$told" "for lack of memory"
+
+echo "the agent reports the kill, and only for its deployment"
+agent_start
+wait_until 60 events_have plain "killed a process of workload for lack of memory"
+agent_stop
+equal "$(count_events shop "lack of memory")" 0
 
 expect 0 memories delete plain --yes
 prints_nothing guards

@@ -12,9 +12,14 @@
 #     knows_machine ID             whether `status` has got the machine's answer; its output is in $told
 . "$srcdir/tests/end_to_end/lib/cloud.sh"
 
+# A test may set vm_cpu=aarch64 before it sources this file.
 vm_image=${MEMORIES_VM_DIR:-/nonexistent}/image
+case ${vm_cpu:=x86_64} in
+x86_64) vm_model='-accel kvm -accel tcg -cpu Nehalem' vm_console=ttyS0 ;;
+aarch64) vm_model='-machine virt -accel tcg -cpu cortex-a72' vm_console=ttyAMA0 vm_image=$vm_image-arm64 ;;
+esac
 [ -e "$vm_image/recipe" ] || skip "there is no image of a virtual machine: run ./run-tests.sh --vm"
-command -v qemu-system-x86_64 >/dev/null || skip "QEMU is not installed (apt-get install qemu-system-x86 qemu-utils)"
+command -v "qemu-system-$vm_cpu" >/dev/null || skip "qemu-system-$vm_cpu is not installed: run ./run-tests.sh --vm"
 if [ -z "${MEMORIES_TEST_VM:-}" ]; then
     export MEMORIES_TEST_VM=yes MEMORIES_ADDRESS_URL=
     in_namespaces 'ip link set lo up && ip tuntap add server mode tap && ip link set server address 02:00:0a:00:00:01 up &&
@@ -53,9 +58,10 @@ knows_machine() {
 # vm_run [OPTION of QEMU…]. With cache=unsafe, QEMU's file has all that the machine has written, but this machine's disk may not.
 # Without random addresses, an emulator can reuse its translation of a program.
 vm_run() {
-    qemu-system-x86_64 -accel kvm -accel tcg -cpu Nehalem -smp 2 -m 1024 -nodefaults -display none \
+    # shellcheck disable=SC2086 # a list of words
+    "qemu-system-$vm_cpu" $vm_model -smp 2 -m 1024 -nodefaults -display none \
         -kernel "$vm_image/kernel" -initrd "$vm_image/initrd" \
-        -append 'root=/dev/vda ro console=ttyS0 quiet norandmaps mitigations=off tsc=reliable cryptomgr.notests' \
+        -append "root=/dev/vda ro console=$vm_console quiet norandmaps mitigations=off tsc=reliable cryptomgr.notests" \
         -drive "if=virtio,file=$vm/disk.qcow2,cache=unsafe" -device virtio-rng-pci \
         -nic tap,ifname=server,script=no,downscript=no,model=virtio-net-pci \
         -serial "file:$vm/console" -qmp "unix:$vm/control,server=on,wait=off" "$@" </dev/null 2>"$vm/errors" &

@@ -1,6 +1,6 @@
 # Only ./run-tests.sh --vm runs these; elsewhere they are skipped.
-system_tests += %D%/clock_jump.sh %D%/full_disk_boot.sh %D%/power_cut_in_update.sh
-system_tests += %D%/hungry_commands.sh %D%/leak.sh %D%/leak_in_swarm.sh %D%/leak_without_receiver.sh %D%/two_versions.sh
+system_tests += %D%/arm64.sh %D%/clock_jump.sh %D%/cut_in_swap.sh %D%/full_disk_boot.sh %D%/power_cut_in_update.sh
+system_tests += %D%/hungry_commands.sh %D%/leak.sh %D%/leak_in_container.sh %D%/leak_without_receiver.sh %D%/two_versions.sh
 system_tests += %D%/cuts_in_deploy.sh %D%/cuts_in_renewal.sh %D%/cuts_in_restore.sh %D%/cuts_in_update.sh
 system_tests += %D%/cuts_under_consensus.sh %D%/cuts_under_server.sh %D%/cuts_with_archive.sh
 EXTRA_DIST += %D%/cuts.sh %D%/machine.sh %D%/monitor.py %D%/notes.sh %D%/shop.py %D%/shop.sh %D%/site.sh scripts/vm-image.sh
