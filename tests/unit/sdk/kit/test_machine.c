@@ -63,7 +63,7 @@ START_TEST(all_files_follow_the_layout)
     const struct linux_file *files = NULL;
     size_t count = 0;
     ck_assert_int_eq(linux_files(call, &node, &files, &count), 0);
-    ck_assert_uint_eq(count, 14);
+    ck_assert_uint_eq(count, 15);
     ck_assert_str_eq(files[0].content, "fake secret:node/node1/key");
     ck_assert_str_eq(files[0].mode, "0600");
     ck_assert_str_eq(files[1].path, "/var/lib/memories_12345678/data/note");
