@@ -37,8 +37,8 @@
 #define WINDOW_BYTES (1 << 20)
 #define SHARED_WINDOW_BYTES (1 << 17)
 
-/* Clients resume by tickets, which need no memory here. Only those of TLS 1.2 that know no tickets use the cache. It is
- * allocated at the start, and HAProxy's default takes 4 MB. */
+/* Most clients keep their session's state themselves (RFC 5077), so only some of TLS 1.2 use the cache. It is allocated
+ * at the start, and HAProxy's default takes 4 MB. */
 #define CACHED_SESSIONS_MAX 2000
 
 /* A connection takes two descriptors. */
