@@ -240,8 +240,9 @@ def require_postgresql(recipe: Settings) -> None:
     try:
         Server(Path("/nonexistent"), 0, "", {"version": version}).programs()
     except Failure:
-        raise Failure(f"only PostgreSQL {version} can replay this log. Install it on the node, or deploy with "
-                      f"--set postgres.version={version} --set postgres.repository=pgdg")
+        raise Failure(f"only PostgreSQL {version} can replay this log, and the node lacks it. Restore on the system "
+                      "that wrote the archive, or install that version with a pgBackRest that supports it. For a "
+                      f"cluster: --set postgres.version={version} --set postgres.repository=pgdg")
 
     if "seed" in recipe["layout"]["database"] and cluster_version(recipe) < version:
         raise Failure(f"the data of that moment need a cluster of PostgreSQL {version}: memories deploy --from "

@@ -39,7 +39,15 @@ expect 0 memories restore shop --at "$moment" --yes
 equal "$(sql_of shop 'SELECT item FROM orders')" tea
 expect 0 memories delete shop --yes
 
-# The operator's own credentials, as in the agent's restore test.
+# The operator's own credentials, as in the agent's restore test. The node had PostgreSQL 17.
 expect 0 memories backups "$address"
-expect 0 memories deploy --from "$address" --at "$moment" --name copy --provider local --set backup=null --set region=null
+restore_here() { memories deploy --from "$address" --at "$moment" --name copy --provider local --set backup=null --set region=null; }
+if [ -x /usr/lib/postgresql/17/bin/postgres ]; then
+    expect 0 restore_here
+else
+    expect 1 restore_here
+    contains "$err" "Restore on the system that wrote the archive"
+    # The keys bring the bucket's certificate authority to the new node.
+    expect 0 memories deploy --from "$address" --at "$moment" --name copy --set backup=null --secret archive-keys=keys
+fi
 equal "$(sql_of copy 'SELECT item FROM orders')" tea

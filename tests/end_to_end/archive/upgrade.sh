@@ -29,3 +29,5 @@ equal "$(postgres_sql db "SELECT name || ' ' || current_setting('server_version_
 
 # Debian 12's pgBackRest is too old to archive the newer version.
 status_of db '.degraded_by // .status' | finds -x 'running\|archive_lag'
+is_explained() { status_of db . | finds "pgBackRest is too old"; }
+[ "$(pgbackrest version)" != "pgBackRest 2.45" ] || wait_until 60 is_explained
