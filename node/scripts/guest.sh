@@ -204,7 +204,8 @@ begin_install() {
     take_lock
     [ ! -e "$record/removing" ] || remove_all
     ! is_foreign ||
-        fail "this machine has another node in its place; if two deployments began in the same second, deploy again"
+        fail "this machine has another node in its place; if two deployments began in the same second, deploy again. \
+If this deployment was recovered without a login to this machine, recover it again into another state directory"
     for directory in "$configuration" "$data_top" "$logs" "$scripts"; do
         [ -d "$record" ] || ! is_there "$directory" ||
             fail "$directory exists already, and would be deleted with the node: move it away"

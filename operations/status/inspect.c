@@ -89,7 +89,8 @@ json_object *inspect_status_with(struct session *session, json_object *resources
     if (json_object_object_get_ex(answer, "leader", &leader))
         failed = failed || json_object_object_add(status, "leader_node", json_object_get(leader));
     json_object *silent = json_get_array(report, "silent");
-    if (failed || verdict_begin(status) || alerts_put(status, json_get_array(report, "alerts")) ||
+    if (failed || members_doubt_stop(session, resources, status) || verdict_begin(status) ||
+        alerts_put(status, json_get_array(report, "alerts")) ||
         alerts_put_silent(status, record_spec(session->record), silent) ||
         members_doubt(session, resources, silent, status))
         failed = error_no_memory(error);

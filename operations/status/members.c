@@ -151,6 +151,34 @@ int members_add_missing(const struct session *session, json_object *resources, j
     return count ? tell_missing(session, status, first, count) : 0;
 }
 
+/* ---- Machines that outlast a stop ---- */
+
+const char *members_machine_left_on(const struct session *session, json_object *resources)
+{
+    json_each(resources, resource) {
+        enum resource_state state = resource_state(resource);
+        bool is_off = state == RESOURCE_STOPPED || state == RESOURCE_LOST;
+        if (!is_off && session_type_is(session, resource, "ends_with_node") &&
+            session_type_is(session, resource, "power"))
+            return resource_key(resource);
+    }
+    return NULL;
+}
+
+int members_doubt_stop(const struct session *session, json_object *resources, json_object *status)
+{
+    const char *key = json_says(status, "status", "stopped") ? members_machine_left_on(session, resources) : NULL;
+    if (!key)
+        return 0;
+
+    AUTO_FREE char *text = text_format("the programs are stopped, but %s is not switched off, and may be billed "
+                                       "(run `memories stop %s`)",
+                                       key, session->id);
+    if (!text || json_set_string(status, "message", text))
+        return MEMORIES_NO_MEMORY;
+    return json_set_string(status, "status", "unavailable");
+}
+
 /* ---- Provider and load balancer ---- */
 
 const char *resource_hang(json_object *resource)

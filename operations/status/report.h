@@ -69,6 +69,11 @@ int members_doubt(const struct session *session, json_object *resources, json_ob
  * or has not begun. With them the status is not "running". */
 int members_add_missing(const struct session *session, json_object *resources, json_object *status);
 
+/* The key of a node's own machine resource that is not known to be off; or NULL. */
+const char *members_machine_left_on(const struct session *session, json_object *resources);
+/* With such a machine, a deployment is not "stopped". For the topology's status, before verdict_begin. */
+int members_doubt_stop(const struct session *session, json_object *resources, json_object *status);
+
 /* For a status that is complete otherwise: each member's "state", and what provider and load balancer know of those
  * that are not healthy. The keys of what belongs to no node go to "stopped_resources" if it is off, or to "hung". */
 int members_add_states(const struct session *session, json_object *resources, json_object *status);

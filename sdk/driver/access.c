@@ -14,9 +14,9 @@
 #include <unistd.h>
 
 #include "plugins/providers/ssh/facts.h"
+#include "plugins/providers/ssh/login.h"
 
 #define CONTACT_TIMEOUT_MS 30000
-#define SSH_FAILED 255
 #define KEY_BYTES_MAX 4096
 #define KEY_LETTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/=- "
 

@@ -23,7 +23,7 @@ static struct memories_error_detail change(struct memories_call *call, struct dr
 /* ---- Switching ---- */
 
 /* The list may show the previous state for a while. Services refuse a second request in many ways, so the refusal of
- * one that repeats an accepted request means nothing. */
+ * one that repeats an accepted request means nothing, unless it concerns the credentials. */
 static struct memories_error_detail switch_once(struct memories_call *call, struct driver *driver, json_object *machine,
                                                 bool is_on)
 {
@@ -38,7 +38,7 @@ static struct memories_error_detail switch_once(struct memories_call *call, stru
                  json_set_bool(request, "on", is_on) || json_set_bool(request, "force", accepted && !is_on);
     struct memories_error_detail error =
         change(call, driver, "power", memories_kit_own_driver->power, failed ? NULL : request);
-    if (accepted && error.code != MEMORIES_CANCELLED)
+    if (accepted && error.code != MEMORIES_CANCELLED && error.code != MEMORIES_DENIED)
         error = (struct memories_error_detail){ 0 };
     if (!error.code)
         provider_remember(driver->ssh, "switched", name, plugin_format(call, "%s%lld", word, (long long)now_ms));

@@ -28,7 +28,7 @@
 #include "operations/uses/uses.h"
 
 /* The status that the nodes' states tell, for a deployment that nobody works on. */
-static const char *observed_status(const char *recorded, json_object *resources)
+static const char *observed_status(const struct session *session, const char *recorded, json_object *resources)
 {
     size_t nodes = 0, ready = 0, stopped = 0;
     bool is_whole = true; /* whether all resources except the nodes are ready */
@@ -46,7 +46,7 @@ static const char *observed_status(const char *recorded, json_object *resources)
         return recorded;
     if (ready == nodes && is_whole)
         return !strcmp(recorded, "stopped") || !strcmp(recorded, "degraded") ? "running" : recorded;
-    return stopped == nodes ? "stopped" : "degraded";
+    return stopped == nodes && !members_machine_left_on(session, resources) ? "stopped" : "degraded";
 }
 
 static bool is_settled(const char *status)
@@ -56,14 +56,17 @@ static bool is_settled(const char *status)
 }
 
 /* The status to show. If the record says "deploying" and no process holds its lease, the work was interrupted. */
-static const char *shown_status(json_object *record, json_object *observed)
+static const char *recorded_status(json_object *record)
 {
-    const char *recorded = record_status(record);
-    if (record_is_leased(record))
-        return recorded;
-    if (record_is_interrupted(record))
-        return "interrupted";
-    return observed && is_settled(recorded) ? observed_status(recorded, observed) : recorded;
+    return !record_is_leased(record) && record_is_interrupted(record) ? "interrupted" : record_status(record);
+}
+
+/* The same with the resources that the provider has just read, or NULL. */
+static const char *shown_status(const struct session *session, json_object *observed)
+{
+    const char *recorded = recorded_status(session->record);
+    bool is_observed = observed && !record_is_leased(session->record) && is_settled(recorded);
+    return is_observed ? observed_status(session, recorded, observed) : recorded;
 }
 
 /* Without both plugins nobody can confirm that a deployment is healthy. */
@@ -78,7 +81,7 @@ static json_object *ask_provider(struct session *session, const struct units_ext
 {
     json_object *resources = extra ? programs_refresh(session, extra, error) : session_refresh(session, error);
     const char *word = resources && !json_get_bool(session->provider->description, "cheap_read", false)
-                           ? observed_status("running", resources)
+                           ? observed_status(session, "running", resources)
                            : NULL;
     if (!text_equals(word, "running") || !session->topology->ops.topology.status)
         assess_remember(session, word);
@@ -89,7 +92,7 @@ static json_object *ask_provider(struct session *session, const struct units_ext
  * verdict: NULL, or gets the status document if the parts were checked. */
 static const char *judged_status(struct session *session, json_object *resources, json_object **verdict)
 {
-    const char *shown = shown_status(session->record, resources);
+    const char *shown = shown_status(session, resources);
     if (session->plugins.missing)
         return unconfirmed(shown);
 
@@ -135,7 +138,7 @@ static memories_deployment *show_record(struct session *session, memories_error 
     json_each(resources, resource)
         if (json_set_bool(resource, "unseen", true))
             return error_null(error);
-    return outcome_details(session->record, unconfirmed(shown_status(session->record, NULL)), resources, error);
+    return outcome_details(session->record, unconfirmed(recorded_status(session->record)), resources, error);
 }
 
 memories_deployment *memories_show(memories_context *context, const char *id, memories_error **error)
@@ -164,17 +167,17 @@ static json_object *list_entry(memories_context *context, json_object *record)
         session = whole ? session_partial(context, whole, NULL) : NULL;
         AUTO_JSON json_object *observed = session && !session->plugins.unopened ? session_refresh(session, NULL) : NULL;
         if (observed)
-            shown = seems_well(session, observed) ? shown_status(session->record, observed)
+            shown = seems_well(session, observed) ? shown_status(session, observed)
                                                   : judged_status(session, observed, NULL);
         else
-            shown = unconfirmed(shown_status(record, NULL));
+            shown = unconfirmed(recorded_status(record));
     } else if (provider && !strcmp(recorded, "running") && unwell_is_noted(context->state_dir, record_id(record))) {
         shown = "degraded";
     } else if (!record_is_leased(record) &&
                (!provider || !recorded_plugin_is_installed(context, record, MEMORIES_PLUGIN_TOPOLOGY))) {
-        shown = unconfirmed(shown_status(record, NULL));
+        shown = unconfirmed(recorded_status(record));
     }
-    return outcome_summary(record, shown ? shown : shown_status(record, NULL));
+    return outcome_summary(record, shown ? shown : recorded_status(record));
 }
 
 memories_deployment_list *memories_list(memories_context *context, memories_error **error)

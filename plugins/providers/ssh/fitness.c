@@ -227,7 +227,9 @@ static void judge_twin(const struct preflight *preflight, struct host *host)
         preflight_add(preflight, host, FINDING_MISTAKE, "list each machine once", "it is listed twice");
     else
         preflight_add(preflight, host, FINDING_MISTAKE,
-                      "list each machine once; if these are two, give each its own `address`",
+                      preflight->provider->are_rented
+                          ? "the driver's list has to give each machine its own `private_address`, or none"
+                          : "list each machine once; if these are two, give each its own `address`",
                       "it has the same address as %s, %s", host->twin->ssh, host->address);
 }
 

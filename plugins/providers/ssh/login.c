@@ -8,7 +8,6 @@
 
 #define TURN_WAIT_S 3 /* at most, so that a read which hangs does not hold up the others */
 #define TIMEOUT_MS 60000
-#define SSH_FAILED 255 /* the exit code for ssh's own failures */
 #define OPTIONS_MAX 10 /* besides those of login_set_options */
 /* A jump host drops some connections while ten others are logging in: MaxStartups in sshd_config(5). */
 #define JUMPS_AT_ONCE 10

@@ -6,6 +6,8 @@
 
 #define LOGIN_CHANGE_TIMEOUT_MS 840000 /* a script may wait ten minutes for dpkg, or for the host's lock */
 
+#define SSH_FAILED 255 /* the exit code for ssh's own failures */
+
 #define LOGIN_RENTED_ADVICE "check the machine in the service's console, or replace its node with memories heal"
 
 struct login {

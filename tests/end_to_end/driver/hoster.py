@@ -36,6 +36,8 @@ FAULTS = {
     "delete_status": 202,  # with another one, nothing is deleted
     "omit": "",  # lists lack the machines with this in their names
     "account": None,  # another one has no machines
+    "ignores_shutdown": False,  # only a forced request switches a machine off
+    "force_status": 202,  # with another one, a forced request has no effect
     "moves": False,  # a machine gets another address at each start
     "names": {},  # {id: the name that somebody has given the machine}
     "shown": {},  # {address: what lists have in its place}
@@ -171,12 +173,16 @@ class Handler(BaseHTTPRequestHandler):
         if not happens("lose"):
             self.answer(201, {"id": machine.id})
 
-    def change(self, identifier, verb):
+    def change(self, identifier, verb, is_forced):
         machine = machines.get(identifier)
         if not machine:
             return self.answer(404, {"error": "no such machine"})
         if verb == "delete" and FAULTS["delete_status"] != 202:
             return self.answer(FAULTS["delete_status"])
+        if is_forced and FAULTS["force_status"] != 202:
+            return self.answer(FAULTS["force_status"])
+        if verb == "off" and FAULTS["ignores_shutdown"] and not is_forced:
+            return self.answer(202)
         later(machine, {"on": machine.switch_on, "off": machine.switch_off, "delete": machine.delete}[verb])
         self.answer(202)
 
@@ -193,7 +199,7 @@ class Handler(BaseHTTPRequestHandler):
         elif not is_console and happens("throttle"):
             self.answer(429, {"error": "slow down"})
         elif identifier:
-            self.change(identifier, verb or "delete")
+            self.change(identifier, verb or "delete", body.get("force"))
         elif self.command == "POST":
             self.create(body)
         else:
