@@ -22,7 +22,7 @@ from .programs import ProgramFailure, program_output
 
 SMALL_REQUEST_S = 30
 INCOMPLETE = 3  # restic's exit code for a snapshot that lacks files
-UNKNOWN_VERSION = "is this version of PostgreSQL supported?"  # pgBackRest's hint, in an error or a warning
+TOO_OLD_HINT = "is this version of PostgreSQL supported?"  # pgBackRest's hint, in an error or a warning
 CACHE_BYTES_MAX = 256 * MIB
 ARGUMENTS_MAX = 500
 
@@ -97,7 +97,7 @@ class Repository:
             with program_output(command, self.pgbackrest_variables(log), timeout_s=timeout_s) as output:
                 return bytes(output.read())
         except ProgramFailure as failure:
-            if UNKNOWN_VERSION in failure.messages:
+            if TOO_OLD_HINT in failure.messages:
                 failure.args = (f"{failure}. This machine's pgBackRest is too old for that PostgreSQL: use the system "
                                 "that wrote the archive, or install pgBackRest from apt.postgresql.org",)
             raise
