@@ -1,5 +1,5 @@
 # What the parts of memories have to agree on: most of it is headers alone.
-noinst_HEADERS = %D%/conditions.h \
+noinst_HEADERS = %D%/conditions.h %D%/container_ids.h \
 	%D%/archive_role.h \
 	%D%/gateway.h %D%/gunicorn.h %D%/log_header.h %D%/majority.h %D%/names.h %D%/notes.h %D%/own_files.h \
 	%D%/room.h %D%/rules.h %D%/shipped_version.h %D%/site_defaults.h %D%/sites.h %D%/specifiers.h %D%/state.h

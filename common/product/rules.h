@@ -45,6 +45,8 @@
 #define RULE_DEBIAN_IMAGE "debian_image"
 #define RULE_ONE_LARGE_DISK "one_large_disk"
 #define RULE_GPU_DRIVER "gpu_driver"
+#define RULE_CONTAINERS "containers"
+#define RULE_PLAIN_BUILD_VARIABLES "plain_build_variables"
 
 /* A document without decisions has the defaults 1.1. Use the first function for a rule of 1.1, and the second for a
  * later rule. */

@@ -1,11 +1,14 @@
 #!/bin/bash
-# image.sh BASES DOCKERFILE OPTION... - builds the working directory with podman, as a step of a build (node/updater/image.py)
+# image.sh - gets an image with podman, as a step of a build (node/updater/image.py)
 #
-# It leaves the image's files in .image/root, and what starts it in .image/config.json. BASES has archives of images.
+#     image.sh build BASES DOCKERFILE OPTION...   builds the working directory; BASES has archives of images
+#     image.sh pull REFERENCE
+#     image.sh load                               from the file `archive`
+#
+# It leaves in .image: the files in root, their owners and modes in owners, what starts them in config.json, and digest.
+# MEMORIES_LOGINS may have logins for registries.
 set -eo pipefail
-bases=$1 dockerfile=$2
-shift 2
-[ "$(id -u)" != 0 ] || { echo "root builds no Dockerfile where it can't become another user"; exit 1; }
+[ "$(id -u)" != 0 ] || { echo "root handles no image where it can't become another user"; exit 1; }
 export XDG_RUNTIME_DIR BUILDAH_ISOLATION=chroot
 # podman remembers this path, and needs a short one.
 XDG_RUNTIME_DIR=/dev/shm/memories-$(cksum <<<"$HOME" | cut -d ' ' -f 1)
@@ -14,7 +17,7 @@ mkdir -m 700 "$XDG_RUNTIME_DIR"
 driver=overlay
 podman() {
     command podman --root "$HOME/podman-$driver" --runroot "$XDG_RUNTIME_DIR" --tmpdir "$XDG_RUNTIME_DIR/podman" \
-        --storage-driver $driver --log-level=error --cgroup-manager=cgroupfs --events-backend=none "$@"
+        --storage-driver "$driver" --log-level=error --cgroup-manager=cgroupfs --events-backend=none "$@"
 }
 # Only root could delete the layers later, since they belong to subordinate ids.
 finish() {
@@ -26,23 +29,64 @@ finish() {
 }
 trap finish EXIT
 
-# A Dockerfile means Docker Hub by a short name.
+# A short name means Docker Hub, and localhost needs no TLS, as with Docker.
 settings=$HOME/.config/containers
 mkdir -p "$settings/registries.conf.d"
-echo 'unqualified-search-registries = ["docker.io"]' >"$settings/registries.conf.d/hub.conf"
+printf '%s\n' 'unqualified-search-registries = ["docker.io"]' \
+    '[[registry]]' 'location = "localhost"' 'insecure = true' \
+    '[[registry]]' 'location = "127.0.0.1"' 'insecure = true' >"$settings/registries.conf.d/hub.conf"
+
+export REGISTRY_AUTH_FILE=$XDG_RUNTIME_DIR/auth.json
+printf '%s\n' "${MEMORIES_LOGINS:-{\}}" >"$REGISTRY_AUTH_FILE"
+unset MEMORIES_LOGINS
 podman info >/dev/null 2>&1 || driver=vfs
 
-for archive in "$bases"/*; do
-    [ ! -e "$archive" ] || podman load --quiet --input "$archive"
-done
-# --link only tells how to cache a layer, and podman knows it since 5.6.
-sed -E 's/^([[:space:]]*(COPY|ADD)[[:space:]].*)--link(=true)?[[:space:]]/\1/I' "./$dockerfile" >"$XDG_RUNTIME_DIR/Dockerfile"
-podman build --file "$XDG_RUNTIME_DIR/Dockerfile" --format docker --layers --force-rm --network host \
-    --tag memories-application "$@" .
+build() {
+    bases=$1 dockerfile=$2
+    shift 2
+    for archive in "$bases"/*; do
+        [ ! -e "$archive" ] || podman load --quiet --input "$archive"
+    done
+
+    # --link only tells how to cache a layer, and podman knows it since 5.6.
+    sed -E 's/^([[:space:]]*(COPY|ADD)[[:space:]].*)--link(=true)?[[:space:]]/\1/I' "./$dockerfile" >"$XDG_RUNTIME_DIR/Dockerfile"
+    image=memories-application
+    podman build --file "$XDG_RUNTIME_DIR/Dockerfile" --format docker --layers --force-rm --network host --tag $image "$@" .
+}
+
+pull() {
+    image=$(podman pull --quiet "$1")
+}
+
+load() {
+    image=$(podman load --quiet --input archive | sed -n 's/^Loaded image[^:]*: //p' | tr , '\n')
+    # shellcheck disable=SC2086 # a word for each name
+    image=$(podman image inspect --format '{{.Id}}' $image | sort -u)
+    [ "$(wc -l <<<"$image")" = 1 ] || { echo "the archive has several images; save only one"; exit 1; }
+}
+
+verb=$1
+"$@"
+
+own=$(podman info --format '{{.Host.Arch}}')
+architecture=$(podman image inspect --format '{{.Architecture}}' "$image")
+[ "$verb" = build ] || [ "${architecture:-$own}" = "$own" ] ||
+    { echo "the image is for $architecture, and the node is $own"; exit 1; }
+
 rm -rf .image
 mkdir -p .image/root
-podman image inspect --format '{{json .Config}}' memories-application >.image/config.json
-podman create --replace --network none --name memories-application memories-application none >/dev/null
-podman export memories-application | tar -x -C .image/root --no-same-owner --anchored --exclude 'dev/*'
-podman rm --volumes memories-application >/dev/null
+podman image inspect --format '{{json .Config}}' "$image" >.image/config.json
+podman image inspect --format '{{.Digest}}' "$image" >.image/digest
+
+# Only within podman's user namespace do the files show their owners.
+pack() {
+    top=$(podman image mount "$image")
+    find "$top" -printf '%U %G %m %P\0' >.image/owners
+    tar -c -C "$top" --anchored --exclude './dev/*' .
+}
+export image driver
+podman unshare bash -ec "$(declare -f podman pack); pack" | tar -x -C .image/root --no-same-owner --delay-directory-restore
+podman unshare bash -ec "$(declare -f podman); podman image unmount --all" >/dev/null
+
+[ "$verb" = build ] || podman rmi --force "$image" >/dev/null
 podman image prune --force --filter until=168h >/dev/null

@@ -8,6 +8,7 @@ import re
 import stat
 from contextlib import suppress
 
+from .entry import VOLUMES, is_container_id, visit_tree
 from .layout import GATEWAY, Layout
 
 
@@ -67,14 +68,18 @@ class Accounts:
                 mode = mode & 0o1707 | (mode & 0o700) >> 3
             os.chmod(path, mode | (0o2000 if stat.S_ISDIR(info.st_mode) and mode & 0o20 else 0))
 
+    def give_if_on_disk(self, descriptor: int) -> None:
+        with suppress(OSError):
+            if os.fstat(descriptor).st_dev == os.stat(self.layout.data).st_dev:
+                self.give(descriptor)
+
     def give_data(self) -> None:
-        """Follows no link that a service may have laid: root would give away what it points to."""
-        for _, directories, files, parent in os.fwalk(self.layout.data + "/."):
-            for name in [".", *directories, *files]:
-                with suppress(OSError):
-                    descriptor = os.open(name, os.O_PATH | os.O_NOFOLLOW, dir_fd=parent)
-                    try:
-                        if os.fstat(descriptor).st_dev == os.stat(self.layout.data).st_dev:
-                            self.give(descriptor)
-                    finally:
-                        os.close(descriptor)
+        """The files of containers keep their owners."""
+        visit_tree(self.layout.data + "/.", self.give_if_on_disk, lambda info: not is_container_id(info.st_uid))
+
+    def reclaim_data(self) -> None:
+        """Takes back what the application has written while it ran in a container. Other volumes stay as they are."""
+        with suppress(OSError):
+            for file in os.scandir(self.layout.data) if self.owners else []:
+                if file.name != VOLUMES and is_container_id(file.stat(follow_symlinks=False).st_uid):
+                    visit_tree(file.path, self.give_if_on_disk)

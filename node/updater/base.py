@@ -100,6 +100,12 @@ def try_to_write(name: str, content: bytes) -> None:
         os.rename(name + ".new", name)
 
 
+def has_hung_up(descriptor: int) -> bool:
+    poll = select.poll()
+    poll.register(descriptor, 0)
+    return bool(poll.poll(0))
+
+
 def write_fully(descriptor: int, block: bytes) -> None:
     with suppress(OSError):
         while block:

@@ -8,7 +8,7 @@ import re
 import subprocess
 
 from .base import Refusal, digest_of, read, remove, require
-from .image import image_step, lend_bases, seal_image
+from .image import declared_variables, explain_late_syntax, image_step, lend_bases, seal_image, with_logins
 from .languages import TOOL_LINKS, TOOLS
 from .manifest import Entry, entries
 from .node import Node
@@ -45,14 +45,15 @@ def inputs_of(step: Step, manifest: list[Entry]) -> list[Entry]:
 
 
 def plan_build(node: Node, build: Build, bundle: str, tree: str, tools: dict[str, str]) -> list[Step]:
-    """Public variables are for the steps that see the code, so that a new value installs nothing."""
+    """The workload's variables are for the steps that see the code, so that a new value installs nothing."""
     manifest = list(entries(bundle))
     paths = {entry.path for entry in manifest}
     steps = [image_step(node, build, tree)] if build.dockerfile else steps_of(build, tree, paths)
-    key = digest_of([system_name(), build.environment, *sorted(tools.values())])
+    key = digest_of([system_name(), build.environment, *sorted(tools.values()), *filter(None, [build.rebuilt])])
+    plain = declared_variables(build, tree) if build.dockerfile else build.plain or {}
     for step in steps:
         step.entries, step.tools = inputs_of(step, manifest), tools
-        step.public = build.public or {} if EVERYTHING in step.inputs or not step.installs else {}
+        step.public = {**plain, **(build.public or {})} if EVERYTHING in step.inputs or not step.installs else {}
         step.key = key = digest_of([key, step.name or step.command, step.outputs,
                                     [entry.line() for entry in step.entries], *sorted(step.public.items())])[:32]
     return steps
@@ -73,7 +74,24 @@ def settle_keys(node: Node, steps: list[Step], system: str) -> list[str]:
     return [step.key for step in steps]
 
 
-def run_steps(node: Node, build: Build, steps: list[Step]) -> None:
+def explain_withheld(build: Build, output: str) -> str:
+    """For a build that has failed. Empty unless its last lines name a variable that it has not got."""
+    names = [name for name in build.withheld or [] if re.search(rf"\b{name}\b", output)]
+    if not names:
+        return ""
+    return (f"the build does not get {', '.join(names)} of workload.environment; "
+            "if it needs a value, write one that is no secret in workload.build.environment")
+
+
+def drop_outdated_caches(node: Node, build: Build) -> None:
+    """They have the base images and packages that `update --rebuild` is to renew."""
+    if build.rebuilt != node.state.rebuilt:
+        remove(node.layout.builds + BUILD_HOME)
+        with node.changing() as state:
+            state.rebuilt = build.rebuilt
+
+
+def run_steps(node: Node, build: Build, steps: list[Step], tree: str) -> None:
     caveats = [step.caveat for step in steps if step.caveat]
     try:
         for index, step in enumerate(steps):
@@ -81,7 +99,9 @@ def run_steps(node: Node, build: Build, steps: list[Step]) -> None:
                 run_step_in_space(node, build, step, steps[:index])
                 node.note_built(step.key)
     except Refusal as failure:
-        failure.message = "; ".join([failure.message, *caveats])
+        causes = [explain_withheld(build, failure.output or ""),
+                  explain_late_syntax(build, tree) if build.dockerfile else ""]
+        failure.message = "; ".join([failure.message, *filter(None, causes), *caveats])
         raise
     for caveat in caveats:
         node.warn(caveat)
@@ -104,13 +124,15 @@ def run_build(node: Node, settings: Settings, tree: str, may_share: bool, system
     if is_new and keys and set(keys).isdisjoint(node.state.built):
         unpack_build(node, keys)
     is_due = not set(keys) <= set(node.state.built)
+    if is_due:
+        drop_outdated_caches(node, build)
     toolbox.install(*(name for name in toolbox.keys if is_due or settings.runs_code and not TOOLS[name].only_builds))
     toolbox.record()
     if build.dockerfile and is_due:
         lend_bases(node, build, tree)
-    run_steps(node, build, steps)
+    run_steps(node, with_logins(build, settings) if build.dockerfile else build, steps, tree)
     if build.dockerfile:
-        seal_image(node, keys[0], running.builds if running and is_due else [])
+        seal_image(node, keys[0], build.for_containers, running.builds if running and is_due else [])
     add_outputs(node, steps, tree, True, may_share)
     link_tools(node, tree, toolbox.keys)
     return keys, list(toolbox.keys.values())
@@ -119,7 +141,8 @@ def run_build(node: Node, settings: Settings, tree: str, may_share: bool, system
 def sweep_builds(node: Node) -> None:
     """Keeps what trees use, and the finished steps of the last build: its next attempt needs them."""
     with node.changing() as state:
-        used = {*state.last_build, *(key for tree in state.trees.values() for key in tree.builds + tree.tools)}
+        used = {*state.last_build, *state.images, *(process.tree for process in node.processes.alive()),
+                *(key for tree in state.trees.values() for key in tree.builds + tree.tools)}
         state.built = [key for key in state.built if key in used]
     builds = node.layout.builds
     for name in os.listdir(builds) if os.path.isdir(builds) else []:

@@ -1,195 +1,361 @@
-"""`updater.py enter ENTRY COMMAND…`: becomes a command within the files of an image, under a service's account.
+"""`updater.py enter ENTRY COMMAND…`: runs a command in an image with crun or runc, and stands for it to its supervisor.
 
-`podman run` would leave the program to a monitor of its own. This way it stays the process that its supervisor has
-started, with the account, limits, signals and output of any other program. It starts as root, to mount.
+`podman run` would move the program out of its service's unit, and keep a large process beside it. This one passes
+signals on, and ends when and as the program does. It starts as root, or becomes that in a user namespace.
+
+It works in the directory CONTAINERS, with mounts of its own. There a container has a locked directory, named by its
+number, with its writable layer and these files:
+
+    hub       the process id and the descriptor by which others join its namespaces
+    service   the name of its service, once other services reach it
+    pid       of its first process, from the runtime
 """
 from __future__ import annotations
 
-import ctypes
+import fcntl
 import json
 import os
 import re
+import resource
 import shutil
 import signal
-import stat
 import subprocess
 import sys
-import warnings  # noqa: F401 (execvpe imports it, and no module may be looked for within the image)
+import threading
+import time
 from contextlib import suppress
-from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, NoReturn
 
-from .base import parse
+from .base import BLOCK, Document, Refusal, has_hung_up, parse, read, remove, require, write_fully
+from .container_config import describe_container, describe_program, program_words, web_port
+from .container_files import Root, mount_layers, stage_shipped
+from .container_network import READY_S, Network, path_of, tool_variables
+from .entry import CONTAINERS, VARIABLES, Entry, Published, has_container_ids, parse_container
+from .kernel import CLONE_NEWNS, CLONE_NEWUSER, MS_NODEV, MS_NOEXEC, MS_NOSUID, MS_REC, MS_SLAVE
+from .kernel import PR_SET_CHILD_SUBREAPER, bind, call, mount, set_read_only
+from .master import PASSED_ON, end_with
 
-IMAGE = ".image"  # the output of image.sh
-OWN_COMMAND = "CMD"
-KEPT = ".kept"  # below the data directory
-VARIABLES = "MEMORIES_VARIABLES"  # as JSON, so that root's Python gets none of them
-TEMPORARY = "/tmp", "/run", "/var/run", "/var/tmp"  # as a VOLUME, these mean only that they are written to
-COPY_OUTPUT = "trap '' HUP INT QUIT TERM USR1 USR2; exec 3<&0; cat <&3 &"  # It ends after the program's last words.
-CLONE_NEWNS, CLONE_NEWUSER = 0x20000, 0x10000000
-MS_NOSUID, MS_NODEV, MS_BIND, MS_REC, MS_SLAVE = 2, 4, 0x1000, 0x4000, 0x80000
-PR_SET_PDEATHSIG, PR_GET_PDEATHSIG, PR_SET_KEEPCAPS, PR_SET_NO_NEW_PRIVS, PR_CAP_AMBIENT = 1, 2, 8, 38, 47
-PR_CAP_AMBIENT_RAISE, CAP_NET_BIND_SERVICE, CAPABILITY_VERSION_3 = 2, 10, 0x20080522
-
-libc = ctypes.CDLL(None, use_errno=True)
-
-
-@dataclass(frozen=True)
-class Entry:
-    image: str
-    data: str
-    log: str
-    shared: list[str]  # the node's directories that the program sees, at the same paths
-    keep: list[str]
-    uid: int
-    gid: int
-    groups: list[int]
+CONTAINERS_MAX = 253
+STAGE = "stage"  # a tmpfs with the runtime's bundle, which has the secrets
+BUNDLE = "/tmp"  # where the runtime finds the stage: a container's root can't enter the node's directories
+ENDING_SIGNALS = {signal.SIGHUP, signal.SIGINT, signal.SIGQUIT, signal.SIGTERM}
+# sh -c GUARD NUMBER: cleans up when its input ends, so also if this process is killed.
+GUARD = 'read -r _; pid=$(cat "$0/pid") && kill -s KILL -- "-$pid" "$pid"; rm -rf "$0"'
 
 
-def is_kept_file(typed: str) -> bool:
-    return bool(re.search(r"[^/]\.\w+$", typed))
+# ---- The containers of a node ----
+
+def lock_directory(path: str, flags: int = 0) -> int:
+    descriptor = os.open(path, os.O_RDONLY | os.O_DIRECTORY)
+    try:
+        fcntl.flock(descriptor, fcntl.LOCK_EX | flags)
+    except OSError:
+        os.close(descriptor)
+        raise
+    return descriptor
 
 
-def call(name: str, *arguments: Any) -> None:
-    if getattr(libc, name)(*(ctypes.c_ulong(each) if isinstance(each, int) else each for each in arguments)):
-        raise OSError(ctypes.get_errno(), os.strerror(ctypes.get_errno()), name)
+def is_running(name: str) -> bool:
+    with suppress(FileNotFoundError):
+        try:
+            os.close(lock_directory(name, fcntl.LOCK_NB))
+        except BlockingIOError:
+            return True
+    return False
 
 
-def mount(source: str, target: str, kind: str, flags: int, options: str = "") -> None:
-    call("mount", os.fsencode(source), os.fsencode(target), kind.encode(), flags, options.encode())
+def list_numbers() -> list[int]:
+    return [int(name) for name in os.listdir() if name.isdigit()]
 
 
-def give_output(entry: Entry) -> None:
-    """Programs in images open /dev/stdout by its name, so it has to be a pipe of theirs, and not root's log."""
-    if os.readlink("/proc/self/fd/1").startswith(entry.log + "/"):
-        source, sink = os.pipe()
-        subprocess.call(["/bin/sh", "-c", COPY_OUTPUT], stdin=source, env={"PATH": os.defpath})
-        for output in 1, 2:
-            os.dup2(sink, output)
-    for output in 1, 2:
-        if stat.S_ISFIFO(os.fstat(output).st_mode) and not os.getuid():
-            os.fchown(output, entry.uid, -1)
+def list_members() -> list[int]:
+    """The containers that run. The caller holds the lock of the working directory."""
+    return [number for number in list_numbers() if is_running(str(number))]
 
 
-def change_root(entry: Entry) -> None:
-    """What the program writes lies in memory. Paths are resolved only within the new root: the image's links can't lead
-    out of it."""
+def open_hub(members: list[int]) -> tuple[int, int] | None:
+    """Descriptors of the hub, and of the user namespace in which its containers have been started."""
+    for number in members:
+        with suppress(OSError, ValueError):
+            pid, descriptor = read(f"{number}/hub").split()
+            return os.open(f"/proc/{pid}/fd/{descriptor}", os.O_RDONLY), os.open(f"/proc/{pid}/ns/user", os.O_RDONLY)
+    return None
+
+
+def await_services(names: list[str]) -> None:
+    """A signal ends the wait, and this process."""
+    deadline, missing, has_told = time.monotonic() + READY_S, set(names), False
+    while missing and time.monotonic() < deadline:
+        lock = lock_directory(".")
+        for number in list_members():
+            with suppress(OSError):
+                missing.discard(read(f"{number}/service"))
+        os.close(lock)
+
+        if missing and not has_told:
+            has_told = True
+            print(f"memories: waiting until {' and '.join(sorted(missing))} listens", file=sys.stderr, flush=True)
+        time.sleep(0.1 * bool(missing))
+
+
+# ---- Namespaces ----
+
+def become_root(users: int | None) -> None:
+    """Only containers that share this user namespace can be linked."""
+    if users is not None:
+        return call("setns", users, CLONE_NEWUSER)
+
     uid, gid = os.getuid(), os.getgid()
-    call("unshare", CLONE_NEWNS | (CLONE_NEWUSER if uid else 0))
-    for name, text in {"setgroups": "deny", "uid_map": f"{uid} {uid} 1", "gid_map": f"{gid} {gid} 1"}.items():
-        if uid:
-            Path("/proc/self", name).write_text(text)
+    call("unshare", CLONE_NEWUSER)
+    for name, text in {"setgroups": "deny", "uid_map": f"0 {uid} 1", "gid_map": f"0 {gid} 1"}.items():
+        Path("/proc/self", name).write_text(text)
+
+
+def part_mounts(directory: str) -> None:
+    """A unit sees %c read-only, and hides parts of /proc, which would keep the runtime from mounting another one.
+
+    runc leaves a program in its service's cgroup only if it can't create another one.
+    """
+    call("unshare", CLONE_NEWNS)
     mount("none", "/", "", MS_REC | MS_SLAVE)
-    copies = {path: Path(path).read_bytes() for path in ("/etc/resolv.conf", "/etc/hosts") if os.path.exists(path)}
-    lower = os.open(entry.image + "/root", os.O_PATH | os.O_NOFOLLOW)
-    shared = {path: os.open(path, os.O_PATH | os.O_NOFOLLOW * (path not in (entry.data, entry.log)))
-              for path in ("/proc", "/sys", "/dev", *entry.shared) if os.path.isdir(path)}
-    mount("memories", entry.image, "tmpfs", 0, "mode=700")
-    os.chdir(entry.image)
-    for name in "upper", "work", "merged":
-        os.mkdir(name)
-    os.chown("upper", entry.uid, entry.gid)
-    mount("memories", "merged", "overlay", MS_NOSUID | MS_NODEV,
-          f"lowerdir=/proc/self/fd/{lower},upperdir=upper,workdir=work" + ",userxattr" * bool(uid))
-    os.chroot("merged")
-    os.chdir("/")
-    for path in "/etc", "/tmp", *shared:
-        os.makedirs(path, exist_ok=True)
-    os.chown("/etc", entry.uid, entry.gid)
-    os.chmod("/tmp", 0o1777)
-    for path, content in copies.items():
-        Path(path).unlink(missing_ok=True)
-        Path(path).write_bytes(content)
-    for path, descriptor in shared.items():
-        os.fchdir(descriptor)
-        mount(".", path, "", MS_BIND | MS_REC)
-    os.chdir("/")
+    with suppress(OSError):
+        mount("proc", "/proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC)
+    for path in re.findall(r"(?m)^\S+ (/sys/\S+) cgroup2? rw", read("/proc/self/mounts")):
+        with suppress(OSError):
+            set_read_only(path, True)
+
+    bind(directory, directory)
+    set_read_only(directory, False)
+    os.chdir(directory)
+    os.makedirs(STAGE, exist_ok=True)
+    mount("memories", STAGE, "tmpfs", MS_NOSUID | MS_NODEV, "mode=711")
 
 
-def become_account(entry: Entry, has_low_port: bool) -> None:
-    parent_signal, mask = ctypes.c_int(), 1 << CAP_NET_BIND_SERVICE if has_low_port and not os.getuid() else 0
-    call("prctl", PR_GET_PDEATHSIG, ctypes.byref(parent_signal))
-    if entry.uid != os.getuid():
-        call("prctl", PR_SET_KEEPCAPS, 1, 0, 0, 0)
-        os.setgroups(entry.groups)
-        os.setgid(entry.gid)
-        os.setuid(entry.uid)
-    if entry.uid:
-        call("capset", (ctypes.c_uint32 * 2)(CAPABILITY_VERSION_3), (ctypes.c_uint32 * 6)(mask, mask, mask))
-    if entry.uid and mask:
-        call("prctl", PR_CAP_AMBIENT, PR_CAP_AMBIENT_RAISE, CAP_NET_BIND_SERVICE, 0, 0)
-    call("prctl", PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0)
-    call("prctl", PR_SET_PDEATHSIG, parent_signal.value, 0, 0, 0)
+# ---- The program's streams ----
+
+def copy_stream(source: int, target: int) -> threading.Thread:
+    """Ends the target when the source ends, and the source when nobody reads. A full disk must not stop a program."""
+    def copy() -> None:
+        with suppress(OSError):
+            while (block := os.read(source, BLOCK)) and not has_hung_up(target):
+                write_fully(target, block)
+        os.close(source)
+        os.close(target)
+
+    thread = threading.Thread(target=copy, daemon=True)
+    thread.start()
+    return thread
 
 
-def name_account(entry: Entry, user: str) -> str:
-    """Gives the account the name and home of the image's USER. Returns that home."""
-    passwd = Path("/etc/passwd")
-    text = passwd.read_text(errors="replace") if passwd.is_file() else ""
-    rows = [row for line in text.splitlines() if len(row := line.split(":")) == 7]
-    own = next((row for row in rows if user in (row[0], row[2])), ["app", "", "", "", "", "/tmp", "/bin/sh"])
-    passwd.write_text(f"{text.rstrip()}\n{own[0]}:x:{entry.uid}:{entry.gid}::{own[5]}:{own[6]}\n".lstrip())
-    return own[5]
+def open_pipe() -> tuple[int, int]:
+    """Programs open /dev/stdout by its name, under any user. And the runtime gives its streams to the first one."""
+    ends = os.pipe()
+    os.fchmod(ends[0], 0o666)
+    return ends
 
 
-def link_kept(entry: Entry, typed: str) -> None:
-    """As with a volume, a place begins with what the image has there. The path may lie within another kept one."""
-    path, place = os.path.abspath(typed), Path(entry.data, KEPT, os.path.normpath(typed).lstrip("/"))
-    real, kept = Path(path).resolve(), Path(entry.data, KEPT).resolve()
-    mounts = [Path(each).resolve() for each in ("/proc", "/sys", "/dev", *entry.shared)]
-    if path in TEMPORARY or real.is_relative_to(kept) and (os.path.islink(path) or not place.exists()
-                                                           or real == place.resolve()):
-        return
-    if not real.is_relative_to(kept) and any(real.is_relative_to(each) or each.is_relative_to(real) for each in mounts):
-        return print(f"memories: {path} is not kept, since the node's own directories are there", file=sys.stderr)
-    place.parent.mkdir(parents=True, exist_ok=True)
-    with suppress(FileExistsError):
-        if os.path.isdir(path):
-            shutil.copytree(path, place, symlinks=True, copy_function=shutil.copy)
-        elif os.path.isfile(path) and not place.exists():
-            shutil.copy(path, place)
-        elif not is_kept_file(typed):
-            place.mkdir()
-    if real.is_relative_to(kept) and real.exists():
-        os.rename(path, path + ".former")
-    elif os.path.isdir(path) and not os.path.islink(path):
-        shutil.rmtree(path)
-    Path(path).unlink(missing_ok=True)
-    os.makedirs(os.path.dirname(path), exist_ok=True)
-    os.symlink(place, path)
-
-
-def enter(text: str, *words: str) -> NoReturn:
-    entry, command = parse(Entry, json.loads(text)), list(words)
-    given = json.loads(os.environ[VARIABLES])
-    given.update({name: os.environ[name] for name in ("PORT", "TERM") if name in os.environ})  # of master and runner
-    try:
+class Run:
+    def __init__(self, entry: Entry, command: list[str], variables: dict[str, str]) -> None:
         with open(os.open(entry.image + "/config.json", os.O_NOFOLLOW), "rb") as file:
-            config = json.loads(file.read(1 << 20))
-        directory = entry.data if os.path.samefile(".", entry.data) else config.get("WorkingDir") or "/"
-        if command == [OWN_COMMAND]:
-            command = (config.get("Entrypoint") or []) + (config.get("Cmd") or [])
-        if not command:
-            sys.exit("memories: the image has neither ENTRYPOINT nor CMD; add one, or give the service a command")
-        give_output(entry)
-        change_root(entry)
-        become_account(entry, given.get("PORT", "").isdigit() and int(given["PORT"]) < 1024)
-        home = name_account(entry, (config.get("User") or "root").partition(":")[0])
-        os.makedirs(config.get("WorkingDir") or "/", exist_ok=True)
-        os.chdir(config.get("WorkingDir") or "/")
-        volumes = [path.rstrip("/") + "/" for path in config.get("Volumes") or {}]
-        for path in sorted([*entry.keep, *volumes], key=os.path.abspath):
-            link_kept(entry, path)
-        os.chdir(directory)
-    except OSError as error:
-        sys.exit(f"memories: can't enter the image: {error}. That needs root, or else user namespaces and Linux 5.11")
-    own = dict(line.partition("=")[::2] for line in config.get("Env") or [])
-    for number in signal.SIGPIPE, signal.SIGXFSZ:  # Python ignores them, and exec would pass that on.
-        signal.signal(number, signal.SIG_DFL)
+            self.config: Document = json.loads(file.read(1 << 20))
+        self.entry, self.variables = entry, variables
+        self.words = program_words(entry, self.config, command)
+        self.is_root, self.has_ids = not os.getuid(), bool(entry.container) and has_container_ids()
+        self.has_terminal = os.isatty(0) and os.isatty(1)
+
+        self.number = 0
+        self.guard: subprocess.Popen[bytes] | None = None
+        self.network: Network | None = None
+        self.slirp: subprocess.Popen[bytes] | None = None
+        self.outputs: list[threading.Thread] = []
+        self.is_stopping = False
+
+    # ---- The setup ----
+
+    def take_number(self, members: list[int]) -> None:
+        for number in set(list_numbers()) - set(members):  # left by a power cut
+            remove(str(number))
+        require(len(members) < CONTAINERS_MAX, f"the node has {CONTAINERS_MAX} containers already")
+
+        self.number = min(set(range(1, CONTAINERS_MAX + 1)) - set(members))
+        os.mkdir(str(self.number), 0o700)
+        self.guard = subprocess.Popen(["/bin/sh", "-c", GUARD, str(self.number)], stdin=subprocess.PIPE,
+                                      stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL, env=tool_variables(),
+                                      pass_fds=[lock_directory(str(self.number))], start_new_session=True)
+
+    def join_others(self) -> None:
+        """One container at a time."""
+        lock = lock_directory(".")
+        members = list_members()
+        hub, users = open_hub(members) or (None, None)
+        if not self.is_root:
+            become_root(users)
+        part_mounts(f"{self.entry.private}/{CONTAINERS}")
+        self.take_number(members)
+
+        if self.entry.container:
+            self.network = Network(self.entry, self.number, self.has_ids)
+            self.network.join(hub, members)
+            Path(f"{self.number}/hub").write_text(f"{os.getpid()} {self.network.hub}")
+        os.close(lock)
+
+    def open_ports(self, network: Network) -> None:
+        container, here = self.entry.container, os.open(str(self.number), os.O_PATH)
+        assert container
+        ports, web = list(container.published), web_port(container, self.config) if container.serves_web else 0
+        if web:
+            ports.append(Published(int(self.variables["PORT"]), web))
+            self.variables["PORT"] = str(web)
+
+        def tell_ready() -> None:
+            with suppress(OSError):
+                Path(path_of(here), "service").write_text(self.entry.service)
+
+        network.reach_node()
+        if self.entry.is_service:
+            network.publish(ports, web, tell_ready)
+
+    def describe(self) -> dict[str, Any]:
+        root, network = Root(self.entry, self.config, self.has_ids, self.is_root), self.network
+        mount_layers(self.entry, str(self.number), STAGE + "/root", self.is_root)
+        if not network:
+            copied = {path: read(path) for path in ("/etc/resolv.conf", "/etc/hosts") if os.path.exists(path)}
+            root.furnish(STAGE + "/root", copied)
+            bounding = int(re.findall(r"CapBnd:\s*(\w+)", read("/proc/self/status"))[0], 16)
+            return describe_program(root, self.words, self.variables, self.has_terminal, bounding)
+
+        root.furnish(STAGE + "/root", network.files())
+        shipped = {path: f"{BUNDLE}/{name}" for path, name in stage_shipped(self.entry, STAGE, root.owner).items()}
+        self.slirp = network.lead_outside()
+        self.open_ports(network)
+        return describe_container(root, self.words, {"HOSTNAME": network.hostname, **self.variables},
+                                  self.has_terminal, shipped, path_of(network.namespace), network.hostname)
+
+    # ---- The program ----
+
+    def open_streams(self) -> list[int]:
+        """The program's ends."""
+        source, sink = open_pipe()
+        copy_stream(os.dup(0), sink)
+        ends = [source]
+        for output in [1] if os.path.sameopenfile(1, 2) else [1, 2]:
+            source, sink = open_pipe()
+            self.outputs.append(copy_stream(source, os.dup(output)))
+            ends.append(sink)
+        return [*ends, ends[-1]][:3]
+
+    def start(self, document: dict[str, Any]) -> int:
+        """Returns the child that stands for the program: itself, or on a terminal the runtime, which relays that."""
+        places = tool_variables()["PATH"]
+        runtime = shutil.which("crun", path=places) or shutil.which("runc", path=places) or ""
+        require(runtime, "the node has neither crun nor runc; add the package crun")
+        with open(os.open(STAGE + "/config.json", os.O_WRONLY | os.O_CREAT, 0o600), "w") as file:
+            json.dump(document, file)
+        bind(STAGE, BUNDLE)
+
+        pid_file = path_of(os.open(str(self.number), os.O_PATH)) + "/pid"
+        words = [runtime, "--cgroup-manager=disabled" if runtime.endswith("crun") else "--rootless=true",
+                 "--root", BUNDLE + "/state", "run", "--bundle", BUNDLE, "--no-new-keyring", "--pid-file", pid_file,
+                 *["--detach"] * (not self.has_terminal), "container"]
+        ends = [] if self.has_terminal else self.open_streams()
+        call("prctl", PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0)
+        child = os.posix_spawn(runtime, words, tool_variables(), setsigmask=(),
+                               setsigdef=(signal.SIGPIPE, signal.SIGXFSZ),
+                               file_actions=[(os.POSIX_SPAWN_DUP2, end, number) for number, end in enumerate(ends)])
+        for end in set(ends):
+            os.close(end)
+        if self.has_terminal:
+            return child
+
+        advice = "; without a shell, write the command as a list of words" * (self.words[0] == "sh")
+        require(not os.waitpid(child, 0)[1], f"can't execute {self.words[0]} in the image{advice}")
+        return int(read(pid_file))
+
+    def stop_signal(self) -> int:
+        name = str(self.config.get("StopSignal") or "TERM").upper().removeprefix("SIG")
+        if name.startswith("RTMIN+") and name[6:].isdigit():
+            return signal.SIGRTMIN + int(name[6:])
+        return int(name) if name.isdigit() else getattr(signal, "SIG" + name, signal.SIGTERM)
+
+    def pass_on(self, child: int, event: signal.struct_siginfo) -> None:
+        number = event.si_signo
+        self.is_stopping |= number in ENDING_SIGNALS
+        if self.has_terminal:
+            return os.kill(child, number)
+
+        if not self.entry.container:  # systemd signals all processes of such a unit itself.
+            if not self.entry.has_systemd or event.si_pid != 1:
+                os.killpg(child, number)
+            return
+
+        # The kernel keeps from a container's first process the signals that it does not handle. A shell handles none.
+        number = self.stop_signal() if number == signal.SIGTERM else number
+        masks = re.findall(r"Sig(?:Blk|Cgt):\s*(\w+)", read(f"/proc/{child}/status"))
+        is_handled = any(int(mask, 16) >> number - 1 & 1 for mask in masks)
+        os.kill(child if is_handled else -child, number)
+
+    def watch(self, child: int) -> int:
+        """Returns the exit code. The child is not reaped, so no other process gets its number before the guard ends."""
+        while True:
+            while end := os.waitid(os.P_ALL, 0, os.WEXITED | os.WNOHANG | os.WNOWAIT):
+                if end.si_pid == child:
+                    return end.si_status if end.si_code == os.CLD_EXITED else -end.si_status
+
+                os.waitpid(end.si_pid, 0)
+                if self.slirp and end.si_pid == self.slirp.pid:
+                    print("memories: slirp4netns has ended, so the container is stopped", file=sys.stderr, flush=True)
+                    os.kill(os.getpid(), signal.SIGTERM)
+
+            event = signal.sigwaitinfo({*PASSED_ON, signal.SIGCHLD})
+            if event.si_signo != signal.SIGCHLD:
+                with suppress(OSError):
+                    self.pass_on(child, event)
+
+    def finish(self) -> None:
+        """At a stop, npm and sh end before their children do. These have their time while they keep the output open."""
+        for thread in self.outputs if self.is_stopping else []:
+            thread.join()
+        if self.network:
+            self.network.leave()
+        if self.guard:
+            self.guard.communicate()
+        for thread in self.outputs:
+            thread.join(None if self.entry.container else 1)  # A daemon that has left the group may keep it open.
+
+    def execute(self) -> int:
+        os.chdir(f"{self.entry.private}/{CONTAINERS}")
+        await_services(self.entry.container.depends_on if self.entry.container else [])
+
+        signal.pthread_sigmask(signal.SIG_BLOCK, {*PASSED_ON, signal.SIGCHLD})
+        most_files = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
+        if self.entry.container:
+            resource.setrlimit(resource.RLIMIT_NOFILE, (most_files, most_files))
+
+        try:
+            self.join_others()
+            document = self.describe()
+            if early := signal.sigpending() & ENDING_SIGNALS:
+                return -early.pop()
+            return self.watch(self.start(document))
+        finally:
+            self.finish()
+
+
+def enter(text: str, *command: str) -> NoReturn:
+    document = json.loads(text)
+    entry = parse(Entry, document, container=parse_container(document.get("container")))
+    variables = json.loads(os.environ[VARIABLES])
+    variables.update({name: os.environ[name] for name in ("PORT", "TERM") if name in os.environ})  # of master, runner
+
     try:
-        os.execvpe(command[0], command, {"HOME": home, "PWD": directory, "PATH": os.defpath, **own, **given})
+        end_with(Run(entry, list(command), variables).execute())
+    except Refusal as refusal:
+        problem = refusal.message
     except OSError as error:
-        advice = "; without a shell, write the command as a list of words" * (command[0] == "sh")
-        sys.exit(f"memories: can't execute {command[0]} in the image: {error.strerror}{advice}")
+        problem = f"can't enter the image: {error}"
+        if isinstance(error, PermissionError) and entry.uid:
+            problem += ". That needs root, or else user namespaces and Linux 5.11"
+
+    write_fully(2, f"memories: {problem}\n".encode())
+    os._exit(1)

@@ -45,7 +45,10 @@ def check_programs(node: Node, settings: Settings, may_lack: bool) -> None:
 
 def check_start(node: Node, settings: Settings, path: str, what: str, directory: str) -> None:
     """Refuses a program that lacks something at the moment of its start. Until then, a command may still bring it."""
-    if "/" in path and not settings.has_image and not os.path.exists(os.path.join(directory, path)):
+    if settings.has_image or what in settings.containers:
+        return
+
+    if "/" in path and not os.path.exists(os.path.join(directory, path)):
         require(not os.path.isfile(os.path.join(settings.tree, path)),
                 f"{what}: there is no {path} in %d, where programs start; write %p/{os.path.normpath(path)}")
     if (path := shipped(node, settings, path)) and (match := re.match(rb"#![ \t]*(/\S+)", first_line(path))):

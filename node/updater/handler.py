@@ -15,6 +15,7 @@ from typing import IO, Callable
 from .base import Answer, Document, Refusal, digest_of, empty_directory, load, parse, remove, require, save, spawn
 from .build_report import BuildReport
 from .database import keep_postgresql
+from .entry import CONTAINERS, make_closed_directory
 from .files import put_files
 from .gateway import DrainLease, end_drain, hold, limit_log, prepare_certificates, prepare_control, report_requests
 from .heap import share_heap, trim_heap
@@ -122,6 +123,7 @@ class Handler:
 
     def removable_bytes(self, coming: list[str]) -> int:
         node, kept = self.node, ["tree", *(self.node.layout.builds + key for key in self.node.state.last_build)]
+        kept += [CONTAINERS, *(node.layout.builds + key for key in node.state.images)]
         for name in {*trees_in_use(node), *node.state.settings.version, *coming, *node.store.pending}:
             tree = node.state.trees.get(name, Tree())
             kept += [node.layout.trees + name, saved_name(tree.builds),
@@ -295,6 +297,8 @@ class Handler:
         empty_directory("incoming")
         if settings.is_unreadable:
             return
+        with suppress(OSError):
+            make_closed_directory(CONTAINERS)
         link_app(node)
         refresh_list(node, marks_losses=True)
         try:  # Whatever fails here, the receiver has to go on: new settings may be the cure.

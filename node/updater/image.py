@@ -1,36 +1,100 @@
-"""`build: dockerfile`: the step that makes an image's files. container.py runs programs within them."""
+"""The steps that build or fetch an image's files, with image.sh. container.py runs programs within them."""
 from __future__ import annotations
 
+import base64
+import json
 import os
 import pkgutil
 import pwd
 import re
 import stat
 import subprocess
+from dataclasses import replace
 
-from .base import remove, require
+from .base import Refusal, digest_of, read, remove, require
 from .commands import run_tool
-from .container import IMAGE
+from .entry import CLOSED_ID, FIRST_ID, ID_COUNT, IMAGE, Container, has_container_ids, make_closed_directory
 from .languages import shipped_text
 from .layout import BUILDER
+from .manifest import entries
 from .node import Node
 from .recipes import EVERYTHING, Step
-from .settings import Build
-from .steps import is_kind, share_unchanged
+from .settings import Build, Settings, digest_in
+from .steps import is_kind, run_step_in_space, share_unchanged
+from .tools import read_choices
 
 BASES = "bases"  # among the builds
+FETCHING = "fetching"  # likewise: an image whose digest is not known yet
+FETCH_TIMEOUT_S = 3600
+LOGINS = "MEMORIES_LOGINS"
+DIGEST = "sha256:[0-9a-f]{64}"
+
+# Syntax that podman has learned late: what it is, the release that knows it, a pattern, and what to write instead.
+LATE_SYNTAX = [
+    ("a here-document", (4, 8), r"(?:RUN|COPY|ADD)\s+(?:[^\n'\"]*\s)?<<-?['\"]?\w+['\"]?(?:\s|$)",
+     "put its lines into a file, and COPY that"),
+    ("--exclude", (5, 3), r"(?:COPY|ADD)\s+(?:--\S+\s+)*--exclude=", "list these files in .dockerignore"),
+    ("a secret's env=", (5, 3), r"RUN\s+(?:--\S+\s+)*--mount=(?=\S*type=secret)\S*\benv=",
+     "read the file /run/secrets/ID"),
+    ("--parents", (5, 5), r"COPY\s+(?:--\S+\s+)*--parents", "write one COPY for each directory"),
+]
+
+
+def script_step(verb: str, *arguments: str) -> Step:
+    script = (pkgutil.get_data(__package__, "image.sh") or b"").decode()
+    words = ["bash", "-c", script, "image.sh", verb, *arguments]
+    return Step([word.replace("%", "%%") for word in words], [], [IMAGE], installs=True)
+
+
+def with_logins(build: Build, settings: Settings) -> Build:
+    """In the format of containers-auth.json(5)."""
+    logins = {each["server"]: {"auth": base64.b64encode(f"{each['username']}:{each['password']}".encode()).decode()}
+              for each in settings.registries}
+    return replace(build, secrets={**(build.secrets or {}), LOGINS: json.dumps({"auths": logins})}) if logins else build
+
+
+# ---- Dockerfiles ----
+
+def read_instructions(build: Build, tree: str) -> str:
+    """Each on one line."""
+    text = re.sub(r"(?m)^\s*#.*\n", "", shipped_text(tree, build.dockerfile or ""))
+    return re.sub(r"\\[ \t\r]*\n", " ", text)
+
+
+def declared_variables(build: Build, tree: str) -> dict[str, str]:
+    """The workload's variables that an ARG names. A change of the others must not build the image again."""
+    lines = re.findall(r"(?im)^\s*ARG\s(.*)", read_instructions(build, tree))
+    names = {name for line in lines for name in re.findall(r"(?:^|\s)(\w+)", line)}
+    return {name: value for name, value in (build.plain or {}).items() if name in names}
 
 
 def image_step(node: Node, build: Build, tree: str) -> Step:
     """Options without a value take that of the variable."""
     require(os.path.isfile(f"{tree}/{build.dockerfile}"),
             f"build: there is no {build.dockerfile} in workload.directory; check the path and the ignore file")
-    script = (pkgutil.get_data(__package__, "image.sh") or b"").decode()
-    options = [f"--build-arg={name}" for name in {**(build.public or {}), **(build.environment or {})}]
+    variables = {**declared_variables(build, tree), **(build.public or {}), **(build.environment or {})}
+    options = [f"--build-arg={name}" for name in variables]
     options += [f"--secret=id={name},env={name}" for name in build.secrets or {}]
-    words = ["bash", "-c", script, "image.sh", node.layout.builds + BASES, build.dockerfile or "", *options]
-    return Step([word.replace("%", "%%") for word in words], [EVERYTHING], [IMAGE], installs=True,
-                name=["image", build.dockerfile or ""])
+    options += [f"--target={build.target}"] if build.target else []
+
+    name = ["image", build.dockerfile or "", *["container"] * build.for_containers, *filter(None, [build.target])]
+    step = script_step("build", node.layout.builds + BASES, build.dockerfile or "", *options)
+    return replace(step, inputs=[EVERYTHING], name=name)
+
+
+def explain_late_syntax(build: Build, tree: str) -> str:
+    """For a build that has failed. Empty unless the node's podman is too old for the Dockerfile."""
+    said = subprocess.run(["sh", "-c", "podman --version"], capture_output=True, text=True).stdout
+    if not (version := re.search(r"(\d+)\.(\d+)", said)):
+        return ""
+
+    text, own = read_instructions(build, tree), (int(version[1]), int(version[2]))
+    found = [f"{what} (podman {since[0]}.{since[1]}; or {advice})" for what, since, pattern, advice in LATE_SYNTAX
+             if own < since and re.search(rf"(?im)^\s*{pattern}", text)]
+    if not found:
+        return ""
+    return (f"the node's podman {version[0]} is too old for {build.dockerfile}, which has {' and '.join(found)}. Use a "
+            "node with a newer system, or build the image elsewhere and name it in workload.image or image_archive")
 
 
 def lend_bases(node: Node, build: Build, tree: str) -> None:
@@ -47,16 +111,134 @@ def lend_bases(node: Node, build: Build, tree: str) -> None:
                 remove(archive)
             else:
                 os.chmod(archive, 0o644)
+                if build.rebuilt:
+                    node.warn(f"{name} comes from the node's own podman, where only `podman pull` renews it")
 
 
-def seal_image(node: Node, key: str, running: list[str]) -> None:
-    """A program may change any file of its own copy, by the group BUILDER. On the node only root can reach them."""
+# ---- Owners ----
+
+def read_owners(image: str) -> dict[bytes, tuple[int, int, int]]:
+    """The ids and the mode by path. The builds of earlier releases have no such list."""
+    if not is_kind(image + "/owners", stat.S_IFREG):
+        return {}
+
+    with open(image + "/owners", "rb") as file:
+        rows = re.findall(rb"(\d{1,10}) (\d{1,10}) ([0-7]{1,4}) ([^\0]*)\0", file.read())
+    return {path: (min(int(uid), ID_COUNT - 1), min(int(gid), ID_COUNT - 1), int(mode, 8))
+            for uid, gid, mode, path in rows}
+
+
+def restore_owners(image: str, for_containers: bool) -> None:
+    """A build's results lose their owners and modes. Only the list comes from the build; the paths come from the walk.
+
+    Without a container, programs may change any file by the group BUILDER, so only the owners come back.
+    """
+    owners, top, has_ids = read_owners(image), os.fsencode(image + "/root"), has_container_ids()
+    paths = [b""]
+    while paths:
+        path = paths.pop()
+        whole, (uid, gid, mode) = os.path.join(top, path) if path else top, owners.get(path, (0, 0, 0o755))
+        kind = stat.S_IFMT(os.lstat(whole).st_mode)
+        if kind == stat.S_IFDIR:
+            paths += [os.path.join(path, name) for name in os.listdir(whole)]
+
+        if has_ids:
+            os.lchown(whole, *(FIRST_ID + uid, FIRST_ID + gid) if for_containers else (uid, -1))
+        if for_containers and kind != stat.S_IFLNK:
+            least = 0o700 if kind == stat.S_IFDIR else 0o600
+            os.chmod(whole, mode | 0o400 if has_ids else mode & 0o1777 | least)
+
+
+def seal_image(node: Node, key: str, for_containers: bool, running: list[str]) -> None:
+    """On the node, only root can reach the files afterwards. running: builds that may have equal files."""
     image = f"{node.layout.builds}{key}/{IMAGE}"
     require(is_kind(image, stat.S_IFDIR) and is_kind(image + "/root", stat.S_IFDIR), "the image has no files")
+    if os.stat(image).st_uid == CLOSED_ID:
+        return
+
     os.chmod(image, 0o700)
-    if not os.getuid():
+    restore_owners(image, for_containers)
+    if not os.getuid() and not for_containers:
         run_tool(node, "chgrp", "-hR", str(BUILDER), image)
         run_tool(node, "chmod", "-R", "g=u", image + "/root")
+    make_closed_directory(image)
+
     for other in (f"{node.layout.builds}{each}/{IMAGE}" for each in running if each != key):
         if os.path.isdir(other):
             share_unchanged(other + "/root", image + "/root")
+
+
+# ---- Ready images ----
+
+def pin_name(settings: Settings, container: Container) -> str:
+    """Among the choices of tools.py, which the sender and the data keep too."""
+    return f"image {container.image} {settings.rebuilt}".strip()
+
+
+def key_of(node: Node, settings: Settings, container: Container) -> str:
+    """The name of a ready image among the builds."""
+    return digest_of([IMAGE, container.archive or node.state.tools.get(pin_name(settings, container))])[:32]
+
+
+def keys_of(node: Node, settings: Settings) -> list[str]:
+    return sorted({key_of(node, settings, container) for container in settings.ready_images})
+
+
+def note_pin(node: Node, name: str, digest: str) -> None:
+    """The newest choices are kept longest."""
+    with node.changing() as state:
+        state.tools = {**{other: value for other, value in state.tools.items() if other != name}, name: digest}
+
+
+def fetch_step(node: Node, settings: Settings, container: Container) -> Step:
+    if container.archive:
+        file = replace(next(entries(digest_in(container.archive))), path="archive")
+        return replace(script_step("load"), entries=[file], what="the loading of image_archive")
+
+    pin = node.state.tools.get(pin_name(settings, container))
+    reference = re.sub(r"(:[^/:@]+)?(@.*)?$", "", container.image, count=1) + "@" + pin if pin else container.image
+    return replace(script_step("pull", reference), what=f"the download of {reference}")
+
+
+def fetch_image(node: Node, settings: Settings, container: Container) -> None:
+    builds, name = node.layout.builds, pin_name(settings, container)
+    try:
+        step = replace(fetch_step(node, settings, container), key=FETCHING)
+        run_step_in_space(node, with_logins(Build(FETCH_TIMEOUT_S), settings), step, [])
+    except Refusal as failure:
+        if container.image and name in node.state.tools:
+            failure.message += "; if the registry has dropped this digest, take the tag's present one with --rebuild"
+        elif container.image and not settings.registries:
+            failure.message += "; a private image needs a login in config.registries"
+        raise
+
+    if container.image and name not in node.state.tools:
+        digest = read(f"{builds}{FETCHING}/{IMAGE}/digest").strip()
+        require(re.fullmatch(DIGEST, digest), f"podman has reported no digest of {container.image}")
+        note_pin(node, name, digest)
+        node.notes.append(f"{container.image} is pinned to {digest}")
+
+    key = key_of(node, settings, container)
+    if key not in node.state.built:
+        remove(f"{builds}{FETCHING}/archive")
+        seal_image(node, FETCHING, True, [])
+        remove(builds + key)
+        os.rename(builds + FETCHING, builds + key)
+        node.note_built(key)
+
+
+def fetch_images(node: Node, settings: Settings, recorded: dict[str, str]) -> None:
+    """recorded: the choices that the sender knows of, as from a previous node."""
+    for container in settings.ready_images:
+        name = pin_name(settings, container)
+        pin = {**read_choices(node), **recorded, **node.state.tools}.get(name, "")
+        if container.image and re.fullmatch(DIGEST, pin):
+            note_pin(node, name, pin)
+
+        with node.changing() as state:
+            state.built = [key for key in state.built if os.path.isdir(node.layout.builds + key)]
+        if key_of(node, settings, container) not in node.state.built:
+            fetch_image(node, settings, container)
+
+        with node.changing() as state:
+            state.images = list(dict.fromkeys([*state.images, key_of(node, settings, container)]))

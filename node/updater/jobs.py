@@ -15,7 +15,7 @@ from .commands import in_place_of
 from .layout import GATEWAY
 from .node import Node
 from .processes import Process, identity
-from .programs import programs_of
+from .programs import as_command, programs_of
 from .release import data_lack_release
 from .runner import RUN_SOCKET, JobRecord, JobResult, Order, Request, read_job_record, write_job_record
 
@@ -86,6 +86,8 @@ def order_for(node: Node, request: Request) -> Order:
         services, key=lambda each: (each.startswith("memories-"), not services[each].tree))
     require(service in services, f"{service} is not a service of the application, which has: {', '.join(services)}")
     program = services[service]
+    if program.entry:
+        program = as_command(node, settings, program, (job or request).command, request.in_data)
     account, variables = in_place_of(node, "" if program.entry else service)
     order = Order(name, [*program.entry, *(job or request).command], job.timeout_s if job else 0,
                   bool(request.terminal), account, {**variables, **program.variables},

@@ -12,7 +12,7 @@ from typing import Callable, Collection, Iterator
 
 from .base import Document, Refusal, remove, require
 from .commands import TOOL_TIMEOUT_S, run
-from .container import KEPT, is_kept_file
+from .entry import KEPT, is_kept_file
 from .files import has_content
 from .manifest import entries
 from .node import Node
@@ -33,7 +33,7 @@ NAMED_MAX = 5
 
 
 def paths_of(settings: Settings) -> list[str]:
-    """An image has its own links, see container.py. A path within another one needs none."""
+    """An image has its own mounts, see container_files.py. A path within another one needs none."""
     paths = set() if settings.has_image else {os.path.normpath(path) for path in settings.keep or []}
     return sorted(path for path in paths if not any(path.startswith(other + "/") for other in paths))
 

@@ -38,7 +38,7 @@ def launch_of(layout: Layout, program: Program) -> tuple[list[str], dict[str, st
     """The command and the variables. A service that overlaps becomes a master process, which asks for them itself."""
     if program.ports:
         return ["python3", "-I", "-S", master_script(layout), "run-versions", master_socket(layout, program.name),
-                "systemd" if layout.has_systemd else "other"], {}
+                "systemd" if layout.has_systemd and not program.container else "other"], {}
     return program.command_in(program.directory) if program.directory else program.command, program.variables
 
 
@@ -58,6 +58,8 @@ def serve_launcher(node: Node, name: str, listener: socket.socket) -> None:
                 give_database(node)
             elif program.stops_before == DATABASE:
                 await_database(node, lambda: table.running[name].is_alive())
+            if program.tree and not program.container:
+                node.accounts.reclaim_data()
             connection.settimeout(10)
             connection.sendall(marshal.dumps(launch_of(node.layout, program)))
 

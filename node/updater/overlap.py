@@ -144,6 +144,8 @@ class Versions:
         web, offered = wanted[overlap.service], self.table.programs
         if web.name not in self.table.running or web.name not in offered or offered[web.name].ports != web.ports:
             return False
+        if bool(offered[web.name].container) != bool(web.container):  # They can't both write to the data.
+            return False
         for name, program in wanted.items():
             may_follow = name in offered and is_worker(program, web)
             if not may_follow and self.table.stamp_of(name) != program.stamp:

@@ -12,7 +12,7 @@ from dataclasses import dataclass, field
 from typing import IO, Callable
 
 from .base import load, members_of, parse, read, try_to_write
-from .container import VARIABLES
+from .entry import VARIABLES
 from .settings import Service
 
 COMMAND = ""  # in place of a service's name: the command of an update that ran last

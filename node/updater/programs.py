@@ -8,16 +8,17 @@ import re
 import sys
 from dataclasses import dataclass, replace
 
-from .base import digest_of, parse, require
-from .container import IMAGE, Entry
+from .base import digest_of, members_of, parse, require
 from .database import relay_port
+from .entering import entry_for, text_of
+from .image import key_of
 from .languages import LANGUAGES, TOOLS, tools_in
-from .layout import BUILDER, CACHE, DATABASE, GATEWAY
+from .layout import CACHE, DATABASE, GATEWAY
 from .manifest import entries
 from .node import Node
 from .processes import Program
 from .routes import gateway_file, redirect
-from .settings import Build, Overlap, Settings, digest_in
+from .settings import Build, Overlap, Service, Settings, digest_in
 
 
 @dataclass(frozen=True)
@@ -43,20 +44,28 @@ def build_variables(build: Build, top: str, own: dict[str, str], builds: bool = 
     return {**variables, **own, "PATH": ":".join([*path, {"PATH": os.defpath, **os.environ, **own}["PATH"]])}
 
 
-def with_build(node: Node, settings: Settings, program: Program) -> Program:
-    """The program as it runs with what was built: in the image, or with the tools."""
-    if not settings.build or not settings.has_image:
-        return replace(program, environment=build_variables(settings.build, settings.tree, program.environment)
-                       if settings.build else program.environment)
-    layout, accounts = node.layout, node.accounts
-    account = accounts.of_service.get(program.name)
-    entry = Entry(f"{settings.tree}/{IMAGE}", layout.data, layout.log,
-                  [layout.configuration, layout.data, layout.log, *[layout.database_sockets] * (
-                      not layout.database_sockets.startswith(layout.data))], settings.keep or [],
-                  accounts.uid_of(program.name), account.pw_gid if account else os.getgid(),
-                  [*accounts.groups_of(account), BUILDER] if account else [])
-    return replace(program, entry=[sys.executable, "-I", "-S", layout.shipping + "/private/updater.py", "enter",
-                                   json.dumps(vars(entry))])
+def with_build(node: Node, settings: Settings, program: Program, is_service: bool = False,
+               in_data: bool = False) -> Program:
+    """The program as it runs with what was built or fetched: in its image, or with the tools."""
+    if program.container or settings.has_image:
+        entry = replace(entry_for(node, settings, program, in_data), is_service=is_service)
+        return replace(program, entry=[sys.executable, "-I", "-S", entry.private + "/updater.py", "enter",
+                                       json.dumps(entry, default=members_of)])
+    if settings.build:
+        return replace(program, environment=build_variables(settings.build, settings.tree, program.environment))
+    return program
+
+
+def as_command(node: Node, settings: Settings, service: Service, command: list[str], in_data: bool = False) -> Program:
+    """Another command in the place of a service's program."""
+    return with_build(node, settings, parse(Program, vars(service), command=command), in_data=in_data)
+
+
+def shared_image(node: Node, settings: Settings, service: Service) -> str:
+    """The key of the service's ready image if that is the application, as a tree is; else empty."""
+    own, leaders = service.container, [each.service for each in (settings.release, settings.overlap) if each]
+    sources = [container.source for name, container in settings.containers.items() if name in leaders]
+    return key_of(node, settings, own) if own and own.source and (own.is_workloads or own.source in sources) else ""
 
 
 def ports_in_turn(node: Node, overlap: Overlap) -> list[int]:
@@ -95,8 +104,7 @@ def stamped_programs(node: Node, settings: Settings) -> dict[str, Program]:
     files = {path: [file.digest, file.mode, file.text]
              for path, file in files_of(node, settings).items() if file.service != GATEWAY}
     files[app] = [tree_name, 0, settings.tree]
-    texts = {name: "\0".join([*service.command, *service.environment.values(), service.directory])
-             for name, service in settings.services.items()}
+    texts = {name: text_of(service) for name, service in settings.services.items()}
     named = {name: {path: file for path, file in files.items() if is_named(path, text)} for name, text in texts.items()}
     common = {path: file for path, file in files.items()
               if path != app and all(path not in own for own in named.values())}
@@ -108,10 +116,16 @@ def stamped_programs(node: Node, settings: Settings) -> dict[str, Program]:
         stamp = digest_of([service.command, service.environment, named[name], common, done])
         if service.directory:
             stamp = digest_of([stamp, service.directory])
-        if trees[name] and state.migrations:
+        if container := service.container:
+            image = key_of(node, settings, container) if container.source else ""
+            stamp = digest_of([stamp, image, json.dumps(container, default=members_of), sorted(settings.containers),
+                               settings.keep if container.is_workloads else None])
+
+        tree = trees[name] or shared_image(node, settings, service)
+        if tree and state.migrations:
             stamp = digest_of([stamp, state.migrations])
-        program = parse(Program, vars(service), stamp=stamp, tree=trees[name])
-        programs[name] = with_build(node, settings, program) if trees[name] else program
+        program = parse(Program, vars(service), stamp=stamp, tree=tree)
+        programs[name] = with_build(node, settings, program, is_service=True) if tree or container else program
     return programs
 
 

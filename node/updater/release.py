@@ -20,14 +20,17 @@ from .launchers import offer, restart
 from .layout import DATABASE, GATEWAY, Layout
 from .node import Node
 from .processes import Program
-from .programs import with_build
-from .settings import Occasion, Release, Settings
+from .programs import as_command
+from .settings import Occasion, Release, Service, Settings
 from .trees import note_tree, tree_of
 
 RELEASED = ".memories-released"
 AWAITS_RELEASE = "/.memories-awaits-release"  # among data from an archive, whose own release is about to come
 RELEASED_MAX = 1000
 JOBS_WAIT_S = 240
+DATABASE_NAME = re.compile(r"(?i)DATABASE|DATASOURCE|(^|_)DB(_|$)|^PG(HOST|PORT)|POSTGRES|MARIADB|MONGO|SQL|CONNECTION_?STR")
+NO_PLACE_NAME = re.compile(r"(?i)PASS|PWD|SECRET|TOKEN|POOL|TIMEOUT|LOG|DEBUG|SSL")
+DATABASE_URL = re.compile(r"(?i)(postgres|mysql|mariadb|sqlite|mongodb|jdbc|sqlserver|mssql|libsql)[\w+]*:|.*\.(db|sqlite3?)$")
 
 
 def read_released(layout: Layout) -> list[str] | None:
@@ -97,8 +100,11 @@ def execute_release(node: Node, settings: Settings, release: Release, helpers_si
     service = release.service or next(iter(node.layout.users))
     require(service in node.layout.users, f"the node has no service {service}")
     directory = settings.tree if settings.tree_name and os.path.isdir(settings.tree) else node.layout.data
-    check_start(node, settings, release.command[0], "release", directory)
-    program = with_build(node, settings, Program(service, release.command, release.environment))
+    if service not in settings.containers:
+        check_start(node, settings, release.command[0], "release", directory)
+
+    own = Service(service, [], release.environment, container=settings.containers.get(service))
+    program = as_command(node, settings, own, release.command)
     while True:
         try:
             return run(node, "the release command", program.entry + release.command, release.timeout_s, directory,
@@ -143,6 +149,18 @@ def changes_only_gateway(current: Settings, settings: Settings) -> bool:
     return current.release_key != settings.release_key and key_without_gateway(current) == key_without_gateway(settings)
 
 
+def database_variables(release: Release) -> dict[str, str]:
+    """Those that seem to say which database is used, without the passwords in URLs."""
+    return {name: re.sub(r"(://[^/:@]*):[^@]*@", r"\1@", value) for name, value in release.environment.items()
+            if DATABASE_URL.match(value) or DATABASE_NAME.search(name) and not NO_PLACE_NAME.search(name)}
+
+
+def name_other_database(current: Settings, release: Release) -> str:
+    """The changed variables that may lead to another database; or empty."""
+    before, after = database_variables(current.release or release), database_variables(release)
+    return ", ".join(sorted({name for name, _ in before.items() ^ after.items()}))
+
+
 def run_release(node: Node, settings: Settings, wanted: dict[str, Program], occasion: Occasion,
                 tell: Tell) -> list[str]:
     """Returns the services that were started for the command."""
@@ -153,14 +171,18 @@ def run_release(node: Node, settings: Settings, wanted: dict[str, Program], occa
     in_data = told if told is not None else [] if are_exchanged else state.released
     is_bare = tree_of(node, settings).is_bare and key not in state.treeless
     comes_back = settings.repeat_release and occasion.is_update and key != state.settings.release_key
-    if key in in_data and key in state.released and not is_bare and not comes_back:
+    moved = name_other_database(state.settings, release) if occasion.is_update else ""
+    runs_for_move = bool(moved) and settings.repeat_release
+    if key in in_data and key in state.released and not is_bare and not comes_back and not runs_for_move:
+        if moved:
+            node.warn(f"{moved} may lead to another database, but `release` has not run again; use `memories run`")
         with node.changing() as changed:
             changed.data_tell = write_released(node, in_data)
         return []
 
     current_key = state.settings.release_key
     has_run = current_key in in_data and current_key in state.released and not is_bare
-    if has_run and changes_only_gateway(state.settings, settings):
+    if has_run and not moved and changes_only_gateway(state.settings, settings):
         note_release(node, settings, in_data, current_key in state.treeless)
         return []
 
@@ -172,7 +194,7 @@ def run_release(node: Node, settings: Settings, wanted: dict[str, Program], occa
         execute_release(node, settings, release, (time.monotonic() if started else node.began) if has_helpers else None)
         has_succeeded = True
     except Refusal as failure:
-        if not may_be_ahead(node, settings, told, occasion):
+        if moved or not may_be_ahead(node, settings, told, occasion):
             raise
         node.warn(failure.message + "; going on, since the data have worked with this version or a later one. "
                   "Its output is in the log of memories-receiver")

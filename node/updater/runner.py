@@ -20,7 +20,7 @@ from contextlib import ExitStack, suppress
 from dataclasses import dataclass, field
 from typing import Any, Callable
 
-from .base import Refusal, members_of, parse, write_fully
+from .base import Refusal, has_hung_up, members_of, parse, write_fully
 from .memory import describe_shortage, starting_command
 from .memory_guard import count_kills
 from .restrictions import explain_failed_start, restrict_like
@@ -101,12 +101,6 @@ def write_job_record(descriptor: int, record: JobRecord) -> None:
     with suppress(OSError):
         os.pwrite(descriptor, json.dumps(record, default=members_of).encode().ljust(JOB_RECORD_BYTES), 0)
         os.fsync(descriptor)
-
-
-def has_hung_up(descriptor: int) -> bool:
-    poll = select.poll()
-    poll.register(descriptor, 0)
-    return bool(poll.poll(0))
 
 
 class Runner:

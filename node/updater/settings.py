@@ -8,6 +8,7 @@ from typing import Any
 
 from .base import Document, digest_of, parse, require
 from .cron import Schedule
+from .entry import Container, parse_container
 from .layout import DATABASE, Layout
 from .passwords import Passwords
 
@@ -40,6 +41,7 @@ class Service:
     stop_signal: str = "SIGTERM"
     stop_timeout_ms: int | None = None
     stops_before: str = ""
+    container: Container | None = None
 
     @property
     def stop_number(self) -> int:
@@ -73,6 +75,11 @@ class Build:
     mirrors: dict[str, str] | None = None
     secrets: dict[str, str] | None = None
     public: dict[str, str] | None = None  # the workload's variables that frameworks put into pages
+    plain: dict[str, str] | None = None  # its other variables that are no secrets
+    withheld: list[str] | None = None  # the names of the rest
+    target: str | None = None  # a stage of the Dockerfile
+    for_containers: bool = False  # the image keeps its owners
+    rebuilt: str = ""  # as in Settings
 
     @property
     def follows_project(self) -> bool:
@@ -139,6 +146,8 @@ class Settings:
     overlap: Overlap | None
     static: str = ""
     keep: list[str] | None = None
+    registries: list[Document] = field(default_factory=list)
+    rebuilt: str = ""  # tells the last `update --rebuild` from others
     jobs_wait_s: int = 0
     has_acme: bool = False
     has_direct_gateway: bool = False
@@ -152,7 +161,20 @@ class Settings:
 
     @property
     def has_image(self) -> bool:
-        return bool(self.build and self.build.dockerfile)
+        """Whether the application runs in one, and so has no files in its tree."""
+        return bool(self.build and self.build.dockerfile) or self.has_contained_application
+
+    @property
+    def containers(self) -> dict[str, Container]:
+        return {name: service.container for name, service in self.services.items() if service.container}
+
+    @property
+    def has_contained_application(self) -> bool:
+        return any(container.is_workloads for container in self.containers.values())
+
+    @property
+    def ready_images(self) -> list[Container]:
+        return [container for container in self.containers.values() if container.source]
 
     @property
     def runs_code(self) -> bool:
@@ -173,7 +195,12 @@ class Settings:
     def release_key(self) -> str:
         """What tells one run of the release command from another; a new database is empty. "": there is none."""
         database = [DATABASE] * (DATABASE in self.services)
-        return digest_of([self.version, self.document["release"]["command"], *database]) if self.release else ""
+        if not self.release:
+            return ""
+
+        container = self.containers.get(self.release.service)
+        image = [container.source, self.rebuilt] if container and container.source else []
+        return digest_of([self.version, self.document["release"]["command"], *database, *image])
 
 
 def expand_all(value: object, layout: Layout, tree: str, passwords: Passwords | None) -> Any:
@@ -185,7 +212,7 @@ def expand_all(value: object, layout: Layout, tree: str, passwords: Passwords | 
 
 
 def parse_settings(document: Document, layout: Layout, passwords: Passwords | None = None) -> Settings:
-    build = parse(Build, document["build"]) if "build" in document else None
+    build = parse(Build, document["build"], rebuilt=document.get("rebuilt", "")) if "build" in document else None
     trees = {digest: digest for digest in map(digest_in, document.get("trees", []))}
     name = bundle = digest_in(document["directory"]) if document.get("directory") else ""
     if build:  # Another build of the same files gets another tree.
@@ -194,6 +221,8 @@ def parse_settings(document: Document, layout: Layout, passwords: Passwords | No
              document.get("keep") or None]
     if any(each is not None for each in later):
         name = digest_of([name, later])
+    if build and (build.plain or build.target or build.for_containers or build.rebuilt):
+        name = digest_of([name, build.plain, build.target, build.for_containers, build.rebuilt])
     if bundle:
         trees[name] = bundle
     expanded = expand_all(document, layout, layout.trees + name, passwords)
@@ -201,7 +230,9 @@ def parse_settings(document: Document, layout: Layout, passwords: Passwords | No
     return parse(Settings, document, document=document, tree_name=name, tree=layout.trees + name, trees=trees,
                  files=[parse(File, file) for file in expanded.get("files", [])],
                  commands=expanded.get("commands", []),
-                 services={each["name"]: parse(Service, each) for each in expanded.get("services", [])},
+                 services={each["name"]: parse(Service, each, container=parse_container(each.get("container")))
+                           for each in expanded.get("services", [])},
+                 registries=expanded.get("registries", []),
                  jobs={job["name"]: parse(Job, job, schedule=parse(Schedule, job["schedule"]))
                        for job in expanded.get("jobs", [])},
                  release=parse(Release, expanded["release"]) if document.get("release") else None,

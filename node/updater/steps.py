@@ -10,7 +10,7 @@ from typing import Iterator
 
 from .base import Refusal, read, remove, require
 from .commands import run_tool
-from .container import IMAGE
+from .entry import IMAGE
 from .languages import TOOL_LINKS
 from .node import Node
 from .programs import build_variables
@@ -44,8 +44,11 @@ def is_kind(path: str, kind: int) -> bool:
 
 
 def are_equal_files(one: str, other: str) -> bool:
-    return (is_kind(one, stat.S_IFREG) and is_kind(other, stat.S_IFREG)
-            and os.stat(one).st_mode == os.stat(other).st_mode and filecmp.cmp(one, other, shallow=False))
+    if not is_kind(one, stat.S_IFREG) or not is_kind(other, stat.S_IFREG):
+        return False
+
+    first, second = ((info.st_mode, info.st_uid, info.st_gid) for info in map(os.stat, (one, other)))
+    return first == second and filecmp.cmp(one, other, shallow=False)
 
 
 def leaves(source: str, target: str) -> Iterator[str]:
@@ -110,7 +113,7 @@ def run_step(node: Node, build: Build, step: Step, earlier: list[Step]) -> None:
     try:
         run_confined(node, [layout.expand(word, directory) for word in step.command], directory,
                      build_variables(build, directory, variables, builds=True), build.timeout_s, step.what, secrets,
-                     is_podman=bool(build.dockerfile))
+                     is_podman=step.outputs == [IMAGE])
     finally:
         if files_with(secrets, layout.builds + BUILD_HOME):  # Later steps could read it there.
             remove(layout.builds + BUILD_HOME)

@@ -73,7 +73,7 @@ def read_choices(node: Node) -> dict[str, str]:
     """Services can write to the file, so it can only choose among the versions that fit."""
     with suppress(OSError, ValueError, TypeError, RecursionError), open_among_data(node.layout, CHOICES) as file:
         return {key: value for key, value in dict(json.loads(file.read(1 << 16))).items()
-                if re.fullmatch(VERSION, value)}
+                if re.fullmatch(VERSION + "|sha256:[0-9a-f]{64}", value)}
     return {}
 
 

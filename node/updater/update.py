@@ -12,9 +12,11 @@ from dataclasses import replace
 from .base import Refusal, Tell, remove, try_to_write
 from .commands import run
 from .database import relay_port
+from .entering import check_volumes
 from .executables import check_programs, check_start
 from .files import put_files
 from .gateway import end_drain, hold, hold_during, prepare_certificates, prepare_control
+from .image import fetch_images, keys_of
 from .kept import can_scan, end_adoption, finish_switch, prepare_kept, refuse_stale_copies, refuse_to_leave_behind
 from .kept_list import refresh_list, warn_of_losses
 from .launchers import end_suspension, give_sockets, offer, restart, restart_cache, start_database, suspend
@@ -115,6 +117,12 @@ class Update:
             self.begin("the build")
         refuse_to_leave_behind(self.node, self.settings, self.occasion)
         make_trees(self.node, self.settings, self.system, self.occasion)
+        check_volumes(self.settings)
+
+        if self.settings.ready_images:
+            self.begin("the download of images")
+            with self.node.build_report.timing():
+                fetch_images(self.node, self.settings, self.occasion.tools)
 
     def run_commands(self) -> None:
         node, commands = self.node, self.settings.commands
@@ -215,6 +223,8 @@ class Update:
                 state.former = state.settings.version
             if settings.tree_name != state.settings.tree_name and can_scan(node, state.settings):
                 state.unsaved = state.settings.tree_name
+            if (images := keys_of(node, settings)) != (previous := keys_of(node, state.settings)):
+                state.images = list(dict.fromkeys([*previous, *images]))
             state.settings = settings
             state.prepared = []
         remove(node.layout.data + AWAITS_RELEASE)
@@ -226,6 +236,8 @@ class Update:
         check_programs(node, settings, may_lack=bool(settings.commands))  # A command may make a program, as pip does.
         self.run_commands()
         check_programs(node, settings, may_lack=False)
+        if not settings.has_contained_application:
+            node.accounts.reclaim_data()
         prepare_kept(node, settings)
         started = self.migrate()
         if settings.tree_name != node.state.settings.tree_name:

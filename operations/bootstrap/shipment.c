@@ -31,9 +31,14 @@ bool shipment_has_only_files(json_object *shipment)
     return json_get_bool(shipment, "only_files", false);
 }
 
+bool shipment_builds(json_object *shipment)
+{
+    return json_get(shipment, "build") || json_find_having(json_get_array(shipment, "services"), "container");
+}
+
 bool shipment_prepares_versions(json_object *shipment)
 {
-    return json_get(shipment, "release") || json_get(shipment, "build") || json_get(shipment, "keep");
+    return json_get(shipment, "release") || shipment_builds(shipment) || json_get(shipment, "keep");
 }
 
 bool shipment_has_gateway(json_object *shipment)
@@ -82,13 +87,14 @@ static int become_launcher(json_object *service)
 static int move_service(json_object *service, json_object *moved)
 {
     static const char *const members[] = {
-        "name",        "command",      "environment", "restart",    "stop_timeout_ms",
-        "stop_signal", "stops_before", "directory",   "takes_port", NULL
+        "name",      "command",    "environment", "restart", "stop_timeout_ms", "stop_signal", "stops_before",
+        "directory", "takes_port", "container",   NULL
     };
     json_object *settings = json_object_new_object();
     int failed = json_add(moved, settings) || json_take_members(settings, service, members);
     json_object_object_del(service, "directory");
     json_object_object_del(service, "takes_port");
+    json_object_object_del(service, "container");
     return failed || become_launcher(service);
 }
 

@@ -239,6 +239,21 @@ const struct rule default_rules[] = {
         .without = "only new nodes without `image` and `commands` install a GPU driver",
         .with = "each cloud node with an NVIDIA GPU installs its driver",
     },
+    {
+        .name = RULE_CONTAINERS,
+        .since = DEFAULTS_1_2,
+        .scope = SCOPE_DOCKERFILE,
+        .is_protection = true,
+        .without = "a Dockerfile's programs have the node's accounts, network and processes",
+        .with = "a Dockerfile's programs run in containers, with the image's users and `ENTRYPOINT`",
+    },
+    {
+        .name = RULE_PLAIN_BUILD_VARIABLES,
+        .since = DEFAULTS_1_2,
+        .scope = SCOPE_BUILD,
+        .without = "of `environment`, a build gets only public variables such as `VITE_URL`",
+        .with = "a build gets all variables of `environment` that are no secrets",
+    },
 };
 const size_t default_rule_count = ARRAY_COUNT(default_rules);
 

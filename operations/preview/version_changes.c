@@ -41,6 +41,8 @@ static bool is_in_scope(const struct session *session, const struct blueprint *b
         return workload_exposes_root(workload) && !ships_files(blueprint->config);
     case SCOPE_BUILD:
         return json_get(workload, "build");
+    case SCOPE_DOCKERFILE:
+        return json_says(workload, "build", "dockerfile") || json_get(json_get(workload, "build"), "dockerfile");
     case SCOPE_RELEASE:
         return json_get(workload, "release");
     case SCOPE_SHARED_HOST:

@@ -109,7 +109,7 @@ static int build_on(struct session *session, json_object *names, memories_error 
 
 int prepare_builds(struct session *session, memories_error **error)
 {
-    if (!json_get(first_shipment(session->record), "build"))
+    if (!shipment_builds(first_shipment(session->record)))
         return 0;
 
     AUTO_JSON json_object *release = NULL;

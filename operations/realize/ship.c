@@ -77,7 +77,7 @@ int ship_foresee(struct session *session, memories_error **error)
 {
     bool is_new = session_traits(session)->has_new_config || session_traits(session)->repairs ||
                   !record_has_worked(session->record);
-    if (is_new && json_get(first_shipment(session->record), "build"))
+    if (is_new && shipment_builds(first_shipment(session->record)))
         context_expect(session->context, BUILD_LEFT_MS);
     return 0;
 }
@@ -115,14 +115,14 @@ int ship_all(struct session *session, memories_error **error)
     json_object *nodes = pending_is_restoring(session->record, "check") ? record_nodes(session->record) : NULL;
     json_each_while(nodes, node, is_done)
         is_done = !works_on_restored(shipment_of(node));
-    if (session_traits(session)->repairs && json_get(first_shipment(session->record), "build"))
+    if (session_traits(session)->repairs && shipment_builds(first_shipment(session->record)))
         is_done = false; /* the node makes a build for a former system again */
     const struct shipping shipping = { .overlapped = names,
                                        .hands_over = traffic_can_hand_over(session) &&
                                                      session_traits(session)->has_new_config &&
                                                      record_has_worked(session->record) };
     int failed = is_done ? 0 : shipping_run(session, &shipping, error);
-    if (json_get(first_shipment(session->record), "build"))
+    if (shipment_builds(first_shipment(session->record)))
         context_expect(session->context, AFTER_BUILD_MS);
     if (!failed)
         session->pass.shipped = STEAL(names);

@@ -91,6 +91,9 @@ static int32_t check_build(struct spec *spec, json_object *workload, json_object
                                        json_get(asked, "inputs") || json_get(workload, "static")))
         return plugin_fail(spec->call, MEMORIES_INVALID, KEY, "leave them out, and let the Dockerfile do that",
                            "a Dockerfile takes the place of language, tools, command, inputs and workload.static");
+    if (json_get(asked, "target") && !build_dockerfile(workload))
+        return plugin_fail(spec->call, MEMORIES_INVALID, KEY ".target", "add dockerfile, or leave target out",
+                           "there is no Dockerfile that has such a stage");
     if (json_get(asked, "output") && !command)
         return plugin_fail(spec->call, MEMORIES_INVALID, KEY ".output", "add command, or leave output out",
                            "there is no command that makes it");
@@ -124,9 +127,39 @@ static void add_public_variables(struct spec *spec, json_object *workload, json_
     }
 }
 
+/* It would steer the build's own tools, or leads to another program of this node. */
+static bool is_for_running(const char *name)
+{
+    static const char *const names[] = { "HOME", "NODE_OPTIONS", "PATH", "PORT", "TMPDIR", NULL };
+    return text_is_listed(name, names) || text_begins_with(name, "LD_") || text_begins_with(name, "PG") ||
+           text_begins_with(name, "MEMORIES_");
+}
+
+/* With the node's address in its key, a backup's build would fit no other node. */
+static bool is_withheld(json_object *value)
+{
+    const char *text = json_object_get_string(value);
+    return has_secret(value) || strstr(text, NODE_PASSWORD) || strstr(text, "%a") || strstr(text, "%r");
+}
+
+/* Withheld variables are only named, for the error of a build that needs one. */
+static void add_plain_variables(struct spec *spec, json_object *workload, json_object *build)
+{
+    json_each_member(json_get(workload, "environment"), name, value) {
+        if (json_get(json_get(build, "environment"), name) || json_get(json_get(build, "public"), name) ||
+            is_for_running(name))
+            continue;
+
+        if (is_withheld(value))
+            spec->failed |= json_add_string(json_ensure_array(build, "withheld"), name);
+        else
+            spec->failed |= json_set(json_ensure_object(build, "plain"), name, json_ref(value));
+    }
+}
+
 static int32_t add_build(struct spec *spec, json_object *workload, json_object *bootstrap)
 {
-    static const char *const taken[] = { "environment", "secrets", "mirrors", NULL };
+    static const char *const taken[] = { "environment", "secrets", "mirrors", "target", NULL };
     json_object *asked = json_get_object(workload, "build"), *tools = json_get(asked, "tools");
     const char *dockerfile = build_dockerfile(workload);
     const char *language =
@@ -150,6 +183,10 @@ static int32_t add_build(struct spec *spec, json_object *workload, json_object *
         spec->failed |= json_set_new(build, "command", command_of(spec, json_get(asked, "command")));
     if (rule_applies(spec->request, RULE_BUILD_VARIABLES))
         add_public_variables(spec, workload, build);
+    if (later_rule_applies(spec->request, RULE_PLAIN_BUILD_VARIABLES))
+        add_plain_variables(spec, workload, build);
+    if (dockerfile && images_have_containers(spec, workload))
+        spec->failed |= json_set_bool(build, "for_containers", true);
     if (json_get(asked, "inputs"))
         code = add_paths(spec, json_set_new_array(build, "inputs"), json_get(asked, "inputs"), 0, KEY ".inputs");
     if (!code && json_get(asked, "output"))
@@ -161,17 +198,17 @@ int32_t build_plan(struct spec *spec, json_object *workload, json_object *bootst
 {
     static const char *const keys[] = { "static", "keep", "build" };
     json_object *shipment = json_get(bootstrap, "shipment");
-    bool has_directory = json_get(workload, "directory");
-    for (size_t i = 0; !has_directory && i < ARRAY_COUNT(keys); i++)
+    bool has_files = json_get(workload, "directory") || (images_has_own(workload) && !json_get(workload, "build"));
+    for (size_t i = 0; !has_files && i < ARRAY_COUNT(keys); i++)
         if (json_get(workload, keys[i]))
             return plugin_fail(spec->call, MEMORIES_INVALID, plugin_format(spec->call, "config.workload.%s", keys[i]),
                                "add workload.directory, as in directory: .", "there is no directory to %s",
                                i ? keys[i] : "serve");
-    if (!has_directory)
+    if (!has_files)
         return MEMORIES_OK;
     spec->failed |= json_take_members(shipment, workload, (const char *const[]){ "static", "keep", NULL });
     int32_t code = check_path(spec, json_get_string(workload, "static"), 0, "config.workload.static");
     json_each_string_while(json_get(workload, "keep"), path, !code)
-        code = check_path(spec, path + (*path == '/' && build_dockerfile(workload)), 1, "config.workload.keep");
+        code = check_path(spec, path + (*path == '/' && images_has_own(workload)), 1, "config.workload.keep");
     return code || !json_get(workload, "build") ? code : add_build(spec, workload, bootstrap);
 }

@@ -66,9 +66,10 @@ static int tcp_port(struct spec *spec, json_object *workload)
 static void add_variables(struct spec *spec, json_object *workload)
 {
     int port = tcp_port(spec, workload);
+    bool lacks_socket = port && images_have_containers(spec, workload);
     const char *const defaults[][2] = {
         { "DATABASE_URL", port ? plugin_format(spec->call, TCP_URL, port) : BARE_URL "?host=" SOCKETS "&user=app" },
-        { "PGHOST", SOCKETS },
+        { "PGHOST", lacks_socket ? "127.0.0.1" : SOCKETS },
         { "PGUSER", "app" },
         { "PGDATABASE", "app" },
     };
@@ -79,6 +80,10 @@ static void add_variables(struct spec *spec, json_object *workload)
     for (size_t i = 0; i < ARRAY_COUNT(defaults); i++)
         if (!json_get(variables, defaults[i][0]))
             spec->failed |= !defaults[i][1] || json_set_string(variables, defaults[i][0], defaults[i][1]);
+
+    if (lacks_socket && json_says(variables, "PGHOST", "127.0.0.1") && !json_get(variables, "PGPORT"))
+        spec->failed |=
+            json_set_format(variables, "PGPORT", "%d", port) || json_set_string(variables, "PGPASSWORD", NODE_PASSWORD);
 }
 
 /* The dump is taken while the user's commands hold the other files still, so that both fit each other. */

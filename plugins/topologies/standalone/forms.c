@@ -9,6 +9,8 @@
 #include "common/base/json.h"
 
 #define WEB_PORT 8080
+#define HTTP_PORT 80
+#define HTTPS_PORT 443
 /* Below the ports of gateways, and those that the kernel hands out. */
 #define LOCAL_PORT_FIRST 10000
 #define LOCAL_PORT_COUNT 10000
@@ -87,6 +89,22 @@ static int32_t read_port(struct spec *spec, const char *typed, int *port)
     return MEMORIES_OK;
 }
 
+/* A container's own port is apart from the node's, so a site may have the number that the image listens on. Returns
+ * the node's port; 0 if it is yet to be chosen. */
+static int serve_from_container(struct spec *spec, json_object *workload, json_object *program, int port, int typed)
+{
+    json_object *container = json_get(program, CONTAINER);
+    spec->failed |= json_set_bool(container, "serves_web", true) || json_set_int(container, "usual_port", port) ||
+                    json_set_int(container, "port", json_get_int(container, "port", typed));
+
+    /* A ready image may have a database among its files, which two versions must not share. */
+    if (build_dockerfile(workload) && json_get_bool(container, "is_workloads", false))
+        spec->failed |= json_set_bool(program, "takes_port", true);
+
+    bool is_sites = (port == HTTP_PORT || port == HTTPS_PORT) && json_get(json_get(spec->config, "network"), "domain");
+    return is_sites ? 0 : port;
+}
+
 /* A program whose port the user has named may have that number built in. */
 static int32_t serve_web(struct spec *spec, json_object *workload, json_object *program)
 {
@@ -96,16 +114,23 @@ static int32_t serve_web(struct spec *spec, json_object *workload, json_object *
     json_object *ports = json_ensure_array(workload, "ports");
     int port = json_count(ports) ? json_object_get_int(json_at(ports, 0))
                                  : (int)json_get_int(json_get(workload, "health"), "port", 0);
-    int32_t code = typed && !json_count(ports) ? read_port(spec, typed, &port) : MEMORIES_OK;
+    bool has_container = json_get(program, CONTAINER);
+    int typed_port = 0;
+    int32_t code = typed && (has_container || !json_count(ports)) ? read_port(spec, typed, &typed_port) : MEMORIES_OK;
     if (code)
         return code;
-    if (!typed && (!port || mentions_port(spec, program)))
+
+    if (typed && !json_count(ports))
+        port = typed_port;
+    if (has_container)
+        port = serve_from_container(spec, workload, program, port, typed_port);
+    else if (!typed && (!port || mentions_port(spec, program)))
         spec->failed |= json_set_bool(program, "takes_port", true);
     if (!port)
         port = forms_choose_port(spec, WEB_PORT, LOCAL_PORT_FIRST, LOCAL_PORT_COUNT);
-    if (!json_count(ports))
-        spec->failed |= json_add(ports, json_object_new_int(port));
-    const char *number = typed ? typed : plugin_format(spec->call, "%d", port);
+
+    spec->failed |= !ports || json_object_array_put_idx(ports, 0, json_object_new_int(port));
+    const char *number = typed && !has_container ? typed : plugin_format(spec->call, "%d", port);
     spec->failed |= !number || json_set_string(json_ensure_object(program, "environment"), "PORT", number);
     /* An application need not have a page at /, or show it to everybody. But it must not fail there. */
     json_object *health = json_ensure_object(workload, "health");
@@ -119,6 +144,8 @@ static bool is_web(struct spec *spec, json_object *workload, json_object *progra
 {
     if (program != workload)
         return json_says(program, "name", WEB);
+    if (json_get(program, CONTAINER) && json_get(workload, "port"))
+        return true;
     return mentions_port(spec, program) || (balancer_is_wanted(spec) && !json_get(workload, "ports"));
 }
 
@@ -127,11 +154,17 @@ static bool is_web(struct spec *spec, json_object *workload, json_object *progra
 static int32_t expand_program(struct spec *spec, json_object *workload, json_object *program, bool is_in_map,
                               const char *where)
 {
-    bool is_short = is_in_map || json_get_string(program, "command");
-    if (json_get(workload, "directory") && (is_short || json_get(workload, "build")))
+    json_object *container = json_get(program, CONTAINER);
+    if (!json_get(program, "command"))
+        return plugin_fail(spec->call, MEMORIES_INVALID, where, "add one of them",
+                           "expected command or image, found neither");
+
+    bool is_short = is_in_map || json_get_string(program, "command") || container;
+    bool has_ready_image = json_get(container, "image") || json_get(container, "archive");
+    if (json_get(workload, "directory") && (is_short || json_get(workload, "build")) && !has_ready_image)
         spec->failed |= json_set_string(program, "directory_of_start", "%p");
     int32_t code = is_short && is_web(spec, workload, program) ? serve_web(spec, workload, program) : MEMORIES_OK;
-    if (build_dockerfile(workload) && json_says(program, "command", IMAGE_COMMAND))
+    if ((container || build_dockerfile(workload)) && json_says(program, "command", IMAGE_COMMAND))
         SPEC_ADD_WORDS(spec, json_set_new_array(program, "command"), IMAGE_COMMAND);
     return code ? code : expand_command(spec, program, "command", where);
 }
@@ -159,13 +192,14 @@ static int list_services(json_object *workload)
 int32_t forms_expand(struct spec *spec, json_object *workload)
 {
     struct memories_call *call = spec->call;
-    if (build_dockerfile(workload) && !json_get(workload, "services") && !json_get(workload, "command"))
+    if (images_has_own(workload) && !json_get(workload, "services") && !json_get(workload, "command"))
         spec->failed |= json_set_string(json_set_new_object(workload, "services"), WEB, IMAGE_COMMAND);
     bool is_map = json_get_object(workload, "services");
     if (is_map && list_services(workload))
         return plugin_no_memory(call);
     json_object *services = json_get_array(workload, "services");
-    int32_t code = expand_command(spec, workload, "release", "config.workload.release");
+    int32_t code = FIRST_FAILURE(images_expand(spec, workload),
+                                 expand_command(spec, workload, "release", "config.workload.release"));
     if (!code && json_get(workload, "command"))
         code = expand_program(spec, workload, workload, false, "config.workload.command");
     for (size_t i = 0; !code && i < json_count(services); i++) {
@@ -175,5 +209,7 @@ int32_t forms_expand(struct spec *spec, json_object *workload)
                                 : plugin_format(call, "config.workload.services[%zu].command", i);
         code = expand_program(spec, workload, service, is_map, where);
     }
+    if (!code)
+        code = images_publish(spec, workload);
     return !code && spec->failed ? plugin_no_memory(call) : code;
 }

@@ -59,6 +59,8 @@ static const char *find_obstacle(const struct choice *choice)
 {
     if (!choice->program)
         return "no service has one of workload.ports as PORT in its own environment";
+    if (json_get(json_get(choice->program, CONTAINER), "published"))
+        return "the container has another port on the node than the one in PORT";
     if (choice->health_port && choice->health_port != choice->port)
         return "workload.health.port is not the port in PORT";
     if (choice->port_count > 1 && json_count(json_get_array(choice->workload, "services")) < 2)

@@ -173,12 +173,7 @@ static void add_service(struct wish *wish, json_object *services, json_object *f
     wish->spec->failed |= json_set_optional_string(service, "directory", json_get_string(from, "directory_of_start"));
     if (wish->ships)
         copy(wish, from, service, "takes_port");
-    if (!build_dockerfile(wish->workload))
-        return;
-    wish->spec->failed |= json_set_bool(service, "starts_as_root", true);
-    /* On this machine the default would be the deploying user, who may be root. */
-    if (!json_get(service, "user") && json_get_bool(wish->spec->request, "on_this_machine", false))
-        wish->spec->failed |= json_set_string(service, "user", "own");
+    images_add_service(wish->spec, wish->workload, from, service);
 }
 
 /* A backup has a snapshot in place of the files that the server is writing to. One without notes is left out, so that
@@ -312,6 +307,7 @@ int32_t standalone_plan(struct memories_call *call, const char *request)
     code = build_plan(&spec, wish.workload, bootstrap);
     if (code)
         return code;
+    images_plan(&spec, wish.workload, bootstrap);
     add_health(&wish);
     code = jobs_plan(&spec, wish.workload, bootstrap);
     if (!code && balancer_is_wanted(&spec))

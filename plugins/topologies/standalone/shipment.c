@@ -13,7 +13,8 @@ bool shipment_is_wanted(json_object *workload)
 {
     return json_find_having(json_get_array(workload, "files"), "source") || json_get(workload, "directory") ||
            json_get(workload, "database") || json_get(workload, "release") || json_get(workload, "jobs") ||
-           json_get(workload, "cache") || json_get(json_get(workload, "backup"), "service");
+           json_get(workload, "cache") || json_get(json_get(workload, "backup"), "service") ||
+           images_are_named(workload);
 }
 
 int32_t shipment_check(struct spec *spec, json_object *workload, const int *ports, size_t port_count)
@@ -72,11 +73,13 @@ int32_t shipment_check_specifiers(struct spec *spec, json_object *workload)
     return walk.path.failed ? plugin_no_memory(spec->call) : code;
 }
 
-/* The release command belongs to the application: the first service that uses the directory, or else the first one. */
+/* The release command belongs to the application: the first service that uses the workload's image or directory, or
+ * else the first one. An image of another service may only have files from that directory. */
 static json_object *find_application(json_object *services)
 {
     json_each(services, service)
-        if (json_each_text(service, NULL, names_directory, NULL))
+        if (json_get_bool(json_get(service, CONTAINER), "is_workloads",
+                          json_each_text(service, NULL, names_directory, NULL)))
             return service;
     return json_at(services, 0);
 }

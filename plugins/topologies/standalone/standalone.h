@@ -13,6 +13,8 @@
 #define WEB "web"
 /* In place of a command: that of the image. */
 #define IMAGE_COMMAND "CMD"
+/* The member of a program in its long form that images.c adds. */
+#define CONTAINER "container"
 #define PORTS_MAX 64
 /* The default of start_period_s: how long a workload may keep ending before it counts as broken. */
 #define START_PERIOD_S 10
@@ -104,6 +106,24 @@ void shipment_add(struct spec *spec, json_object *workload, json_object *bootstr
 const char *build_dockerfile(json_object *workload);
 /* Adds the workload's `build`, `static` and `keep` to the bootstrap's shipment, and what they need to its packages. */
 int32_t build_plan(struct spec *spec, json_object *workload, json_object *bootstrap);
+
+/* ---- images.c: programs that run in containers (docs/application/images.md) ---- */
+
+/* Whether the workload has an image for the services without one: from a Dockerfile, or a ready one. */
+bool images_has_own(json_object *workload);
+/* Whether the workload or a service has a key that only a container can have. */
+bool images_are_named(json_object *workload);
+/* Otherwise the programs of a Dockerfile have their accounts' ids and the node's network, as before defaults 1.2. */
+bool images_have_containers(const struct spec *spec, json_object *workload);
+
+/* For forms_expand, once `services` is a list: gives each program that has an image a command, and its CONTAINER. */
+int32_t images_expand(struct spec *spec, json_object *workload);
+/* For forms_expand, once `web` has its port: says which further ports lead to each container. */
+int32_t images_publish(struct spec *spec, json_object *workload);
+/* Completes a bootstrap's service for this program. */
+void images_add_service(struct spec *spec, json_object *workload, json_object *program, json_object *service);
+/* Adds to a bootstrap what its images need. */
+void images_plan(struct spec *spec, json_object *workload, json_object *bootstrap);
 
 /* ---- jobs.c: the commands that a workload's node runs at set times (docs/application/jobs.md) ---- */
 

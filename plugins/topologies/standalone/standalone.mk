@@ -13,7 +13,7 @@ plugins_topologies_standalone_libstandalone_la_SOURCES = \
 	plugins/topologies/standalone/overlap.c \
 	plugins/topologies/standalone/plan.c plugins/topologies/standalone/shipment.c \
 	plugins/topologies/standalone/cron.c \
-	plugins/topologies/standalone/jobs.c \
+	plugins/topologies/standalone/images.c plugins/topologies/standalone/jobs.c \
 	plugins/topologies/standalone/standalone.c \
 	plugins/topologies/standalone/standalone.h \
 	plugins/topologies/standalone/static_site.c \

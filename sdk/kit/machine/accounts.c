@@ -7,6 +7,7 @@
 
 #include "common/base/fnv.h"
 #include "common/base/json.h"
+#include "common/product/container_ids.h"
 #include "sdk/kit/quote.h"
 
 #define OWN "own"
@@ -120,11 +121,20 @@ void setup_accounts_create(struct buffer *script, const struct layout *layout, j
 /* ---- What is theirs ---- */
 
 /* Nothing here follows a link that a service may have laid: root would give away what it points to. */
-static const char own_data[] = "find @data@ -xdev $others -execdir chown -h \"$owner:@stem@\" {} +\n";
+static const char own_data[] = "$others -execdir chown -h \"$owner:@stem@\" {} +\n";
 /* Before that. What an account has closed to its group stays closed: programs insist on it. */
-static const char share_data[] =
-    "find @data@ -xdev ! -type l '(' $others -o -perm -g=r ! -perm -g=w ')' -execdir chmod g=u {} +\n"
-    "find @data@ -xdev -type d -perm -g=w ! -perm -g=s -execdir chmod g+s {} +\n";
+static const char *const share_data[] = {
+    "! -type l '(' $others -o -perm -g=r ! -perm -g=w ')' -execdir chmod g=u {} +\n",
+    "-type d -perm -g=w ! -perm -g=s -execdir chmod g+s {} +\n",
+};
+
+static void append_find(struct buffer *script, const struct layout *layout, json_object *services, const char *rest)
+{
+    layout_add(script, layout, "find @data@ -xdev ");
+    if (json_find_having(services, "is_container"))
+        buffer_printf(script, "-uid +%u -prune -o ", CONTAINER_FIRST_ID - 1);
+    layout_add(script, layout, rest);
+}
 
 /* A log that is there already must be root's own, or a service could have root write elsewhere. */
 static const char own_logs[] =
@@ -189,8 +199,9 @@ const char *setup_accounts_script(struct memories_call *call, const struct layou
         if (is_next_account(layout, services, i, account))
             buffer_printf(&script, "! -user %s ", account);
     buffer_add(&script, "'\n");
-    layout_add(&script, layout, count > 1 ? share_data : "");
-    layout_add(&script, layout, own_data);
+    for (size_t i = 0; count > 1 && i < ARRAY_COUNT(share_data); i++)
+        append_find(&script, layout, services, share_data[i]);
+    append_find(&script, layout, services, own_data);
     buffer_add(&script, "for name in");
     json_each(services, service)
         buffer_printf(&script, " %s", json_get_string(service, "name"));

@@ -56,6 +56,10 @@ static void append_fences(struct buffer *text, const struct layout *layout, json
     const char *capability = needs_low_ports ? "CAP_NET_BIND_SERVICE" : "";
     bool is_shared = !is_apart && setup_accounts_count(layout, json_get_array(bootstrap, "services")) > 1;
     bool starts_as_root = json_get_bool(service, "starts_as_root", false);
+    if (json_get_bool(service, "is_container", false)) { /* the container is its fence, and has set-uid programs */
+        buffer_add(text, "KillMode=mixed\nProtectSystem=full\nProtectHome=yes\nPrivateTmp=yes\nMemoryMax=95%\n");
+        return;
+    }
     if (!starts_as_root)
         buffer_printf(text, "User=%s\n", account);
     if (!is_apart)

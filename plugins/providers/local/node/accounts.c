@@ -21,6 +21,7 @@
 #include "common/base/fs.h"
 #include "common/base/io.h"
 #include "common/base/json.h"
+#include "common/product/container_ids.h"
 
 #define GROUP "memories"
 /* Ids that neither adduser nor systemd gives out (https://systemd.io/UIDS-GIDS/), and that a container has. */
@@ -251,7 +252,9 @@ static int32_t give_tree(const struct accounts *accounts, char *root, give_funct
     int32_t failed = MEMORIES_OK;
     for (FTSENT *entry; (entry = fts_read(tree));) {
         int number = entry->fts_errno;
-        if (!number && entry->fts_info != FTS_DP && give(accounts, entry))
+        if (!number && entry->fts_statp->st_uid >= CONTAINER_FIRST_ID)
+            fts_set(tree, entry, FTS_SKIP);
+        else if (!number && entry->fts_info != FTS_DP && give(accounts, entry))
             number = errno;
         if (number && !failed)
             failed = problem_set_errno(error, number, "can't give %s to %s", entry->fts_path, accounts->items[0].name);

@@ -1,0 +1,340 @@
+"""The files of a container: the image below a writable layer, with its volumes and the node's directories."""
+from __future__ import annotations
+
+import fcntl
+import os
+import shutil
+import stat
+import sys
+from contextlib import suppress
+from dataclasses import dataclass, field
+from pathlib import Path
+
+from .base import Document, require
+from .entry import FIRST_ID, ID_COUNT, KEPT, VOLUMES, Entry, is_container_id, is_kept_file, make_closed_directory
+from .entry import visit_tree
+from .kernel import MNT_DETACH, MS_NODEV, MS_NOSUID, bind, call, mount, set_read_only, within_root
+
+TEMPORARY = "/tmp", "/run", "/var/run", "/var/tmp"  # as a VOLUME, these mean only that they are written to
+KEPT_INSIDE = "/.memories-kept"  # A kept file is a link to there, so that SQLite's -wal stays beside it.
+VOLUMES_INSIDE = "/.memories-volumes"  # only while the volumes are mounted
+OWN_DATA = ".memories-", ".database", ".redis", ".left-behind", KEPT, VOLUMES, "lost+found"
+
+
+@dataclass(frozen=True)
+class User:
+    """By the ids within the container."""
+    uid: int
+    gid: int
+    groups: list[int] = field(default_factory=list)
+    home: str = "/"
+
+
+@dataclass(frozen=True)
+class Volume:
+    path: str
+    place: str  # within KEPT_INSIDE or VOLUMES_INSIDE
+    may_be_file: bool = False
+    is_read_only: bool = False
+
+
+# ---- Users ----
+
+def read_table(path: str, width: int) -> list[list[str]]:
+    text = Path(path).read_text(errors="replace") if os.path.isfile(path) else ""
+    return [row for line in text.splitlines() if len(row := line.split(":")) == width and row[2].isdigit()]
+
+
+def add_account(name: str, user: User, shell: str) -> None:
+    passwd = Path("/etc/passwd")
+    text = passwd.read_text(errors="replace") if passwd.is_file() else ""
+    passwd.write_text(f"{text.rstrip()}\n{name}:x:{user.uid}:{user.gid}::{user.home}:{shell}\n".lstrip())
+
+
+def find_user(text: str, working_dir: str) -> User:
+    """As podman reads USER. An id without a name gets one."""
+    name, _, group = (text or "0").partition(":")
+    own = next((row for row in read_table("/etc/passwd", 7) if name in (row[0], row[2])), None)
+    groups = read_table("/etc/group", 4)
+    own_group = next((row[2] for row in groups if row[0] == group), group) or (own[3] if own else "0")
+    require(own or name.isdigit() or name == "root", f"the image has no user {name}")
+    require(own_group.isdigit(), f"the image has no group {group}")
+
+    if not own:
+        user = User(0 if name == "root" else int(name), int(own_group), home=working_dir)
+        add_account(name if user.uid else "root", user, "/bin/sh")
+        return user
+
+    further = [] if group else [int(row[2]) for row in groups if own[0] in row[3].split(",")]
+    return User(int(own[2]), int(own_group), further, own[5])
+
+
+def name_account(entry: Entry, text: str) -> User:
+    """Without a container, the service's account gets the name and home of the image's USER."""
+    name, rows = (text or "root").partition(":")[0], read_table("/etc/passwd", 7)
+    own = next((row for row in rows if name in (row[0], row[2])), ["app", "", "", "", "", "/tmp", "/bin/sh"])
+    user = User(entry.uid, entry.gid, entry.groups, own[5])
+    add_account(own[0], user, own[6])
+    return user
+
+
+# ---- Volumes ----
+
+def volumes_of(entry: Entry, config: Document) -> list[Volume]:
+    """A directory comes before what is in it. For one path the first counts: a named volume, then `keep`."""
+    container, volumes = entry.container, []
+    for text in container.volumes if container else []:
+        name, path, *options = text.split(":")
+        if not name.startswith("/"):
+            volumes.append(Volume(path, f"{VOLUMES_INSIDE}/{name}", is_read_only="ro" in options))
+
+    is_workloads = not container or container.is_workloads
+    top = KEPT_INSIDE if is_workloads else f"{VOLUMES_INSIDE}/.{entry.service}"
+    declared = [os.path.abspath(path) + "/" for path in config.get("Volumes") or {}]
+    for typed in [*entry.keep, *declared]:
+        if os.path.abspath(typed) not in TEMPORARY and os.path.abspath(typed) not in entry.shipped:
+            volumes.append(Volume(typed, f"{top}/{os.path.normpath(typed).lstrip('/')}", is_kept_file(typed)))
+    return sorted(volumes, key=lambda volume: Path(os.path.abspath(volume.path)).parts)
+
+
+class Root:
+    """Its methods other than `furnish` run within the new root."""
+
+    def __init__(self, entry: Entry, config: Document, has_ids: bool, is_root: bool) -> None:
+        self.entry, self.config = entry, config
+        self.has_ids = has_ids  # see has_container_ids; never without a container
+        self.is_root = is_root  # of the node; otherwise all files have one owner
+        self.working_dir = entry.container and entry.container.working_dir or config.get("WorkingDir") or "/"
+        self.user = User(0, 0)
+        self.mounted: list[Path] = []
+
+    @property
+    def owner(self) -> tuple[int, int]:
+        """The user's ids on the node."""
+        if self.has_ids:
+            return FIRST_ID + self.user.uid, FIRST_ID + self.user.gid
+        return (self.entry.uid, self.entry.gid) if self.is_root and not self.entry.container else (0, 0)
+
+    @property
+    def keeps_owners(self) -> bool:
+        """An account that is not root has to own whatever it changes among the data."""
+        return self.has_ids or not self.owner[0]
+
+    def make_directory(self, path: str, owner: tuple[int, int] | None = None) -> None:
+        """Missing parents get the same owner, by default the container's root."""
+        if not os.path.isdir(path):
+            self.make_directory(os.path.dirname(path), owner)
+            os.mkdir(path)
+            os.chown(path, *owner or ((FIRST_ID, FIRST_ID) if self.has_ids else self.owner))
+
+    def write(self, path: str, text: str) -> None:
+        self.make_directory(os.path.dirname(path))
+        Path(path).unlink(missing_ok=True)
+        Path(path).write_text(text)
+        os.chown(path, *(FIRST_ID, FIRST_ID) if self.has_ids else self.owner)
+
+    def copy_attributes(self, source: str, target: str) -> None:
+        info = os.lstat(source)
+        os.lchown(target, *(info.st_uid, info.st_gid) if self.keeps_owners else self.owner)
+        os.utime(target, ns=(info.st_atime_ns, info.st_mtime_ns), follow_symlinks=False)
+        if not stat.S_ISLNK(info.st_mode):
+            inherited = os.stat(target).st_mode & stat.S_ISGID  # by which several accounts share the data
+            os.chmod(target, info.st_mode & 0o7777 if self.entry.container else info.st_mode & 0o1777 | inherited)
+
+    def copy(self, source: str, target: str) -> None:
+        if os.path.islink(source) or os.path.isfile(source):
+            shutil.copyfile(source, target, follow_symlinks=False)
+        elif os.path.isdir(source):
+            os.mkdir(target)
+            for name in os.listdir(source):
+                self.copy(f"{source}/{name}", f"{target}/{name}")
+        else:
+            return
+        self.copy_attributes(source, target)
+
+    def fill(self, path: str, volume: Volume) -> None:
+        """A new place begins with what the image has there. In a container, so does an empty one."""
+        place, coming = volume.place, volume.place + ".memories-coming"
+        is_empty = bool(self.entry.container) and os.path.isdir(place) and not os.listdir(place)
+        if os.path.lexists(place) and not (is_empty and os.path.isdir(path) and os.listdir(path)):
+            return
+
+        self.make_directory(os.path.dirname(place), self.owner)
+        if not os.path.exists(path):
+            if not volume.may_be_file:
+                self.make_directory(place, self.owner)
+            return
+
+        shutil.rmtree(coming, ignore_errors=True)
+        self.copy(path, coming)
+        if not is_empty:
+            return os.rename(coming, place)
+
+        for name in os.listdir(coming):  # Another container may have mounted the place.
+            os.rename(f"{coming}/{name}", f"{place}/{name}")
+        self.copy_attributes(path, place)
+        os.rmdir(coming)
+
+    def adopt(self, place: str, owner: tuple[int, int]) -> None:
+        """Gives the container what an account has written, or what has lost its owners on the way to this node."""
+        def give(descriptor: int) -> None:
+            if not is_container_id(os.fstat(descriptor).st_uid):
+                os.chown(f"/proc/self/fd/{descriptor}", *owner)
+
+        if self.has_ids and os.path.lexists(place) and not is_container_id(os.lstat(place).st_uid):
+            visit_tree(place, give)
+
+    def is_covered(self, path: str, place: str) -> bool:
+        """Whether the path lasts already, as a part of another volume, and has no place of its own."""
+        if not any(map(Path(path).is_relative_to, self.mounted)):
+            return False
+        has_own_place = os.path.exists(place) and not (os.path.exists(path) and os.path.samefile(path, place))
+        return Path(path) in self.mounted or not has_own_place and place.startswith(KEPT_INSIDE)
+
+    def attach(self, volume: Volume) -> None:
+        typed, place = os.path.abspath(volume.path), volume.place
+        if os.path.islink(typed) and f"/{KEPT}/" in os.readlink(typed):  # of an earlier release, within a volume
+            os.unlink(typed)
+
+        path = os.path.realpath(typed)
+        if path.startswith(KEPT_INSIDE + "/") or self.is_covered(path, place):
+            return
+        for reserved in "/proc", "/sys", "/dev", *self.entry.shared:
+            if Path(path).is_relative_to(reserved) or Path(reserved).resolve().is_relative_to(path):
+                return print(f"memories: {typed} is not kept, since the node's own directories are there",
+                             file=sys.stderr)
+
+        require(os.path.realpath(place) == place, f"the data of {typed} lie behind a link; put them in its place")
+        declared = os.stat(path) if os.path.exists(path) else None
+        self.adopt(place, (declared.st_uid, declared.st_gid) if declared and declared.st_uid > FIRST_ID else self.owner)
+        self.fill(path, volume)
+
+        self.make_directory(path if os.path.isdir(place) else os.path.dirname(path))
+        if os.path.isdir(place):
+            bind(place, path)
+            set_read_only(path, volume.is_read_only)
+            self.mounted.append(Path(path))
+        else:
+            Path(path).unlink(missing_ok=True)
+            os.symlink(place, path)
+
+    # ---- The whole ----
+
+    def open_store(self, name: str) -> int:
+        """Its lock keeps two containers from filling a place at once."""
+        path = f"{self.entry.data}/{name}"
+        if name == VOLUMES:
+            make_closed_directory(path)
+        with suppress(FileExistsError):
+            os.mkdir(path)
+            os.chown(path, self.entry.uid * self.is_root, self.entry.gid * self.is_root, follow_symlinks=False)
+
+        descriptor = os.open(path, os.O_RDONLY | os.O_DIRECTORY | os.O_NOFOLLOW)
+        fcntl.flock(descriptor, fcntl.LOCK_EX)
+        return descriptor
+
+    def mount_directory(self, descriptor: int, path: str) -> None:
+        self.make_directory(path)
+        os.fchdir(descriptor)
+        bind(".", path)
+        os.chdir("/")
+
+    def share_data(self) -> None:
+        """The directory stays the account's, and the container has that account's group."""
+        data = self.entry.data
+        os.chmod(data, os.stat(data).st_mode | 0o2070)
+        for name in os.listdir(data):
+            if not name.startswith(OWN_DATA):
+                self.adopt(f"{data}/{name}", self.owner)
+
+    def choose_user(self) -> None:
+        container = self.entry.container
+        self.make_directory("/etc")
+        if not container:
+            self.user = name_account(self.entry, self.config.get("User") or "")
+            return
+
+        self.user = find_user(container.user or self.config.get("User") or "", self.working_dir)
+        require(max(self.user.uid, self.user.gid, *self.user.groups) < ID_COUNT or not self.has_ids,
+                f"the image's user has an id above {ID_COUNT - 1}; choose another one with image_user")
+
+    def furnish(self, merged: str, texts: dict[str, str]) -> None:
+        """texts: files to write, by their paths."""
+        entry, container = self.entry, self.entry.container
+        shared = {path: os.open(path, os.O_PATH | os.O_NOFOLLOW * path.startswith(entry.data + "/"))
+                  for path in entry.shared if os.path.isdir(path)}
+        proc = os.open("/proc", os.O_PATH)
+        stores = {}
+        if (not container or container.is_workloads) and (entry.keep or self.config.get("Volumes")):
+            stores[KEPT_INSIDE] = self.open_store(KEPT)
+        if container and (container.volumes or self.config.get("Volumes") and not container.is_workloads):
+            stores[VOLUMES_INSIDE] = self.open_store(VOLUMES)
+
+        with within_root(merged):
+            self.choose_user()
+            for path, text in texts.items():
+                self.write(path, text)
+            if not container or not os.path.isdir("/tmp"):
+                self.make_directory("/tmp")
+                os.chmod("/tmp", 0o1777)
+
+            for path, descriptor in {"/proc": proc, **shared, **stores}.items():
+                self.mount_directory(descriptor, path)
+            if self.has_ids and entry.data in shared:
+                self.share_data()
+
+            self.make_directory(self.working_dir)
+            os.chdir(self.working_dir)
+            for volume in volumes_of(entry, self.config):
+                self.attach(volume)
+            self.adopt(KEPT_INSIDE, self.owner)
+
+            call("umount2", b"/proc", MNT_DETACH)
+            if VOLUMES_INSIDE in stores:
+                call("umount2", VOLUMES_INSIDE.encode(), MNT_DETACH)
+                os.rmdir(VOLUMES_INSIDE)
+
+        for descriptor in proc, *shared.values(), *stores.values():
+            os.close(descriptor)
+
+
+def mount_layers(entry: Entry, directory: str, merged: str, is_root: bool) -> None:
+    """The writable layer lies in `directory`, or in memory if that file system can't hold one."""
+    lower = os.open(entry.image + "/root", os.O_PATH | os.O_NOFOLLOW)
+    info = os.fstat(lower)
+
+    def mount_in(parent: str) -> None:
+        for name in "upper", "work":
+            os.mkdir(f"{parent}/{name}")
+        os.chown(parent + "/upper", *(entry.uid, entry.gid) if is_root and not entry.container
+                 else (info.st_uid, info.st_gid))
+        os.chmod(parent + "/upper", 0o755)
+        mount("memories", merged, "overlay", MS_NODEV | MS_NOSUID * (not entry.container),
+              f"lowerdir=/proc/self/fd/{lower},upperdir={parent}/upper,workdir={parent}/work"
+              + ",userxattr" * (not is_root))
+
+    os.mkdir(merged)
+    try:
+        mount_in(directory)
+    except OSError:
+        mount_in(os.path.dirname(merged))
+    os.close(lower)
+
+
+def stage_shipped(entry: Entry, directory: str, owner: tuple[int, int]) -> dict[str, str]:
+    """Returns the name in `directory` for each path in the container. Its user gets a copy of a closed file."""
+    names = {}
+    for number, (path, source) in enumerate(sorted(entry.shipped.items())):
+        names[path] = f"shipped{number}"
+        target, info = Path(directory, names[path]), os.stat(source)
+        if stat.S_ISDIR(info.st_mode):
+            target.mkdir()
+            bind(source, str(target))
+        elif info.st_mode & stat.S_IROTH:
+            target.touch()
+            bind(source, str(target))
+        else:
+            shutil.copyfile(source, target)
+            os.chown(target, *owner)
+            os.chmod(target, info.st_mode & 0o700)
+    return names

@@ -1,0 +1,87 @@
+"""Decides what a program of an image gets of the node. The result is the entry that container.py reads."""
+from __future__ import annotations
+
+import os
+import re
+from dataclasses import replace
+from pathlib import PurePath
+
+from .base import require
+from .entry import IMAGE, Container, Entry
+from .image import key_of
+from .layout import BUILDER, GATEWAY
+from .node import Node
+from .settings import Service, Settings
+
+# The variables of `database`, `cache` and `uses` that may lead to the node's loopback.
+NODE_VARIABLES = "DATABASE_URL", "REDIS_URL", "MEMORIES_SERVER_URL"
+
+
+def text_of(service: Service) -> str:
+    """All in which a service may name the node's paths. Stamps depend on it."""
+    container = service.container
+    further = [*container.volumes, *(container.entrypoint or [])] if container else []
+    return "\0".join([*service.command, *service.environment.values(), service.directory, *further])
+
+
+def paths_below(top: str, text: str) -> set[str]:
+    return {os.path.normpath(path) for path in re.findall(re.escape(top) + r"(?![\w.-])[\w./-]*", text)}
+
+
+def shipped_at(settings: Settings, source: str, target: str) -> dict[str, str]:
+    """The node's path for each path at or below `target`, if that stands for `source`."""
+    if settings.tree_name and PurePath(source).is_relative_to(settings.tree):
+        return {target: source} if os.path.exists(source) else {}
+
+    paths = [PurePath(os.path.normpath(file.path)) for file in settings.files if file.service != GATEWAY]
+    return {str(target / path.relative_to(source)): str(path) for path in paths if path.is_relative_to(source)}
+
+
+def mounted_files(container: Container) -> list[list[str]]:
+    """The source and the target of each volume that is a shipped file or directory."""
+    return [volume.split(":")[:2] for volume in container.volumes if volume.startswith("/")]
+
+
+def check_volumes(settings: Settings) -> None:
+    for name, container in settings.containers.items():
+        for source, target in mounted_files(container):
+            require(shipped_at(settings, source, target), f"{name}: the source of the volume at {target} is neither in "
+                    "workload.files nor in workload.directory; check the path and the ignore file")
+
+
+def loopback_ports(service: Service, settings: Settings) -> list[list]:
+    """A program may get the database's address under a name of its own."""
+    given = "\0".join(each.environment.get(name, "") for each in settings.services.values() for name in NODE_VARIABLES)
+    variables = service.environment
+    given += f"\0@{variables.get('PGHOST')}:{variables.get('PGPORT')}"
+    found = set(re.findall(r"[@/](127(?:\.\d{1,3}){3}):(\d{1,5})\b", given))
+    return [[address, int(port)] for address, port in sorted(found)]
+
+
+def entry_for(node: Node, settings: Settings, service: Service, in_data: bool) -> Entry:
+    layout, container = node.layout, service.container
+    account = node.accounts.of_service.get(service.name)
+    groups = node.accounts.groups_of(account) if account else []
+    sockets = layout.database_sockets
+    entry = Entry(f"{settings.tree}/{IMAGE}", service.name, layout.shipping + "/private", layout.data,
+                  [layout.configuration, layout.data, layout.log, *[sockets] * (not sockets.startswith(layout.data))],
+                  settings.keep or [], node.accounts.uid_of(service.name), account.pw_gid if account else os.getgid(),
+                  [*groups, BUILDER] if account else [], layout.has_systemd, in_data=in_data)
+    if not container:
+        return entry
+
+    text = "\0".join([*service.command, *service.environment.values(), *(container.entrypoint or [])])
+    shared = [sockets] * (sockets in text)
+    if container.is_workloads:
+        rest = text.replace(sockets, "") + layout.data * in_data
+        shared = [path for path in (layout.data, layout.log) if paths_below(path, rest)] + shared
+
+    shipped: dict[str, str] = {}
+    for source, target in [*((path, path) for path in paths_below(layout.configuration, text)),
+                           *mounted_files(container)]:
+        shipped.update(shipped_at(settings, source, target))
+
+    image = f"{node.layout.builds}{key_of(node, settings, container)}/{IMAGE}" if container.source else entry.image
+    return replace(entry, image=image, shared=shared, keep=entry.keep if container.is_workloads else [], groups=groups,
+                   container=container, shipped=shipped, peers=sorted(settings.containers),
+                   node_address=layout.advertised.strip("[]"), node_ports=loopback_ports(service, settings))

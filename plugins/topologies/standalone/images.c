@@ -1,0 +1,314 @@
+/* images.c - plans the services that run in containers, see standalone.h */
+#include "plugins/topologies/standalone/standalone.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
+#include "common/base/text.h"
+#include "common/product/packages.h"
+#include "common/product/rules.h"
+
+#define LOOPBACK "127.0.0.1"
+#define STOP_TIMEOUT_MS 10000
+
+/* Each key of a service with its name in `container`. The workload may have them too, for its own image. */
+static const struct {
+    const char *key, *member;
+} keys[] = {
+    { "image", "image" },     { "image_archive", "archive" },   { "entrypoint", "entrypoint" },
+    { "image_user", "user" }, { "working_dir", "working_dir" }, { "volumes", "volumes" },
+    { "port", "port" },       { "publish", "publish" },         { "depends_on", "depends_on" },
+};
+
+static bool names_image(json_object *holder)
+{
+    return json_get(holder, "image") || json_get(holder, "image_archive");
+}
+
+static const char *first_key(json_object *holder)
+{
+    for (size_t i = 0; i < ARRAY_COUNT(keys); i++)
+        if (json_get(holder, keys[i].key))
+            return keys[i].key;
+    return NULL;
+}
+
+bool images_has_own(json_object *workload)
+{
+    return build_dockerfile(workload) || names_image(workload);
+}
+
+bool images_are_named(json_object *workload)
+{
+    json_each(json_get_array(workload, "services"), service)
+        if (first_key(service))
+            return true;
+    json_each_member(json_get_object(workload, "services"), name, service)
+        if (first_key(service))
+            return true;
+    return first_key(workload);
+}
+
+bool images_have_containers(const struct spec *spec, json_object *workload)
+{
+    return images_are_named(workload) ||
+           (build_dockerfile(workload) && later_rule_applies(spec->request, RULE_CONTAINERS));
+}
+
+static const char *key_of(struct spec *spec, json_object *program, const char *key)
+{
+    const char *name = json_get_string(program, "name");
+    return name ? plugin_format(spec->call, "config.workload.services.%s.%s", name, key)
+                : plugin_format(spec->call, "config.workload.%s", key);
+}
+
+/* ---- Checks ---- */
+
+static int32_t check_keys(struct spec *spec, json_object *holder, bool has_image)
+{
+    if (json_get(holder, "image") && json_get(holder, "image_archive"))
+        return plugin_fail(spec->call, MEMORIES_INVALID, key_of(spec, holder, "image"),
+                           "leave image out: the archive has to hold a single image",
+                           "expected either image or image_archive, found both");
+    if (!has_image && first_key(holder))
+        return plugin_fail(spec->call, MEMORIES_INVALID, key_of(spec, holder, first_key(holder)),
+                           "leave it out, or add image or build: dockerfile",
+                           "this key is for a program in an image, and there is none");
+
+    json_each_string(json_get(holder, "volumes"), volume) {
+        if (strstr(volume, "/.."))
+            return plugin_fail(spec->call, MEMORIES_INVALID, key_of(spec, holder, "volumes"), "write the path itself",
+                               "expected a path without \"..\", found \"%s\"", volume);
+    }
+    return MEMORIES_OK;
+}
+
+static int32_t check_workload(struct spec *spec, json_object *workload)
+{
+    bool has_files_too = json_get(workload, "build") || json_get(workload, "static");
+    if (names_image(workload) && has_files_too)
+        return plugin_fail(spec->call, MEMORIES_INVALID, "config.workload",
+                           "to run an image beside them, name it in one of services",
+                           "the workload's image takes the place of build and static");
+    return check_keys(spec, workload, images_has_own(workload));
+}
+
+static bool waits_for_itself(struct spec *spec, json_object *services, json_object *service)
+{
+    AUTO_JSON json_object *awaited = json_object_new_array();
+    spec->failed |= json_add_all(awaited, json_get(service, "depends_on"));
+    for (size_t i = 0; i < json_count(awaited); i++) {
+        json_each_string(json_get(json_find(services, "name", json_string_at(awaited, i)), "depends_on"), name)
+            spec->failed |= !json_has_string(awaited, name) && json_add_string(awaited, name);
+    }
+    return json_has_string(awaited, json_get_string(service, "name"));
+}
+
+static int32_t check_dependencies(struct spec *spec, json_object *services, json_object *service)
+{
+    const char *where = key_of(spec, service, "depends_on");
+    json_each_string(json_get(service, "depends_on"), name) {
+        if (!json_get(json_find(services, "name", name), CONTAINER))
+            return plugin_fail(spec->call, MEMORIES_INVALID, where, "name a service that runs an image",
+                               "there is no such service \"%s\"", name);
+    }
+
+    if (waits_for_itself(spec, services, service))
+        return plugin_fail(spec->call, MEMORIES_INVALID, where, "leave one of these dependencies out",
+                           "the service would wait for itself");
+    return MEMORIES_OK;
+}
+
+/* ---- The long form ---- */
+
+static int32_t add_container(struct spec *spec, json_object *workload, json_object *program)
+{
+    bool is_workloads = program == workload || !names_image(program);
+    bool has_image = !is_workloads || images_has_own(workload);
+    int32_t code = check_keys(spec, program, has_image);
+    if (code || !has_image)
+        return code;
+
+    if (!json_get(program, "command"))
+        spec->failed |= json_set_string(program, "command", IMAGE_COMMAND);
+    if (!images_have_containers(spec, workload))
+        return MEMORIES_OK;
+
+    json_object *container = json_set_new_object(program, CONTAINER);
+    spec->failed |= json_set_bool(container, "is_workloads", is_workloads);
+    for (size_t i = 0; i < ARRAY_COUNT(keys); i++) {
+        json_object *from = is_workloads && !json_get(program, keys[i].key) ? workload : program;
+        spec->failed |= json_set_optional_ref(container, keys[i].member, json_get(from, keys[i].key));
+    }
+    return MEMORIES_OK;
+}
+
+int32_t images_expand(struct spec *spec, json_object *workload)
+{
+    json_object *services = json_get_array(workload, "services");
+    int32_t code = check_workload(spec, workload);
+    if (!code && json_get(workload, "command"))
+        code = add_container(spec, workload, workload);
+    json_each_while(services, service, !code)
+        code = add_container(spec, workload, service);
+    json_each_while(services, service, !code)
+        code = check_dependencies(spec, services, service);
+
+    /* An entrypoint that changes the user drops the group that opens the database's socket. */
+    if (images_have_containers(spec, workload) && json_get(workload, "database") && !json_get(workload, "database_url"))
+        spec->failed |= json_set_string(workload, "database_url", "tcp");
+    return code;
+}
+
+/* ---- Ports ---- */
+
+static bool has_port(json_object *ports, int64_t number)
+{
+    json_each(ports, port)
+        if (json_object_get_int64(port) == number)
+            return true;
+    return false;
+}
+
+static int add_published(json_object *container, bool is_on_loopback, int64_t port, int64_t target)
+{
+    return json_add_object(json_ensure_array(container, "published"), JSON_INT("port", port),
+                           JSON_INT("target", target), JSON_OPTIONAL_TEXT("address", is_on_loopback ? LOOPBACK : NULL));
+}
+
+/* taken: the node's ports that lead to a container. */
+static int32_t publish(struct spec *spec, json_object *workload, json_object *program, json_object *taken)
+{
+    json_object *container = json_get(program, CONTAINER);
+    json_each_string(json_get(container, "publish"), text) {
+        const char *rest = text_after(text, LOOPBACK ":");
+        char *end;
+        long port = strtol(rest ? rest : text, &end, 10), target = strtol(end + 1, NULL, 10);
+        if (port > UINT16_MAX || target > UINT16_MAX)
+            return plugin_fail(spec->call, MEMORIES_INVALID, key_of(spec, program, "publish"), NULL,
+                               "expected ports from 1 to 65535, found \"%s\"", text);
+        if (has_port(taken, port))
+            return plugin_fail(spec->call, MEMORIES_INVALID, key_of(spec, program, "publish"),
+                               "choose another one; the first of workload.ports belongs to web",
+                               "the node's port %ld leads to a container already", port);
+
+        spec->failed |= add_published(container, rest, port, target) || json_add(taken, json_object_new_int64(port));
+        if (!rest && !has_port(json_get(workload, "ports"), port))
+            spec->failed |= json_add(json_ensure_array(workload, "ports"), json_object_new_int64(port));
+    }
+
+    if (container)
+        json_object_object_del(container, "publish");
+    return MEMORIES_OK;
+}
+
+static int32_t take_web_port(struct spec *spec, json_object *workload, json_object *program, json_object *taken)
+{
+    json_object *container = json_get(program, CONTAINER);
+    if (json_get(container, "serves_web")) {
+        spec->failed |= json_add(taken, json_ref(json_at(json_get(workload, "ports"), 0)));
+        return MEMORIES_OK;
+    }
+
+    if (container && json_get(program, "port"))
+        return plugin_fail(spec->call, MEMORIES_INVALID, key_of(spec, program, "port"),
+                           "name the service web, or use publish; other images reach all its ports without either",
+                           "only the service web has this key");
+    return MEMORIES_OK;
+}
+
+/* Without a program on the node's own network, the listed ports can only be the first container's. */
+static void publish_rest(struct spec *spec, json_object *workload, json_object *programs, json_object *taken)
+{
+    json_each(programs, program)
+        if (!json_get(program, CONTAINER))
+            return;
+
+    AUTO_JSON json_object *ports = json_object_new_array();
+    json_object *health_port = json_get(json_get(workload, "health"), "port");
+    spec->failed |=
+        json_add_all(ports, json_get(workload, "ports")) || (health_port && json_add(ports, json_ref(health_port)));
+
+    json_each(ports, port) {
+        int64_t number = json_object_get_int64(port);
+        if (!has_port(taken, number))
+            spec->failed |= add_published(json_get(json_at(programs, 0), CONTAINER), false, number, number) ||
+                            json_add(taken, json_ref(port));
+    }
+}
+
+int32_t images_publish(struct spec *spec, json_object *workload)
+{
+    AUTO_JSON json_object *programs = json_object_new_array(), *taken = json_object_new_array();
+    json_object *services = json_get_array(workload, "services");
+    spec->failed |= services ? json_add_all(programs, services) : json_add(programs, json_ref(workload));
+
+    int32_t code = MEMORIES_OK;
+    json_each_while(programs, program, !code)
+        code = take_web_port(spec, workload, program, taken);
+    json_each_while(programs, program, !code)
+        code = publish(spec, workload, program, taken);
+    if (!code)
+        publish_rest(spec, workload, programs, taken);
+    return code;
+}
+
+/* ---- The bootstrap ---- */
+
+void images_add_service(struct spec *spec, json_object *workload, json_object *program, json_object *service)
+{
+    json_object *container = json_get(program, CONTAINER);
+    if (!container && !build_dockerfile(workload))
+        return;
+
+    /* On this machine the default would be the deploying user, who may be root. */
+    bool is_root = container && json_says(service, "user", "root");
+    bool may_be_root = !json_get(service, "user") && json_get_bool(spec->request, "on_this_machine", false);
+    spec->failed |= json_set_bool(service, "starts_as_root", true) ||
+                    ((is_root || may_be_root) && json_set_string(service, "user", "own"));
+    if (!container)
+        return;
+
+    spec->failed |=
+        json_set_bool(service, "is_container", true) || json_set(service, CONTAINER, json_ref(container)) ||
+        json_set_int(service, "stop_timeout_ms", json_get_int(service, "stop_timeout_ms", STOP_TIMEOUT_MS)) ||
+        json_set_optional_ref(service, "stops_before", json_at(json_get(container, "depends_on"), 0));
+}
+
+static void warn_of_live_copies(struct spec *spec, json_object *workload, json_object *service)
+{
+    json_object *container = json_get(service, CONTAINER);
+    bool is_live = json_get(workload, "backup") || json_get(json_get(spec->config, "backup"), "archive");
+    bool is_other = !json_get_bool(container, "is_workloads", true) && !json_get(container, "serves_web");
+    if (is_live && is_other && json_count(json_get(container, "volumes")))
+        spec_warn(spec,
+                  "the volumes of %s are backed up while it runs; if they hold a database, let a job write a dump",
+                  json_get_string(service, "name"));
+}
+
+void images_plan(struct spec *spec, json_object *workload, json_object *bootstrap)
+{
+    static const char *const packages[][2] = {
+        { "podman", "podman" }, { "uidmap", "newuidmap" }, { "slirp4netns", "slirp4netns" }, { "iproute2", "ip" }
+    };
+    json_object *shipment = json_get(bootstrap, "shipment"), *services = json_get(bootstrap, "services");
+    bool has_containers = json_find_having(services, CONTAINER);
+    if (!has_containers && !build_dockerfile(workload)) {
+        if (json_get(spec->config, "registries"))
+            spec_warn(spec, "config.registries counts only with an image");
+        return;
+    }
+
+    spec->failed |= json_set_optional_ref(shipment, "registries", json_get(spec->config, "registries"));
+    for (size_t i = 0; has_containers && i < ARRAY_COUNT(packages); i++)
+        spec->failed |= packages_require(bootstrap, packages[i][0], packages[i][1]);
+
+    json_each(services, service) {
+        json_object *archive = json_get(json_get(service, CONTAINER), "archive");
+        if (archive)
+            spec->failed |= json_add(json_ensure_array(shipment, "trees"), json_ref(archive));
+        warn_of_live_copies(spec, workload, service);
+    }
+}
