@@ -375,6 +375,10 @@ MEMORIES_API char *memories_plan_update(memories_context *context, const char *i
 /* update: also undo what was changed outside of memories, as far as that replaces nothing ("drift" in
  * memories_plan_update). Releases up to 1.1.0 refuse this flag. */
 #define MEMORIES_REPAIR 2048u
+/* update: build again and resolve the tags of images again, to get newer base images and packages. This makes a new
+ * release even if the configuration stays. MEMORIES_INVALID: the deployment has neither a build nor an image on a
+ * standalone node. Releases up to 1.1.0 refuse this flag. */
+#define MEMORIES_REBUILD 4096u
 
 /* Deploys, and waits until the topology says that the deployment works. If this fails, everything that was created is
  * deleted again, unless MEMORIES_KEEP_ON_FAILURE is set. If the deletion fails too, the error says what is left. */

@@ -10,6 +10,7 @@
 #include "core/base/secret.h"
 #include "core/validator/schema.h"
 #include "core/validator/schema_node.h"
+#include "operations/blueprint/rebuild.h"
 #include "operations/packing/packing.h"
 #include "operations/record/defaults.h"
 #include "operations/record/find.h"
@@ -62,10 +63,10 @@ static json_object *hide_secrets(memories_context *context, json_object *record,
 {
     const char *id = record_id(record);
     json_object *recorded = record_config(record);
-    if (context->reveals && recorded)
-        return json_ref(recorded);
-
     AUTO_JSON json_object *config = recorded ? json_copy(recorded) : json_object_new_object();
+    if (context->reveals && config)
+        return STEAL(config);
+
     AUTO_JSON json_object *texts = config ? find_secrets(context, record, config, error) : error_null(error);
     if (!texts)
         return NULL;
@@ -84,6 +85,8 @@ memories_config *memories_export(memories_context *context, const char *id, memo
     AUTO_JSON json_object *config = record ? hide_secrets(context, record, error) : NULL;
     if (!config)
         return NULL;
+
+    json_object_object_del(config, REBUILT_KEY);
     memories_config exported = { .file = (char *)"",
                                  .topology = (char *)record_topology(record),
                                  .provider = (char *)record_provider(record),

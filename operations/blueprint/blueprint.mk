@@ -17,6 +17,7 @@ operations_sources += \
 	%D%/omitted_parts.c %D%/omitted_parts.h \
 	%D%/planning.c \
 	%D%/preserve.c %D%/preserve.h \
+	%D%/rebuild.c %D%/rebuild.h \
 	%D%/redaction.c \
 	%D%/request.c %D%/request.h \
 	%D%/secret_values.c %D%/secret_values.h \

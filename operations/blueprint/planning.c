@@ -10,6 +10,7 @@
 #include "operations/blueprint/login_plan.h"
 #include "operations/blueprint/omitted_parts.h"
 #include "operations/blueprint/preserve.h"
+#include "operations/blueprint/rebuild.h"
 #include "operations/blueprint/secret_values.h"
 #include "operations/blueprint/steps.h"
 #include "operations/blueprint/used.h"
@@ -119,9 +120,12 @@ int blueprint_ask_topology(const struct plugin *topology, const struct plugin *p
         return error_no_memory(error);
 
     failed = shipments_split(blueprint->spec, error);
-    if (!failed && legacy_replace_package(blueprint->spec, provider->description))
-        return error_no_memory(error);
-    return failed;
+    if (failed)
+        return failed;
+
+    failed = FIRST_FAILURE(legacy_replace_package(blueprint->spec, provider->description),
+                           rebuild_mark_shipments(blueprint->spec, json_get(blueprint->request, "config")));
+    return failed ? error_no_memory(error) : 0;
 }
 
 static int add_packages(json_object *nodes, json_object *packages)

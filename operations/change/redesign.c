@@ -11,6 +11,7 @@
 #include "operations/blueprint/certificates.h"
 #include "operations/blueprint/kept.h"
 #include "operations/blueprint/login_plan.h"
+#include "operations/blueprint/rebuild.h"
 #include "operations/change/last_good.h"
 #include "operations/change/membership.h"
 #include "operations/change/named_addresses.h"
@@ -150,6 +151,8 @@ static int plan(const struct redesign *redesign, json_object *membership, struct
         failed = uses_read(blueprint, session->context, session->name, &config, error);
     if (!failed)
         failed = blueprint_plan_request(&session->environment, &config, blueprint, error);
+    if (!failed && update->is_rebuild)
+        failed = rebuild_check(blueprint->spec, session->id, error);
     return failed;
 }
 

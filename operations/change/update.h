@@ -22,6 +22,7 @@ struct update {
     json_object *drift;            /* what is to be repaired (operations/status/outside_changes.h), or NULL; borrowed */
     json_object *losses;           /* [{"node", "reason"}]: what is known to be lost with them, or NULL; borrowed */
     bool forgets;                  /* those that can't be deleted are given up: MEMORIES_FORGET */
+    bool is_rebuild;               /* MEMORIES_REBUILD: refused if the design has nothing to rebuild */
     const char *force_new_cluster; /* see memories_heal */
     uint32_t roll_back;            /* MEMORIES_ROLL_BACK, MEMORIES_ROLL_BACK_UNHEALTHY, or 0 */
     uint32_t takeover;             /* MEMORIES_TAKE_OVER_ARCHIVE, or 0 */

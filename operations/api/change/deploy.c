@@ -9,11 +9,13 @@
 #include "core/store/resource.h"
 #include "operations/api/export.h"
 #include "operations/api/outcome.h"
+#include "operations/archive/source.h"
 #include "operations/archiver/archiver.h"
 #include "operations/backup/backup_secrets.h"
 #include "operations/backup/offsite.h"
 #include "operations/backup/restore.h"
 #include "operations/backup/restore_record.h"
+#include "operations/blueprint/rebuild.h"
 #include "operations/bootstrap/bootstrap.h"
 #include "operations/config/config.h"
 #include "operations/logs/kept_logs.h"
@@ -133,15 +135,28 @@ static char *make_free_id(memories_context *context, const memories_config *conf
     return NULL;
 }
 
+/* What the backup has built and pinned stays valid, also with a configuration from a file. */
+static int keep_rebuild_of_backup(memories_config *config, memories_error **error)
+{
+    AUTO_BACKUP_FILE struct backup_file file = { .fd = -1 };
+    int failed = backup_source_read(config->backup_file, &file, error);
+    if (failed)
+        return failed;
+    return rebuild_keep(config->config, json_get(file.header, "config")) ? error_no_memory(error) : 0;
+}
+
 /* The caller's configuration as a new deployment gets it: with the values that it refers to, and its backup open. */
 static memories_config *complete(memories_context *context, const memories_config *given, memories_error **error)
 {
     AUTO_CONFIG memories_config *config = config_copy_to_deploy(given, error);
     if (!config || export_fill(context, config, error))
         return NULL;
-    if (config->backup && !config->backup_file)
+    if (!config->backup)
+        return STEAL(config);
+
+    if (!config->backup_file)
         config->backup_file = memories_backup_file_open(context, config->backup, error);
-    return config->backup && !config->backup_file ? NULL : STEAL(config);
+    return !config->backup_file || keep_rebuild_of_backup(config, error) ? NULL : STEAL(config);
 }
 
 /* How the nodes will be entered follows from the record, which is not written yet. */

@@ -8,6 +8,7 @@
 #include "operations/api/export.h"
 #include "operations/api/outcome.h"
 #include "operations/backup/offsite.h"
+#include "operations/blueprint/rebuild.h"
 #include "operations/change/change.h"
 #include "operations/change/redesign.h"
 #include "operations/change/rollback.h"
@@ -74,7 +75,12 @@ static struct session *open_update(memories_context *context, const char *id, co
 
     learn_node_passwords(context, record);
     *wanted = export_settle(context, config, record, error);
-    return *wanted ? session_for_config(context, record, *wanted, error) : NULL;
+    if (!*wanted)
+        return NULL;
+    if (rebuild_keep(*wanted, record_config(record)))
+        return error_null(error);
+
+    return session_for_config(context, record, *wanted, error);
 }
 
 static bool changes_only_protection(const struct session *session, const memories_config *config, json_object *wanted)
@@ -119,12 +125,24 @@ static int find_drift(struct session *session, json_object **drift, memories_err
 }
 
 /* opened: the configuration that the session began with. If `config` consists of changes to the recorded one, they are
- * applied to what is on record now. */
-static memories_deployment *update_locked(struct session *session, const memories_config *config, json_object *opened,
-                                          uint32_t flags, memories_error **error)
+ * applied to what is on record now. New reference. */
+static json_object *settle_locked(struct session *session, const memories_config *config, json_object *opened,
+                                  uint32_t flags, memories_error **error)
 {
     AUTO_JSON json_object *wanted =
         config->assignments ? export_settle(session->context, config, session->record, error) : json_ref(opened);
+    if (!wanted)
+        return NULL;
+
+    int failed =
+        flags & MEMORIES_REBUILD ? rebuild_renew(wanted) : rebuild_keep(wanted, record_config(session->record));
+    return failed ? error_null(error) : STEAL(wanted);
+}
+
+static memories_deployment *update_locked(struct session *session, const memories_config *config, json_object *opened,
+                                          uint32_t flags, memories_error **error)
+{
+    AUTO_JSON json_object *wanted = settle_locked(session, config, opened, flags, error);
     if (!wanted || (!json_equal(wanted, opened) && session_use_config(session, wanted, error)) ||
         offsite_check_config(session->context, session->topology, session->provider, wanted, error))
         return NULL;
@@ -142,6 +160,7 @@ static memories_deployment *update_locked(struct session *session, const memorie
                                    .drift = drift,
                                    .secrets = config->secrets,
                                    .file = config->file,
+                                   .is_rebuild = flags & MEMORIES_REBUILD,
                                    .takeover = flags & MEMORIES_TAKE_OVER_ARCHIVE,
                                    .roll_back = flags & (MEMORIES_ROLL_BACK | MEMORIES_ROLL_BACK_UNHEALTHY) };
     int64_t generation = record_generation(session->record);
@@ -162,7 +181,8 @@ memories_deployment *memories_update(memories_context *context, const char *id, 
     PACKING(context, PACK_TO_KEEP);
     packing_remember_secrets(context, given);
     const uint32_t used = MEMORIES_ALLOW_DATA_LOSS | MEMORIES_ALLOW_DOWNGRADE | MEMORIES_ROLL_BACK |
-                          MEMORIES_ROLL_BACK_UNHEALTHY | MEMORIES_TAKE_OVER_ARCHIVE | MEMORIES_REPAIR;
+                          MEMORIES_ROLL_BACK_UNHEALTHY | MEMORIES_TAKE_OVER_ARCHIVE | MEMORIES_REPAIR |
+                          MEMORIES_REBUILD;
     if (context_begin_change(context, flags, used, error))
         return NULL;
 

@@ -2,7 +2,7 @@
 sanitized_tests += %D%/cloud.sh %D%/versions.sh
 plain_tests += %D%/guide.sh %D%/receiver.sh
 plain_tests += %D%/former_system.sh %D%/languages.sh %D%/lock_files.sh %D%/tools.sh %D%/ranges.sh %D%/versions_seeded.sh
-sanitized_tests += %D%/jobs.sh %D%/register.sh %D%/retire.sh %D%/secrets.sh %D%/defaults.sh
+sanitized_tests += %D%/jobs.sh %D%/rebuild.sh %D%/register.sh %D%/retire.sh %D%/secrets.sh %D%/defaults.sh
 plain_tests += %D%/own_programs.sh
 EXTRA_DIST += %D%/test_jobs.py %D%/test_ranges.py
 check_DATA += node/receiver.py node/updater.py

@@ -17,6 +17,7 @@ ROLL_BACK_UNHEALTHY = 16
 FORGET = 32
 ALLOW_DOWNGRADE = 256
 REPAIR = 2048
+REBUILD = 4096
 HEAL_NEW_DISKS = 1
 ROTATE_AUTHORITY = 1
 ROTATE_PASSWORDS = 2
@@ -80,6 +81,7 @@ COMMON_FLAGS = {
         "allow_data_loss": ALLOW_DATA_LOSS,
         "allow_downgrade": ALLOW_DOWNGRADE,
         "repair": REPAIR,
+        "rebuild": REBUILD,
         "take_over_archive": TAKE_OVER_ARCHIVE,
     },
 }

@@ -221,12 +221,14 @@ class Deployment:
         wait: bool = True,
         take_over_archive: bool = False,
         repair: bool = False,
+        rebuild: bool = False,
     ) -> Document:
         """Changes the deployment to a new configuration, or to self.config as it is now. `changes` without a
         configuration are made to the one on record, and self.config stays as it is. The one on record also counts if
         this object was given a deployment_id and never a configuration.
         take_over_archive: write the archive in place of the deployment that has it.
-        repair: also undo what was changed outside of memories."""
+        repair: also undo what was changed outside of memories.
+        rebuild: fetch newer base images and packages, and build again."""
         wanted = self._wanted(config, changes)
         result = self.manager.update_deployment(
             self.id,
@@ -241,6 +243,7 @@ class Deployment:
             **if_set(allow_downgrade=allow_downgrade),
             **if_set(take_over_archive=take_over_archive),
             **if_set(repair=repair),
+            **if_set(rebuild=rebuild),
         )
         if wanted is not None:
             self.config, self._knows_config = wanted, True

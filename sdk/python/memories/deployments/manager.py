@@ -666,6 +666,7 @@ class DeploymentManager:
         wait: bool = True,
         take_over_archive: bool = False,
         repair: bool = False,
+        rebuild: bool = False,
     ) -> Document:
         """Changes a deployment to a new configuration; without one, to the one that it has.
         allow_data_loss: nodes that hold data may be replaced. reveal: its events show values, as in `get_config`.
@@ -674,9 +675,11 @@ class DeploymentManager:
         update. roll_back=True goes back after any failure, False never. The same holds in the background (wait=False);
         the deployment's "rolled_back" then says why.
         take_over_archive: write the archive in place of the deployment that has it.
-        repair: also undo what was changed outside of memories, which a plan has as "drift"."""
+        repair: also undo what was changed outside of memories, which a plan has as "drift".
+        rebuild: fetch newer base images and packages, and build again."""
         flags = common_flags("update", allow_data_loss=allow_data_loss, allow_downgrade=allow_downgrade,
-                             take_over_archive=take_over_archive, repair=repair)
+                             take_over_archive=take_over_archive, repair=repair,
+                             rebuild=rebuild)
         if roll_back is None:
             flags |= ROLL_BACK_UNHEALTHY
         elif roll_back:
