@@ -22,7 +22,7 @@ lint_packages='clang-format shellcheck shfmt flake8 mypy'
 quick_packages='g++ python3 curl docker.io etcd-client iptables uidmap openssl jq python3-yaml e2fsprogs'
 ci_packages='clang cmake meson abigail-tools doxygen libjansson-dev xz-utils systemd-container debootstrap golang-go wrk postgresql redis-server gdal-bin
     python3-owslib python3-gdal python3-numpy rclone python3-pip python3-wheel zsh fish pebble python3-django python3-gunicorn
-    python3-psycopg2 python3-venv patroni python3-etcd nginx podman pgbackrest restic'
+    python3-psycopg2 python3-venv patroni python3-etcd nginx podman crun slirp4netns docker-registry pgbackrest restic'
 all_packages='python3-azure python3-botocore awscli qemu-user-static chromium chromium-driver chromium-headless-shell libnss3-tools
     debhelper cloud-guest-utils fdisk xfsprogs postgresql-postgis postgresql-postgis-scripts python3-psycopg python3-sqlalchemy
     python3-asyncpg ruby-activerecord ruby-pg default-jdk-headless libpostgresql-jdbc-java zstd'
@@ -119,7 +119,8 @@ begin_machine_root() {
         --package sudo --package nftables --package postgresql --package patroni --package python3-etcd \
         --package pgbackrest --package restic \
         --package python3-venv --package python3-django --package python3-gunicorn --package python3-whitenoise \
-        $([ $tier != all ] || printf -- '--package %s ' podman uidmap nginx redis-server)
+        --package podman --package uidmap --package slirp4netns --package iproute2 \
+        $([ $tier != all ] || printf -- '--package %s ' nginx redis-server)
     rooting=$!
     beside cloud-root "$root/scripts/cloud-root.sh" "$MEMORIES_CLOUD_ROOT"
     cloud_rooting=$!

@@ -68,7 +68,7 @@ load() {
 verb=$1
 "$@"
 
-own=$(podman info --format '{{.Host.Arch}}')
+own=$(uname -m | sed 's/x86_64/amd64/; s/aarch64/arm64/')
 architecture=$(podman image inspect --format '{{.Architecture}}' "$image")
 [ "$verb" = build ] || [ "${architecture:-$own}" = "$own" ] ||
     { echo "the image is for $architecture, and the node is $own"; exit 1; }

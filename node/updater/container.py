@@ -32,13 +32,15 @@ from .container_config import describe_container, describe_program, program_word
 from .container_files import Root, mount_layers, stage_shipped
 from .container_network import READY_S, Network, path_of, tool_variables
 from .entry import CONTAINERS, VARIABLES, Entry, Published, has_container_ids, parse_container
-from .kernel import CLONE_NEWNS, CLONE_NEWUSER, MS_NODEV, MS_NOEXEC, MS_NOSUID, MS_REC, MS_SLAVE
+from .heap import share_heap, trim_heap
+from .kernel import CLONE_NEWNS, CLONE_NEWUSER, MS_NODEV, MS_NOEXEC, MS_NOSUID, MS_RDONLY, MS_REC, MS_SLAVE
 from .kernel import PR_SET_CHILD_SUBREAPER, bind, call, mount, set_read_only
 from .master import PASSED_ON, end_with
 
 CONTAINERS_MAX = 253
 STAGE = "stage"  # a tmpfs with the runtime's bundle, which has the secrets
 BUNDLE = "/tmp"  # where the runtime finds the stage: a container's root can't enter the node's directories
+HYBRID_CGROUPS = "/sys/fs/cgroup/unified"  # crun refuses to start if it sees them, even if it uses none
 ENDING_SIGNALS = {signal.SIGHUP, signal.SIGINT, signal.SIGQUIT, signal.SIGTERM}
 # sh -c GUARD NUMBER: cleans up when its input ends, so also if this process is killed.
 GUARD = 'read -r _; pid=$(cat "$0/pid") && kill -s KILL -- "-$pid" "$pid"; rm -rf "$0"'
@@ -124,6 +126,8 @@ def part_mounts(directory: str) -> None:
     for path in re.findall(r"(?m)^\S+ (/sys/\S+) cgroup2? rw", read("/proc/self/mounts")):
         with suppress(OSError):
             set_read_only(path, True)
+    if os.path.ismount(HYBRID_CGROUPS):
+        mount("memories", HYBRID_CGROUPS, "tmpfs", MS_RDONLY)
 
     bind(directory, directory)
     set_read_only(directory, False)
@@ -276,7 +280,7 @@ class Run:
         name = str(self.config.get("StopSignal") or "TERM").upper().removeprefix("SIG")
         if name.startswith("RTMIN+") and name[6:].isdigit():
             return signal.SIGRTMIN + int(name[6:])
-        return int(name) if name.isdigit() else getattr(signal, "SIG" + name, signal.SIGTERM)
+        return int(name if name.isdigit() else getattr(signal, "SIG" + name, signal.SIGTERM))
 
     def pass_on(self, child: int, event: signal.struct_siginfo) -> None:
         number = event.si_signo
@@ -337,12 +341,16 @@ class Run:
             document = self.describe()
             if early := signal.sigpending() & ENDING_SIGNALS:
                 return -early.pop()
-            return self.watch(self.start(document))
+
+            child = self.start(document)
+            trim_heap()
+            return self.watch(child)
         finally:
             self.finish()
 
 
 def enter(text: str, *command: str) -> NoReturn:
+    share_heap()
     document = json.loads(text)
     entry = parse(Entry, document, container=parse_container(document.get("container")))
     variables = json.loads(os.environ[VARIABLES])

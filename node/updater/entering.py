@@ -6,15 +6,28 @@ import re
 from dataclasses import replace
 from pathlib import PurePath
 
-from .base import require
+from .base import digest_of, require
 from .entry import IMAGE, Container, Entry
-from .image import key_of
 from .layout import BUILDER, GATEWAY
 from .node import Node
 from .settings import Service, Settings
 
 # The variables of `database`, `cache` and `uses` that may lead to the node's loopback.
 NODE_VARIABLES = "DATABASE_URL", "REDIS_URL", "MEMORIES_SERVER_URL"
+
+
+def pin_name(settings: Settings, container: Container) -> str:
+    """Among the choices of tools.py, which the sender and the data keep too."""
+    return f"image {container.image} {settings.rebuilt}".strip()
+
+
+def key_of(node: Node, settings: Settings, container: Container) -> str:
+    """The name of a ready image among the builds."""
+    return digest_of([IMAGE, container.archive or node.state.tools.get(pin_name(settings, container))])[:32]
+
+
+def keys_of(node: Node, settings: Settings) -> list[str]:
+    return sorted({key_of(node, settings, container) for container in settings.ready_images})
 
 
 def text_of(service: Service) -> str:
@@ -49,13 +62,13 @@ def check_volumes(settings: Settings) -> None:
                     "workload.files nor in workload.directory; check the path and the ignore file")
 
 
-def loopback_ports(service: Service, settings: Settings) -> list[list]:
+def loopback_ports(service: Service, settings: Settings) -> list[tuple[str, int]]:
     """A program may get the database's address under a name of its own."""
     given = "\0".join(each.environment.get(name, "") for each in settings.services.values() for name in NODE_VARIABLES)
     variables = service.environment
     given += f"\0@{variables.get('PGHOST')}:{variables.get('PGPORT')}"
     found = set(re.findall(r"[@/](127(?:\.\d{1,3}){3}):(\d{1,5})\b", given))
-    return [[address, int(port)] for address, port in sorted(found)]
+    return [(address, int(port)) for address, port in sorted(found)]
 
 
 def entry_for(node: Node, settings: Settings, service: Service, in_data: bool) -> Entry:

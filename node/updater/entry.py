@@ -76,7 +76,7 @@ class Entry:
     shipped: dict[str, str] = field(default_factory=dict)  # the node's path for a path in the container; read-only
     peers: list[str] = field(default_factory=list)  # all services that have containers
     node_address: str = ""
-    node_ports: list[list] = field(default_factory=list)  # [address, port] of the node's loopback that it reaches
+    node_ports: list[tuple[str, int]] = field(default_factory=list)  # those of the node's loopback that it reaches
 
 
 def is_kept_file(typed: str) -> bool:

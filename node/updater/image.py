@@ -11,8 +11,9 @@ import stat
 import subprocess
 from dataclasses import replace
 
-from .base import Refusal, digest_of, read, remove, require
+from .base import Refusal, read, remove, require
 from .commands import run_tool
+from .entering import key_of, pin_name
 from .entry import CLOSED_ID, FIRST_ID, ID_COUNT, IMAGE, Container, has_container_ids, make_closed_directory
 from .languages import shipped_text
 from .layout import BUILDER
@@ -169,20 +170,6 @@ def seal_image(node: Node, key: str, for_containers: bool, running: list[str]) -
 
 
 # ---- Ready images ----
-
-def pin_name(settings: Settings, container: Container) -> str:
-    """Among the choices of tools.py, which the sender and the data keep too."""
-    return f"image {container.image} {settings.rebuilt}".strip()
-
-
-def key_of(node: Node, settings: Settings, container: Container) -> str:
-    """The name of a ready image among the builds."""
-    return digest_of([IMAGE, container.archive or node.state.tools.get(pin_name(settings, container))])[:32]
-
-
-def keys_of(node: Node, settings: Settings) -> list[str]:
-    return sorted({key_of(node, settings, container) for container in settings.ready_images})
-
 
 def note_pin(node: Node, name: str, digest: str) -> None:
     """The newest choices are kept longest."""

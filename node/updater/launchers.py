@@ -39,7 +39,8 @@ def launch_of(layout: Layout, program: Program) -> tuple[list[str], dict[str, st
     if program.ports:
         return ["python3", "-I", "-S", master_script(layout), "run-versions", master_socket(layout, program.name),
                 "systemd" if layout.has_systemd and not program.container else "other"], {}
-    return program.command_in(program.directory) if program.directory else program.command, program.variables
+    command = program.command_in(program.directory) if program.directory else program.entry + program.command
+    return command, program.variables
 
 
 def serve_launcher(node: Node, name: str, listener: socket.socket) -> None:

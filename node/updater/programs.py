@@ -10,8 +10,7 @@ from dataclasses import dataclass, replace
 
 from .base import digest_of, members_of, parse, require
 from .database import relay_port
-from .entering import entry_for, text_of
-from .image import key_of
+from .entering import entry_for, key_of, text_of
 from .languages import LANGUAGES, TOOLS, tools_in
 from .layout import CACHE, DATABASE, GATEWAY
 from .manifest import entries

@@ -219,7 +219,7 @@ def parse_settings(document: Document, layout: Layout, passwords: Passwords | No
         name = digest_of([bundle, build.language, build.command, build.inputs, build.outputs, build.environment])
     later = [build and build.dockerfile, build and build.tools, build and build.public, document.get("static"),
              document.get("keep") or None]
-    if any(each is not None for each in later):
+    if bundle and any(each is not None for each in later):
         name = digest_of([name, later])
     if build and (build.plain or build.target or build.for_containers or build.rebuilt):
         name = digest_of([name, build.plain, build.target, build.for_containers, build.rebuilt])

@@ -12,11 +12,11 @@ from dataclasses import replace
 from .base import Refusal, Tell, remove, try_to_write
 from .commands import run
 from .database import relay_port
-from .entering import check_volumes
+from .entering import check_volumes, keys_of
 from .executables import check_programs, check_start
 from .files import put_files
 from .gateway import end_drain, hold, hold_during, prepare_certificates, prepare_control
-from .image import fetch_images, keys_of
+from .image import fetch_images
 from .kept import can_scan, end_adoption, finish_switch, prepare_kept, refuse_stale_copies, refuse_to_leave_behind
 from .kept_list import refresh_list, warn_of_losses
 from .launchers import end_suspension, give_sockets, offer, restart, restart_cache, start_database, suspend

@@ -20,11 +20,6 @@ int rebuild_keep(json_object *config, json_object *former)
     return json_set_optional_ref(config, REBUILT_KEY, json_get(former, REBUILT_KEY));
 }
 
-static bool can_be_rebuilt(json_object *shipment)
-{
-    return json_get(shipment, "build") || json_find_having(json_get_array(shipment, "services"), "container");
-}
-
 int rebuild_mark_shipments(json_object *spec, json_object *config)
 {
     const char *time = json_get_string(config, REBUILT_KEY);
@@ -32,7 +27,7 @@ int rebuild_mark_shipments(json_object *spec, json_object *config)
         return 0;
 
     json_each(json_get_array(spec, "nodes"), node)
-        if (can_be_rebuilt(shipment_of(node)) && json_set_string(shipment_of(node), "rebuilt", time))
+        if (shipment_builds(shipment_of(node)) && json_set_string(shipment_of(node), "rebuilt", time))
             return MEMORIES_NO_MEMORY;
     return 0;
 }
@@ -40,7 +35,7 @@ int rebuild_mark_shipments(json_object *spec, json_object *config)
 int rebuild_check(json_object *spec, const char *id, memories_error **error)
 {
     json_each(json_get_array(spec, "nodes"), node)
-        if (can_be_rebuilt(shipment_of(node)))
+        if (shipment_builds(shipment_of(node)))
             return 0;
 
     error_set(error, MEMORIES_INVALID, "%s has nothing to rebuild", id);

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/cleanup.h"
 #include "common/base/fnv.h"
 #include "common/base/json.h"
 #include "common/product/container_ids.h"

@@ -34,7 +34,7 @@ needs_conda_forge() {
 base_image() {
     machine_root
     chroot "$MEMORIES_MACHINE_ROOT" /usr/bin/env -i PATH=/usr/bin:/usr/sbin sh -ec '
-        programs=$(which cat chown env grep id ls mkdir python3 sh sleep test touch true useradd wc)
+        programs=$(which cat chmod chown cp env grep groupadd id ls mkdir python3 setpriv sh sleep stat test touch true useradd wc)
         for file in $programs $(ldd $programs | sed -n "s,.*[[:space:]]\(/[^ ]*\) (.*,\1,p" | sort -u); do
             echo "$(realpath "${file%/*}")/${file##*/}"
             realpath "$file"

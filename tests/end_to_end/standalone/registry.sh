@@ -1,0 +1,76 @@
+#!/bin/sh
+# registry.sh - a ready image from a private registry is pinned by its digest, until `update --rebuild`
+# shellcheck disable=SC2016 # variables are for the image
+. "${srcdir:-.}/tests/env.sh"
+. "$srcdir/tests/end_to_end/lib/application.sh"
+. "$srcdir/tests/end_to_end/lib/images.sh"
+need_containers
+start_registry
+
+# publish VERSION
+publish() {
+    printf '%s\n' "RUN echo $1 >/version && mkdir /data" 'EXPOSE 22 3000' 'CMD ["python3", "/server.py", "3000"]' | make_image shop
+    push_image shop shop:stable
+}
+with_login() { printf '%s\n' "  registries: [{server: '$registry', username: me, password: 'secret:registry'}]" >>a.yaml; }
+write_file() {
+    configure "$@"
+    sed -i /directory:/d a.yaml
+}
+printf right >right
+printf wrong-password >wrong
+publish 1
+
+write_file "image: $registry/shop:stable" "keep: [/data]" "release: cat /version >>/data/released"
+expect 1 memories deploy a.yaml
+contains "$err" "needs a login in config.registries"
+with_login
+expect 1 memories deploy a.yaml --secret registry=wrong
+echo "$err" | lacks wrong-password
+expect 0 memories deploy a.yaml --secret registry=right
+contains "$err" "shop:stable is pinned to sha256:"
+equal "$(get /) $(get /data/released)" "1 1"
+
+echo "a moved tag changes neither an update nor a backup's copy"
+publish 2
+expect 0 memories update a a.yaml --set workload.environment.A=b
+expect 0 memories backup a a.backup
+expect 0 memories delete a --yes
+expect 0 memories deploy --from a.backup --secret registry=right
+equal "$(get /)" 1
+
+echo "--rebuild takes the tag's image, and a rollback the previous one"
+expect 0 memories update a --rebuild
+equal "$(get /) $(get /data/released | tail -n 1)" "2 2"
+expect 0 memories update a a.yaml
+equal "$(get /)" 2
+expect 0 memories rollback a 1
+equal "$(get /)" 1
+expect 0 memories delete a --yes
+
+echo "so it does for a base image; and a program without an image reaches a published port"
+port=$(python3 -c 'import socket; print(socket.create_server(("127.0.0.1", 0)).getsockname()[1])')
+echo "FROM $registry/shop:stable" >app/Dockerfile
+configure "build: dockerfile" "port: 3000"
+with_login
+expect 0 memories deploy a.yaml --secret registry=right
+publish 3
+echo 'ENV MORE=yes' >>app/Dockerfile
+expect 0 memories update a a.yaml
+equal "$(get /)" 2
+expect 0 memories update a --rebuild
+equal "$(get /)" 3
+
+echo "a Dockerfile that is too new for the builder is named"
+if [ "$(podman --version)" = "podman version 4.3.1" ]; then
+    printf '%s\n' 'RUN <<END' 'echo a' END >>app/Dockerfile
+    expect 1 memories update a a.yaml
+    contains "$err" "podman 4.3 is too old for Dockerfile, which has a here-document"
+fi
+
+write_file "services:" "  plain: sleep 600" "  shop: {image: $registry/shop:stable, publish: ['127.0.0.1:$port:3000']}"
+with_login
+expect 0 memories update a a.yaml
+answers() { [ "$(curl -s --noproxy '*' "127.0.0.1:$port")" = 3 ]; }
+wait_until 20 answers
+expect 0 memories delete a --yes
