@@ -100,6 +100,9 @@ def await_services(names: list[str]) -> None:
             print(f"memories: waiting until {' and '.join(sorted(missing))} listens", file=sys.stderr, flush=True)
         time.sleep(0.1 * bool(missing))
 
+    if missing:
+        print(f"memories: starting after {READY_S} s without {' and '.join(sorted(missing))}", file=sys.stderr, flush=True)
+
 
 # ---- Namespaces ----
 

@@ -154,7 +154,7 @@ def describe_container(root: Root, words: list[str], variables: dict[str, str], 
               new_mount("tmpfs", "/dev/shm", "nosuid,noexec,nodev,mode=1777,size=65536k"),
               new_mount("mqueue", "/dev/mqueue", "nosuid,noexec,nodev"),
               bind_mount("/sys", "/sys", "nosuid", "noexec", "nodev", "ro"),
-              *(bind_mount(source, path, "ro") for path, source in shipped.items())]
+              *(bind_mount(source, path) for path, source in shipped.items())]
 
     document = describe(process_of(root, words, variables, CAPABILITIES, has_terminal), mounts, "pid", "ipc", "uts")
     document["hostname"] = hostname

@@ -329,12 +329,13 @@ def stage_shipped(entry: Entry, directory: str, owner: tuple[int, int]) -> dict[
         target, info = Path(directory, names[path]), os.stat(source)
         if stat.S_ISDIR(info.st_mode):
             target.mkdir()
-            bind(source, str(target))
         elif info.st_mode & stat.S_IROTH:
             target.touch()
-            bind(source, str(target))
         else:
-            shutil.copyfile(source, target)
+            source = str(shutil.copyfile(source, target))
             os.chown(target, *owner)
             os.chmod(target, info.st_mode & 0o700)
+
+        bind(source, str(target))
+        set_read_only(str(target), True)
     return names

@@ -1,6 +1,7 @@
 #!/bin/sh
 # containers.sh - a Dockerfile and a ready image in containers on this machine
 . "${srcdir:-.}/tests/env.sh"
+[ -n "${MEMORIES_TEST_ALONE:-}" ] || [ "$(id -u)" -ne 0 ] || { with_loopback_only bash "$0"; exit; }
 . "$srcdir/tests/end_to_end/lib/application.sh"
 . "$srcdir/tests/end_to_end/lib/images.sh"
 need_containers
