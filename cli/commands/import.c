@@ -47,6 +47,7 @@ static int print_import(struct program *program, json_object *answer)
 int run_import(struct program *program)
 {
     memories_error *error = NULL;
-    char *text = memories_import(program->context, program->settings.arguments[0], &error);
+    const char *topology = program_value(program, OPTION_IMPORT_TOPOLOGY) ?: "swarmed";
+    char *text = memories_import_as(program->context, program->settings.arguments[0], topology, &error);
     return print_answer(program, text, error, print_import);
 }

@@ -290,6 +290,9 @@ MEMORIES_API memories_config *memories_export(memories_context *context, const c
  * would not do, and the file that has the value, or null}. Paths in it are relative to the working directory, unless
  * `path` is absolute. The caller frees it with memories_free. Since 1.2. */
 MEMORIES_API char *memories_import(memories_context *context, const char *path, memories_error **error);
+/* The same for the topology "swarmed" or "standalone". Releases up to 1.1.0 lack this function. */
+MEMORIES_API char *memories_import_as(memories_context *context, const char *path, const char *topology,
+                                      memories_error **error);
 /* Changes to the configuration that is on record, for memories_update and memories_plan_update: memories_config_set
  * changes single values, and everything else stays, even if others have changed it meanwhile. Since 1.2. */
 MEMORIES_API memories_config *memories_config_recorded(memories_error **error);

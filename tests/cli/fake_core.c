@@ -492,6 +492,11 @@ char *memories_import(memories_context *context, const char *path, memories_erro
     return fake_play(context, path, error) ? NULL : strdup("{\"yaml\":\"topology: swarmed\\n\",\"notes\":[]}");
 }
 
+char *memories_import_as(memories_context *context, const char *path, const char *topology, memories_error **error)
+{
+    return fake_play(context, path, error) ? NULL : text_format("{\"yaml\":\"topology: %s\\n\",\"notes\":[]}", topology);
+}
+
 char *memories_schema(memories_context *context, const char *topology, const char *provider, memories_error **error)
 {
     if (fake_play(context, topology, error))

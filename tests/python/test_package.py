@@ -340,6 +340,11 @@ except MemoriesError as error:
         self.assertEqual(result["configuration"]["config"]["services"], [{"name": "web", "image": "web"}])
         self.assertEqual([note["key"] for note in result["notes"]], ["services.web.privileged"])
 
+        file.write_text("services: {web: {image: nginx, ports: ['8000:80']}}")
+        result = DeploymentManager().import_compose(file, topology="standalone")
+        self.assertEqual(result["configuration"]["config"]["workload"],
+                         {"ports": [8000], "services": {"web": {"image": "nginx", "port": 80}}})
+
     def test_structures_are_those_of_the_header(self):
         with open(os.environ["STRUCTURES"], encoding="utf-8") as file:
             expected = json.load(file)

@@ -37,7 +37,7 @@ SAME_AS = {
     "config_load_backup": "config_load_backup_file", "config_set_backup": "config_set_backup_file",
     "config_yaml": "config_json", "restore": "restore_file", "version_number": "version", "code_name": "error_json",
     "exec": "exec_command", "run": "run_command", "run_job": "job_command", "remark_about": "remark",
-    "drift": "plan_update",
+    "drift": "plan_update", "import": "import_as",
 }
 ACCESSOR = r"(error|deployment|cluster_status|services|metrics)_(?!get$)"  # their objects' JSON has it all
 OTHER_FLAGS = {"ACTION_FROM_TEXT": "Python's values have types", "BACKUP_NAME_BY_CONTENT": "the agent's names"}

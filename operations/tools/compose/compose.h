@@ -1,10 +1,12 @@
 /*
- * compose.h - turns a Compose file into a configuration of the topology swarmed
+ * compose.h - turns a Compose file into a configuration of the topology swarmed or standalone
  *
  * The specification is at github.com/compose-spec/compose-spec; docs/compose.md says what becomes of each key.
  *
  * Each part takes the keys that it understands out of the file's tree, and leaves a note on what it can't carry over.
  * Keys that are left at the end get a note too, so that none is dropped without a word. Scalars of the tree are text.
+ *
+ * What differs between the topologies is a `struct import_target`: swarm.c and standalone.c have one each.
  */
 #ifndef OPERATIONS_TOOLS_COMPOSE_COMPOSE_H
 #define OPERATIONS_TOOLS_COMPOSE_COMPOSE_H
@@ -16,11 +18,16 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 
+#define SECRETS_DIRECTORY "/run/secrets/"
+
 /* memories_import. base: stands for the working directory, for `path` and in the result; or NULL. */
 char *compose_import(const char *base, const char *path, memories_error **error);
+/* The same for memories_import_as. */
+char *compose_import_as(const char *base, const char *path, const char *topology, memories_error **error);
 
 /* One import. After the first error its functions do no harm and set no other, so that it is looked at once. */
 struct import {
+    const struct import_target *target;
     const char *base; /* see compose_import */
     const char *file;
     const char *directory;     /* of the file, with its slash; "" for the working directory */
@@ -28,8 +35,9 @@ struct import {
     json_object *dotenv;       /* {name: value} of .env */
     json_object *passwords;    /* {value: name of the variable or secret that has it} */
     json_object *references;   /* {what a secret stands for: "secret:NAME"} */
+    json_object *names;        /* {name: true} that services have got */
     json_object *published;    /* {"80/tcp": service} */
-    json_object *volumes;      /* {name in the swarm: name or path in the file} */
+    json_object *volumes;      /* {name in the configuration: name or path in the file} */
     json_object *notes;        /* [{"key", "text", "hint"}] */
     json_object *secrets;      /* [{"name", "key", "required", "file"}] */
     json_object *kept;         /* what lives as long as the import */
@@ -41,11 +49,56 @@ struct import {
 /* One service on its way. */
 struct import_service {
     struct import *import;
-    const char *name;  /* in the file */
-    const char *key;   /* "services.NAME" */
-    json_object *from; /* what is left of it in the file */
-    json_object *to;   /* in the configuration */
+    const char *name;        /* in the file */
+    const char *key;         /* "services.NAME" */
+    json_object *from;       /* what is left of it in the file */
+    json_object *to;         /* what has been carried over, under the keys of a swarm's service where there are such */
+    size_t entrypoint_words; /* how many words of `command` in `to` are the entry point */
 };
+
+struct import_port {
+    const char *key;
+    int64_t published, target;
+    bool is_udp;
+    bool is_local; /* it is published on loopback only */
+};
+
+struct import_file {
+    const char *key;
+    const char *path;           /* in the container */
+    const char *directory;      /* in the container, if the file is mounted as a part of one; otherwise NULL */
+    const char *member, *value; /* "source" or "content" */
+};
+
+/* Why keys are left out, and what to do about it. A table ends with a row without keys. */
+struct advice {
+    const char *keys, *text, *hint;
+};
+
+/* A topology that a file is translated for. */
+struct import_target {
+    const char *topology;
+    const char *ports_key;      /* of a service, for hints */
+    const char *reserved_ports; /* "22/tcp 53/udp" */
+    const char *reserved_by;
+    bool has_local_ports;
+    const struct advice *advices;
+
+    void (*carry_service)(struct import_service *service);
+    /* When all are carried over: writes them into the configuration. */
+    void (*finish)(struct import *import, struct import_service *services, size_t count, json_object *config);
+
+    /* These leave a note if they refuse something, and then return false or NULL. */
+    bool (*add_port)(struct import_service *service, const struct import_port *port);
+    bool (*takes_size)(struct import *import, const char *key, const char *what, long long bytes); /* NULL: any */
+    json_object *(*add_file)(struct import_service *service, const struct import_file *file);
+    void (*add_volume)(struct import_service *service, const char *key, const char *name, const char *path,
+                       bool is_read_only);
+    /* Takes `uid`, `gid` and `mode` of a config or secret, for the result of add_file. */
+    void (*carry_permissions)(struct import *import, const char *key, json_object *entry, json_object *file);
+};
+
+extern const struct import_target import_swarm, import_standalone;
 
 /* ---- import_state.c. Texts and values live as long as the import; without memory a text is "". ---- */
 
@@ -108,18 +161,39 @@ bool passwords_is_name(const char *name);
 void passwords_remember(struct import *import, const char *name, const char *value);
 /* "secret:NAME" for the content of a file of this machine, or if `file` is NULL for a value that the user knows. */
 const char *passwords_refer(struct import *import, const char *key, const char *name, const char *file);
+/* Whether a variable with this name and value is or holds a password. */
+bool passwords_are_in(struct import *import, const char *name, const char *value);
 /* When all services are known: puts `secret:NAME` in place of what is or holds a password. */
 void passwords_hide(struct import_service *service);
 
 /* ---- The keys of a service ---- */
 
-void extends_resolve(struct import *import, json_object *services);   /* extends.c */
-void environment_normalize(struct import *import, json_object *from); /* environment.c: a list to a mapping */
+void extends_resolve(struct import *import, json_object *services); /* extends.c */
+
+/* environment.c: turns a list of NAME=VALUE, which is a member of `mapping`, into a mapping. */
+void environment_normalize(struct import *import, json_object *mapping, const char *member);
+/* Moves the variables of such a member to {name: value}. key: that of `mapping`. */
+void environment_take(struct import *import, json_object *mapping, const char *key, const char *member,
+                      json_object *variables);
 void environment_carry(struct import_service *service);
-void container_carry(struct import_service *service);  /* container.c: image, command, user, health check */
-void ports_carry(struct import_service *service);      /* ports.c */
-void mounts_carry(struct import_service *service);     /* mounts.c: volumes, configs, secrets */
-void scheduling_carry(struct import_service *service); /* scheduling.c: deploy; after ports and mounts */
+
+/* services.c: gives the service this name, with a number if another one has it. Returns the result. */
+const char *services_name(struct import_service *service, const char *wanted);
+/* Whether another service waits for its end. */
+bool services_runs_once(const struct import_service *service);
+/* Has the target carry over each service that is enabled, and write them into `config`. */
+void services_carry(struct import *import, json_object *services, json_object *config);
+
+/* container.c: NULL if it has none, or its name is not one. */
+const char *container_take_image(struct import_service *service);
+/* Gives a service an image that no registry has. */
+void container_set_placeholder(struct import_service *service);
+/* The same with a note, for a service that has neither an image nor a build. */
+void container_note_no_image(struct import_service *service);
+void container_carry(struct import_service *service); /* command, user, working directory */
+
+void ports_carry(struct import_service *service);  /* ports.c */
+void mounts_carry(struct import_service *service); /* mounts.c: volumes, configs, secrets */
 
 /* leftovers.c: a note for each key that is left in a mapping, whose own key is `key`; "" for the file. */
 void leftovers_note(struct import *import, json_object *mapping, const char *key);

@@ -9,6 +9,19 @@ operations_sources += \
 	%D%/mounts.c \
 	%D%/passwords.c \
 	%D%/ports.c \
-	%D%/scheduling.c \
+	%D%/services.c \
+	%D%/standalone.c \
+	%D%/standalone.h \
+	%D%/standalone_images.c \
+	%D%/standalone_lifecycle.c \
+	%D%/standalone_mounts.c \
+	%D%/standalone_ports.c \
+	%D%/standalone_references.c \
+	%D%/standalone_texts.c \
+	%D%/swarm.c \
+	%D%/swarm.h \
+	%D%/swarm_health.c \
+	%D%/swarm_mounts.c \
+	%D%/swarm_scheduling.c \
 	%D%/values.c \
 	%D%/variables.c

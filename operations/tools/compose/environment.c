@@ -3,19 +3,19 @@
 
 #include "operations/tools/compose/compose.h"
 
-void environment_normalize(struct import *import, json_object *from)
+void environment_normalize(struct import *import, json_object *mapping, const char *member)
 {
-    json_object *list = json_get_array(from, "environment");
+    json_object *list = json_get_array(mapping, member);
     if (!list)
         return;
-    json_object *mapping = json_object_new_object();
+    json_object *variables = json_object_new_object();
     json_each(list, element) {
         const char *line = compose_text(element);
         const char *equals = line ? strchr(line, '=') : NULL;
         const char *name = equals ? import_format(import, "%.*s", (int)(equals - line), line) : line;
-        import_check(import, json_set_string(mapping, name ? name : "", equals ? equals + 1 : NULL));
+        import_check(import, json_set_string(variables, name ? name : "", equals ? equals + 1 : NULL));
     }
-    import_check(import, json_set_new(from, "environment", mapping));
+    import_check(import, json_set_new(mapping, member, variables));
 }
 
 static void read_files(struct import_service *service, json_object *variables)
@@ -44,24 +44,36 @@ static bool is_variable(const char *name)
     return *name;
 }
 
-/* A variable without a value has the one that it has here, or is left out. */
-static void read_mapping(struct import_service *service, json_object *variables)
+/* The note does not quote such a name, which may be anything, a password too. */
+static void drop_wrong_names(struct import *import, json_object *variables, const char *key)
 {
-    struct import *import = service->import;
-    if (!json_get_object(service->from, "environment"))
-        return;
-    json_object *mapping = import_take(import, service->from, "environment");
-    json_each_member(mapping, name, value) {
+    json_object *names = import_keep(import, json_keys(variables));
+    json_each_string(names, name) {
+        if (is_variable(name))
+            continue;
+        import_note_wrong(import, key, "NAME=VALUE for each");
+        json_object_object_del(variables, name);
+    }
+}
+
+/* A variable without a value has the one that it has here, or is left out. */
+void environment_take(struct import *import, json_object *mapping, const char *key, const char *member,
+                      json_object *variables)
+{
+    json_object *given = json_get_object(mapping, member) ? import_take(import, mapping, member) : NULL;
+    json_each_member(given, name, value) {
         const char *text = value ? compose_text(value) : variables_get(import, name);
         json_object_object_del(variables, name);
         if (text || !is_variable(name))
             import_check(import, json_set_string(variables, name, text));
         else if (value)
-            import_note_wrong(import, import_format(import, "%s.environment.%s", service->key, name), "a text");
+            import_note_wrong(import, import_format(import, "%s.%s.%s", key, member, name), "a text");
         else
-            import_note(import, import_format(import, "%s.environment.%s", service->key, name),
+            import_note(import, import_format(import, "%s.%s.%s", key, member, name),
                         "if the service needs it, add it under environment", "it has no value here, and is left out");
     }
+
+    drop_wrong_names(import, variables, import_format(import, "%s.%s", key, member));
 }
 
 void environment_carry(struct import_service *service)
@@ -71,12 +83,8 @@ void environment_carry(struct import_service *service)
     if (!variables)
         return;
     read_files(service, variables);
-    read_mapping(service, variables);
+    environment_take(import, service->from, service->key, "environment", variables);
     json_each_member(variables, name, value) {
-        if (!is_variable(name)) { /* which may be anything, a password too */
-            import_note_wrong(import, import_format(import, "%s.environment", service->key), "NAME=VALUE for each");
-            continue;
-        }
         import_check(import, json_set(json_ensure_object(service->to, "environment"), name, json_ref(value)));
         passwords_remember(import, name, json_object_get_string(value));
     }

@@ -6,13 +6,8 @@
 #include "common/base/entries.h"
 #include "common/base/fnv.h"
 #include "common/base/utf8.h"
-#include "core/base/secret.h"
 #include "operations/tools/compose/compose.h"
 
-#define SECRETS_DIRECTORY "/run/secrets/"
-#define NAME_CHARACTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_.-"
-#define SECRET_NAME_LENGTH_MAX 255
-#define FILE_BYTES_MAX (500 * 1024 - 1) /* Docker's limit */
 /* A directory with more entries, or with a Dockerfile, is taken for a program or its data, and not for its settings. */
 #define DIRECTORY_ENTRIES_MAX 20
 
@@ -20,6 +15,7 @@ struct mount {
     struct import_service *service;
     json_object *targets; /* {path: true} of the service's mounts */
     const char *key;
+    const char *below; /* for a file of a mounted directory: its path in there, with a slash first; otherwise NULL */
 };
 
 /* The path without empty parts and `.`; NULL, with a note, if nothing can be mounted there. */
@@ -58,21 +54,17 @@ static json_object *add_file(const struct mount *mount, const char *path, const 
     const char *target = claim(mount, path);
     if (!target || !import_spend(import, mount->key, strlen(value)))
         return NULL;
-    const char *name = strcmp(member, "content") ? NULL : text_after(target, SECRETS_DIRECTORY);
-    bool is_secret =
-        name && !name[strspn(name, NAME_CHARACTERS)] && strlen(name) <= SECRET_NAME_LENGTH_MAX && secret_name(value);
-    json_object *file = import_append(import, mount->service->to, is_secret ? "secrets" : "files");
-    import_check(import, json_set_string(file, is_secret ? "name" : "path", is_secret ? name : target) ||
-                             json_set_string(file, member, value));
-    return file;
+
+    struct import_file file = { .key = mount->key, .path = target, .member = member, .value = value };
+    if (mount->below && strlen(target) > strlen(mount->below))
+        file.directory = import_format(import, "%.*s", (int)(strlen(target) - strlen(mount->below)), target);
+    return import->target->add_file(mount->service, &file);
 }
 
 static bool fits(const struct mount *mount, const char *what, long long bytes)
 {
-    if (bytes < 1 || bytes > FILE_BYTES_MAX)
-        import_note(mount->service->import, mount->key, "put it into the image",
-                    "%s is left out: it has %lld bytes, and Docker takes 1 to %d", what, bytes, FILE_BYTES_MAX);
-    return bytes >= 1 && bytes <= FILE_BYTES_MAX;
+    struct import *import = mount->service->import;
+    return !import->target->takes_size || import->target->takes_size(import, mount->key, what, bytes);
 }
 
 static bool is_private(const char *source)
@@ -125,7 +117,7 @@ static bool list_files(struct import *import, const char *root, const char *belo
 /* ---- Volumes ---- */
 
 /* origin: what the file calls it. Services that name the same one get the same volume. */
-static void add_volume(const struct mount *mount, const char *origin, const char *path)
+static void add_volume(const struct mount *mount, const char *origin, const char *path, bool is_read_only)
 {
     struct import *import = mount->service->import;
     const char *target = claim(mount, path), *label = import_label(import, origin, "data");
@@ -135,9 +127,20 @@ static void add_volume(const struct mount *mount, const char *origin, const char
         name = import_format(import, "%s_%lx", name, (unsigned long)fnv1a_32(origin));
     if (!target)
         return;
-    json_object *volume = import_append(import, mount->service->to, "volumes");
-    import_check(import, json_set_string(import->volumes, name, origin) || json_set_string(volume, "name", name) ||
-                             json_set_string(volume, "path", target));
+
+    import_check(import, json_set_string(import->volumes, name, origin));
+    import->target->add_volume(mount->service, mount->key, name, target, is_read_only);
+}
+
+static void add_directory(const struct mount *mount, const char *source, const char *target, json_object *files)
+{
+    struct import *import = mount->service->import;
+    struct mount part = *mount;
+    json_sort_strings(files);
+    json_each_string(files, path) {
+        part.below = path;
+        add_source(&part, import_format(import, "%s%s", source, path), import_format(import, "%s%s", target, path));
+    }
 }
 
 /* Docker would create a directory that is missing, for the data of the container. */
@@ -159,13 +162,11 @@ static void carry_directory(const struct mount *mount, const char *written, cons
     } else if (!json_count(files) && is_read_only) {
         import_note(import, mount->key, "create it and import again", "it is left out: %s is missing or empty", source);
     } else if (!json_count(files)) {
-        add_volume(mount, written, target);
+        add_volume(mount, written, target, false);
         import_note(import, mount->key, "if the service needs files there, create them and import again",
                     "%s is missing or empty here, and has become a volume", source);
     } else {
-        json_sort_strings(files);
-        json_each_string(files, path)
-            add_source(mount, import_format(import, "%s%s", source, path), import_format(import, "%s%s", target, path));
+        add_directory(mount, source, target, files);
         import_note(import, mount->key, "if the service keeps data there, write a volume in their place",
                     "the files in %s are carried over one by one, and can't be written to", source);
     }
@@ -222,40 +223,15 @@ static void carry_volume(const struct mount *mount, json_object *entry)
     } else if (!strcmp(volume.type, "bind") && volume.source) {
         carry_bind(mount, volume.source, volume.target, volume.is_read_only);
     } else if (strcmp(volume.type, "volume") != 0 || !volume.source) {
-        import_note(import, mount->key, "if what is written there has to outlive a task, write a volume with a name",
+        import_note(import, mount->key,
+                    "if what is written there has to outlive a container, write a volume with a name",
                     "it is left out: only volumes with a name, and files, are mounted");
     } else {
-        add_volume(mount, volume.source, volume.target);
-        if (volume.is_read_only)
-            import_note(import, mount->key, "take it out if the service must not write there",
-                        "the volume is not read-only");
+        add_volume(mount, volume.source, volume.target, volume.is_read_only);
     }
 }
 
 /* ---- Configs and secrets ---- */
-
-static void carry_permissions(const struct mount *mount, json_object *entry, json_object *file)
-{
-    static const char *const owners[] = { "uid", "gid" };
-    struct import *import = mount->service->import;
-    for (size_t i = 0; i < ARRAY_COUNT(owners); i++) {
-        const char *text = import_take_text(import, entry, owners[i]);
-        int64_t number;
-        if (compose_read_integer(text, INT32_MAX, &number))
-            import_check(import, json_set_int(file, owners[i], number));
-        else if (text)
-            import_note_wrong(import, import_format(import, "%s.%s", mount->key, owners[i]), "a number");
-    }
-    const char *text = import_take_text(import, entry, "mode");
-    if (!text)
-        return;
-    char *end;
-    long mode = strtol(text + (strncmp(text, "0o", 2) ? 0 : 2), &end, *text == '0' ? 8 : 10);
-    if (*text && !*end && mode >= 0 && mode <= 0777)
-        import_check(import, json_set_string(file, "mode", import_format(import, "%04lo", (unsigned long)mode)));
-    else
-        import_note_wrong(import, import_format(import, "%s.mode", mount->key), "permissions such as 0440");
-}
 
 static json_object *add_secret(const struct mount *mount, const char *name, json_object *definition, const char *target)
 {
@@ -299,7 +275,7 @@ static void carry_grant(const struct mount *mount, json_object *entry, const cha
                                                 : add_secret(mount, name, definition, target ? target : name);
     if (!file)
         return;
-    carry_permissions(mount, entry, file);
+    import->target->carry_permissions(import, mount->key, entry, file);
     leftovers_note(import, entry, mount->key);
 }
 

@@ -120,6 +120,11 @@ static bool holds_password(struct import *import, const char *text)
            secret_looks_like_one(text);
 }
 
+bool passwords_are_in(struct import *import, const char *name, const char *value)
+{
+    return (passwords_is_name(name) && is_value(value)) || holds_password(import, value);
+}
+
 /* ---- Secrets in their place ---- */
 
 struct secret {

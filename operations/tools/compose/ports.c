@@ -59,45 +59,67 @@ static bool read_range(struct import *import, const char *text, struct range *ra
            range->first <= range->last;
 }
 
-static void publish(struct import_service *service, const char *key, int64_t published, int64_t target, bool is_udp)
+/* false: the rest of its range would be refused alike. */
+static bool publish(struct import_service *service, const struct import_port *port)
 {
     struct import *import = service->import;
-    const char *name = import_format(import, "%lld/%s", (long long)published, is_udp ? "udp" : "tcp");
+    const struct import_target *target = import->target;
+    const char *name = import_format(import, "%lld/%s", (long long)port->published, port->is_udp ? "udp" : "tcp");
     const char *owner = json_get_string(import->published, name);
-    if (!owner && compose_is_among(name, "2376/tcp 2377/tcp 7946/tcp 7946/udp 4789/udp"))
-        owner = "the swarm itself";
+    if (!owner && compose_is_among(name, target->reserved_ports))
+        owner = target->reserved_by;
     if (owner) {
-        import_note(import, key, "publish another port under ports", "it is left out: port %s is used by %s", name,
-                    owner);
-        return;
+        import_note(import, port->key, import_format(import, "publish another port under %s", target->ports_key),
+                    "it is left out: port %s is used by %s", name, owner);
+        return true;
     }
-    json_object *port = import_append(import, service->to, "ports");
-    import_check(import, json_set_string(import->published, name, service->key) ||
-                             json_set_int(port, "published", published) ||
-                             (target != published && json_set_int(port, "target", target)) ||
-                             (is_udp && json_set_string(port, "protocol", "udp")));
+
+    if (!target->add_port(service, port))
+        return false;
+    import_check(import, json_set_string(import->published, name, service->key));
+    return true;
+}
+
+static void publish_range(struct import_service *service, struct import_port port, int64_t last_target)
+{
+    while (port.target <= last_target && import_spend(service->import, port.key, PORT_BYTES) &&
+           publish(service, &port)) {
+        port.published++;
+        port.target++;
+    }
+}
+
+static void note_unpublished(struct import *import, const char *key, const char *reason)
+{
+    const char *hint = import_format(import,
+                                     "other services reach it all the same; for clients outside, add it under %s, and "
+                                     "name who may connect under network.security.rules",
+                                     import->target->ports_key);
+    import_note(import, key, hint, "it is not published: %s", reason);
 }
 
 /* A published port is open to everybody. So one that was meant for one address, or was not chosen, stays closed. */
 static void carry_port(struct import_service *service, json_object *entry, const char *key)
 {
-    static const char hint[] = "other services reach it all the same; for clients outside, add it under ports, and "
-                               "name who may connect under network.security.rules";
     struct import *import = service->import;
     struct port port = read_port(import, entry, key);
+    bool is_udp = compose_is_among(port.protocol, "udp");
+    bool is_local = import->target->has_local_ports && compose_is_among(port.host_ip, "127.0.0.1 ::1 [::1]");
+    bool is_for_all = !port.host_ip || !*port.host_ip || compose_is_among(port.host_ip, "0.0.0.0 :: [::]");
+
     struct range target, published;
     if (!read_range(import, port.target, &target) || (port.protocol && !compose_is_among(port.protocol, "tcp udp")))
         import_note_wrong(import, key, "a port such as 8080:80 or 53:53/udp");
-    else if (port.host_ip && *port.host_ip && !compose_is_among(port.host_ip, "0.0.0.0 :: [::]"))
-        import_note(import, key, hint, "it is not published: a node publishes a port at all of its addresses");
+    else if (!is_for_all && !is_local)
+        note_unpublished(import, key, "a node publishes a port at all of its addresses");
     else if (!port.published || !*port.published || !strcmp(port.published, "0"))
-        import_note(import, key, hint, "it is not published: no port of the node is named");
+        note_unpublished(import, key, "no port of the node is named");
     else if (!read_range(import, port.published, &published) || target.last - target.first >= RANGE_PORTS_MAX ||
              (target.last > target.first && target.last - target.first != published.last - published.first))
         import_note_wrong(import, key, "two ports, or two ranges of the same length, of at most 100");
     else
-        for (int64_t i = 0; i <= target.last - target.first && import_spend(import, key, PORT_BYTES); i++)
-            publish(service, key, published.first + i, target.first + i, compose_is_among(port.protocol, "udp"));
+        publish_range(service, (struct import_port){ key, published.first, target.first, is_udp, is_local },
+                      target.last);
 }
 
 void ports_carry(struct import_service *service)

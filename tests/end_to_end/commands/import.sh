@@ -40,3 +40,12 @@ equal "$err" ""
 contains "$out" '"key":"services.web.depends_on"'
 expect 3 memories import memories.yaml
 contains "$err" "a configuration of memories needs no import"
+
+echo "the same file becomes a standalone"
+expect 0 memories import shop/named.yaml --topology standalone
+contains "$out" "%c/files/web/etc/web.conf:/etc/web.conf"
+printf '%s\n' "$out" >memories.yaml
+expect 0 memories validate memories.yaml
+equal "$out" "memories.yaml: valid (standalone on local)"
+expect 3 memories import shop/named.yaml --topology postgres
+contains "$err" "choose standalone for one server"

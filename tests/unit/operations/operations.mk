@@ -123,7 +123,9 @@ check_PROGRAMS += %D%/shared/test_replica
 
 if WITH_LOCAL
 if WITH_SWARMED
+if WITH_STANDALONE
 check_PROGRAMS += %D%/tools/compose/test_import
+endif
 endif
 endif
 %C%_tools_compose_test_import_LDADD = $(unit_libs)

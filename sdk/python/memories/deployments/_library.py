@@ -251,7 +251,7 @@ _FUNCTIONS: Dict[str, Tuple[Any, List[Any]]] = {
     "memories_config_json": (c_void_p, [c_void_p]),
     "memories_export": _LOOK,
     "memories_init": (c_void_p, [c_void_p, c_char_p, POINTER(InitOptions), _ERROR]),
-    "memories_import": _LOOK,
+    "memories_import_as": (c_void_p, [c_void_p, c_char_p, c_char_p, _ERROR]),
     "memories_config_topology": _TEXT,
     "memories_config_provider": _TEXT,
     "memories_config_name": _TEXT,

@@ -237,10 +237,11 @@ class DeploymentManager:
         options = options_of(InitOptions, 0, encode(provider), encode(name), strings(assignments(changes)))
         return self._ask("init", encode(directory), options)
 
-    def import_compose(self, file: Path) -> Document:
-        """The configuration of the topology swarmed for a Compose file. result["configuration"]["config"] is what
-        `deploy` takes; "notes" name what could not be carried over, and "secrets" what stands for passwords."""
-        return self._ask("import", encode(file))
+    def import_compose(self, file: Path, *, topology: str = "swarmed") -> Document:
+        """The configuration for a Compose file. result["configuration"]["config"] is what `deploy` takes; "notes" name
+        what could not be carried over, and "secrets" what stands for passwords.
+        topology: "standalone" for one server."""
+        return self._ask("import_as", encode(file), encode(topology))
 
     def get_config(self, deployment: str, *, reveal: bool = False) -> Document:
         """The configuration that a deployment has: topology, provider, name, config. References stand for values that

@@ -24,8 +24,9 @@ static void set_up(void)
 {
     const char *builddir = getenv("builddir") ? getenv("builddir") : ".";
     AUTO_FREE char *root = realpath(builddir, NULL);
-    AUTO_FREE char *plugins =
-        text_format("%s/plugins/topologies/swarmed/.libs:%s/plugins/providers/local/.libs", root, root);
+    AUTO_FREE char *plugins = text_format("%s/plugins/topologies/swarmed/.libs:%s/plugins/topologies/standalone/.libs:"
+                                          "%s/plugins/providers/local/.libs",
+                                          root, root, root);
     memset(directory + strlen(directory) - 6, 'X', 6);
     ck_assert(mkdtemp(directory) && !chdir(directory) && !mkdir("conf", 0700) && !mkdir("conf/more", 0700));
     struct memories_context_options options = MEMORIES_CONTEXT_OPTIONS_INIT;
@@ -38,6 +39,8 @@ static void set_up(void)
     put("empty", "");
     ck_assert(!mkdir("code", 0700));
     put("code/Dockerfile", "FROM x");
+    put("code/Other", "FROM y");
+    put("proxy.conf", "proxy_pass http://app:3000;");
     put("tls.key", "k");
     put(".env", "T_SET=set\nT_EMPTY=\nT_BOTH=file\nT_PASSWORD=s3cr3t!\n");
     put("a.env",
@@ -54,10 +57,12 @@ static void tear_down(void)
     ck_assert(!chdir("/") && !directory_remove(directory, NULL));
 }
 
-static json_object *import(const char *text, memories_error **error)
+/* topology: NULL for the default. */
+static json_object *import(const char *text, const char *topology, memories_error **error)
 {
     put("compose.yaml", text);
-    AUTO_FREE char *answer = memories_import(context, "compose.yaml", error);
+    AUTO_FREE char *answer = topology ? memories_import_as(context, "compose.yaml", topology, error)
+                                      : memories_import(context, "compose.yaml", error);
     return answer ? json_parse(answer, "the answer", NULL) : NULL;
 }
 
@@ -76,10 +81,12 @@ static void expect_valid(json_object *answer, const char *origin)
 #define AS(keys) "[{name: web, image: x, " keys "}]"
 #define ON_WORKER ", placement: {node: worker-1}"
 
-/* notes: their keys, without "services.web.". */
-static const struct {
-    const char *compose, *services, *notes;
-} cases[] = {
+/* wanted: a swarm's `services`, or a standalone's `workload`. notes: their keys, without "services.web.". */
+struct translation {
+    const char *compose, *wanted, *notes;
+};
+
+static const struct translation cases[] = {
     { "{version: '3', x-a: &a {image: x, user: a}, x-b: &b {user: b, working_dir: /b},"
       " services: {web: {working_dir: /own, <<: [*a, *b], x-c: d, restart: always, expose: [80]}}}",
       AS("user: a, working_dir: /own"), "" },
@@ -160,15 +167,104 @@ static const struct {
       "environment.A environment.B environment.C environment.D environment.E command" },
 };
 
-START_TEST(keys_are_carried_over_or_named)
+static const struct translation standalone_cases[] = {
+    /* Containers. */
+    { "services: {a_B: {image: x, entrypoint: sh -c, command: ['date +%d'], user: '1:2', working_dir: /a%,"
+      " environment: {A: 5%}}}",
+      "{services: {a_B: {image: x, entrypoint: [sh, -c], command: ['date +%%d'], image_user: '1:2',"
+      " working_dir: /a%%, environment: {A: 5%%}}}}",
+      "" },
+    { "{x-a: &a {image: x, environment: {A: '%'}}, services: {a: {<<: *a, command: b 'c d'}, b: {extends: a,"
+      " entrypoint: []}}}",
+      "{services: {a: {image: x, command: [b, c d], environment: {A: '%%'}}, b: {image: x, entrypoint: [],"
+      " command: [b, c d], environment: {A: '%%'}}}}",
+      "" },
+    { "services: {memories-receiver: {image: 'x y'}}",
+      "{services: {my-memories-receiver: {image: 'my-memories-receiver:to-be-built'}}}",
+      "services.memories-receiver services.memories-receiver.image" },
+    { "services: {a: {image: x, restart: 'no', stop_signal: QUIT, stop_grace_period: 1m0.5s, scale: 1}, b:"
+      " {image: x, restart: 'on-failure:3', stop_signal: SIGKILL, stop_grace_period: 1h}, c: {image: x,"
+      " restart: unless-stopped}}",
+      "{services: {a: {image: x, restart: never, stop_signal: SIGQUIT, stop_timeout_ms: 60500}, b: {image: x,"
+      " restart: on-failure, stop_timeout_ms: 600000}, c: {image: x}}}",
+      "services.b.stop_signal services.b.stop_grace_period services.b.restart" },
+    { "services: {a: {image: x, cap_add: [a], network_mode: host, healthcheck: {test: a}, deploy: {replicas:"
+      " 2}, models: [a]}}",
+      "{services: {a: {image: x}}}",
+      "services.a.cap_add services.a.network_mode services.a.healthcheck services.a.deploy.replicas"
+      " services.a.models" },
+    /* Passwords. */
+    { "services: {a: {image: x, environment: {PASSWORD: $T_PASSWORD}, entrypoint: [sh, -c, 'a $T_PASSWORD']},"
+      " b: {image: x, command: --requirepass=$T_PASSWORD}}",
+      "{services: {a: {image: x, entrypoint: [], command: [sh, -c, 'secret:a-command'], environment:"
+      " {PASSWORD: 'secret:t-password'}}, b: {image: x}}}",
+      "services.a.environment.PASSWORD services.a.command services.b.command services.b.command" },
+    /* Builds. */
+    { "services: {a: {image: own, build: {context: ./code/, args: [A=1%, TOKEN=$T_PASSWORD]}}, b: {image:"
+      " own}, c: {build: {context: code, dockerfile: ./Dockerfile, args: {A: 1%}}}}",
+      "{directory: code, build: {dockerfile: Dockerfile, environment: {A: 1%%}}, services: {a: {}, b: {}, c:"
+      " {}}}",
+      "services.a.build.args.TOKEN" },
+    { "services: {a: {build: code}, b: {image: y, build: none}, c: {build: 'https://example.org/c.git'}, web:"
+      " {ports: ['80:80'], build: {context: code, dockerfile: Other, target: t, ssh: [a]}}}",
+      "{ports: [80], directory: code, build: {dockerfile: Other}, services: {web: {port: 80}, a: {image:"
+      " 'a:to-be-built'}, b: {image: y}, c: {image: 'c:to-be-built'}}}",
+      "services.b.build services.c.build build.ssh services.a.build build.target" },
+    /* Mounts. */
+    { "services: {a: {image: x, volumes: ['db_data:/a%:ro', './new:/b', './conf:/c/', './empty:/d', '/srv:/e',"
+      " {source: v, target: '/f:g'}]}}",
+      "{services: {a: {image: x, volumes: ['db-data:/a%%:ro', 'new:/b', '%c/files/a/c:/c',"
+      " '%c/files/a/d:/d']}}, files: [{path: '%c/files/a/c/a.conf', source: ./conf/a.conf}, {path:"
+      " '%c/files/a/c/more/b.conf', source: ./conf/more/b.conf}, {path: '%c/files/a/d', source: ./empty}]}",
+      "services.a.volumes[1] services.a.volumes[2] services.a.volumes[4] services.a.volumes[5]" },
+    { "{services: {a: {image: x, configs: [c], secrets: [{source: s, mode: 0400}]}}, configs: {c: {content:"
+      " 1%}}, secrets: {s: {file: tls.key}}}",
+      "{services: {a: {image: x, volumes: ['%c/files/a/c:/c', '%c/files/a/run/secrets/s:/run/secrets/s']}},"
+      " files: [{path: '%c/files/a/c', content: 1%%}, {path: '%c/files/a/run/secrets/s', content: 'secret:s'}]}",
+      "secrets.s services.a.secrets[0].mode" },
+    /* Ports, and the service web. */
+    { "services: {web: {image: x, ports: ['2222:22', '8000:3000', '127.0.0.1:90-91:70-71', '53-54:53-54/udp',"
+      " '22:23', '10.0.0.1:1:1', 2]}}",
+      "{ports: [8000], services: {web: {image: x, port: 3000, publish: ['2222:22', '127.0.0.1:90:70',"
+      " '127.0.0.1:91:71']}}}",
+      "ports[3] ports[4] ports[5] ports[6]" },
+    { "services: {db: {image: y, ports: ['3306:3306'], environment: {MYSQL_USER: app, A: /srv/app, B:"
+      " 'a://app@db'}}, app: {image: x, ports: ['2368:2368']}, worker: {image: x, depends_on: [app]}}",
+      "{ports: [2368], services: {web: {image: x, port: 2368}, db: {image: y, publish: ['3306:3306'],"
+      " environment: {MYSQL_USER: app, A: /srv/app, B: 'a://app@db'}}, worker: {image: x}}}",
+      "services.db.ports[0] services.worker.depends_on services.app" },
+    { "services: {app: {image: x, ports: ['80:80']}, b: {image: y, environment: {API: 'http://app/a'}}}",
+      "{services: {app: {image: x, publish: ['80:80']}, b: {image: y, environment: {API: 'http://app/a'}}}}",
+      "services.app" },
+    { "services: {app: {image: x, ports: ['80:80']}, b: {image: y, volumes: ['./proxy.conf:/a']}}",
+      "{services: {app: {image: x, publish: ['80:80']}, b: {image: y, volumes: ['%c/files/b/a:/a']}}, files:"
+      " [{path: '%c/files/b/a', source: ./proxy.conf}]}",
+      "services.app" },
+    { "services: {web: {image: x, ports: ['127.0.0.1:80:80']}}",
+      "{services: {web-app: {image: x, publish: ['127.0.0.1:80:80']}}}", "services.web" },
+    { "services: {proxy: {image: y, ports: ['8080:80'], depends_on: [web]}, web: {image: x}}",
+      "{ports: [8081], services: {web: {image: x}, proxy: {image: y, publish: ['8080:80']}}}",
+      "services.proxy.depends_on services.web" },
+    { "services: {a: {image: x, environment: {A: 'one:1', B: two}}, b: {image: y, container_name: one,"
+      " networks: {n: {aliases: [two, three]}}}}",
+      "{services: {a: {image: x, environment: {A: 'one:1', B: two}}, b: {image: y}}}",
+      "services.b.container_name services.b.networks services.a services.a" },
+    /* Services that run once. */
+    { "services: {m: {image: x, command: migrate 1%, environment: {A: a}}, n: {image: y}, a: {image: x,"
+      " depends_on: {m: &done {condition: service_completed_successfully}, n: *done}}}",
+      "{release: [migrate, 1%%], services: {a: {image: x}, n: {image: y, restart: on-failure}}}",
+      "services.a.depends_on services.m services.m.environment.A services.n" },
+};
+
+static void expect_translation(const struct translation *one, const char *topology, const char *member)
 {
     AUTO_ERROR memories_error *error = NULL;
-    AUTO_JSON json_object *answer = import(cases[_i].compose, &error);
+    AUTO_JSON json_object *answer = import(one->compose, topology, &error);
     AUTO_JSON json_object *wanted = NULL;
     ck_assert_msg(answer, "%s", memories_error_message(error));
-    ck_assert_int_eq(config_parse_value(cases[_i].services, "the case", &wanted, NULL), 0);
-    json_object *services = json_get(json_get(json_get(answer, "configuration"), "config"), "services");
-    ck_assert_msg(json_equal(services, wanted), "found %s", json_object_to_json_string(services));
+    ck_assert_int_eq(config_parse_value(one->wanted, "the case", &wanted, NULL), 0);
+    json_object *found = json_get(json_get(json_get(answer, "configuration"), "config"), member);
+    ck_assert_msg(json_equal(found, wanted), "found %s", json_object_to_json_string(found));
     struct buffer text = { 0 };
     json_object *notes = json_get(answer, "notes");
     for (size_t i = 0; i < json_count(notes); i++) {
@@ -176,9 +272,20 @@ START_TEST(keys_are_carried_over_or_named)
         buffer_printf(&text, "%s%s", i ? " " : "", key + (strncmp(key, "services.web.", 13) ? 0 : 13));
     }
     AUTO_FREE char *keys = buffer_take(&text);
-    ck_assert_str_eq(keys, cases[_i].notes);
+    ck_assert_str_eq(keys, one->notes);
     ck_assert_ptr_null(strstr(json_object_to_json_string(answer), "s3cr3t"));
-    expect_valid(answer, cases[_i].compose);
+    expect_valid(answer, one->compose);
+}
+
+START_TEST(keys_are_carried_over_or_named)
+{
+    expect_translation(&cases[_i], NULL, "services");
+}
+END_TEST
+
+START_TEST(keys_are_carried_over_to_a_standalone_or_named)
+{
+    expect_translation(&standalone_cases[_i], "standalone", "workload");
 }
 END_TEST
 
@@ -208,9 +315,17 @@ START_TEST(wrong_files_are_refused)
 {
     AUTO_ERROR memories_error *error = NULL;
     put(".env", wrong[_i].dotenv);
-    ck_assert_ptr_null(import(wrong[_i].compose, &error));
+    ck_assert_ptr_null(import(wrong[_i].compose, NULL, &error));
     ck_assert_int_eq(memories_error_code(error), MEMORIES_INVALID);
     ck_assert_str_eq(memories_error_message(error), wrong[_i].message);
+}
+END_TEST
+
+START_TEST(another_topology_is_refused)
+{
+    AUTO_ERROR memories_error *error = NULL;
+    ck_assert_ptr_null(import("services: {a: {image: x}}", "consensus", &error));
+    ck_assert_str_eq(memories_error_message(error), "a Compose file can't be imported for the topology \"consensus\"");
 }
 END_TEST
 
@@ -234,6 +349,15 @@ static char *damaged(const char *text, unsigned *seed)
     return copy;
 }
 
+/* The cases of both topologies, in turn. */
+static const char *sample(size_t number)
+{
+    size_t index = number % (ARRAY_COUNT(cases) + ARRAY_COUNT(standalone_cases));
+    return index < ARRAY_COUNT(cases) ? cases[index].compose : standalone_cases[index - ARRAY_COUNT(cases)].compose;
+}
+
+static const char *const topologies[] = { "swarmed", "standalone" };
+
 START_TEST(a_damaged_file_is_refused_or_becomes_a_valid_configuration)
 {
     const char *rounds = getenv("IMPORT_ROUNDS");
@@ -241,10 +365,10 @@ START_TEST(a_damaged_file_is_refused_or_becomes_a_valid_configuration)
     AUTO_FREE char *variables = file_read("a.env", 1000, &(size_t){ 0 }, NULL);
     for (int round = 0; round < (rounds ? atoi(rounds) : 200); round++) {
         AUTO_ERROR memories_error *error = NULL;
-        AUTO_FREE char *text = damaged(cases[(size_t)round % ARRAY_COUNT(cases)].compose, &seed);
+        AUTO_FREE char *text = damaged(sample((size_t)round), &seed);
         AUTO_FREE char *other = damaged(variables, &seed);
         put(round % 4 ? "a.env" : ".env", other);
-        AUTO_JSON json_object *answer = import(text, &error);
+        AUTO_JSON json_object *answer = import(text, topologies[_i], &error);
         ck_assert_msg(answer || memories_error_code(error) == MEMORIES_INVALID, "%s", text);
         if (answer)
             expect_valid(answer, text);
@@ -262,8 +386,11 @@ int main(void)
     tcase_add_checked_fixture(tests, set_up, tear_down);
     tcase_set_timeout(tests, 600);
     tcase_add_loop_test(tests, keys_are_carried_over_or_named, 0, (int)ARRAY_COUNT(cases));
+    tcase_add_loop_test(tests, keys_are_carried_over_to_a_standalone_or_named, 0, (int)ARRAY_COUNT(standalone_cases));
     tcase_add_loop_test(tests, wrong_files_are_refused, 0, (int)ARRAY_COUNT(wrong));
-    tcase_add_test(tests, a_damaged_file_is_refused_or_becomes_a_valid_configuration);
+    tcase_add_test(tests, another_topology_is_refused);
+    tcase_add_loop_test(tests, a_damaged_file_is_refused_or_becomes_a_valid_configuration, 0,
+                        (int)ARRAY_COUNT(topologies));
     suite_add_tcase(suite, tests);
     SRunner *runner = srunner_create(suite);
     srunner_run_all(runner, CK_ENV);

@@ -1,8 +1,8 @@
-/* scheduling.c - how many tasks a service has, where they run, and what they may use, see compose.h */
+/* swarm_scheduling.c - how many tasks a service has, where they run, and what they may use, see swarm.h */
 #include <math.h>
 #include <string.h>
 
-#include "operations/tools/compose/compose.h"
+#include "operations/tools/compose/swarm.h"
 
 #define REPLICAS_MAX 10000
 #define MANAGERS_MAX 7
@@ -158,7 +158,7 @@ static void take_matters_of_course(struct import_service *service)
         import_take(import, deploy, "endpoint_mode");
 }
 
-void scheduling_carry(struct import_service *service)
+void swarm_carry_scheduling(struct import_service *service)
 {
     carry_constraints(service);
     carry_replicas(service);

@@ -1,0 +1,163 @@
+/* standalone.c - translates the services for the topology standalone, see compose.h */
+#include "operations/tools/compose/standalone.h"
+
+#include <ctype.h>
+#include <string.h>
+
+#define NAME_CHARACTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._-"
+#define NAME_LENGTH_MAX 63
+/* Of the services that memories adds. */
+#define OWN_PREFIX "memories-"
+
+static const struct advice advices[] = {
+    { "depends_on", "all services start at the same time",
+      "a service that ends is started again; delay one with start_delay_ms, and give web time with "
+      "health.start_period_s" },
+    { "healthcheck", "no command checks a container; only web is checked, by HTTP",
+      "name a page of web as health.path, and give it time with health.start_period_s" },
+    { "networks", "all services reach each other, by their own names only",
+      "use these names in place of aliases and addresses" },
+    { "network_mode", "each container has a network of its own",
+      "reach other services by their names and the node as host.containers.internal, and list ports under publish" },
+    { "extra_hosts dns dns_search dns_opt", "containers resolve names as their node does",
+      "write the address into the service's settings; the node is host.containers.internal" },
+    { "replicas scale mode placement constraints preferences endpoint_mode", "each service runs once, on the one node",
+      "copy the service under another name, or import the file for the topology swarmed" },
+    { "restart restart_policy", "a service is started again without a limit or a delay of your own",
+      "choose always, on-failure or never as restart" },
+    { "logging", "memories keeps the output of each service", "read it with memories logs" },
+    { "privileged cap_add cap_drop security_opt devices device_cgroup_rules gpus sysctls pid ipc uts userns_mode "
+      "cgroup cgroup_parent runtime read_only group_add use_api_socket",
+      "containers have podman's default rights, and no devices or namespaces of their node",
+      "if the program needs more, install it under packages, and run it as a service without an image" },
+    { "cpus memory mem_limit mem_reservation ulimits shm_size pids pids_limit memswap_limit mem_swappiness cpu_shares "
+      "cpuset oom_score_adj",
+      "a container has no limits or reservations of its own",
+      "choose a machine that is large enough for all services" },
+    { "tmpfs", "what a container writes outside of volumes is on the node's disk, until the container ends",
+      "see whether the service's user may write there" },
+    { "init", "the image's entry point is the container's first process",
+      "if the program needs an init process, begin entrypoint with one that the image has" },
+    { "update_config rollback_config", "a failed update is rolled back",
+      "set for how long a new version is watched with update.watch_s" },
+    { "platform pull_policy", "the node pulls the image for its own architecture, and pins its digest",
+      "memories update --rebuild fetches a newer one" },
+    { "pre_start post_start pre_stop", "a service has no hooks",
+      "write a command for each new version as release, or put it into entrypoint" },
+    { 0 },
+};
+
+/* ---- One service ---- */
+
+static bool is_name(const char *name)
+{
+    return isalnum((unsigned char)*name) && !name[strspn(name, NAME_CHARACTERS)] && strlen(name) <= NAME_LENGTH_MAX &&
+           !text_after(name, OWN_PREFIX);
+}
+
+static void carry_name(struct import_service *service)
+{
+    struct import *import = service->import;
+    if (is_name(service->name)) {
+        services_name(service, service->name);
+        return;
+    }
+
+    const char *name = services_name(service, import_label(import, import_format(import, "my-%s", service->name), ""));
+    import_note(import, service->key, "use the new name wherever another service names this one",
+                "it is called %s: a name has at most %d letters, digits and . _ -, and does not begin with " OWN_PREFIX,
+                name, NAME_LENGTH_MAX);
+}
+
+static void carry_service(struct import_service *service)
+{
+    carry_name(service);
+    standalone_read_image(service);
+    container_carry(service);
+    environment_carry(service);
+    ports_carry(service);
+    mounts_carry(service);
+    standalone_carry_lifecycle(service);
+    leftovers_note(service->import, service->from, service->key);
+}
+
+/* ---- The workload ---- */
+
+static bool is_web(const struct import_service *service)
+{
+    return json_says(service->to, "name", WEB_SERVICE);
+}
+
+static bool keeps_running(const struct import_service *service)
+{
+    return !services_runs_once(service);
+}
+
+/* The others keep their order. */
+static void move_to_front(struct import_workload *workload, bool matches(const struct import_service *))
+{
+    size_t moved = 0;
+    for (size_t i = 0; i < workload->count; i++) {
+        struct import_service service = workload->services[i];
+        if (!matches(&service))
+            continue;
+        memmove(&workload->services[moved + 1], &workload->services[moved], (i - moved) * sizeof service);
+        workload->services[moved++] = service;
+    }
+}
+
+static void write_service(struct import_workload *workload, const struct import_service *service)
+{
+    static const char *const first_keys[] = { "image", "entrypoint", "command", NULL };
+    static const char *const last_keys[] = { "working_dir", "port",        "publish",         "environment", "volumes",
+                                             "restart",     "stop_signal", "stop_timeout_ms", NULL };
+    json_object *services = json_ensure_object(workload->to, "services");
+    json_object *entry = json_set_new_object(services, json_get_string_or(service->to, "name", ""));
+    int failed = !entry || json_take_members(entry, service->to, first_keys) ||
+                 json_set_optional_ref(entry, "image_user", json_get(service->to, "user")) ||
+                 json_take_members(entry, service->to, last_keys);
+    import_check(workload->import, failed);
+
+    json_object *files = json_get(service->to, "files");
+    if (files)
+        import_check(workload->import, json_add_all(json_ensure_array(workload->to, "files"), files));
+}
+
+static void finish(struct import *import, struct import_service *services, size_t count, json_object *config)
+{
+    struct import_workload workload = { import, services, count, json_set_new_object(config, "workload") };
+    import_check(import, !workload.to);
+    if (!count)
+        import_fail(import, "services", "name a profile in COMPOSE_PROFILES", "no service is enabled");
+    if (import->error)
+        return;
+
+    standalone_settle_ports(&workload);
+    standalone_note_aliases(&workload);
+
+    /* The first service lends `release` its image and variables. */
+    move_to_front(&workload, keeps_running);
+    move_to_front(&workload, is_web);
+    standalone_settle_images(&workload);
+
+    for (size_t i = 0; i < count; i++) {
+        standalone_settle_texts(&services[i]);
+        if (keeps_running(&services[i]) || !standalone_make_release(&workload, &services[i]))
+            write_service(&workload, &services[i]);
+    }
+}
+
+const struct import_target import_standalone = {
+    .topology = "standalone",
+    .ports_key = "publish",
+    .reserved_ports = "22/tcp 8437/tcp",
+    .reserved_by = "the node itself",
+    .has_local_ports = true,
+    .advices = advices,
+    .carry_service = carry_service,
+    .finish = finish,
+    .add_port = standalone_add_port,
+    .add_file = standalone_add_file,
+    .add_volume = standalone_add_volume,
+    .carry_permissions = standalone_carry_permissions,
+};

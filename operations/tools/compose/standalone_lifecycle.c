@@ -1,0 +1,154 @@
+/* standalone_lifecycle.c - how a standalone's service is restarted and stopped, or runs once, see standalone.h */
+#include <math.h>
+#include <string.h>
+
+#include "operations/tools/compose/standalone.h"
+
+#define STOP_SIGNALS "TERM INT QUIT HUP USR1 USR2 WINCH"
+#define STOP_TIMEOUT_MAX_S 600
+
+/* ---- Restart and stop ---- */
+
+static void set_restart(struct import_service *service, const char *policy)
+{
+    import_check(service->import, json_set_string(service->to, "restart", policy));
+}
+
+/* The value stays in `mapping`, for a note, unless all of it is carried over. */
+static void carry_restart(struct import_service *service, json_object *mapping, const char *name)
+{
+    const char *policy = json_get_string_or(mapping, name, "");
+    if (compose_is_among(policy, "no none false"))
+        set_restart(service, "never");
+    else if (text_after(policy, "on-failure"))
+        set_restart(service, "on-failure");
+
+    if (compose_is_among(policy, "no none false on-failure always unless-stopped any"))
+        import_take(service->import, mapping, name);
+}
+
+static void carry_stop_signal(struct import_service *service)
+{
+    struct import *import = service->import;
+    const char *signal = import_take_text(import, service->from, "stop_signal");
+    if (!signal)
+        return;
+
+    const char *name = text_after(signal, "SIG") ?: signal;
+    if (compose_is_among(name, STOP_SIGNALS) && strstr(STOP_SIGNALS, name))
+        import_check(import, json_set_format(service->to, "stop_signal", "SIG%s", name));
+    else
+        import_note_wrong(import, import_format(import, "%s.stop_signal", service->key),
+                          "SIGTERM, SIGINT, SIGQUIT, SIGHUP, SIGUSR1, SIGUSR2 or SIGWINCH");
+}
+
+static void carry_stop_timeout(struct import_service *service)
+{
+    struct import *import = service->import;
+    const char *period = import_take_text(import, service->from, "stop_grace_period");
+    if (!period)
+        return;
+
+    const char *key = import_format(import, "%s.stop_grace_period", service->key);
+    double seconds;
+    if (!compose_read_seconds(period, &seconds)) {
+        import_note_wrong(import, key, "a time such as 1m30s");
+        return;
+    }
+
+    if (seconds > STOP_TIMEOUT_MAX_S)
+        import_note(import, key, "see whether the program ends in that time", "it is lowered to the limit of %d s",
+                    STOP_TIMEOUT_MAX_S);
+    import_check(import,
+                 json_set_int(service->to, "stop_timeout_ms", llround(fmin(seconds, STOP_TIMEOUT_MAX_S) * 1000)));
+}
+
+static void take_if(struct import *import, json_object *mapping, const char *name, const char *value)
+{
+    if (json_says(mapping, name, value))
+        import_take(import, mapping, name);
+}
+
+void standalone_carry_lifecycle(struct import_service *service)
+{
+    struct import *import = service->import;
+    json_object *deploy = json_get(service->from, "deploy");
+    carry_restart(service, json_get(deploy, "restart_policy"), "condition");
+    carry_restart(service, service->from, "restart");
+    carry_stop_signal(service);
+    carry_stop_timeout(service);
+
+    take_if(import, service->from, "scale", "1");
+    take_if(import, deploy, "replicas", "1");
+    take_if(import, deploy, "mode", "replicated");
+}
+
+/* ---- A service that runs once ---- */
+
+static bool has_same(const struct import_service *one, const struct import_service *other, const char *key)
+{
+    return json_equal(json_get(one->to, key), json_get(other->to, key));
+}
+
+/* Why the service can't be `release`, or NULL. */
+static const char *find_obstacle(const struct import_workload *workload, const struct import_service *service)
+{
+    const struct import_service *first = &workload->services[0];
+    if (service == first || json_get(workload->to, "release"))
+        return "only one command, beside a service that keeps running, can be `release`";
+    if (!has_same(service, first, "image"))
+        return "`release` would run in the image of the first service";
+    if (!has_same(service, first, "entrypoint"))
+        return "`release` would follow the entry point of the first service";
+    if (!json_get(service->to, "command"))
+        return "it has no command that could be `release`";
+    return NULL;
+}
+
+static void note_difference(const struct import_service *service, const struct import_service *first, const char *name)
+{
+    struct import *import = service->import;
+    const char *owner = json_get_string_or(first->to, "name", "");
+    import_note(import, import_format(import, "%s.%s", service->key, name),
+                import_format(import, "if the command needs it, give it to %s", owner),
+                "it is left out: `release` has the settings of %s, which differ", owner);
+}
+
+static void note_differences(const struct import_service *service, const struct import_service *first)
+{
+    static const char *const keys[] = { "user", "working_dir" };
+    for (size_t i = 0; i < ARRAY_COUNT(keys); i++)
+        if (!has_same(service, first, keys[i]))
+            note_difference(service, first, keys[i]);
+
+    json_each_member(json_get(service->to, "environment"), name, value) {
+        if (!json_equal(value, json_get(json_get(first->to, "environment"), name)))
+            note_difference(service, first, import_format(service->import, "environment.%s", name));
+    }
+
+    json_object *volumes = json_get(service->to, "volumes");
+    if (volumes && !json_has_strings(json_get(first->to, "volumes"), volumes))
+        note_difference(service, first, "volumes");
+    if (json_get(service->to, "publish"))
+        note_difference(service, first, "ports");
+}
+
+bool standalone_make_release(struct import_workload *workload, struct import_service *service)
+{
+    struct import *import = workload->import;
+    const struct import_service *first = &workload->services[0];
+    const char *obstacle = find_obstacle(workload, service);
+    if (obstacle) {
+        set_restart(service, "on-failure");
+        import_note(import, service->key, "see that the others can start before it has ended",
+                    "it runs at each start until it succeeds, and no service waits for it: %s", obstacle);
+        return false;
+    }
+
+    import_check(import, json_set(workload->to, "release", json_ref(json_get(service->to, "command"))));
+    import_note(import, service->key, "see that it can be repeated",
+                "its command has become `release`, which runs once for each version, in a container of %s",
+                json_get_string_or(first->to, "name", ""));
+    note_differences(service, first);
+    return true;
+}

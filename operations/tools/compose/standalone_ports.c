@@ -1,0 +1,177 @@
+/* standalone_ports.c - which service of a standalone serves the web, and what the others publish, see standalone.h */
+#include <string.h>
+
+#include "operations/tools/compose/standalone.h"
+
+#define PUBLISHED_MAX 32
+#define HTTP_PORT 80
+#define USUAL_NODE_PORT 8080
+
+/* Ports in an image. Those of stores are of databases, caches, search engines and queues. */
+#define HTTP_PORTS "80 8080 3000 8000"
+#define STORE_PORTS "1433 1521 2181 2379 3306 4222 5432 5672 5984 6379 7687 7700 8123 9042 9092 9200 9300 11211 27017"
+#define OTHER_PORTS "21 22 25 53 110 143 389 443 465 587 636 993 995 1025 1883 2222 5005 8443 8883 9229 9230 9443 25565"
+
+/* How likely it is that a port serves the site. */
+enum rank { RANK_NONE, RANK_POSSIBLE, RANK_USUAL, RANK_CERTAIN };
+
+struct choice {
+    struct import_service *service;
+    json_object *port;
+    enum rank rank;
+};
+
+static bool is_among(int64_t port, const char *ports)
+{
+    return compose_is_among(SHORT_TEXT(24, "%lld", (long long)port), ports);
+}
+
+bool standalone_add_port(struct import_service *service, const struct import_port *port)
+{
+    struct import *import = service->import;
+    if (port->is_udp) {
+        import_note(import, port->key, "if clients need it, import the file for the topology swarmed",
+                    "it is left out: only TCP ports are published");
+        return false;
+    }
+    if (json_count(json_get(service->to, "ports")) >= PUBLISHED_MAX) {
+        import_note(import, port->key, "let the program use fewer ports",
+                    "it is left out from port %lld on: a service publishes at most %d", (long long)port->published,
+                    PUBLISHED_MAX);
+        return false;
+    }
+
+    if (!port->is_local && is_among(port->target, STORE_PORTS))
+        import_note(import, port->key,
+                    "other services reach it without that: take it out of publish, or begin it with 127.0.0.1:",
+                    "the port of a database or cache is open to everybody");
+
+    json_object *entry = import_append(import, service->to, "ports");
+    import_check(import, json_fill(entry, JSON_INT("published", port->published), JSON_INT("target", port->target),
+                                   JSON_BOOL("is_local", port->is_local)));
+    return true;
+}
+
+/* ---- The service `web` ---- */
+
+static enum rank rank_of(json_object *port)
+{
+    int64_t target = json_get_int(port, "target", 0);
+    if (json_get_bool(port, "is_local", false) || is_among(target, STORE_PORTS " " OTHER_PORTS))
+        return RANK_NONE;
+    if (json_get_int(port, "published", 0) == HTTP_PORT)
+        return RANK_CERTAIN;
+    return is_among(target, HTTP_PORTS) ? RANK_USUAL : RANK_POSSIBLE;
+}
+
+/* Among equals, the first one stays. */
+static void consider(struct choice *choice, struct import_service *service)
+{
+    json_each(json_get(service->to, "ports"), port)
+        if (rank_of(port) > choice->rank && !services_runs_once(service))
+            *choice = (struct choice){ service, port, rank_of(port) };
+}
+
+static void serve(struct import_workload *workload, const struct choice *choice)
+{
+    json_object *ports = json_set_new_array(workload->to, "ports");
+    import_check(workload->import,
+                 json_add(ports, json_ref(json_get(choice->port, "published"))) ||
+                     json_set(choice->service->to, "port", json_ref(json_get(choice->port, "target"))));
+}
+
+/* The name stays, so the service gets a port of the node that Compose has not published. */
+static void expose(struct import_workload *workload, const struct import_service *web,
+                   const struct import_service *client)
+{
+    struct import *import = workload->import;
+    int port = USUAL_NODE_PORT;
+    while (json_get(import->published, SHORT_TEXT(24, "%d/tcp", port)))
+        port++;
+
+    import_check(import, json_add(json_set_new_array(workload->to, "ports"), json_object_new_int(port)));
+    import_note(
+        import, web->key,
+        import_format(import, "to keep it private, rename it here and in %s, and take out workload.ports", client->key),
+        "unlike in Compose, it is open to everybody, at port %d: a service named " WEB_SERVICE " always is", port);
+}
+
+/* For a service named `web` that publishes no HTTP. false: it keeps that name. */
+static bool give_up_name(struct import_workload *workload, struct import_service *web)
+{
+    const struct import_service *client = standalone_find_client(workload, web);
+    if (client) {
+        expose(workload, web, client);
+        return false;
+    }
+
+    const char *name = services_name(web, WEB_SERVICE "-app");
+    import_note(workload->import, web->key, "to give it the node's port and a domain, name it " WEB_SERVICE " again",
+                "it is called %s: a service named " WEB_SERVICE " is open to everybody, and this one is not", name);
+    return true;
+}
+
+/* false: it keeps its own name. */
+static bool take_name(struct import_workload *workload, struct import_service *service)
+{
+    struct import *import = workload->import;
+    const struct import_service *client = standalone_find_client(workload, service);
+    if (client) {
+        import_note(import, service->key,
+                    "for these, name it " WEB_SERVICE " here and wherever it is used, and move its port from publish "
+                    "to port and workload.ports",
+                    "it gets no domain and no health check: only " WEB_SERVICE " does, and %s seems to need its name",
+                    client->key);
+        return false;
+    }
+
+    import_check(import, json_set_string(service->to, "name", WEB_SERVICE));
+    import_note(import, service->key, "if it does not speak HTTP, give it its name back, and its port under publish",
+                "it is called " WEB_SERVICE ", so that it gets the node's port, a domain and the health check");
+    return true;
+}
+
+static struct import_service *find_named_web(const struct import_workload *workload)
+{
+    for (size_t i = 0; i < workload->count; i++)
+        if (!strcmp(workload->services[i].name, WEB_SERVICE))
+            return &workload->services[i];
+    return NULL;
+}
+
+/* The port of the service that is named `web` afterwards. Its members are NULL if there is none. */
+static struct choice choose_web(struct import_workload *workload)
+{
+    struct choice choice = { 0 };
+    struct import_service *named = find_named_web(workload);
+    if (named)
+        consider(&choice, named);
+    if (choice.port || (named && !give_up_name(workload, named)))
+        return choice;
+
+    for (size_t i = 0; i < workload->count; i++)
+        consider(&choice, &workload->services[i]);
+    return choice.port && take_name(workload, choice.service) ? choice : (struct choice){ 0 };
+}
+
+/* ---- All ports ---- */
+
+static void publish(struct import_service *service, json_object *port)
+{
+    const char *address = json_get_bool(port, "is_local", false) ? "127.0.0.1:" : "";
+    long long published = json_get_int(port, "published", 0), target = json_get_int(port, "target", 0);
+    json_object *list = json_ensure_array(service->to, "publish");
+    import_check(service->import, json_add_format(list, "%s%lld:%lld", address, published, target));
+}
+
+void standalone_settle_ports(struct import_workload *workload)
+{
+    const struct choice web = choose_web(workload);
+    if (web.port)
+        serve(workload, &web);
+
+    for (size_t i = 0; i < workload->count; i++)
+        json_each(json_get(workload->services[i].to, "ports"), port)
+            if (port != web.port)
+                publish(&workload->services[i], port);
+}

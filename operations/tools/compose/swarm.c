@@ -1,0 +1,124 @@
+/* swarm.c - translates the services for the topology swarmed, see compose.h */
+#include "operations/tools/compose/swarm.h"
+
+#include <string.h>
+
+static const struct advice advices[] = {
+    { "depends_on", "all services start at the same time",
+      "a task that ends is started again; give a slow one time with health.start_period_s" },
+    { "restart restart_policy", "a task that ends is always started again",
+      "take a service that runs only once out, and run its command with memories exec" },
+    { "networks network_mode", "all services are in one network, in which each has its own name only",
+      "use the names of the services, and publish what clients outside need under ports" },
+    { "extra_hosts dns dns_search dns_opt", "containers resolve names as their node does",
+      "write the address into the service's settings" },
+    { "logging", "each container keeps 30 MB of its output", "read it with memories logs" },
+    { "privileged cap_add cap_drop security_opt devices device_cgroup_rules gpus sysctls pid ipc uts userns_mode "
+      "cgroup cgroup_parent runtime read_only group_add",
+      "containers have Docker's default rights, and no devices or namespaces of their node",
+      "run a program that needs others as a workload of the topology standalone" },
+    { "ulimits shm_size tmpfs pids pids_limit memswap_limit mem_swappiness cpu_shares cpuset oom_score_adj",
+      "only CPUs and memory can be limited; a container has 65536 open files, and 64 MB in /dev/shm",
+      "see whether the program works with that" },
+    { "stop_grace_period stop_signal init", "a task gets the image's stop signal, and 10 seconds to end",
+      "set STOPSIGNAL in the image, and begin its entry point with an init program if it needs one" },
+    { "update_config rollback_config", "tasks are replaced one at a time, and a failed update is rolled back",
+      "set for how long each is watched with update.watch_s" },
+    { "mode endpoint_mode", "a service runs all the time, and only nodes with one of its tasks publish its ports",
+      "memories services prints their addresses" },
+    { "platform pull_policy", "a node pulls the image for its own architecture when a task starts",
+      "choose the machines under node_specs, and give each version a tag of its own" },
+    { 0 },
+};
+
+static void carry_name(struct import_service *service)
+{
+    struct import *import = service->import;
+    const char *name = services_name(service, import_label(import, service->name, "service"));
+    if (strcmp(name, service->name) != 0)
+        import_note(import, service->key, "use the new name wherever another service names this one",
+                    "it is called %s: a name has only lower-case letters, digits and hyphens", name);
+}
+
+static void carry_image(struct import_service *service)
+{
+    struct import *import = service->import;
+    const char *image = container_take_image(service);
+    json_object *build = import_take(import, service->from, "build");
+    if (image)
+        import_check(import, json_set_string(service->to, "image", image));
+    else if (build)
+        container_set_placeholder(service);
+    else
+        container_note_no_image(service);
+
+    if (build)
+        import_note(import, import_format(import, "%s.build", service->key),
+                    "build the image; then push it and name it as image, or `docker save` it and name the file as "
+                    "image_archive",
+                    "memories builds no images");
+}
+
+static bool add_port(struct import_service *service, const struct import_port *port)
+{
+    json_object *entry = import_append(service->import, service->to, "ports");
+    int failed = json_set_int(entry, "published", port->published) ||
+                 (port->target != port->published && json_set_int(entry, "target", port->target)) ||
+                 (port->is_udp && json_set_string(entry, "protocol", "udp"));
+    import_check(service->import, failed);
+    return true;
+}
+
+/* The swarm would take the end of a service that runs once for a failure. */
+static void hold_back(struct import_service *service)
+{
+    struct import *import = service->import;
+    import_check(import, json_set_int(service->to, "replicas", 0));
+    import_note(import, service->key, "run its command with memories exec, or at the start of a service that needs it",
+                "it has no replicas: it is meant to run once, and a task that ends is started again");
+}
+
+static void carry_service(struct import_service *service)
+{
+    carry_name(service);
+    carry_image(service);
+    container_carry(service);
+    swarm_carry_health(service);
+    environment_carry(service);
+    ports_carry(service);
+    mounts_carry(service);
+    swarm_carry_scheduling(service);
+    leftovers_note(service->import, service->from, service->key);
+
+    if (services_runs_once(service) && !json_get(service->to, "mode"))
+        hold_back(service);
+}
+
+static void finish(struct import *import, struct import_service *services, size_t count, json_object *config)
+{
+    json_object *swarm = json_set_new_object(config, "swarm");
+    import_check(import, json_fill(swarm, JSON_INT("manager_nodes", import->managers),
+                                   JSON_INT("worker_nodes", import->workers)));
+
+    json_object *list = json_set_new_array(config, "services");
+    import_check(import, !list);
+    for (size_t i = 0; i < count; i++) {
+        passwords_hide(&services[i]);
+        import_check(import, json_add(list, json_ref(services[i].to)));
+    }
+}
+
+const struct import_target import_swarm = {
+    .topology = "swarmed",
+    .ports_key = "ports",
+    .reserved_ports = "2376/tcp 2377/tcp 7946/tcp 7946/udp 4789/udp",
+    .reserved_by = "the swarm itself",
+    .advices = advices,
+    .carry_service = carry_service,
+    .finish = finish,
+    .add_port = add_port,
+    .takes_size = swarm_takes_size,
+    .add_file = swarm_add_file,
+    .add_volume = swarm_add_volume,
+    .carry_permissions = swarm_carry_permissions,
+};
