@@ -54,6 +54,7 @@ struct import_service {
     json_object *from;       /* what is left of it in the file */
     json_object *to;         /* what has been carried over, under the keys of a swarm's service where there are such */
     size_t entrypoint_words; /* how many words of `command` in `to` are the entry point */
+    bool runs_once;          /* another service waits for its end */
 };
 
 struct import_port {
@@ -136,6 +137,8 @@ const char *import_label(struct import *import, const char *text, const char *ot
 /* NULL for what is not a scalar. */
 const char *compose_text(json_object *value);
 bool compose_is_among(const char *text, const char *words); /* "one two three" */
+/* Whether it begins with a letter or digit, and has only those and `others`. */
+bool compose_is_word(const char *text, const char *others);
 bool compose_is_true(const char *text);
 bool compose_is_absolute(const char *path);
 bool compose_read_integer(const char *text, int64_t most, int64_t *number);
@@ -179,8 +182,6 @@ void environment_carry(struct import_service *service);
 
 /* services.c: gives the service this name, with a number if another one has it. Returns the result. */
 const char *services_name(struct import_service *service, const char *wanted);
-/* Whether another service waits for its end. */
-bool services_runs_once(const struct import_service *service);
 /* Has the target carry over each service that is enabled, and write them into `config`. */
 void services_carry(struct import *import, json_object *services, json_object *config);
 

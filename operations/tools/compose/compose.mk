@@ -12,6 +12,7 @@ operations_sources += \
 	%D%/services.c \
 	%D%/standalone.c \
 	%D%/standalone.h \
+	%D%/standalone_dependencies.c \
 	%D%/standalone_images.c \
 	%D%/standalone_lifecycle.c \
 	%D%/standalone_mounts.c \

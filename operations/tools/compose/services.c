@@ -39,19 +39,23 @@ const char *services_name(struct import_service *service, const char *wanted)
     return name;
 }
 
-bool services_runs_once(const struct import_service *service)
+/* {name: true} of the services for whose end another one waits. */
+static json_object *find_running_once(struct import *import, json_object *services)
 {
-    json_each_member(json_get(service->import->root, "services"), name, other) {
-        json_object *dependency = json_get(json_get(other, "depends_on"), service->name);
-        if (compose_is_among(json_get_string(dependency, "condition"), "service_completed_successfully"))
-            return true;
+    json_object *names = import_keep(import, json_object_new_object());
+    json_each_member(services, unused, service) {
+        json_each_member(json_get(service, "depends_on"), name, dependency) {
+            if (compose_is_among(json_get_string(dependency, "condition"), "service_completed_successfully"))
+                import_check(import, json_set_bool(names, name, true));
+        }
     }
-    return false;
+    return names;
 }
 
 void services_carry(struct import *import, json_object *services, json_object *config)
 {
     AUTO_FREE struct import_service *enabled = calloc((size_t)json_object_object_length(services) + 1, sizeof *enabled);
+    json_object *running_once = find_running_once(import, services);
     size_t count = 0;
     import_check(import, !enabled);
 
@@ -60,7 +64,12 @@ void services_carry(struct import *import, json_object *services, json_object *c
         json_object *to = import_keep(import, json_object_new_object());
         if (!enabled || import->error || !is_enabled(import, from, key))
             continue;
-        enabled[count] = (struct import_service){ .import = import, .name = name, .key = key, .from = from, .to = to };
+        enabled[count] = (struct import_service){ .import = import,
+                                                  .name = name,
+                                                  .key = key,
+                                                  .from = from,
+                                                  .to = to,
+                                                  .runs_once = json_get(running_once, name) };
         import->target->carry_service(&enabled[count++]);
     }
 

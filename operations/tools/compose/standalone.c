@@ -1,19 +1,14 @@
 /* standalone.c - translates the services for the topology standalone, see compose.h */
 #include "operations/tools/compose/standalone.h"
 
-#include <ctype.h>
 #include <string.h>
 
-#define NAME_CHARACTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._-"
 #define NAME_LENGTH_MAX 63
 /* Of the services that memories adds. */
 #define OWN_PREFIX "memories-"
 
 static const struct advice advices[] = {
-    { "depends_on", "all services start at the same time",
-      "a service that ends is started again; delay one with start_delay_ms, and give web time with "
-      "health.start_period_s" },
-    { "healthcheck", "no command checks a container; only web is checked, by HTTP",
+    { "healthcheck", "depends_on waits until a service listens, and only web is checked, by HTTP",
       "name a page of web as health.path, and give it time with health.start_period_s" },
     { "networks", "all services reach each other, by their own names only",
       "use these names in place of aliases and addresses" },
@@ -23,7 +18,7 @@ static const struct advice advices[] = {
       "write the address into the service's settings; the node is host.containers.internal" },
     { "replicas scale mode placement constraints preferences endpoint_mode", "each service runs once, on the one node",
       "copy the service under another name, or import the file for the topology swarmed" },
-    { "restart restart_policy", "a service is started again without a limit or a delay of your own",
+    { "restart restart_policy", "only its own end starts a service again, without a limit or a delay of your own",
       "choose always, on-failure or never as restart" },
     { "logging", "memories keeps the output of each service", "read it with memories logs" },
     { "privileged cap_add cap_drop security_opt devices device_cgroup_rules gpus sysctls pid ipc uts userns_mode "
@@ -51,8 +46,7 @@ static const struct advice advices[] = {
 
 static bool is_name(const char *name)
 {
-    return isalnum((unsigned char)*name) && !name[strspn(name, NAME_CHARACTERS)] && strlen(name) <= NAME_LENGTH_MAX &&
-           !text_after(name, OWN_PREFIX);
+    return compose_is_word(name, "._-") && strlen(name) <= NAME_LENGTH_MAX && !text_after(name, OWN_PREFIX);
 }
 
 static void carry_name(struct import_service *service)
@@ -78,10 +72,19 @@ static void carry_service(struct import_service *service)
     ports_carry(service);
     mounts_carry(service);
     standalone_carry_lifecycle(service);
+    standalone_read_dependencies(service);
     leftovers_note(service->import, service->from, service->key);
 }
 
 /* ---- The workload ---- */
+
+struct import_service *standalone_find(const struct import_workload *workload, const char *name)
+{
+    for (size_t i = 0; i < workload->count; i++)
+        if (!strcmp(workload->services[i].name, name))
+            return &workload->services[i];
+    return NULL;
+}
 
 static bool is_web(const struct import_service *service)
 {
@@ -90,7 +93,7 @@ static bool is_web(const struct import_service *service)
 
 static bool keeps_running(const struct import_service *service)
 {
-    return !services_runs_once(service);
+    return !service->runs_once;
 }
 
 /* The others keep their order. */
@@ -109,8 +112,8 @@ static void move_to_front(struct import_workload *workload, bool matches(const s
 static void write_service(struct import_workload *workload, const struct import_service *service)
 {
     static const char *const first_keys[] = { "image", "entrypoint", "command", NULL };
-    static const char *const last_keys[] = { "working_dir", "port",        "publish",         "environment", "volumes",
-                                             "restart",     "stop_signal", "stop_timeout_ms", NULL };
+    static const char *const last_keys[] = { "working_dir", "port",    "publish",     "environment",     "volumes",
+                                             "depends_on",  "restart", "stop_signal", "stop_timeout_ms", NULL };
     json_object *services = json_ensure_object(workload->to, "services");
     json_object *entry = json_set_new_object(services, json_get_string_or(service->to, "name", ""));
     int failed = !entry || json_take_members(entry, service->to, first_keys) ||
@@ -134,8 +137,9 @@ static void finish(struct import *import, struct import_service *services, size_
 
     standalone_settle_ports(&workload);
     standalone_note_aliases(&workload);
+    standalone_settle_dependencies(&workload);
 
-    /* The first service lends `release` its image and variables. */
+    /* The order decides which build is the workload's, and which service lends `release` its container. */
     move_to_front(&workload, keeps_running);
     move_to_front(&workload, is_web);
     standalone_settle_images(&workload);

@@ -6,6 +6,7 @@
  *
  *     ports    [{"published", "target", "is_local"}]
  *     build    {"directory", "dockerfile", "environment", "target"}, if a node can build it
+ *     awaits   {name in the file: true} of its `depends_on`
  *     files    its part of workload.files
  */
 #ifndef OPERATIONS_TOOLS_COMPOSE_STANDALONE_H
@@ -21,6 +22,15 @@ struct import_workload {
     size_t count;
     json_object *to; /* config.workload */
 };
+
+/* By its name in the file; NULL if it is not enabled. */
+struct import_service *standalone_find(const struct import_workload *workload, const char *name);
+
+/* ---- standalone_dependencies.c ---- */
+
+void standalone_read_dependencies(struct import_service *service);
+/* Turns `awaits` into `depends_on`, once the services have their final names. */
+void standalone_settle_dependencies(struct import_workload *workload);
 
 /* ---- standalone_images.c ---- */
 

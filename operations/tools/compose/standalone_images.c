@@ -1,11 +1,10 @@
 /* standalone_images.c - the images of a standalone's services, and the one that its node builds, see standalone.h */
-#include <ctype.h>
 #include <string.h>
 #include <sys/stat.h>
 
 #include "operations/tools/compose/standalone.h"
 
-#define IMAGE_CHARACTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._:/@-"
+#define STAGE_LENGTH_MAX 100
 #define BUILD_IT_YOURSELF \
     "build the image; then push it and name it as image, or `docker save` it and name the file as image_archive"
 
@@ -42,6 +41,10 @@ static const char *find_obstacle(struct import *import, json_object *from, const
         return "its Dockerfile is not a file";
     if (*dockerfile == '/' || strstr(dockerfile, "..") || strchr(dockerfile, '%'))
         return "its Dockerfile is not a plain path within its context";
+
+    const char *stage = json_get_string(from, "target");
+    if (stage && (!compose_is_word(stage, "._-") || strlen(stage) > STAGE_LENGTH_MAX))
+        return "its target is not the name of a stage";
 
     const char *path = import_format(import, "%s/%s", directory_of(import, context), dockerfile);
     struct stat status;
@@ -100,7 +103,7 @@ void standalone_read_image(struct import_service *service)
     struct import *import = service->import;
     const char *image = container_take_image(service);
     json_object *build = import_take(import, service->from, "build");
-    if (image && isalnum((unsigned char)*image) && !image[strspn(image, IMAGE_CHARACTERS)])
+    if (image && compose_is_word(image, "._:/@-"))
         import_check(import, json_set_string(service->to, "image", image));
     else if (!build)
         container_note_no_image(service);
@@ -125,17 +128,11 @@ bool standalone_have_same_image(const struct import_service *one, const struct i
 static void write_build(struct import_workload *workload, const struct import_service *service)
 {
     static const char *const of_workload[] = { "directory", NULL };
-    static const char *const of_build[] = { "dockerfile", "environment", NULL };
+    static const char *const of_build[] = { "dockerfile", "target", "environment", NULL };
     struct import *import = workload->import;
     json_object *build = json_get(service->to, "build");
     import_check(import, json_take_members(workload->to, build, of_workload) ||
                              json_take_members(json_set_new_object(workload->to, "build"), build, of_build));
-
-    const char *target = json_get_string(build, "target");
-    if (target)
-        import_note(import, import_format(import, "%s.target", build_key(service)),
-                    import_format(import, "unless %s is that stage, end the Dockerfile with FROM %s", target, target),
-                    "it is left out: the node builds the last stage");
 }
 
 /* builder: the service whose build is the workload's, or NULL. */

@@ -90,54 +90,63 @@ static bool has_same(const struct import_service *one, const struct import_servi
     return json_equal(json_get(one->to, key), json_get(other->to, key));
 }
 
-/* Why the service can't be `release`, or NULL. */
-static const char *find_obstacle(const struct import_workload *workload, const struct import_service *service)
+/* The service in whose container `release` runs: the first one with the workload's image, or else the first one. */
+static const struct import_service *find_owner(const struct import_workload *workload)
 {
-    const struct import_service *first = &workload->services[0];
-    if (service == first || json_get(workload->to, "release"))
-        return "only one command, beside a service that keeps running, can be `release`";
-    if (!has_same(service, first, "image"))
-        return "`release` would run in the image of the first service";
-    if (!has_same(service, first, "entrypoint"))
-        return "`release` would follow the entry point of the first service";
+    for (size_t i = 0; i < workload->count; i++)
+        if (!json_get(workload->services[i].to, "image"))
+            return &workload->services[i];
+    return &workload->services[0];
+}
+
+/* Why the service can't be `release`, or NULL. */
+static const char *find_obstacle(const struct import_workload *workload, const struct import_service *service,
+                                 const struct import_service *owner)
+{
+    if (json_get(workload->to, "release"))
+        return "another command is `release` already";
+    if (owner->runs_once || !has_same(service, owner, "image"))
+        return "`release` can't run in its image";
+    if (!has_same(service, owner, "entrypoint"))
+        return "`release` can't have its entry point";
     if (!json_get(service->to, "command"))
         return "it has no command that could be `release`";
     return NULL;
 }
 
-static void note_difference(const struct import_service *service, const struct import_service *first, const char *name)
+static void note_difference(const struct import_service *service, const struct import_service *owner, const char *name)
 {
     struct import *import = service->import;
-    const char *owner = json_get_string_or(first->to, "name", "");
+    const char *owner_name = json_get_string_or(owner->to, "name", "");
     import_note(import, import_format(import, "%s.%s", service->key, name),
-                import_format(import, "if the command needs it, give it to %s", owner),
-                "it is left out: `release` has the settings of %s, which differ", owner);
+                import_format(import, "if the command needs it, give it to %s", owner_name),
+                "it is left out: `release` has the settings of %s, which differ", owner_name);
 }
 
-static void note_differences(const struct import_service *service, const struct import_service *first)
+static void note_differences(const struct import_service *service, const struct import_service *owner)
 {
     static const char *const keys[] = { "user", "working_dir" };
     for (size_t i = 0; i < ARRAY_COUNT(keys); i++)
-        if (!has_same(service, first, keys[i]))
-            note_difference(service, first, keys[i]);
+        if (!has_same(service, owner, keys[i]))
+            note_difference(service, owner, keys[i]);
 
     json_each_member(json_get(service->to, "environment"), name, value) {
-        if (!json_equal(value, json_get(json_get(first->to, "environment"), name)))
-            note_difference(service, first, import_format(service->import, "environment.%s", name));
+        if (!json_equal(value, json_get(json_get(owner->to, "environment"), name)))
+            note_difference(service, owner, import_format(service->import, "environment.%s", name));
     }
 
     json_object *volumes = json_get(service->to, "volumes");
-    if (volumes && !json_has_strings(json_get(first->to, "volumes"), volumes))
-        note_difference(service, first, "volumes");
+    if (volumes && !json_has_strings(json_get(owner->to, "volumes"), volumes))
+        note_difference(service, owner, "volumes");
     if (json_get(service->to, "publish"))
-        note_difference(service, first, "ports");
+        note_difference(service, owner, "ports");
 }
 
 bool standalone_make_release(struct import_workload *workload, struct import_service *service)
 {
     struct import *import = workload->import;
-    const struct import_service *first = &workload->services[0];
-    const char *obstacle = find_obstacle(workload, service);
+    const struct import_service *owner = find_owner(workload);
+    const char *obstacle = find_obstacle(workload, service, owner);
     if (obstacle) {
         set_restart(service, "on-failure");
         import_note(import, service->key, "see that the others can start before it has ended",
@@ -148,7 +157,7 @@ bool standalone_make_release(struct import_workload *workload, struct import_ser
     import_check(import, json_set(workload->to, "release", json_ref(json_get(service->to, "command"))));
     import_note(import, service->key, "see that it can be repeated",
                 "its command has become `release`, which runs once for each version, in a container of %s",
-                json_get_string_or(first->to, "name", ""));
-    note_differences(service, first);
+                json_get_string_or(owner->to, "name", ""));
+    note_differences(service, owner);
     return true;
 }

@@ -16,8 +16,8 @@ static bool add_entry(struct import_service *service, const char *key, const cha
     if (json_has_string(volumes, entry))
         return true;
 
-    if (strchr(path, ':') || strlen(entry) > VOLUME_LENGTH_MAX) {
-        import_note_wrong(import, key, "a short path without a colon");
+    if (strchr(path, ':') || strstr(entry, "/..") || strlen(entry) > VOLUME_LENGTH_MAX) {
+        import_note_wrong(import, key, "a short path without a colon or \"/..\"");
         return false;
     }
     if (json_count(volumes) >= VOLUMES_MAX) {

@@ -4,6 +4,8 @@
 #include "operations/tools/compose/standalone.h"
 
 #define PUBLISHED_MAX 32
+/* One of the 64 ports of a workload is left for `web`. */
+#define ALL_PUBLISHED_MAX 63
 #define HTTP_PORT 80
 #define USUAL_NODE_PORT 8080
 
@@ -34,10 +36,11 @@ bool standalone_add_port(struct import_service *service, const struct import_por
                     "it is left out: only TCP ports are published");
         return false;
     }
-    if (json_count(json_get(service->to, "ports")) >= PUBLISHED_MAX) {
+    if (json_count(json_get(service->to, "ports")) >= PUBLISHED_MAX ||
+        json_object_object_length(import->published) >= ALL_PUBLISHED_MAX) {
         import_note(import, port->key, "let the program use fewer ports",
-                    "it is left out from port %lld on: a service publishes at most %d", (long long)port->published,
-                    PUBLISHED_MAX);
+                    "it is left out from port %lld on: a service publishes at most %d, and all together %d",
+                    (long long)port->published, PUBLISHED_MAX, ALL_PUBLISHED_MAX);
         return false;
     }
 
@@ -68,7 +71,7 @@ static enum rank rank_of(json_object *port)
 static void consider(struct choice *choice, struct import_service *service)
 {
     json_each(json_get(service->to, "ports"), port)
-        if (rank_of(port) > choice->rank && !services_runs_once(service))
+        if (rank_of(port) > choice->rank && !service->runs_once)
             *choice = (struct choice){ service, port, rank_of(port) };
 }
 
@@ -131,19 +134,11 @@ static bool take_name(struct import_workload *workload, struct import_service *s
     return true;
 }
 
-static struct import_service *find_named_web(const struct import_workload *workload)
-{
-    for (size_t i = 0; i < workload->count; i++)
-        if (!strcmp(workload->services[i].name, WEB_SERVICE))
-            return &workload->services[i];
-    return NULL;
-}
-
 /* The port of the service that is named `web` afterwards. Its members are NULL if there is none. */
 static struct choice choose_web(struct import_workload *workload)
 {
     struct choice choice = { 0 };
-    struct import_service *named = find_named_web(workload);
+    struct import_service *named = standalone_find(workload, WEB_SERVICE);
     if (named)
         consider(&choice, named);
     if (choice.port || (named && !give_up_name(workload, named)))
@@ -164,14 +159,32 @@ static void publish(struct import_service *service, json_object *port)
     import_check(service->import, json_add_format(list, "%s%lld:%lld", address, published, target));
 }
 
+/* The topology sets this variable of `web`, and refuses a value that is not a port. */
+static void check_port_variable(struct import_service *service)
+{
+    struct import *import = service->import;
+    json_object *variables = json_get(service->to, "environment");
+    const char *text = json_get_string(variables, "PORT");
+    int64_t port;
+    if (!text || !json_says(service->to, "name", WEB_SERVICE) ||
+        (compose_read_integer(text, UINT16_MAX, &port) && port))
+        return;
+
+    import_take(import, variables, "PORT");
+    import_note_wrong(import, import_format(import, "%s.environment.PORT", service->key), "a number from 1 to 65535");
+}
+
 void standalone_settle_ports(struct import_workload *workload)
 {
     const struct choice web = choose_web(workload);
     if (web.port)
         serve(workload, &web);
 
-    for (size_t i = 0; i < workload->count; i++)
-        json_each(json_get(workload->services[i].to, "ports"), port)
+    for (size_t i = 0; i < workload->count; i++) {
+        struct import_service *service = &workload->services[i];
+        check_port_variable(service);
+        json_each(json_get(service->to, "ports"), port)
             if (port != web.port)
-                publish(&workload->services[i], port);
+                publish(service, port);
+    }
 }

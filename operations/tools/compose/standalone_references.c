@@ -88,9 +88,7 @@ static bool uses_host(const struct import_service *service, const char *host)
 /* The name may be built into the image of a service that waits for this one. A worker only waits for its migrations. */
 static bool may_have_built_in(const struct import_service *client, const struct import_service *service)
 {
-    json_object *dependencies = json_get(client->from, "depends_on");
-    bool waits = json_get(dependencies, service->name) || json_has_string(dependencies, service->name);
-    return waits && !standalone_have_same_image(client, service);
+    return json_get(json_get(client->to, "awaits"), service->name) && !standalone_have_same_image(client, service);
 }
 
 const struct import_service *standalone_find_client(const struct import_workload *workload,

@@ -90,7 +90,7 @@ static void carry_service(struct import_service *service)
     swarm_carry_scheduling(service);
     leftovers_note(service->import, service->from, service->key);
 
-    if (services_runs_once(service) && !json_get(service->to, "mode"))
+    if (service->runs_once && !json_get(service->to, "mode"))
         hold_back(service);
 }
 

@@ -6,6 +6,7 @@
 
 #include "operations/tools/compose/compose.h"
 
+#define LETTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
 #define DIGITS "0123456789"
 #define DIGITS_MAX 15
 
@@ -22,6 +23,14 @@ bool compose_is_among(const char *text, const char *words)
             return true;
     }
     return false;
+}
+
+bool compose_is_word(const char *text, const char *others)
+{
+    for (const char *at = text; at && *at; at++)
+        if (!strchr(LETTERS DIGITS, *at) && (at == text || !strchr(others, *at)))
+            return false;
+    return text && *text;
 }
 
 bool compose_is_true(const char *text)

@@ -182,43 +182,42 @@ static const struct translation standalone_cases[] = {
     { "services: {memories-receiver: {image: 'x y'}}",
       "{services: {my-memories-receiver: {image: 'my-memories-receiver:to-be-built'}}}",
       "services.memories-receiver services.memories-receiver.image" },
-    { "services: {a: {image: x, restart: 'no', stop_signal: QUIT, stop_grace_period: 1m0.5s, scale: 1}, b:"
-      " {image: x, restart: 'on-failure:3', stop_signal: SIGKILL, stop_grace_period: 1h}, c: {image: x,"
+    { "services: {a: {image: x, restart: 'no', stop_signal: QUIT, stop_grace_period: 1m0.5s, scale: 1},"
+      " b: {image: x, restart: 'on-failure:3', stop_signal: SIGKILL, stop_grace_period: 1h}, c: {image: x,"
       " restart: unless-stopped}}",
       "{services: {a: {image: x, restart: never, stop_signal: SIGQUIT, stop_timeout_ms: 60500}, b: {image: x,"
       " restart: on-failure, stop_timeout_ms: 600000}, c: {image: x}}}",
       "services.b.stop_signal services.b.stop_grace_period services.b.restart" },
-    { "services: {a: {image: x, cap_add: [a], network_mode: host, healthcheck: {test: a}, deploy: {replicas:"
-      " 2}, models: [a]}}",
+    { "services: {a: {image: x, cap_add: [a], network_mode: host, healthcheck: {test: a}, deploy: {replicas: 2},"
+      " models: [a]}}",
       "{services: {a: {image: x}}}",
       "services.a.cap_add services.a.network_mode services.a.healthcheck services.a.deploy.replicas"
       " services.a.models" },
     /* Passwords. */
     { "services: {a: {image: x, environment: {PASSWORD: $T_PASSWORD}, entrypoint: [sh, -c, 'a $T_PASSWORD']},"
       " b: {image: x, command: --requirepass=$T_PASSWORD}}",
-      "{services: {a: {image: x, entrypoint: [], command: [sh, -c, 'secret:a-command'], environment:"
-      " {PASSWORD: 'secret:t-password'}}, b: {image: x}}}",
+      "{services: {a: {image: x, entrypoint: [], command: [sh, -c, 'secret:a-command'],"
+      " environment: {PASSWORD: 'secret:t-password'}}, b: {image: x}}}",
       "services.a.environment.PASSWORD services.a.command services.b.command services.b.command" },
     /* Builds. */
-    { "services: {a: {image: own, build: {context: ./code/, args: [A=1%, TOKEN=$T_PASSWORD]}}, b: {image:"
-      " own}, c: {build: {context: code, dockerfile: ./Dockerfile, args: {A: 1%}}}}",
-      "{directory: code, build: {dockerfile: Dockerfile, environment: {A: 1%%}}, services: {a: {}, b: {}, c:"
-      " {}}}",
+    { "services: {a: {image: own, build: {context: ./code/, args: [A=1%, TOKEN=$T_PASSWORD]}}, b: {image: own},"
+      " c: {build: {context: code, dockerfile: ./Dockerfile, args: {A: 1%}}}}",
+      "{directory: code, build: {dockerfile: Dockerfile, environment: {A: 1%%}}, services: {a: {}, b: {}, c: {}}}",
       "services.a.build.args.TOKEN" },
-    { "services: {a: {build: code}, b: {image: y, build: none}, c: {build: 'https://example.org/c.git'}, web:"
-      " {ports: ['80:80'], build: {context: code, dockerfile: Other, target: t, ssh: [a]}}}",
-      "{ports: [80], directory: code, build: {dockerfile: Other}, services: {web: {port: 80}, a: {image:"
-      " 'a:to-be-built'}, b: {image: y}, c: {image: 'c:to-be-built'}}}",
-      "services.b.build services.c.build build.ssh services.a.build build.target" },
+    { "services: {a: {build: code}, b: {image: y, build: none}, c: {build: 'https://example.org/c.git'},"
+      " web: {ports: ['80:80'], build: {context: code, dockerfile: Other, target: t, ssh: [a]}}}",
+      "{ports: [80], directory: code, build: {dockerfile: Other, target: t}, services: {web: {port: 80},"
+      " a: {image: 'a:to-be-built'}, b: {image: y}, c: {image: 'c:to-be-built'}}}",
+      "services.b.build services.c.build build.ssh services.a.build" },
     /* Mounts. */
     { "services: {a: {image: x, volumes: ['db_data:/a%:ro', './new:/b', './conf:/c/', './empty:/d', '/srv:/e',"
       " {source: v, target: '/f:g'}]}}",
       "{services: {a: {image: x, volumes: ['db-data:/a%%:ro', 'new:/b', '%c/files/a/c:/c',"
-      " '%c/files/a/d:/d']}}, files: [{path: '%c/files/a/c/a.conf', source: ./conf/a.conf}, {path:"
-      " '%c/files/a/c/more/b.conf', source: ./conf/more/b.conf}, {path: '%c/files/a/d', source: ./empty}]}",
+      " '%c/files/a/d:/d']}}, files: [{path: '%c/files/a/c/a.conf', source: ./conf/a.conf},"
+      " {path: '%c/files/a/c/more/b.conf', source: ./conf/more/b.conf}, {path: '%c/files/a/d', source: ./empty}]}",
       "services.a.volumes[1] services.a.volumes[2] services.a.volumes[4] services.a.volumes[5]" },
-    { "{services: {a: {image: x, configs: [c], secrets: [{source: s, mode: 0400}]}}, configs: {c: {content:"
-      " 1%}}, secrets: {s: {file: tls.key}}}",
+    { "{services: {a: {image: x, configs: [c], secrets: [{source: s, mode: 0400}]}}, configs: {c: {content: 1%}},"
+      " secrets: {s: {file: tls.key}}}",
       "{services: {a: {image: x, volumes: ['%c/files/a/c:/c', '%c/files/a/run/secrets/s:/run/secrets/s']}},"
       " files: [{path: '%c/files/a/c', content: 1%%}, {path: '%c/files/a/run/secrets/s', content: 'secret:s'}]}",
       "secrets.s services.a.secrets[0].mode" },
@@ -228,23 +227,23 @@ static const struct translation standalone_cases[] = {
       "{ports: [8000], services: {web: {image: x, port: 3000, publish: ['2222:22', '127.0.0.1:90:70',"
       " '127.0.0.1:91:71']}}}",
       "ports[3] ports[4] ports[5] ports[6]" },
-    { "services: {db: {image: y, ports: ['3306:3306'], environment: {MYSQL_USER: app, A: /srv/app, B:"
-      " 'a://app@db'}}, app: {image: x, ports: ['2368:2368']}, worker: {image: x, depends_on: [app]}}",
+    { "services: {db: {image: y, ports: ['3306:3306'], environment: {MYSQL_USER: app, A: /srv/app,"
+      " B: 'a://app@db'}}, app: {image: x, ports: ['2368:2368']}, worker: {image: x, depends_on: [app]}}",
       "{ports: [2368], services: {web: {image: x, port: 2368}, db: {image: y, publish: ['3306:3306'],"
-      " environment: {MYSQL_USER: app, A: /srv/app, B: 'a://app@db'}}, worker: {image: x}}}",
-      "services.db.ports[0] services.worker.depends_on services.app" },
+      " environment: {MYSQL_USER: app, A: /srv/app, B: 'a://app@db'}}, worker: {image: x, depends_on: [web]}}}",
+      "services.db.ports[0] services.app" },
     { "services: {app: {image: x, ports: ['80:80']}, b: {image: y, environment: {API: 'http://app/a'}}}",
       "{services: {app: {image: x, publish: ['80:80']}, b: {image: y, environment: {API: 'http://app/a'}}}}",
       "services.app" },
     { "services: {app: {image: x, ports: ['80:80']}, b: {image: y, volumes: ['./proxy.conf:/a']}}",
-      "{services: {app: {image: x, publish: ['80:80']}, b: {image: y, volumes: ['%c/files/b/a:/a']}}, files:"
-      " [{path: '%c/files/b/a', source: ./proxy.conf}]}",
+      "{services: {app: {image: x, publish: ['80:80']}, b: {image: y, volumes: ['%c/files/b/a:/a']}},"
+      " files: [{path: '%c/files/b/a', source: ./proxy.conf}]}",
       "services.app" },
     { "services: {web: {image: x, ports: ['127.0.0.1:80:80']}}",
       "{services: {web-app: {image: x, publish: ['127.0.0.1:80:80']}}}", "services.web" },
     { "services: {proxy: {image: y, ports: ['8080:80'], depends_on: [web]}, web: {image: x}}",
-      "{ports: [8081], services: {web: {image: x}, proxy: {image: y, publish: ['8080:80']}}}",
-      "services.proxy.depends_on services.web" },
+      "{ports: [8081], services: {web: {image: x}, proxy: {image: y, publish: ['8080:80'], depends_on: [web]}}}",
+      "services.web" },
     { "services: {a: {image: x, environment: {A: 'one:1', B: two}}, b: {image: y, container_name: one,"
       " networks: {n: {aliases: [two, three]}}}}",
       "{services: {a: {image: x, environment: {A: 'one:1', B: two}}, b: {image: y}}}",
@@ -253,7 +252,17 @@ static const struct translation standalone_cases[] = {
     { "services: {m: {image: x, command: migrate 1%, environment: {A: a}}, n: {image: y}, a: {image: x,"
       " depends_on: {m: &done {condition: service_completed_successfully}, n: *done}}}",
       "{release: [migrate, 1%%], services: {a: {image: x}, n: {image: y, restart: on-failure}}}",
-      "services.a.depends_on services.m services.m.environment.A services.n" },
+      "services.m services.m.environment.A services.n" },
+    { "services: {web: {image: x, ports: ['80:80'], environment: {PORT: ''}}, m: {build: code, command: m},"
+      " a: {build: code, depends_on: {m: {condition: service_completed_successfully}}}}",
+      "{ports: [80], directory: code, build: {dockerfile: Dockerfile},"
+      " release: [m], services: {web: {image: x, port: 80, environment: {}}, a: {}}}",
+      "environment.PORT services.m" },
+    /* Dependencies. */
+    { "services: {a: {image: x, depends_on: {b: {condition: service_healthy, restart: true}, none: {}}},"
+      " b: {image: x, depends_on: [a]}}",
+      "{services: {a: {image: x, depends_on: [b]}, b: {image: x}}}",
+      "services.a.depends_on.b.restart services.b.depends_on services.a.depends_on" },
 };
 
 static void expect_translation(const struct translation *one, const char *topology, const char *member)
