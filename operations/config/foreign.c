@@ -26,5 +26,6 @@ void config_explain_foreign(json_object *root, const char *file, memories_error 
     *error = NULL;
     error_set(error, MEMORIES_INVALID, "this is a Compose file, and not a configuration of memories");
     error_where(error, "%s", file);
-    error_hint(error, "memories import makes the configuration for it, and names what it can't carry over");
+    error_hint(error, "memories import makes the configuration for it, and names what it can't carry over; for one "
+                      "server: memories import FILE --topology standalone");
 }
