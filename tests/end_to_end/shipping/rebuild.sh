@@ -4,7 +4,7 @@
 cd "$test_dir" || exit 1
 
 node_of() { echo "$MEMORIES_STATE_DIR/local/$(memories show "$1" --json | jq -r .id)/nodes/node1"; }
-mark_of() { jq -r '[.. | .rebuilt? // empty] | unique | join(" ")' "$(node_of "$1")/config/shipping/private/state.json"; }
+mark_of() { jq -r '.settings.rebuilt // ""' "$(node_of "$1")/config/shipping/private/state.json"; }
 has_mark() { equal "$(mark_of "$1")" "$2"; }
 count_releases() { memories releases "$1" --json | jq '.releases | length'; }
 
