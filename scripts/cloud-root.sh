@@ -19,7 +19,7 @@ image_packages='sudo e2fsprogs libpam-systemd systemd-resolved libnss-resolve li
 # Those for a machine's own kernel, and each cloud's rules for its disks.
 hardware_packages='linux-image-cloud-amd64 cloud-initramfs-growroot amazon-ec2-utils azure-vm-utils'
 offered='logrotate rsyslog gpgv etcd-server docker.io docker-cli haproxy lego postgresql patroni python3-etcd pgbackrest restic
-    python3-venv python3-django python3-gunicorn python3-psycopg2'
+    python3-venv python3-django python3-gunicorn python3-psycopg2 podman uidmap slirp4netns'
 
 kind=container
 if [ "${1:-}" = --vm ]; then

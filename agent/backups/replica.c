@@ -84,12 +84,24 @@ static bool needs_runtime(json_object *workload)
     return runs_code && (json_get(build, "tools") || (language && text_is_listed(language, languages)));
 }
 
+/* So does an image from a registry. */
+static bool needs_registry(json_object *workload)
+{
+    json_each_member(json_get_object(workload, "services"), name, service)
+        if (json_get(service, "image"))
+            return true;
+    return json_get(workload, "image") || json_find_having(json_get_array(workload, "services"), "image");
+}
+
 /* Its files are still restored, and its database is loaded. */
 static bool drop_application(memories_config *config, memories_error **error)
 {
-    static const char *const keys[] = { "update.overlap",    "workload.backup", "workload.build", "workload.command",
-                                        "workload.commands", "workload.health", "workload.jobs",  "workload.ports",
-                                        "workload.release",  "workload.static" };
+    static const char *const keys[] = {
+        "registries", "update.overlap", "workload.backup", "workload.build", "workload.command", "workload.commands",
+        "workload.entrypoint", "workload.health", "workload.image", "workload.image_archive", "workload.image_user",
+        "workload.jobs", "workload.keep", "workload.port", "workload.ports", "workload.release", "workload.static",
+        "workload.volumes", "workload.working_dir",
+    };
     for (size_t i = 0; i < ARRAY_COUNT(keys); i++)
         if (!set_key(config, keys[i], "null", error))
             return false;
@@ -109,7 +121,7 @@ static bool adapt(struct replica *replica, memories_context *context, memories_c
     if (json_get(workload, "jobs") && !set_key(config, "workload.jobs_paused", "true", error))
         return false;
     const char *isolation = replica->isolation ? replica->isolation : replica_isolation(original);
-    replica->has_only_data = !text_equals(isolation, "process") && needs_runtime(workload);
+    replica->has_only_data = !text_equals(isolation, "process") && (needs_runtime(workload) || needs_registry(workload));
     return (!replica->has_only_data || drop_application(config, error)) &&
            (!isolation || set_key(config, "isolation", isolation, error));
 }

@@ -28,9 +28,9 @@ RELEASED = ".memories-released"
 AWAITS_RELEASE = "/.memories-awaits-release"  # among data from an archive, whose own release is about to come
 RELEASED_MAX = 1000
 JOBS_WAIT_S = 240
-DATABASE_NAME = re.compile(r"(?i)DATABASE|DATASOURCE|(^|_)DB(_|$)|^PG(HOST|PORT)|POSTGRES|MARIADB|MONGO|SQL|CONNECTION_?STR")
+DATABASE_NAME = re.compile(r"(?i)DATABASE|DATASOURCE|CONNECTION_?STR|(^|_)DB|^PG(HOST|PORT)|POSTGRES|MARIADB|MONGO|SQL")
 NO_PLACE_NAME = re.compile(r"(?i)PASS|PWD|SECRET|TOKEN|POOL|TIMEOUT|LOG|DEBUG|SSL")
-DATABASE_URL = re.compile(r"(?i)(postgres|mysql|mariadb|sqlite|mongodb|jdbc|sqlserver|mssql|libsql)[\w+]*:|.*\.(db|sqlite3?)$")
+DATABASE_URL = re.compile(r"(?i)(postgres|mariadb|mongodb|jdbc|\w*sql)[\w+]*:|.*\.(db|sqlite3?)$")
 
 
 def read_released(layout: Layout) -> list[str] | None:

@@ -5,6 +5,11 @@ plain_tests += %D%/killed_rotation.sh %D%/node_passwords.sh %D%/power_cut.sh %D%
 plain_tests += %D%/verdict.sh %D%/verdict_database.sh %D%/verdict_gateway.sh %D%/verdict_login.sh
 EXTRA_DIST += tests/end_to_end/lib/verdict.sh tests/end_to_end/lib/application.sh tests/end_to_end/lib/dockerfile.sh
 
+# Images in containers
+system_tests += %D%/containers.sh %D%/like_podman.sh %D%/registry.sh
+plain_tests += %D%/containers_earlier.sh %D%/containers_unprivileged.sh %D%/image_keys.sh
+EXTRA_DIST += tests/end_to_end/lib/containers.sh tests/end_to_end/lib/image_server.py tests/end_to_end/lib/images.sh
+
 # A new version beside the old one
 sanitized_tests += %D%/foreign_listener.sh %D%/overlap.sh
 plain_tests += %D%/change_keys.sh %D%/change_order.sh %D%/overlap_faults.sh %D%/overlap_sites.sh
