@@ -14,6 +14,7 @@ from .base import parse
 # An upgrade of the system may remove the modules of the Python that runs, so these are loaded now.
 UTF_8, UTF_16 = codecs.lookup("utf-8-sig"), codecs.lookup("utf-16")
 TOOL_LINKS = ".memories-tools"  # in a tree and in the directory of a step: a link to each tool, by its name
+PROJECT_NAME = r"""^\[(?:project|tool\.poetry)\].*\n(?:(?!\[).*\n)*?name\s*=\s*["']([\w.-]+)"""
 
 Signs = dict[str, str]  # a regular expression for each of some shipped files
 
@@ -24,6 +25,11 @@ class Tool:
     source: str = "conda-forge"
     default: str = "*"
     named_in: list[list[str]] = field(default_factory=list)  # [file, expression, range, preferred range]
+    limits: list[list[str]] = field(default_factory=list)  # such rows for what the tool itself enforces
+    repeated_in: list[list[str]] = field(default_factory=list)  # such rows for copies of a pinned version
+    locked_in: list[list[str]] = field(default_factory=list)  # [file, its lock file, the command that writes that]
+    redundant: str = ""  # an expression whose last group is a line that the tool refuses as needless
+    series: int = 2  # how many numbers of a version its compatible releases share
     other_names: list[str] = field(default_factory=list)
     aliases: dict[str, str] = field(default_factory=dict)
     environment: dict[str, str] = field(default_factory=dict)
@@ -39,6 +45,7 @@ class Installer:
     signs: Signs
     tools: list[str] = field(default_factory=list)
     command: str = ""
+    former_command: str = ""  # stands for it in the key, so that existing builds stay
     inputs: list[str] | None = None
     outputs: list[str] | None = None
     run_script: str = "npm run"
@@ -49,6 +56,7 @@ class Language:
     tools: dict[str, Signs]
     installers: list[Installer]
     places: list[str] = field(default_factory=list)
+    caveats: list[list[str]] = field(default_factory=list)  # [file, expression, warning]
 
 
 TABLE = json.loads(pkgutil.get_data(__package__, "languages.json") or b"")
@@ -74,8 +82,17 @@ def search(tree: str, path: str, expression: str) -> re.Match[str] | None:
     return next(filter(None, (re.search(expression, text, re.MULTILINE) for text in texts)), None)
 
 
+def with_module(tree: str, path: str) -> str:
+    """Replaces %m by the module that is named after the project in pyproject.toml."""
+    if "%m" not in path:
+        return path
+
+    name = search(tree, "pyproject.toml", PROJECT_NAME)
+    return path.replace("%m", re.sub(r"[-_.]+", "_", name[1]).lower() if name else "")
+
+
 def has_signs(tree: str, signs: Signs) -> bool:
-    return all(search(tree, path, expression) for path, expression in signs.items())
+    return all(search(tree, with_module(tree, path), expression) for path, expression in signs.items())
 
 
 def installer_for(language: str, tree: str) -> Installer | None:

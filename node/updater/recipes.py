@@ -9,7 +9,7 @@ from fnmatch import fnmatchcase
 from typing import Iterator
 
 from .base import Refusal, require
-from .languages import Installer, installer_for, search, shipped_text
+from .languages import LANGUAGES, Installer, installer_for, search, shipped_text
 from .manifest import Entry
 from .settings import Build
 
@@ -23,6 +23,9 @@ LIST_DEPENDENCIES = ("try: import tomllib\nexcept ImportError: from pip._vendor 
 # After its complaint about a lock file npm prints its usage, which would be all that an error has room for.
 NPM = ('{ said=$(npm "$@" 2>&1 >&3); } 3>&1; code=$?; '
        'printf "%%s\\n" "$said" | sed "/Clean install a project/,\\$d"; exit $code')
+# npm 6 ignores --include=dev, and omits devDependencies under NODE_ENV=production.
+OLD_NPM = "case $(npm --version) in [1-6].*) export npm_config_production=false; esac; "
+PIP_ARCHIVE = r"\.(whl|zip|tar|tgz|tbz|txz|tlz)\b"
 NPM_LOCKS = "package-lock.json", "npm-shrinkwrap.json"
 NPM_INSTALL_SCRIPTS = "preinstall", "install", "postinstall", "prepublish", "preprepare", "prepare", "postprepare"
 # The project's own scripts need all its files, and so run in the next step.
@@ -59,11 +62,11 @@ def is_among(path: str, patterns: list[str]) -> bool:
 def paths_in_requirements(text: str) -> Iterator[tuple[str, bool]]:
     """What may be a path, and whether it has further requirements."""
     for line in re.sub(r"\\\r?\n", "", text).splitlines():
-        line = re.sub(r"(^|\s)#.*|;\s.*|\s--hash.*", "", line).strip()
+        line = re.sub(r"(^|\s)#.*|;\s.*|\s(--hash|--config-settings|-C).*", "", line).strip()
         for option, value in re.findall(r"(?:^|\s)(-[rcfe]|--(?:requirement|constraint|find-links|editable))[\s=]*"
                                         r"(\"[^\"]*\"|'[^']*'|\S+)", line) or [("", line.rpartition("@")[2].strip())]:
             path = re.sub(r"^file:(//(\$\{PWD\}/)?)?|(\[.*\])?([#;].*)?$", "", value.strip("\"'"))
-            if option or re.search(r"^\.|^file:|/|\.(whl|zip|tar\.gz)\b", value):
+            if option or re.search(r"^\.|^file:|/|" + PIP_ARCHIVE, value):
                 yield path, option in ("-r", "-c", "--requirement", "--constraint")
 
 
@@ -121,8 +124,9 @@ def node_steps(tree: str, paths: set[str], installer: Installer | None) -> list[
                "--no-fund"]
     if installer and installer.command:
         install, inputs = ["sh", "-c", installer.command], inputs + (installer.inputs or [])
-    steps = [Step(["sh", "-c", WITHOUT_SCRIPTS, "sh", *install] if late else install,
-                  [EVERYTHING] if reads_more or hooks and not late else inputs, installs=True)]
+    words = ["sh", "-c", WITHOUT_SCRIPTS, "sh", *install] if late else install
+    steps = [Step([OLD_NPM + word if word == NPM else word for word in words],
+                  [EVERYTHING] if reads_more or hooks and not late else inputs, installs=True, name=words)]
     if names := late + ["build"] * ("build" in scripts):
         line = " && ".join(f"{installer.run_script} {name}" for name in names) if installer else ""
         steps.append(Step(["sh", "-c", line] if line else ["npm", "run", "build"], [EVERYTHING]))
@@ -145,7 +149,9 @@ def language_steps(build: Build, language: str, tree: str, paths: set[str]) -> l
     if not installer.command:
         return python_steps(tree, paths)
     inputs = [EVERYTHING] if installer.inputs is None else installer.inputs
-    return [Step(["sh", "-c", installer.command], inputs, installer.outputs, installs=True)]
+    caveats = [text for path, expression, text in LANGUAGES[language].caveats if search(tree, path, expression)]
+    return [Step(["sh", "-c", installer.command], inputs, installer.outputs, "; ".join(caveats), installs=True,
+                 name=["sh", "-c", installer.former_command or installer.command])]
 
 
 def steps_of(build: Build, tree: str, paths: set[str]) -> list[Step]:

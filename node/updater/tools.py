@@ -18,12 +18,13 @@ from .node import Node
 from .recipes import Step
 from .settings import Build
 from .steps import run_step, run_step_in_space, system_name
-from .versions import Range, parse_version
+from .versions import Range, admitting, nearest, parse_version
 
 CHOICES = ".memories-tools.json"  # among the data, so that backups have it
 CHOICES_MAX = 200
 VERSION = r"\d{1,9}(?:\.\d{1,9})*"
-LISTED_MAX = 24
+QUOTED_MAX = 200
+OWN_KEY = "workload.build.tools"
 
 
 @dataclass(frozen=True)
@@ -31,6 +32,14 @@ class Demand:
     where: str
     text: str
     preferred: str = ""
+    match: re.Match[str] | None = None  # its groups are the version as written; None if the file only implies it
+
+
+def demands_in(tree: str, rows: list[list[str]]) -> Iterator[Demand]:
+    for path, expression, *forms in rows:
+        if match := search(tree, path, expression):
+            text, preferred, *_ = *(match.expand(form).strip() for form in forms or [r"\1"]), ""
+            yield Demand(path, text, preferred, match if not forms or r"\1" in forms[0] else None)
 
 
 def demands_of(name: str, tree: str) -> Iterator[Demand]:
@@ -38,9 +47,7 @@ def demands_of(name: str, tree: str) -> Iterator[Demand]:
     tool = TOOLS[name]
     names = "|".join([name, *tool.other_names])
     rows = [[path, expression.replace("NAME", names)] for path, expression in TABLE["version_managers"]]
-    for path, expression, *forms in rows + tool.named_in:
-        if match := search(tree, path, expression):
-            yield Demand(path, *(match.expand(form).strip() for form in forms or [r"\1"]))
+    return demands_in(tree, rows + tool.named_in)
 
 
 def range_of(name: str, demand: Demand) -> Range:
@@ -56,6 +63,85 @@ def is_refuted(name: str, demand: Demand, version: str) -> bool:
     with suppress(Refusal):
         return version not in range_of(name, demand)
     return False
+
+
+def best_version(name: str, demands: list[Demand], limits: list[Demand], fitting: list[str]) -> str:
+    """Of those that fit the first demand, the one that agrees best with the other files."""
+    def refusals(among: list[Demand], version: str) -> int:
+        return sum(is_refuted(name, demand, version) for demand in among)
+
+    ranks = {version: (refusals(limits, version), refusals(demands, version)) for version in fitting}
+    least = min(ranks.values())
+    agreeing = [version for version in fitting if ranks[version] == least]
+
+    named = next((demand.preferred for demand in demands if demand.preferred), "")
+    preferred = Range("*" if demands[0].text == "latest" else named or TOOLS[name].default)
+    if re.fullmatch(VERSION, named) and not any(version in preferred for version in agreeing):
+        return nearest(named, agreeing, TOOLS[name].series)
+    return max(agreeing, key=lambda version: (version in preferred, parse_version(version)))
+
+
+def edit_of(match: re.Match[str], version: str) -> tuple[str, str]:
+    """The line that names a version, and the line for this version. Of JSON or a long line, only a part."""
+    start, end = match.start(1), match.end(match.lastindex or 1)
+    written = match.string[start:end]
+    before = match.string[:start].rpartition("\n")[2]
+    after = match.string[end:].partition("\n")[0]
+
+    if member := re.search(r'"[^"]*"\s*:\s*"[^"]*$', before[-QUOTED_MAX:]):
+        before, after = member[0], "".join(after.partition('"')[:2])
+    if len(before + after) > QUOTED_MAX:
+        before, after = before[-QUOTED_MAX // 4:], after[:QUOTED_MAX // 4]
+
+    without_digest = re.sub(r"^\+sha[\w.]+", "", after)
+    return (before + written + after).strip(), (before + admitting(written, version) + without_digest).strip()
+
+
+def describe_edits(name: str, tree: str, path: str, lines: dict[str, str]) -> Iterator[str]:
+    text = shipped_text(tree, path).replace("\r", "")
+    for old, new in lines.items():
+        text = text.replace(old, new)
+
+    redundant = TOOLS[name].redundant and re.search(TOOLS[name].redundant, text, re.MULTILINE)
+    for old, new in lines.items():
+        if redundant and new == redundant.groups()[-1]:
+            yield f"in {path}, remove `{old}`"
+        else:
+            yield f"in {path}, replace `{old}` with `{new}`"
+
+
+def advice(name: str, tree: str, demands: list[Demand], version: str) -> str:
+    """All that has to change so that the project asks for this version, and its tools accept it."""
+    tool = TOOLS[name]
+    refuted = [demand for demand in [*demands, *demands_in(tree, tool.repeated_in)]
+               if is_refuted(name, demand, version)]
+
+    edits: dict[str, dict[str, str]] = {}  # for each file, the new line for each old one
+    for demand in refuted:
+        if demand.match:
+            old, new = edit_of(demand.match, version)
+            edits.setdefault(demand.where, {})[old] = new
+
+    actions = [action for path, lines in edits.items() for action in describe_edits(name, tree, path, lines)]
+    if not all(demand.match for demand in refuted):
+        actions.append(f'in {OWN_KEY}, write `{name}: "{version}"`')
+
+    actions += [f"then run `{command}`" for path, lock, command in tool.locked_in
+                if path in edits and os.path.isfile(f"{tree}/{lock}")]
+    return "; ".join(actions)
+
+
+def unavailable(name: str, tree: str, demand: Demand, demands: list[Demand], offered: list[str]) -> Refusal:
+    tool = TOOLS[name]
+    problem = (f"build: {demand.where or 'the project'} asks for {name} {demand.text}, which {tool.source} does not "
+               "have for this node")
+    if not offered:
+        return Refusal(422, f"{problem}, nor any other version; use build: dockerfile")
+
+    wanted = re.findall(VERSION, tool.aliases.get(demand.text.lower(), demand.text) + " 0")[0]
+    version = nearest(wanted, offered, tool.series)
+    return Refusal(422, f"{problem}. Choose {name} {version}: {advice(name, tree, demands, version)}. "
+                   "Or use build: dockerfile")
 
 
 def warn_of_distribution(node: Node, build: Build, tree: str, name: str) -> None:
@@ -144,26 +230,43 @@ class Toolbox:
 
     def choose(self, name: str) -> str:
         own = str((self.build.tools or {}).get(name, "project"))
-        demands = list(demands_of(name, self.tree)) if own == "project" else [Demand("workload.build.tools", own)]
-        demand = demands[0] if demands else Demand("", "*")
+        if own == "project":
+            demands = list(demands_of(name, self.tree)) or [Demand("", "*")]
+            limits = list(demands_in(self.tree, TOOLS[name].limits))
+        else:
+            demands, limits = [Demand(OWN_KEY, own)], []
+
+        demand = demands[0]
         allowed, key = range_of(name, demand), f"{name} {demand.text}"
-        if key not in self.choices or self.choices[key] not in allowed:
-            offered = self.offered(name)
-            fitting = [version for version in offered if version in allowed]
-            if not fitting:
-                number = re.findall(r"\d+", demand.text + " 0")[0]
-                near = [version for version in offered if version.split(".")[0] == number] or offered
-                raise Refusal(422, f"build: {demand.where or 'the project'} asks for {name} {demand.text}, which "
-                              f"{TOOLS[name].source} does not have for this node; it has "
-                              f"{', '.join(near[-LISTED_MAX:]) or 'none'}. Name one there, or in "
-                              f"workload.build.tools.{name}; or use build: dockerfile")
-            preferred = Range("*" if demand.text == "latest" else demand.preferred or TOOLS[name].default)
-            self.choices[key] = max(fitting, key=lambda version: (version in preferred, parse_version(version)))
+        former = self.choices.get(key)
+        if not former or former not in allowed or any(is_refuted(name, limit, former) for limit in limits):
+            self.choices[key] = self.choose_anew(name, demands, limits)
         version = self.choices[key] = self.choices.pop(key)
-        for other in [other for other in demands[1:] if is_refuted(name, other, version)]:
-            self.node.warn(f"the build uses {name} {version}, as {demand.where} says, but {other.where} asks for "
-                           + other.text)
+
+        others = {(other.where, other.text): other for other in demands[1:] + limits}
+        for other in others.values():
+            if is_refuted(name, other, version):
+                self.warn_of_conflict(name, version, demand, other)
         return version
+
+    def choose_anew(self, name: str, demands: list[Demand], limits: list[Demand]) -> str:
+        offered = self.offered(name)
+        for demand in demands[0], *limits:
+            if all(is_refuted(name, demand, version) for version in offered):
+                raise unavailable(name, self.tree, demand, demands + limits + self.overridden(name, demand), offered)
+
+        allowed = range_of(name, demands[0])
+        return best_version(name, demands, limits, [version for version in offered if version in allowed])
+
+    def overridden(self, name: str, demand: Demand) -> list[Demand]:
+        """What the tool enforces even if workload.build.tools names the version."""
+        return list(demands_in(self.tree, TOOLS[name].limits)) if demand.where == OWN_KEY else []
+
+    def warn_of_conflict(self, name: str, version: str, demand: Demand, other: Demand) -> None:
+        warning = f"the build uses {name} {version}, as {demand.where} says, but {other.where} asks for {other.text}"
+        if other.match and ">" not in other.text:  # A minimum is not to be lowered.
+            warning += f"; to agree, {advice(name, self.tree, [other], version)}"
+        self.node.warn(warning)
 
     def install(self, *names: str) -> None:
         for name in names:

@@ -5,8 +5,8 @@ import re
 
 Version = tuple[int, ...]
 
-# What follows the numbers, as in 22.x, 3.2.1-p31 or 10.4.1+sha512.ab, says nothing about the release.
-TERM = re.compile(r"(>=|<=|~>|~=|==|!=|[<>=^~])?\s*v?(\d{1,9}(?:\.\d{1,9})*)(?:(?:\.[xX*])+|[+-][\w.+]+|p\d+)?")
+# What follows the numbers, as in 22.x, 3.2.1-p31, 1.17.3-otp-27 or 10.4.1+sha512.ab, names no other release.
+TERM = re.compile(r"(>=|<=|~>|~=|==|!=|[<>=^~])?\s*v?(\d{1,9}(?:\.\d{1,9})*)(?:(?:\.[xX*])+|[+-][\w.+-]+|p\d+)?")
 
 
 def parse_version(text: str) -> Version:
@@ -36,3 +36,27 @@ class Range:
 
     def __contains__(self, version: str) -> bool:
         return any(all(fits_term(parse_version(version), *term) for term in terms) for terms in self.choices)
+
+
+def nearest(wanted: str, offered: list[str], series: int) -> str:
+    """The latest of the wanted series, such as 3.3 for 3.3.9; else of the next series; else of all."""
+    versions = sorted(offered, key=parse_version)
+    heads = [parse_version(version)[:series] for version in versions]
+    head = next((each for each in heads if each >= parse_version(wanted)[:series]), heads[-1])
+
+    return [version for version, each in zip(versions, heads) if each == head][-1]
+
+
+def admitting(text: str, version: str) -> str:
+    """Rewrites the terms of a range that exclude the version, and keeps their notation."""
+    def rewrite(term: re.Match[str]) -> str:
+        sign, bound = term[1] or "", parse_version(term[2])
+        if fits_term(parse_version(version), sign, bound):
+            return term[0]
+
+        before, after = text[term.start():term.start(2)], text[term.end(2):term.end()]
+        before = before.replace(sign, {">": ">=", "<": "<=", "!=": ">="}.get(sign, sign))
+        is_of_former_release = re.match(r"\+|-?p\d", after)
+        return before + ".".join(version.split(".")[:len(bound)]) + ("" if is_of_former_release else after)
+
+    return TERM.sub(rewrite, text) if TERM.search(text) else version

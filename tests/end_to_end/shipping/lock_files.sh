@@ -29,6 +29,19 @@ is_frozen() {
     expect 1 memories update a a.yaml
     contains "$err" "$1"
 }
+# follow_advice BUILD VERSION - the pinned version is refused; makes the changes that the error names
+follow_advice() {
+    configure "build: $1" "services: {worker: sleep 600}"
+    # shellcheck disable=SC2086 # one word or two
+    expect 1 memories $verb a.yaml
+    contains "$err" "Choose $2"
+    python3 - "$err" <<'END'
+import pathlib, re, sys
+for name, old, new in set(re.findall(r"in (\S+), (?:replace|remove) `(.*?)`(?: with `(.*?)`)?", sys.argv[1])):
+    path = pathlib.Path("app", name)
+    path.write_text(path.read_text().replace(old, new))
+END
+}
 
 # of_node NAME PART COMMAND… - the range allows later versions of ms than the lock file has
 of_node() {
@@ -49,6 +62,14 @@ kind_pnpm() { of_node "npm -s start" frozen-lockfile npx pnpm@10 install; }
 kind_yarn() { of_node "yarn -s start" "lockfile needs to be updated" npx yarn@1 install; }
 kind_berry() { of_node "yarn start" "lockfile would have been modified" npx -p @yarnpkg/cli-dist@4.9.2 yarn install; }
 kind_bun() { of_node "npm -s start" "lockfile is frozen" tool bun bun install; }
+# in_production MANAGER - NODE_ENV does not make it omit devDependencies
+in_production() {
+    echo "{\"packageManager\": \"$1\", \"devDependencies\": {\"ms\": \"2.0.0\"}}" >app/package.json
+    gives "{language: node, tools: project, environment: {NODE_ENV: production}}" "ls node_modules" ms
+}
+kind_production_npm6() { in_production npm@6.14.18; }
+kind_production_yarn() { in_production yarn@1.22.22; }
+kind_production_pnpm() { in_production pnpm@9.15.9; }
 
 wheel() {
     mkdir -p index/greet
@@ -89,6 +110,25 @@ of_python() {
 kind_uv() { of_python '[[tool.uv.index]]' "needs to be updated" uv; }
 kind_poetry() { of_python '[[tool.poetry.source]]' "changed significantly" poetry; }
 kind_pdm() { of_python '[[tool.pdm.source]]' "ockfile" pdm pypi; }
+kind_uv_workspace() {
+    mkdir app/member
+    printf '%s\n' '[project]' 'name = "member"' 'version = "1"' >app/member/pyproject.toml
+    printf '%s\n' '[project]' 'name = "a"' 'version = "1"' 'requires-python = ">=3.11"' '[tool.uv.workspace]' 'members = ["member"]' \
+        >app/pyproject.toml
+    tool uv uv lock
+    printf '%s\n' '[tool.ruff]' 'required-version = "==0.0.1"' >>app/pyproject.toml
+    echo 3.12.99 >app/.python-version
+    follow_advice "{language: python, tools: project}" "python 3.12."
+    gives "{language: python, tools: project}" "python -V | cut -d . -f 2" 12
+}
+kind_poetry_src() {
+    mkdir -p app/src/my_shop
+    echo 'print("shop")' >app/src/my_shop/__init__.py
+    printf '%s\n' '[project]' 'name = "my-shop"' 'version = "1"' 'requires-python = ">=3.11"' 'dependencies = []' >app/pyproject.toml
+    tool poetry poetry lock
+    echo 3.12 >app/.python-version
+    gives "{language: python, tools: project}" "python -c 'import my_shop'" shop
+}
 
 kind_bundler() {
     mkdir -p gem/lib app/vendor/cache
@@ -106,10 +146,35 @@ kind_bundler() {
     echo 'gem "other"' >>app/Gemfile
     is_frozen "frozen"
 }
+kind_bundler_pinned() {
+    echo 4.0.99 >app/.ruby-version
+    printf '%s\n' 'source "https://rubygems.invalid"' 'ruby file: ".ruby-version"' >app/Gemfile
+    printf '%s\n' GEM '  remote: https://rubygems.invalid/' '  specs:' '' PLATFORMS '  ruby' '' DEPENDENCIES '' 'RUBY VERSION' \
+        '   ruby 4.0.99p0' >app/Gemfile.lock
+    follow_advice ruby "ruby 4.0."
+    gives ruby 'bundle exec ruby -e "print RUBY_VERSION"' "$(cat app/.ruby-version)"
+
+    mkdir app/own
+    echo 'Gem::Specification.new("own", "1") { |s| s.summary = s.author = "x" }' >app/own/own.gemspec
+    echo 'gem "own", path: "own"' >>app/Gemfile
+    is_frozen "frozen"
+}
 kind_go() {
     printf 'module example.org/shop\ngo 1.24\n' >app/go.mod
     echo 'package main; import ("fmt"; "runtime"); func main() { fmt.Print(runtime.Version()[:6]) }' >app/main.go
     gives go shop go1.24
+}
+kind_go_pinned() {
+    printf 'module example.org/shop\ngo 1.99.1\ntoolchain go1.99.2\n' >app/go.mod
+    echo 'package main; import "fmt"; func main() { fmt.Print("go") }' >app/main.go
+    follow_advice go "go 1."
+    gives go shop go
+}
+kind_go_old() {
+    printf 'module example.org/shop\ngo 1.17\n' >app/go.mod
+    echo 1.17 >app/.go-version
+    echo 'package main; import "fmt"; func main() { fmt.Print("old") }' >app/main.go
+    gives go shop old
 }
 kind_cargo() {
     mkdir app/src
@@ -117,14 +182,20 @@ kind_cargo() {
     echo 'fn main() { print!("rust") }' >app/src/main.rs
     gives rust shop rust
 }
+kind_cargo_target() {
+    mkdir app/.cargo
+    printf '[build]\ntarget = "%s-unknown-linux-gnu"\n' "$(uname -m)" >app/.cargo/config.toml
+    kind_cargo
+}
 kind_gradle() {
     mkdir -p app/src/main/java
     echo 'rootProject.name = "shop"' >app/settings.gradle
-    echo 'plugins { id "java" }; java { toolchain { languageVersion = JavaLanguageVersion.of(17) } }' >app/build.gradle
+    echo "plugins { id 'java' }; java { toolchain { languageVersion = JavaLanguageVersion.of(${1:-17}) } }" >app/build.gradle
     echo 'class Main { public static void main(String[] a) { System.out.print(Runtime.version().feature()); } }' \
         >app/src/main/java/Main.java
-    gives java "java -cp build/libs/shop.jar Main" 17
+    gives java "java -cp build/libs/shop.jar Main" "${1:-17}"
 }
+kind_gradle_java25() { kind_gradle 25; }
 kind_deno() {
     echo '{"imports": {"ms": "npm:ms@2.0.0"}}' >app/deno.json
     echo 'import ms from "ms"; console.log(String(ms("2s")))' >app/main.ts
@@ -149,7 +220,8 @@ kind_gleam() {
     gives gleam "sh build/erlang-shipment/entrypoint.sh run" gleam
 }
 
-[ $# != 0 ] || set -- pnpm yarn berry bun uv poetry pdm bundler go cargo gradle deno dotnet mix gleam
+[ $# != 0 ] || set -- pnpm yarn berry bun uv poetry pdm bundler go cargo gradle deno dotnet mix gleam \
+    production_npm6 production_yarn production_pnpm uv_workspace poetry_src bundler_pinned go_pinned go_old cargo_target gradle_java25
 for kind; do
     echo "$kind"
     rm -r app
