@@ -20,7 +20,6 @@ import resource
 import shutil
 import signal
 import subprocess
-import sys
 import threading
 import time
 from contextlib import suppress
@@ -31,7 +30,7 @@ from .base import BLOCK, Document, Refusal, has_hung_up, parse, read, remove, re
 from .container_config import describe_container, describe_program, program_words, web_port
 from .container_files import Root, mount_layers, stage_shipped
 from .container_network import READY_S, Network, path_of, tool_variables
-from .entry import CONTAINERS, VARIABLES, Entry, Published, has_container_ids, parse_container
+from .entry import CONTAINERS, VARIABLES, Entry, Published, has_container_ids, parse_container, tell
 from .heap import share_heap, trim_heap
 from .kernel import CLONE_NEWNS, CLONE_NEWUSER, MS_NODEV, MS_NOEXEC, MS_NOSUID, MS_RDONLY, MS_REC, MS_SLAVE
 from .kernel import PR_SET_CHILD_SUBREAPER, bind, call, mount, set_read_only
@@ -97,11 +96,11 @@ def await_services(names: list[str]) -> None:
 
         if missing and not has_told:
             has_told = True
-            print(f"memories: waiting until {' and '.join(sorted(missing))} listens", file=sys.stderr, flush=True)
+            tell(f"waiting for a port of {' and '.join(sorted(missing))}")
         time.sleep(0.1 * bool(missing))
 
     if missing:
-        print(f"memories: starting after {READY_S} s without {' and '.join(sorted(missing))}", file=sys.stderr, flush=True)
+        tell(f"starting after {READY_S} s without {' and '.join(sorted(missing))}")
 
 
 # ---- Namespaces ----
@@ -283,7 +282,7 @@ class Run:
         name = str(self.config.get("StopSignal") or "TERM").upper().removeprefix("SIG")
         if name.startswith("RTMIN+") and name[6:].isdigit():
             return signal.SIGRTMIN + int(name[6:])
-        return int(name if name.isdigit() else getattr(signal, "SIG" + name, signal.SIGTERM))
+        return int(name) if name.isdigit() else signal.Signals.__members__.get("SIG" + name, signal.SIGTERM)
 
     def pass_on(self, child: int, event: signal.struct_siginfo) -> None:
         number = event.si_signo
@@ -311,7 +310,7 @@ class Run:
 
                 os.waitpid(end.si_pid, 0)
                 if self.slirp and end.si_pid == self.slirp.pid:
-                    print("memories: slirp4netns has ended, so the container is stopped", file=sys.stderr, flush=True)
+                    tell("slirp4netns has ended, so the container is stopped")
                     os.kill(os.getpid(), signal.SIGTERM)
 
             event = signal.sigwaitinfo({*PASSED_ON, signal.SIGCHLD})
@@ -343,7 +342,7 @@ class Run:
             self.join_others()
             document = self.describe()
             if early := signal.sigpending() & ENDING_SIGNALS:
-                return -early.pop()
+                return -int(early.pop())
 
             child = self.start(document)
             trim_heap()
@@ -368,5 +367,5 @@ def enter(text: str, *command: str) -> NoReturn:
         if isinstance(error, PermissionError) and entry.uid:
             problem += ". That needs root, or else user namespaces and Linux 5.11"
 
-    write_fully(2, f"memories: {problem}\n".encode())
+    tell(problem)
     os._exit(1)

@@ -5,14 +5,13 @@ import fcntl
 import os
 import shutil
 import stat
-import sys
 from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path
 
 from .base import Document, require
 from .entry import FIRST_ID, ID_COUNT, KEPT, VOLUMES, Entry, is_container_id, is_kept_file, make_closed_directory
-from .entry import visit_tree
+from .entry import tell, visit_tree
 from .kernel import MNT_DETACH, MS_NODEV, MS_NOSUID, bind, call, mount, set_read_only, within_root
 
 TEMPORARY = "/tmp", "/run", "/var/run", "/var/tmp"  # as a VOLUME, these mean only that they are written to
@@ -201,8 +200,7 @@ class Root:
             return
         for reserved in "/proc", "/sys", "/dev", *self.entry.shared:
             if Path(path).is_relative_to(reserved) or Path(reserved).resolve().is_relative_to(path):
-                return print(f"memories: {typed} is not kept, since the node's own directories are there",
-                             file=sys.stderr)
+                return tell(f"{typed} is not kept, since the node's own directories are there")
 
         require(os.path.realpath(place) == place, f"the data of {typed} lie behind a link; put them in its place")
         declared = os.stat(path) if os.path.exists(path) else None

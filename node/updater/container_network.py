@@ -14,14 +14,13 @@ import re
 import socket
 import stat
 import subprocess
-import sys
 import time
 from contextlib import suppress
 from pathlib import Path
 from typing import Callable
 
 from .base import Refusal, read, require, spawn
-from .entry import Entry, Published
+from .entry import Entry, Published, tell
 from .kernel import in_network, mount
 from .port_relay import Relay, bind_port
 
@@ -193,8 +192,8 @@ class Network:
 
             if web and own and web not in own and not has_advised and time.monotonic() > began + WRONG_PORT_S:
                 has_advised = True
-                print(f"memories: the image listens on port {', '.join(map(str, own))}, but requests go to {web}; "
-                      f"if that is wrong, set port: {own[0]}", file=sys.stderr, flush=True)
+                tell(f"the image listens on port {', '.join(map(str, own))}, but requests go to {web}; "
+                     f"if that is wrong, set port: {own[0]}")
             return is_ready or time.monotonic() > began + READY_S
 
         in_network(self.namespace, lambda: spawn(self.inward.run, look))

@@ -8,7 +8,7 @@ from contextlib import ExitStack, suppress
 from dataclasses import dataclass, field
 from typing import Callable
 
-from .base import Document, parse, read
+from .base import Document, parse, read, write_fully
 
 IMAGE = ".image"  # the output of image.sh
 OWN_COMMAND = "CMD"
@@ -77,6 +77,11 @@ class Entry:
     peers: list[str] = field(default_factory=list)  # all services that have containers
     node_address: str = ""
     node_ports: list[tuple[str, int]] = field(default_factory=list)  # those of the node's loopback that it reaches
+
+
+def tell(text: str) -> None:
+    """In the program's log."""
+    write_fully(2, f"memories: {text}\n".encode(errors="replace"))
 
 
 def is_kept_file(typed: str) -> bool:

@@ -65,7 +65,7 @@ expect 0 memories update a a.yaml
 kill $asker || fail "a request has failed during the update"
 equal "$(get /) $(get /peer/store/peer/web/version) $(get /uploads/released | xargs)" "2 2 1 2"
 memories logs a --service web | finds "stopped by SIGQUIT"
-memories logs a --service store | lacks "stopped by"
+equal "$(memories logs a --service store | matching started | wc -l)" 1
 expect 0 memories rollback a
 equal "$(get /)" 1
 

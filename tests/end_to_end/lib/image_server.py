@@ -45,4 +45,5 @@ def stop(number, _):
 for each in signal.SIGTERM, signal.SIGQUIT:
     signal.signal(each, stop)
 socket.getfqdn = str
+print("started", flush=True)
 http.server.ThreadingHTTPServer(("", int(sys.argv[1])), Handler).serve_forever()

@@ -1,9 +1,18 @@
-# images.sh - images for tests, and a registry for them; sourced after application.sh
+# images.sh - images for tests, and a registry for them; sourced
 # shellcheck shell=sh disable=SC2016,SC2154 # variables are for the image; $test_dir is of the test
 
 need_containers() {
     for program in podman newuidmap slirp4netns ip; do command -v $program >/dev/null || skip "$program is not installed"; done
     unshare --mount true || skip "only root may mount"
+}
+
+# containers_alone - first of all: runs the test again in a network of its own. Two tests that deploy in the same second get the same ports.
+containers_alone() {
+    need_containers
+    [ -z "${MEMORIES_TEST_ALONE:-}" ] || return 0
+    unshare --net true || skip "only root may create a network"
+    with_loopback_only bash "$0" || has_told_why=$?
+    exit "${has_told_why:-0}"
 }
 
 # The test's own podman, which leaves this machine's images alone.

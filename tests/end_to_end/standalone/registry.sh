@@ -2,10 +2,9 @@
 # registry.sh - a ready image from a private registry is pinned by its digest, until `update --rebuild`
 # shellcheck disable=SC2016 # variables are for the image
 . "${srcdir:-.}/tests/env.sh"
-[ -n "${MEMORIES_TEST_ALONE:-}" ] || [ "$(id -u)" -ne 0 ] || { with_loopback_only bash "$0"; exit; }
-. "$srcdir/tests/end_to_end/lib/application.sh"
 . "$srcdir/tests/end_to_end/lib/images.sh"
-need_containers
+containers_alone
+. "$srcdir/tests/end_to_end/lib/application.sh"
 start_registry
 
 # publish VERSION

@@ -7,8 +7,9 @@ EXTRA_DIST += tests/end_to_end/lib/verdict.sh tests/end_to_end/lib/application.s
 
 # Images in containers
 system_tests += %D%/containers.sh %D%/like_podman.sh %D%/registry.sh
-plain_tests += %D%/containers_earlier.sh %D%/containers_unprivileged.sh %D%/image_keys.sh
+plain_tests += %D%/containers_earlier.sh %D%/containers_unprivileged.sh %D%/image_keys.sh %D%/variables.sh
 EXTRA_DIST += tests/end_to_end/lib/containers.sh tests/end_to_end/lib/image_server.py tests/end_to_end/lib/images.sh
+EXTRA_DIST += tests/end_to_end/lib/other_user.sh
 
 # A new version beside the old one
 sanitized_tests += %D%/foreign_listener.sh %D%/overlap.sh
