@@ -242,6 +242,11 @@ static int give_configuration(const struct accounts *accounts, const FTSENT *ent
     return accounts->sharing > 1 ? change_mode(path, (mode & 0777) | S_IRGRP) : 0;
 }
 
+static bool keeps_owners(const struct stat *info)
+{
+    return info->st_uid >= CONTAINER_FIRST_ID || (info->st_uid == BUILDER_ID && S_ISDIR(info->st_mode));
+}
+
 /* It follows no link that a service may have laid: root would give away what it points to. */
 static int32_t give_tree(const struct accounts *accounts, char *root, give_function *give, struct problem *error)
 {
@@ -252,7 +257,7 @@ static int32_t give_tree(const struct accounts *accounts, char *root, give_funct
     int32_t failed = MEMORIES_OK;
     for (FTSENT *entry; (entry = fts_read(tree));) {
         int number = entry->fts_errno;
-        if (!number && entry->fts_statp->st_uid >= CONTAINER_FIRST_ID)
+        if (!number && keeps_owners(entry->fts_statp))
             fts_set(tree, entry, FTS_SKIP);
         else if (!number && entry->fts_info != FTS_DP && give(accounts, entry))
             number = errno;
