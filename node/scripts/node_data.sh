@@ -235,6 +235,7 @@ receive() {
     mkdir -m 0700 "$coming"
     cd -P "$coming"
     { [ "$(pwd -P)" = "$here/${coming#./}" ] && [ -O . ]; } || fail "a program changes $here/${coming#./}"
+    chmod g-s . # tar would leave this bit to the directories that inherit it
     tar --extract --file=- --numeric-owner --preserve-permissions --acls --xattrs --xattrs-include='*' \
         --exclude=./lost+found --exclude="./$area" || drop
     [ -z "$(find . -xdev '(' -type b -o -type c ')' -print -quit)" ] ||
