@@ -7,7 +7,8 @@ It works in the directory CONTAINERS, with mounts of its own. There a container 
 number, with its writable layer and these files:
 
     hub       the process id and the descriptor by which others join its namespaces
-    service   the name of its service, once other services reach it
+    name      of its service, unless it runs a job or another command
+    ready     the same, once other services reach it
     pid       of its first process, from the runtime
 """
 from __future__ import annotations
@@ -26,7 +27,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any, NoReturn
 
-from .base import BLOCK, Document, Refusal, has_hung_up, parse, read, remove, require, write_fully
+from .base import BLOCK, Document, Refusal, has_hung_up, parse, read, remove, require, try_to_write, write_fully
 from .container_config import describe_container, describe_program, program_words, web_port
 from .container_files import Root, mount_layers, stage_shipped
 from .container_network import READY_S, Network, path_of, tool_variables
@@ -91,7 +92,7 @@ def await_services(names: list[str]) -> None:
         lock = lock_directory(".")
         for number in list_members():
             with suppress(OSError):
-                missing.discard(read(f"{number}/service"))
+                missing.discard(read(f"{number}/ready"))
         os.close(lock)
 
         if missing and not has_told:
@@ -189,6 +190,8 @@ class Run:
         self.guard = subprocess.Popen(["/bin/sh", "-c", GUARD, str(self.number)], stdin=subprocess.PIPE,
                                       stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL, env=tool_variables(),
                                       pass_fds=[lock_directory(str(self.number))], start_new_session=True)
+        if self.entry.is_service:
+            try_to_write(f"{self.number}/name", self.entry.service.encode())
 
     def join_others(self) -> None:
         """One container at a time."""
@@ -216,7 +219,7 @@ class Run:
 
         def tell_ready() -> None:
             with suppress(OSError):
-                Path(path_of(here), "service").write_text(self.entry.service)
+                Path(path_of(here), "ready").write_text(self.entry.service)
 
         network.reach_node()
         if self.entry.is_service:

@@ -14,6 +14,7 @@ from typing import IO, Callable
 
 from .base import Answer, Document, Refusal, digest_of, empty_directory, load, parse, remove, require, save, spawn
 from .build_report import BuildReport
+from .container_data import report_layers
 from .database import keep_postgresql
 from .entry import CONTAINERS, make_closed_directory
 from .files import put_files
@@ -261,7 +262,9 @@ class Handler:
         if request == "PUT /v1/jobs":
             return 200, self.timetable.report()
         if request == "PUT /v1/written":
-            return 200, report_written(self.node)
+            reports = report_written(self.node), report_layers()
+            return 200, {key: "; ".join(each[key] for each in reports if key in each)
+                         for report in reports for key in report}
         if request.startswith("PUT /v1/bundles/"):
             return self.put_bundle(checked(request.partition("/bundles/")[2]), body)
         if request == "PUT /v1/serve":

@@ -229,7 +229,7 @@ def describe(paths: list[str]) -> str:
 def report_written(node: Node) -> Document:
     """Names the files of the running version that no backup includes."""
     settings = node.state.settings
-    if settings.has_image:
+    if settings.has_image or settings.containers and not settings.tree_name:
         return {}
 
     require(can_scan(node, settings), "the origin of this version's files is unknown")

@@ -11,6 +11,7 @@ from dataclasses import replace
 
 from .base import Refusal, Tell, remove, try_to_write
 from .commands import run
+from .container_data import warn_of_container_data
 from .database import relay_port
 from .entering import check_volumes, keys_of
 from .executables import check_programs, check_start
@@ -247,6 +248,7 @@ class Update:
             check_start(node, settings, program.command[0], name, program.directory or node.layout.data)
         overlaps = self.try_new_version(wanted)
         refuse_stale_copies(node, settings, self.occasion)
+        warn_of_container_data(node, settings)
         self.store_settings()
         return started, overlaps
 

@@ -16,7 +16,7 @@ cat >app/Dockerfile <<'END'
 FROM scratch
 ADD base.tar /
 ARG TITLE
-RUN useradd --uid 1234 shop && mkdir -p /uploads /app && echo "$TITLE" >/title
+RUN useradd --uid 1234 shop && mkdir -p /uploads /app && chown shop /app && echo "$TITLE" >/title
 COPY server.py version entry.sh /
 WORKDIR /app
 VOLUME /uploads
@@ -69,11 +69,20 @@ equal "$(memories logs a --service store | matching started | wc -l)" 1
 expect 0 memories rollback a
 equal "$(get /)" 1
 
+[ "${provider:-local}" = local ] || get /proc/self/cgroup | finds -- '-web\.service$'
+
+echo "a database outside of the volumes is named"
+put /tmp/scratch.db one
+memories status a | lacks scratch.db
+put /app/notes.db one
+memories status a | finds "web:/app/notes.db outside of their volumes"
+
 echo "a variable that no ARG names builds nothing"
 echo 1 >app/version
 write_shop two
 expect 0 memories update a a.yaml --verbose
 echo "$err" | lacks STEP
+contains "$err" "lost whenever their service restarts"
 
 echo "owners outlast a restart, a restore and a copy"
 has_data() {
@@ -91,6 +100,10 @@ expect 0 memories delete a --yes
 expect 0 memories deploy --from a.backup --secret key=key
 has_data
 memories logs a --service memories-receiver | lacks STEP
+
+echo "a volume that another one hides is named"
+expect 0 memories update a --set 'workload.services.store.volumes=["stock:/store"]'
+contains "$err" "the volume at store:/store is no longer mounted; its files stay in %d/.volumes/.store/store"
 expect 0 memories delete a --yes
 
 echo "the data move to a container and back"

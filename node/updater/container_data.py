@@ -1,0 +1,84 @@
+"""Names what containers lose: files in their writable layers, and volumes that an update no longer mounts."""
+from __future__ import annotations
+
+import os
+import re
+import stat
+from contextlib import suppress
+from itertools import islice
+
+from .base import Document, load, read
+from .container_files import KEPT_INSIDE, VOLUMES_INSIDE, volumes_of
+from .entering import entry_for
+from .entry import CONTAINERS, KEPT, VOLUMES
+from .kept import CACHE_FILES_MAX, DATABASE_NAME, TRANSIENT, UPLOADS, list_names, walk
+from .node import Node
+from .settings import Settings
+
+# Programs and their entrypoints write here at each start.
+SCRATCH = re.compile(r"(tmp|run|etc|dev|proc|sys|var/(cache|log|run|tmp|lock))$|(.*/)?(\.?cache|tmp|logs?)$")
+DATABASE_MARKS = "PG_VERSION", "ibdata1", "WiredTiger", "dump.rdb"
+ADVICE = "add the paths to volumes, or to workload.keep"
+
+
+def may_be_data(path: str, _is_directory: bool) -> bool:
+    return not SCRATCH.match(path) and not TRANSIENT.fullmatch(os.path.basename(path))
+
+
+def is_data(path: str) -> bool:
+    name = os.path.basename(path)
+    return bool(DATABASE_NAME.fullmatch(name) or name in DATABASE_MARKS or UPLOADS.search(path))
+
+
+def find_in_layers() -> list[str]:
+    """The files that the services' containers have written, as "SERVICE:/PATH". A deleted file is a device there."""
+    found = []
+    for number in os.listdir(CONTAINERS) if os.path.isdir(CONTAINERS) else []:
+        with suppress(OSError):
+            service, layer = read(f"{CONTAINERS}/{number}/name"), f"{CONTAINERS}/{number}/upper"
+            for path in islice(walk(layer, may_be_data), CACHE_FILES_MAX):
+                if stat.S_ISREG((info := os.lstat(f"{layer}/{path}")).st_mode) and info.st_size:
+                    found.append(f"{service}:/{path}")
+    return found
+
+
+def describe_data(files: list[str]) -> str:
+    data = [file for file in files if is_data(file)]
+    return f"the containers have written {list_names(data)} outside of their volumes" if data else ""
+
+
+def report_layers() -> Document:
+    """As report_written. Only what looks like a database or an upload makes a backup incomplete."""
+    files, report = find_in_layers(), {}
+    if text := describe_data(files):
+        report["message"] = f"{text}, so these files end at the next restart; {ADVICE}"
+    if others := [file for file in files if not is_data(file)]:
+        report["caches"] = f"{list_names(others)}, which end at the next restart; if they hold data, {ADVICE}"
+    return report
+
+
+def mounted_places(node: Node, settings: Settings) -> dict[str, str]:
+    """Each place below the data directory, with a path at which a service has it."""
+    places = {}
+    for name in settings.containers:
+        entry = entry_for(node, settings, settings.services[name], False)
+        taken = set()
+        for volume in volumes_of(entry, load(entry.image + "/config.json")):
+            if (path := os.path.normpath(volume.path)) not in taken:
+                place = volume.place.replace(KEPT_INSIDE, KEPT, 1).replace(VOLUMES_INSIDE, VOLUMES, 1)
+                places[place] = f"{name}:{path}"
+            taken.add(path)
+    return places
+
+
+def warn_of_container_data(node: Node, settings: Settings) -> None:
+    """Before the switch to these settings."""
+    previous, coming = node.state.settings, mounted_places(node, settings)
+    for place, path in mounted_places(node, previous).items():
+        with suppress(OSError):
+            stays_kept = place.startswith(KEPT) and not settings.has_contained_application and settings.tree_name
+            if place not in coming and not stays_kept and os.listdir(f"{node.layout.data}/{place}"):
+                node.warn(f"the volume at {path} is no longer mounted; its files stay in %d/{place}")
+
+    if text := describe_data(find_in_layers()):
+        node.warn(f"{text}; these files are lost whenever their service restarts. To prevent that, {ADVICE}")
