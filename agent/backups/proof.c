@@ -46,7 +46,8 @@ static void note_proven(struct visit *visit, const struct replica *replica)
 
     const char *result = "it was restored on this machine, and worked";
     if (replica->has_only_data)
-        result = "its data were restored on this machine, without the application, whose runtime or image is in no backup";
+        result =
+            "its data were restored on this machine, without the application, whose runtime or image is in no backup";
     visit_remark_about(visit, MEMORIES_REMARK_RESTORE_TEST, replica->path, "tested %s: %s", replica->path, result);
     report_forget(visit);
 }

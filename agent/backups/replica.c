@@ -97,10 +97,11 @@ static bool needs_registry(json_object *workload)
 static bool drop_application(memories_config *config, memories_error **error)
 {
     static const char *const keys[] = {
-        "registries", "update.overlap", "workload.backup", "workload.build", "workload.command", "workload.commands",
-        "workload.entrypoint", "workload.health", "workload.image", "workload.image_archive", "workload.image_user",
-        "workload.jobs", "workload.keep", "workload.port", "workload.ports", "workload.release", "workload.static",
-        "workload.volumes", "workload.working_dir",
+        "registries",       "update.overlap",         "workload.backup",      "workload.build",
+        "workload.command", "workload.commands",      "workload.entrypoint",  "workload.health",
+        "workload.image",   "workload.image_archive", "workload.image_user",  "workload.jobs",
+        "workload.keep",    "workload.port",          "workload.ports",       "workload.release",
+        "workload.static",  "workload.volumes",       "workload.working_dir",
     };
     for (size_t i = 0; i < ARRAY_COUNT(keys); i++)
         if (!set_key(config, keys[i], "null", error))
@@ -121,7 +122,8 @@ static bool adapt(struct replica *replica, memories_context *context, memories_c
     if (json_get(workload, "jobs") && !set_key(config, "workload.jobs_paused", "true", error))
         return false;
     const char *isolation = replica->isolation ? replica->isolation : replica_isolation(original);
-    replica->has_only_data = !text_equals(isolation, "process") && (needs_runtime(workload) || needs_registry(workload));
+    replica->has_only_data =
+        !text_equals(isolation, "process") && (needs_runtime(workload) || needs_registry(workload));
     return (!replica->has_only_data || drop_application(config, error)) &&
            (!isolation || set_key(config, "isolation", isolation, error));
 }

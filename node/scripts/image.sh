@@ -1,9 +1,10 @@
 #!/bin/bash
 # image.sh - gets an image with podman, as a step of a build (node/updater/image.py)
 #
-#     image.sh build BASES DOCKERFILE OPTION...   builds the working directory; BASES has archives of images
+#     image.sh build BASES NAMES DOCKERFILE OPTION...   builds the working directory from these images, of which the
+#                                                       directory BASES may have archives
 #     image.sh pull REFERENCE
-#     image.sh load                               from the file `archive`
+#     image.sh load                                     from the file `archive`
 #
 # It leaves in .image: the files in root, their owners and modes in owners, what starts them in config.json, and digest.
 # MEMORIES_LOGINS may have logins for registries.
@@ -42,11 +43,19 @@ unset MEMORIES_LOGINS
 podman info >/dev/null 2>&1 || driver=vfs
 
 build() {
-    bases=$1 dockerfile=$2
-    shift 2
+    bases=$1 names=$2 dockerfile=$3
+    shift 3
     for archive in "$bases"/*; do
         [ ! -e "$archive" ] || podman load --quiet --input "$archive"
     done
+
+    # Each RUN could read the logins, so they go before the build begins. A name that can't be pulled may be unused.
+    if [ "$(cat "$REGISTRY_AUTH_FILE")" != '{}' ]; then
+        for name in $names; do
+            podman image exists "$name" || podman pull --quiet "$name" || :
+        done
+        echo '{}' >"$REGISTRY_AUTH_FILE"
+    fi
 
     # --link only tells how to cache a layer, and podman knows it since 5.6.
     sed -E 's/^([[:space:]]*(COPY|ADD)[[:space:]].*)--link(=true)?[[:space:]]/\1/I' "./$dockerfile" >"$XDG_RUNTIME_DIR/Dockerfile"

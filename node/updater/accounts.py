@@ -78,7 +78,7 @@ class Accounts:
         visit_tree(self.layout.data + "/.", self.give_if_on_disk, lambda info: not is_container_id(info.st_uid))
 
     def reclaim_data(self) -> None:
-        """Takes back what the application has written while it ran in a container. Other volumes stay as they are."""
+        """Takes back what the application has written while it ran in a container."""
         with suppress(OSError):
             for file in os.scandir(self.layout.data) if self.owners else []:
                 if file.name != VOLUMES and is_container_id(file.stat(follow_symlinks=False).st_uid):

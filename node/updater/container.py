@@ -30,7 +30,7 @@ from typing import Any, NoReturn
 from .base import BLOCK, Document, Refusal, has_hung_up, parse, read, remove, require, try_to_write, write_fully
 from .container_config import describe_container, describe_program, program_words, web_port
 from .container_files import Root, mount_layers, stage_shipped
-from .container_network import READY_S, Network, path_of, tool_variables
+from .container_network import Network, path_of, tool_variables
 from .entry import CONTAINERS, VARIABLES, Entry, Published, has_container_ids, parse_container, tell
 from .heap import share_heap, trim_heap
 from .kernel import CLONE_NEWNS, CLONE_NEWUSER, MS_NODEV, MS_NOEXEC, MS_NOSUID, MS_RDONLY, MS_REC, MS_SLAVE
@@ -38,10 +38,11 @@ from .kernel import PR_SET_CHILD_SUBREAPER, bind, call, mount, set_read_only
 from .master import PASSED_ON, end_with
 
 CONTAINERS_MAX = 253
+READY_S = 120  # how long a service waits for another one
 STAGE = "stage"  # a tmpfs with the runtime's bundle, which has the secrets
 BUNDLE = "/tmp"  # where the runtime finds the stage: a container's root can't enter the node's directories
 HYBRID_CGROUPS = "/sys/fs/cgroup/unified"  # crun refuses to start if it sees them, even if it uses none
-ENDING_SIGNALS = {signal.SIGHUP, signal.SIGINT, signal.SIGQUIT, signal.SIGTERM}
+ENDING_SIGNALS = {signal.SIGINT, signal.SIGQUIT, signal.SIGTERM}
 # sh -c GUARD NUMBER: cleans up when its input ends, so also if this process is killed.
 GUARD = 'read -r _; pid=$(cat "$0/pid") && kill -s KILL -- "-$pid" "$pid"; rm -rf "$0"'
 

@@ -5,14 +5,15 @@ import fcntl
 import os
 import shutil
 import stat
-from contextlib import suppress
+from contextlib import nullcontext, suppress
 from dataclasses import dataclass, field
 from pathlib import Path
 
 from .base import Document, require
 from .entry import FIRST_ID, ID_COUNT, KEPT, VOLUMES, Entry, is_container_id, is_kept_file, make_closed_directory
 from .entry import tell, visit_tree
-from .kernel import MNT_DETACH, MS_NODEV, MS_NOSUID, bind, call, mount, set_read_only, within_root
+from .kernel import MNT_DETACH, MS_NODEV, MS_NOSUID, as_account, bind, call, mount, set_owner, set_read_only
+from .kernel import within_root
 
 TEMPORARY = "/tmp", "/run", "/var/run", "/var/tmp"  # as a VOLUME, these mean only that they are written to
 KEPT_INSIDE = "/.memories-kept"  # A kept file is a link to there, so that SQLite's -wal stays beside it.
@@ -32,8 +33,9 @@ class User:
 @dataclass(frozen=True)
 class Volume:
     path: str
-    place: str  # within KEPT_INSIDE or VOLUMES_INSIDE
+    place: str
     may_be_file: bool = False
+    is_linked: bool = False  # even if it is a directory
     is_read_only: bool = False
 
 
@@ -79,25 +81,41 @@ def name_account(entry: Entry, text: str) -> User:
 
 # ---- Volumes ----
 
+def kept_directory(entry: Entry) -> str:
+    return KEPT_INSIDE if entry.container else f"{entry.data}/{KEPT}"
+
+
 def volumes_of(entry: Entry, config: Document) -> list[Volume]:
-    """A directory comes before what is in it. For one path the first counts: a named volume, then `keep`."""
+    """A directory comes before what is in it. For one path the first counts: a named volume, then `keep`.
+
+    Without a container, paths are links into one file system, so that a program can rename a file from one to another.
+    Only root gets a VOLUME as a mount, since the `chown -R` of an entrypoint follows no link.
+    """
     container, volumes = entry.container, []
     for text in container.volumes if container else []:
         name, path, *options = text.split(":")
         if not name.startswith("/"):
             volumes.append(Volume(path, f"{VOLUMES_INSIDE}/{name}", is_read_only="ro" in options))
 
-    is_workloads = not container or container.is_workloads
-    top = KEPT_INSIDE if is_workloads else f"{VOLUMES_INSIDE}/.{entry.service}"
-    declared = [os.path.abspath(path) + "/" for path in config.get("Volumes") or {}]
+    top = kept_directory(entry) if not container or container.is_workloads else f"{VOLUMES_INSIDE}/.{entry.service}"
+    declared = [path.rstrip("/") + "/" for path in config.get("Volumes") or {}]
     for typed in [*entry.keep, *declared]:
+        name = os.path.abspath(typed) if ".." in Path(typed).parts else typed
+        is_linked = not container and (bool(entry.uid) or typed in entry.keep)
         if os.path.abspath(typed) not in TEMPORARY and os.path.abspath(typed) not in entry.shipped:
-            volumes.append(Volume(typed, f"{top}/{os.path.normpath(typed).lstrip('/')}", is_kept_file(typed)))
+            volumes.append(Volume(typed, os.path.normpath(f"{top}/{name}"), is_kept_file(typed), is_linked))
     return sorted(volumes, key=lambda volume: Path(os.path.abspath(volume.path)).parts)
 
 
+def remove_path(path: str) -> None:
+    if os.path.isdir(path) and not os.path.islink(path):
+        shutil.rmtree(path)
+    Path(path).unlink(missing_ok=True)
+
+
 class Root:
-    """Its methods other than `furnish` run within the new root."""
+    """Root works here on paths in which an image or a running container may have laid links. So all of that happens
+    within the new root, and a container gets the node's directories only afterwards."""
 
     def __init__(self, entry: Entry, config: Document, has_ids: bool, is_root: bool) -> None:
         self.entry, self.config = entry, config
@@ -114,17 +132,13 @@ class Root:
             return FIRST_ID + self.user.uid, FIRST_ID + self.user.gid
         return (self.entry.uid, self.entry.gid) if self.is_root and not self.entry.container else (0, 0)
 
-    @property
-    def keeps_owners(self) -> bool:
-        """An account that is not root has to own whatever it changes among the data."""
-        return self.has_ids or not self.owner[0]
-
     def make_directory(self, path: str, owner: tuple[int, int] | None = None) -> None:
         """Missing parents get the same owner, by default the container's root."""
         if not os.path.isdir(path):
             self.make_directory(os.path.dirname(path), owner)
             os.mkdir(path)
-            os.chown(path, *owner or ((FIRST_ID, FIRST_ID) if self.has_ids else self.owner))
+            if not os.geteuid():
+                os.lchown(path, *owner or ((FIRST_ID, FIRST_ID) if self.has_ids else self.owner))
 
     def write(self, path: str, text: str) -> None:
         self.make_directory(os.path.dirname(path))
@@ -134,7 +148,8 @@ class Root:
 
     def copy_attributes(self, source: str, target: str) -> None:
         info = os.lstat(source)
-        os.lchown(target, *(info.st_uid, info.st_gid) if self.keeps_owners else self.owner)
+        if not os.geteuid():
+            os.lchown(target, info.st_uid, info.st_gid)
         os.utime(target, ns=(info.st_atime_ns, info.st_mtime_ns), follow_symlinks=False)
         if not stat.S_ISLNK(info.st_mode):
             inherited = os.stat(target).st_mode & stat.S_ISGID  # by which several accounts share the data
@@ -164,7 +179,7 @@ class Root:
                 self.make_directory(place, self.owner)
             return
 
-        shutil.rmtree(coming, ignore_errors=True)
+        remove_path(coming)
         self.copy(path, coming)
         if not is_empty:
             return os.rename(coming, place)
@@ -178,43 +193,62 @@ class Root:
         """Gives the container what an account has written, or what has lost its owners on the way to this node."""
         def give(descriptor: int) -> None:
             if not is_container_id(os.fstat(descriptor).st_uid):
-                os.chown(f"/proc/self/fd/{descriptor}", *owner)
+                set_owner(descriptor, *owner)
 
         if self.has_ids and os.path.lexists(place) and not is_container_id(os.lstat(place).st_uid):
             visit_tree(place, give)
 
-    def is_covered(self, path: str, place: str) -> bool:
+    def is_lasting(self, path: str) -> bool:
+        return any(Path(path).is_relative_to(top) for top in (Path(kept_directory(self.entry)), *self.mounted))
+
+    def is_covered(self, typed: str, path: str, place: str) -> bool:
         """Whether the path lasts already, as a part of another volume, and has no place of its own."""
-        if not any(map(Path(path).is_relative_to, self.mounted)):
+        if not self.is_lasting(path):
             return False
+
         has_own_place = os.path.exists(place) and not (os.path.exists(path) and os.path.samefile(path, place))
-        return Path(path) in self.mounted or not has_own_place and place.startswith(KEPT_INSIDE)
+        is_named = place.startswith(VOLUMES_INSIDE) and not place.startswith(VOLUMES_INSIDE + "/.")
+        return os.path.islink(typed) or Path(path) in self.mounted or not (has_own_place or is_named)
+
+    def is_reserved(self, path: str) -> bool:
+        reserved = [Path(each).resolve() for each in ("/proc", "/sys", "/dev", VOLUMES_INSIDE, *self.entry.shared)]
+        return any(Path(path).is_relative_to(each) or each.is_relative_to(path) for each in reserved)
+
+    def link(self, path: str, place: str) -> None:
+        if self.is_lasting(path) and os.path.lexists(path):
+            os.rename(path, path + ".former")
+        remove_path(path)
+        self.make_directory(os.path.dirname(path))
+        os.symlink(place, path)
 
     def attach(self, volume: Volume) -> None:
         typed, place = os.path.abspath(volume.path), volume.place
-        if os.path.islink(typed) and f"/{KEPT}/" in os.readlink(typed):  # of an earlier release, within a volume
-            os.unlink(typed)
+        if os.path.islink(typed) and not os.path.exists(typed) and f"/{KEPT}/" in os.readlink(typed):
+            os.unlink(typed)  # It lies in a volume, and was laid where the data had another path.
 
         path = os.path.realpath(typed)
-        if path.startswith(KEPT_INSIDE + "/") or self.is_covered(path, place):
+        if self.is_covered(typed, path, place):
             return
-        for reserved in "/proc", "/sys", "/dev", *self.entry.shared:
-            if Path(path).is_relative_to(reserved) or Path(reserved).resolve().is_relative_to(path):
-                return tell(f"{typed} is not kept, since the node's own directories are there")
+        if not self.is_lasting(path) and self.is_reserved(path):
+            return tell(f"{typed} is not kept, since the node's own directories are there")
+        require(os.path.realpath(place) == place or not self.entry.container,
+                f"the data of {typed} lie behind a link; put them in its place")
 
-        require(os.path.realpath(place) == place, f"the data of {typed} lie behind a link; put them in its place")
         declared = os.stat(path) if os.path.exists(path) else None
         self.adopt(place, (declared.st_uid, declared.st_gid) if declared and declared.st_uid > FIRST_ID else self.owner)
         self.fill(path, volume)
+        if volume.is_linked or not os.path.isdir(place):
+            return self.link(path, place)
 
-        self.make_directory(path if os.path.isdir(place) else os.path.dirname(path))
-        if os.path.isdir(place):
-            bind(place, path)
-            set_read_only(path, volume.is_read_only)
-            self.mounted.append(Path(path))
-        else:
-            Path(path).unlink(missing_ok=True)
-            os.symlink(place, path)
+        self.make_directory(path)
+        bind(place, path)
+        set_read_only(path, volume.is_read_only)
+        self.mounted.append(Path(path))
+
+    def attach_volumes(self) -> None:
+        os.chdir(self.working_dir)
+        for volume in volumes_of(self.entry, self.config):
+            self.attach(volume)
 
     # ---- The whole ----
 
@@ -231,10 +265,20 @@ class Root:
         fcntl.flock(descriptor, fcntl.LOCK_EX)
         return descriptor
 
-    def mount_directory(self, descriptor: int, path: str) -> None:
-        self.make_directory(path)
-        os.fchdir(descriptor)
-        bind(".", path)
+    def open_stores(self) -> dict[str, int]:
+        """Those that the volumes need, by their paths within a container."""
+        container, has_volumes, stores = self.entry.container, self.config.get("Volumes"), {}
+        if (not container or container.is_workloads) and (self.entry.keep or has_volumes):
+            stores[KEPT_INSIDE] = self.open_store(KEPT)
+        if container and (container.volumes or has_volumes and not container.is_workloads):
+            stores[VOLUMES_INSIDE] = self.open_store(VOLUMES)
+        return stores
+
+    def mount_directories(self, descriptors: dict[str, int]) -> None:
+        for path, descriptor in descriptors.items():
+            self.make_directory(path)
+            os.fchdir(descriptor)
+            bind(".", path)
         os.chdir("/")
 
     def share_data(self) -> None:
@@ -256,43 +300,45 @@ class Root:
         require(max(self.user.uid, self.user.gid, *self.user.groups) < ID_COUNT or not self.has_ids,
                 f"the image's user has an id above {ID_COUNT - 1}; choose another one with image_user")
 
+    def mount_for_container(self, stores: dict[str, int], shared: dict[str, int]) -> None:
+        self.mount_directories(stores)
+        self.attach_volumes()
+        self.adopt(KEPT_INSIDE, self.owner)
+
+        if VOLUMES_INSIDE in stores:
+            call("umount2", VOLUMES_INSIDE.encode(), MNT_DETACH)
+            os.rmdir(VOLUMES_INSIDE)
+        self.mount_directories(shared)
+
+    def mount_for_account(self, shared: dict[str, int]) -> None:
+        entry = self.entry
+        self.mount_directories(shared)
+        with as_account(entry.uid, entry.gid, entry.groups) if self.is_root and entry.uid else nullcontext():
+            self.attach_volumes()
+
     def furnish(self, merged: str, texts: dict[str, str]) -> None:
         """texts: files to write, by their paths."""
-        entry, container = self.entry, self.entry.container
+        entry, stores = self.entry, self.open_stores()
         shared = {path: os.open(path, os.O_PATH | os.O_NOFOLLOW * path.startswith(entry.data + "/"))
                   for path in entry.shared if os.path.isdir(path)}
-        proc = os.open("/proc", os.O_PATH)
-        stores = {}
-        if (not container or container.is_workloads) and (entry.keep or self.config.get("Volumes")):
-            stores[KEPT_INSIDE] = self.open_store(KEPT)
-        if container and (container.volumes or self.config.get("Volumes") and not container.is_workloads):
-            stores[VOLUMES_INSIDE] = self.open_store(VOLUMES)
 
         with within_root(merged):
             self.choose_user()
             for path, text in texts.items():
                 self.write(path, text)
-            if not container or not os.path.isdir("/tmp"):
+            self.make_directory(self.working_dir)
+            if not entry.container or not os.path.isdir("/tmp"):
                 self.make_directory("/tmp")
                 os.chmod("/tmp", 0o1777)
 
-            for path, descriptor in {"/proc": proc, **shared, **stores}.items():
-                self.mount_directory(descriptor, path)
-            if self.has_ids and entry.data in shared:
-                self.share_data()
+            if entry.container:
+                self.mount_for_container(stores, shared)
+            else:
+                self.mount_for_account(shared)
 
-            self.make_directory(self.working_dir)
-            os.chdir(self.working_dir)
-            for volume in volumes_of(entry, self.config):
-                self.attach(volume)
-            self.adopt(KEPT_INSIDE, self.owner)
-
-            call("umount2", b"/proc", MNT_DETACH)
-            if VOLUMES_INSIDE in stores:
-                call("umount2", VOLUMES_INSIDE.encode(), MNT_DETACH)
-                os.rmdir(VOLUMES_INSIDE)
-
-        for descriptor in proc, *shared.values(), *stores.values():
+        if self.has_ids and entry.data in shared:
+            self.share_data()
+        for descriptor in *shared.values(), *stores.values():
             os.close(descriptor)
 
 

@@ -29,7 +29,6 @@ HUB = CONTAINERS + "254"
 NOBODY = 65534
 TUN = "/dev/net/tun"
 TOOLS_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
-READY_S = 120  # how long a service waits for another one
 WRONG_PORT_S = 15
 DRAIN_S = 2
 
@@ -69,6 +68,15 @@ def open_tun() -> None:
             mount("memories", os.path.dirname(TUN), "tmpfs", 0, "mode=755")
             os.mknod(TUN, stat.S_IFCHR, os.makedev(10, 200))
             os.chmod(TUN, 0o666)
+
+
+def explain_silence(listening: dict[int, bool], web: int) -> str:
+    if web in listening:
+        return f"the image listens on port {web} of localhost only; have it listen on 0.0.0.0"
+
+    ports = sorted(listening, key=lambda port: (not listening[port], port))
+    return (f"the image listens on port {', '.join(map(str, ports))}, but requests go to {web}; "
+            f"if that is wrong, set port: {ports[0]}")
 
 
 class Network:
@@ -170,30 +178,31 @@ class Network:
         """The database and its like have the same addresses within the container."""
         outward = Relay()
         for address, port in self.entry.node_ports:
-            outward.add(in_network(self.namespace, lambda: bind_port(address, port)), [(address, port)])
+            outward.add(in_network(self.namespace, lambda: bind_port(address, port)), (address, port))
         if self.entry.node_ports:
             spawn(outward.run)
 
     def publish(self, ports: list[Published], web: int, on_ready: Callable[[], None]) -> None:
-        """web: the port in the container that the health check needs, or 0. on_ready: when others reach any port."""
+        """web: the port in the container that the health check needs, or 0. on_ready: when others reach any port.
+
+        No connection goes to loopback, which programs trust: PostgreSQL's image asks for no password there.
+        """
         began, is_ready, has_advised = time.monotonic(), False, False
         relayed = {port for _, port in self.entry.node_ports}
-        addresses = "127.0.0.1", self.address_of(self.entry.service), "::1"
         for each in ports:
-            targets = [(address, each.target) for address in addresses]
-            self.inward.add_when_listening(bind_port(each.address, each.port), targets)
+            target = self.address_of(self.entry.service), each.target
+            self.inward.add_when_listening(bind_port(each.address, each.port), target)
 
         def look(listening: dict[int, bool]) -> bool:
             nonlocal is_ready, has_advised
-            own = sorted(listening.keys() - relayed)
-            if not is_ready and any(listening.values()):
+            own = {port: is_open for port, is_open in listening.items() if port not in relayed}
+            if not is_ready and any(own.values()):
                 is_ready = True
                 on_ready()
 
-            if web and own and web not in own and not has_advised and time.monotonic() > began + WRONG_PORT_S:
+            if web and own and not own.get(web) and not has_advised and time.monotonic() > began + WRONG_PORT_S:
                 has_advised = True
-                tell(f"the image listens on port {', '.join(map(str, own))}, but requests go to {web}; "
-                     f"if that is wrong, set port: {own[0]}")
-            return is_ready or time.monotonic() > began + READY_S
+                tell(explain_silence(own, web))
+            return is_ready
 
         in_network(self.namespace, lambda: spawn(self.inward.run, look))

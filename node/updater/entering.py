@@ -3,17 +3,16 @@ from __future__ import annotations
 
 import os
 import re
+from contextlib import suppress
 from dataclasses import replace
 from pathlib import PurePath
 
 from .base import digest_of, require
 from .entry import IMAGE, Container, Entry
-from .layout import BUILDER, GATEWAY
+from .layout import BUILDER, CACHE, DATABASE, GATEWAY
+from .manifest import entries
 from .node import Node
 from .settings import Service, Settings
-
-# The variables of `database`, `cache` and `uses` that may lead to the node's loopback.
-NODE_VARIABLES = "DATABASE_URL", "REDIS_URL", "MEMORIES_SERVER_URL"
 
 
 def pin_name(settings: Settings, container: Container) -> str:
@@ -63,12 +62,41 @@ def check_volumes(settings: Settings) -> None:
 
 
 def loopback_ports(service: Service, settings: Settings) -> list[tuple[str, int]]:
-    """A program may get the database's address under a name of its own."""
-    given = "\0".join(each.environment.get(name, "") for each in settings.services.values() for name in NODE_VARIABLES)
-    variables = service.environment
-    given += f"\0@{variables.get('PGHOST')}:{variables.get('PGPORT')}"
-    found = set(re.findall(r"[@/](127(?:\.\d{1,3}){3}):(\d{1,5})\b", given))
-    return [(address, int(port)) for address, port in sorted(found)]
+    """Those of `database`, `cache` and `uses`. Any other one may be the image's own."""
+    texts = [service.environment.get("MEMORIES_SERVER_URL", "")]
+    if cache := settings.services.get(CACHE):
+        texts.append("@127.0.0.1:" + cache.environment["PORT"])
+    if database := settings.services.get(DATABASE):
+        variables = database.environment
+        texts += [variables.get("MEMORIES_POSTGRES", ""), "@127.0.0.1:" + variables.get("PGPORT", "")]
+
+    found = re.findall(r"[@/](127(?:\.\d{1,3}){3}):(\d{1,5})\b", "\0".join(texts))
+    return sorted({(address, int(port)) for address, port in found})
+
+
+def content_at(settings: Settings, volume: str) -> str:
+    """The volume with a digest of its shipped files in place of their tree, unless a build may add to them."""
+    source, _, target = volume.partition(":")
+    if not settings.tree_name or not PurePath(source).is_relative_to(settings.tree):
+        return volume
+
+    path = PurePath(source).relative_to(settings.tree)
+    with suppress(OSError):
+        manifest = entries(settings.trees[settings.tree_name])
+        files = [each for each in manifest if PurePath(each.path).is_relative_to(path)]
+        is_file = len(files) == 1 and files[0].is_file
+        if is_file or settings.has_image or not (settings.build or settings.release or settings.commands):
+            return digest_of([each.line() for each in files]) + ":" + target
+    return volume
+
+
+def with_contents(settings: Settings, service: Service) -> Service:
+    """For its stamp: a ready image is restarted when the files that it gets change, and not for each version."""
+    container = service.container
+    if not container or not container.source:
+        return service
+    volumes = [content_at(settings, volume) for volume in container.volumes]
+    return replace(service, container=replace(container, volumes=volumes))
 
 
 def entry_for(node: Node, settings: Settings, service: Service, in_data: bool) -> Entry:

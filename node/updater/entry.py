@@ -120,6 +120,9 @@ def visit_tree(path: str, visit: Callable[[int], None], counts: Callable[[os.sta
         if not counts(info := os.fstat(descriptor)):
             return
 
-        for name in os.listdir(f"/proc/self/fd/{descriptor}") if stat.S_ISDIR(info.st_mode) else []:
-            visit_tree(name, visit, counts, descriptor)
+        if stat.S_ISDIR(info.st_mode):
+            directory = os.open(".", os.O_RDONLY, dir_fd=descriptor)
+            stack.callback(os.close, directory)
+            for name in os.listdir(directory):
+                visit_tree(name, visit, counts, directory)
         visit(descriptor)

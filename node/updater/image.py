@@ -31,13 +31,20 @@ LOGINS = "MEMORIES_LOGINS"
 DIGEST = "sha256:[0-9a-f]{64}"
 
 # Syntax that podman has learned late: what it is, the release that knows it, a pattern, and what to write instead.
+# The podman 4.9 of Ubuntu 24.04 lacks here-documents, although its makers' has them.
+OPTIONS = r"\s+(?:--\S+\s+)*"
 LATE_SYNTAX = [
-    ("a here-document", (4, 8), r"(?:RUN|COPY|ADD)\s+(?:[^\n'\"]*\s)?<<-?['\"]?\w+['\"]?(?:\s|$)",
+    ("a cache mount", (4, 0), rf"RUN{OPTIONS}--mount=\S*type=cache", "leave it out"),
+    ("RUN --network", (4, 5), rf"RUN{OPTIONS}--network=", "leave it out"),
+    ("a secret's required", (4, 6), rf"RUN{OPTIONS}--mount=\S*\brequired(?!=)", "write required=true"),
+    ("ADD --checksum", (4, 8), rf"ADD{OPTIONS}--checksum=", "check the file with sha256sum"),
+    ("a here-document", (5, 0), r"(?:RUN|COPY|ADD)\s+(?:[^\n'\"]*\s)?<<-?['\"]?\w+['\"]?(?:\s|$)",
      "put its lines into a file, and COPY that"),
-    ("--exclude", (5, 3), r"(?:COPY|ADD)\s+(?:--\S+\s+)*--exclude=", "list these files in .dockerignore"),
-    ("a secret's env=", (5, 3), r"RUN\s+(?:--\S+\s+)*--mount=(?=\S*type=secret)\S*\benv=",
-     "read the file /run/secrets/ID"),
-    ("--parents", (5, 5), r"COPY\s+(?:--\S+\s+)*--parents", "write one COPY for each directory"),
+    ("--start-interval", (5, 2), rf"HEALTHCHECK{OPTIONS}--start-interval", "leave it out"),
+    ("--exclude", (5, 3), rf"(?:COPY|ADD){OPTIONS}--exclude=", "list these files in .dockerignore"),
+    ("ADD of a git repository", (5, 3), rf"ADD{OPTIONS}(?:git@|\S+\.git[#\s])", "RUN git clone"),
+    ("--parents", (5, 5), rf"COPY{OPTIONS}--parents", "write one COPY for each directory"),
+    ("a secret's env=", (6, 0), rf"RUN{OPTIONS}--mount=(?=\S*type=secret)\S*\benv=", "read the file /run/secrets/ID"),
 ]
 
 
@@ -69,6 +76,20 @@ def declared_variables(build: Build, tree: str) -> dict[str, str]:
     return {name: value for name, value in (build.plain or {}).items() if name in names}
 
 
+def base_names(build: Build, tree: str) -> list[str]:
+    """The images that the Dockerfile takes from elsewhere, with the values of its ARGs."""
+    text = read_instructions(build, tree)
+    values = {**dict(re.findall(r"""(?im)^\s*ARG\s+(\w+)=["']?([^\s"']*)""", text)), **(build.plain or {}),
+              **(build.environment or {})}
+    stages = {"scratch", *map(str.lower, re.findall(r"(?im)^\s*FROM\s.*\sAS\s+(\S+)", text))}
+
+    names = re.findall(rf"(?im)^\s*FROM{OPTIONS}(\S+)", text) + re.findall(r"[-,=]from=([^\s,]+)", text)
+    expanded = (re.sub(r"\$\{?(\w+)(?::-([^}]*))?\}?", lambda match: values.get(match[1]) or match[2] or "", name)
+                for name in names)
+    return [name for name in dict.fromkeys(expanded)
+            if re.fullmatch(r"\w[\w./:@-]*", name) and name.lower() not in stages and not name.isdigit()]
+
+
 def image_step(node: Node, build: Build, tree: str) -> Step:
     """Options without a value take that of the variable."""
     require(os.path.isfile(f"{tree}/{build.dockerfile}"),
@@ -79,7 +100,8 @@ def image_step(node: Node, build: Build, tree: str) -> Step:
     options += [f"--target={build.target}"] if build.target else []
 
     name = ["image", build.dockerfile or "", *["container"] * build.for_containers, *filter(None, [build.target])]
-    step = script_step("build", node.layout.builds + BASES, build.dockerfile or "", *options)
+    step = script_step("build", node.layout.builds + BASES, " ".join(base_names(build, tree)), build.dockerfile or "",
+                       *options)
     return replace(step, inputs=[EVERYTHING], name=name)
 
 
@@ -92,6 +114,8 @@ def explain_late_syntax(build: Build, tree: str) -> str:
     text, own = read_instructions(build, tree), (int(version[1]), int(version[2]))
     found = [f"{what} (podman {since[0]}.{since[1]}; or {advice})" for what, since, pattern, advice in LATE_SYNTAX
              if own < since and re.search(rf"(?im)^\s*{pattern}", text)]
+    if own < (4, 0) and set(build.secrets or {}) - {LOGINS}:
+        found.append("build.secrets (podman 4.0)")
     if not found:
         return ""
     return (f"the node's podman {version[0]} is too old for {build.dockerfile}, which has {' and '.join(found)}. Use a "
@@ -104,8 +128,7 @@ def lend_bases(node: Node, build: Build, tree: str) -> None:
     remove(directory)
     os.makedirs(directory)
     if os.path.isdir(home + "/.local/share/containers/storage" if os.getuid() else "/var/lib/containers/storage"):
-        names = re.findall(r"(?im)^\s*FROM\s+(?:--\S+\s+)*(\w\S*)", shipped_text(tree, build.dockerfile or ""))
-        for number, name in enumerate(dict.fromkeys(names)):
+        for number, name in enumerate(base_names(build, tree)):
             archive = f"{directory}/{number}"
             if subprocess.run(["podman", "save", "--output", archive, name], env=dict(os.environ, HOME=home),
                               capture_output=True).returncode:
@@ -184,7 +207,9 @@ def fetch_step(node: Node, settings: Settings, container: Container) -> Step:
 
     pin = node.state.tools.get(pin_name(settings, container))
     reference = re.sub(r"(:[^/:@]+)?(@.*)?$", "", container.image, count=1) + "@" + pin if pin else container.image
-    return replace(script_step("pull", reference), what=f"the download of {reference}")
+    has_registry = re.match(r"(localhost|[^/]*[.:][^/]*)/", reference)  # podman has aliases for some other names
+    return replace(script_step("pull", reference if has_registry else "docker.io/" + reference),
+                   what=f"the download of {reference}")
 
 
 def fetch_image(node: Node, settings: Settings, container: Container) -> None:

@@ -91,8 +91,8 @@ def order_for(node: Node, request: Request) -> Order:
     account, variables = in_place_of(node, "" if program.entry else service)
     order = Order(name, [*program.entry, *(job or request).command], job.timeout_s if job else 0,
                   bool(request.terminal), account, {**variables, **program.variables},
-                  settings.tree if settings.tree_name and not request.in_data else layout.data, settings.tree_name, "",
-                  is_confined=settings.confine_jobs)
+                  settings.tree if settings.tree_name and not request.in_data else layout.data,
+                  program.tree or settings.tree_name, "", is_confined=settings.confine_jobs)
     if not layout.has_systemd:
         return order
     return replace(order, held=f"/etc/systemd/system/{layout.unit('')}.d/held.conf", service_unit=layout.unit(service),

@@ -1,4 +1,4 @@
-"""The system calls for namespaces and mounts that Python lacks."""
+"""The system calls for namespaces, mounts and owners that Python lacks."""
 from __future__ import annotations
 
 import ctypes
@@ -13,6 +13,7 @@ CLONE_NEWNS, CLONE_NEWUSER, CLONE_NEWNET = 0x20000, 0x10000000, 0x40000000
 MS_RDONLY, MS_NOSUID, MS_NODEV, MS_NOEXEC, MS_REMOUNT = 1, 2, 4, 8, 0x20
 MS_BIND, MS_REC, MS_SLAVE = 0x1000, 0x4000, 0x80000
 MNT_DETACH = 2
+AT_EMPTY_PATH = 0x1000
 PR_SET_CHILD_SUBREAPER = 36
 
 libc = ctypes.CDLL(None, use_errno=True)
@@ -40,9 +41,31 @@ def set_read_only(path: str, is_read_only: bool) -> None:
     mount("none", path, "", MS_REMOUNT | MS_BIND | kept | MS_RDONLY * is_read_only)
 
 
+def set_owner(descriptor: int, uid: int, gid: int) -> None:
+    """Unlike os.fchown, it takes a descriptor of O_PATH."""
+    call("fchownat", descriptor, b"", uid, gid, AT_EMPTY_PATH)
+
+
+@contextmanager
+def as_account(uid: int, gid: int, groups: list[int]) -> Iterator[None]:
+    own_gid, own_groups = os.getegid(), os.getgroups()
+    os.setgroups(groups)
+    os.setegid(gid)
+    os.seteuid(uid)
+    try:
+        yield
+    finally:
+        os.seteuid(0)
+        os.setegid(own_gid)
+        os.setgroups(own_groups)
+
+
 @contextmanager
 def within_root(path: str) -> Iterator[None]:
-    """Paths are resolved within `path`, so no link of an image leads out of it. Nothing may be imported meanwhile."""
+    """Paths are resolved within `path`, so no link of an image leads out of it, as long as it has no /proc.
+
+    Nothing may be imported meanwhile.
+    """
     root, here = os.open("/", os.O_PATH), os.open(".", os.O_PATH)
     os.chroot(path)
     os.chdir("/")

@@ -53,7 +53,7 @@ def serve_launcher(node: Node, name: str, listener: socket.socket) -> None:
                 program, who = table.programs[name], identity(pid)
                 if who[:1] != [uid]:  # The launcher has ended, and its number may be another's.
                     continue
-                table.note(name, Process(pid, who, program.tree, program.stamp))
+                table.note(name, Process(pid, who, program.tree, program.stamp, None, program.mounted_tree or None))
             rank_service(node.layout, name, pid)
             if name == DATABASE:
                 give_database(node)

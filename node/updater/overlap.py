@@ -90,7 +90,8 @@ class Versions:
                 return []
             self.reporter, self.reports = pid, reports
             if reports.get(program.ports[0], Report()).stamp == program.stamp != master.stamp:
-                self.table.note(name, replace(master, stamp=program.stamp, tree=program.tree))
+                self.table.note(name, replace(master, stamp=program.stamp, tree=program.tree,
+                                              mounted_tree=program.mounted_tree or None))
             self.table.change.notify_all()
             return [(port, self.order_of(each, port, port != program.ports[0]) if each else None)
                     for port, each in zip(program.ports, [program, *self.spare])]

@@ -17,7 +17,7 @@ from typing import Callable
 from .base import read
 
 BLOCK_BYTES = 1 << 16
-LOOK_S_MIN, LOOK_S_MAX = 0.02, 0.5
+LOOK_S_MIN, LOOK_S_MAX = 0.02, 2
 RESET_AT_CLOSE = struct.pack("ii", 1, 0)
 
 Address = tuple[str, int]
@@ -53,16 +53,13 @@ def listening_ports() -> dict[int, bool]:
     return ports
 
 
-def connect_first(targets: list[Address]) -> socket.socket | None:
-    """The targets are local, so a refusal is known at once."""
-    for target in targets:
-        with suppress(OSError):
-            connection = socket.socket(socket.AF_INET6 if ":" in target[0] else socket.AF_INET)
-            connection.setblocking(False)
-            has_begun = connection.connect_ex(target) in (0, errno.EINPROGRESS)
-            if has_begun and not connection.getsockopt(socket.SOL_SOCKET, socket.SO_ERROR):
-                return connection
-            connection.close()
+def begin_connection(target: Address) -> socket.socket | None:
+    with suppress(OSError):
+        connection = socket.socket()
+        connection.setblocking(False)
+        if connection.connect_ex(target) in (0, errno.EINPROGRESS):
+            return connection
+        connection.close()
     return None
 
 
@@ -113,24 +110,24 @@ class End:
 class Relay:
     def __init__(self) -> None:
         self.selector = selectors.DefaultSelector()
-        self.held: list[tuple[socket.socket, list[Address]]] = []
+        self.held: list[tuple[socket.socket, Address]] = []
         self.open_ends = 0
 
-    def add(self, listener: socket.socket, targets: list[Address]) -> None:
+    def add(self, listener: socket.socket, target: Address) -> None:
         listener.listen(socket.SOMAXCONN)
-        self.selector.register(listener, selectors.EVENT_READ, targets)
+        self.selector.register(listener, selectors.EVENT_READ, target)
 
-    def add_when_listening(self, listener: socket.socket, targets: list[Address]) -> None:
+    def add_when_listening(self, listener: socket.socket, target: Address) -> None:
         """A health check that only connects must not pass before the program listens."""
-        self.held.append((listener, targets))
+        self.held.append((listener, target))
 
-    def accept(self, listener: socket.socket, targets: list[Address]) -> None:
+    def accept(self, listener: socket.socket, target: Address) -> None:
         try:
             client = listener.accept()[0]
         except OSError as error:
             return time.sleep(LOOK_S_MIN if error.errno in (errno.EMFILE, errno.ENFILE) else 0)
 
-        if not (server := connect_first(targets)):
+        if not (server := begin_connection(target)):
             return reset(client)
 
         one, other = End(client), End(server)
@@ -169,9 +166,9 @@ class Relay:
         self.watch(end.other, end.other.wanted())
 
     def release_held(self, ports: dict[int, bool]) -> None:
-        for listener, targets in [each for each in self.held if each[1][0][1] in ports]:
-            self.held.remove((listener, targets))
-            self.add(listener, targets)
+        for listener, target in [each for each in self.held if ports.get(each[1][1])]:
+            self.held.remove((listener, target))
+            self.add(listener, target)
 
     def run(self, look: Callable[[dict[int, bool]], bool] | None = None) -> None:
         """look: gets the listening ports from time to time, until it returns true and no listener is held."""
@@ -180,7 +177,7 @@ class Relay:
             if look and (now := time.monotonic()) >= look_at:
                 self.release_held(ports := listening_ports())
                 look = None if look(ports) and not self.held else look
-                look_at = now + min(max((now - began) / 10, LOOK_S_MIN), LOOK_S_MAX)
+                look_at = now + min(max((now - began) / 20, LOOK_S_MIN), LOOK_S_MAX)
 
             for key, events in self.selector.select(look_at - time.monotonic() if look else None):
                 if not isinstance(key.data, End):

@@ -45,7 +45,8 @@ def identity(pid: int) -> list[object]:
 class Program(Service):
     """A service as it runs on this node."""
     stamp: str = ""  # changes with all that the program has to be restarted for
-    tree: str = ""  # the name of the tree that it uses
+    tree: str = ""  # the name of the tree that it uses; or the key of the ready image that is the application
+    mounted_tree: str = ""  # a container has files of it
     ports: list[int] = field(default_factory=list)  # of the service that overlaps: first the one that serves
     entry: list[str] = field(default_factory=list)  # for an image: the words before the command, see container.py
 
@@ -65,6 +66,7 @@ class Process:
     tree: str = ""  # the name of the tree that has to stay while the process lives
     stamp: str | None = None  # of a service's program
     job: str | None = None  # of a runner
+    mounted_tree: str | None = None  # has to stay too
 
     def is_alive(self) -> bool:
         """A program of root may change its user."""

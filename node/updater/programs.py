@@ -10,7 +10,7 @@ from dataclasses import dataclass, replace
 
 from .base import digest_of, members_of, parse, require
 from .database import relay_port
-from .entering import entry_for, key_of, text_of
+from .entering import entry_for, key_of, text_of, with_contents
 from .languages import LANGUAGES, TOOLS, tools_in
 from .layout import CACHE, DATABASE, GATEWAY
 from .manifest import entries
@@ -103,7 +103,8 @@ def stamped_programs(node: Node, settings: Settings) -> dict[str, Program]:
     files = {path: [file.digest, file.mode, file.text]
              for path, file in files_of(node, settings).items() if file.service != GATEWAY}
     files[app] = [tree_name, 0, settings.tree]
-    texts = {name: text_of(service) for name, service in settings.services.items()}
+    stamped = {name: with_contents(settings, service) for name, service in settings.services.items()}
+    texts = {name: text_of(service) for name, service in stamped.items()}
     named = {name: {path: file for path, file in files.items() if is_named(path, text)} for name, text in texts.items()}
     common = {path: file for path, file in files.items()
               if path != app and all(path not in own for own in named.values())}
@@ -115,15 +116,16 @@ def stamped_programs(node: Node, settings: Settings) -> dict[str, Program]:
         stamp = digest_of([service.command, service.environment, named[name], common, done])
         if service.directory:
             stamp = digest_of([stamp, service.directory])
-        if container := service.container:
+        if container := stamped[name].container:
             image = key_of(node, settings, container) if container.source else ""
             stamp = digest_of([stamp, image, json.dumps(container, default=members_of), sorted(settings.containers),
                                settings.keep if container.is_workloads else None])
 
-        tree = trees[name] or shared_image(node, settings, service)
+        tree = shared_image(node, settings, service) if container and container.source else trees[name]
         if tree and state.migrations:
             stamp = digest_of([stamp, state.migrations])
-        program = parse(Program, vars(service), stamp=stamp, tree=tree)
+        program = parse(Program, vars(service), stamp=stamp, tree=tree,
+                        mounted_tree=tree_name if container and tree_name in text_of(service) else "")
         programs[name] = with_build(node, settings, program, is_service=True) if tree or container else program
     return programs
 

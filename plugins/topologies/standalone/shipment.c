@@ -74,14 +74,16 @@ int32_t shipment_check_specifiers(struct spec *spec, json_object *workload)
 }
 
 /* The release command belongs to the application: the first service that uses the workload's image or directory, or
- * else the first one. An image of another service may only have files from that directory. */
+ * else a container named web, or the first one. An image of another service may only have files from that directory. */
 static json_object *find_application(json_object *services)
 {
     json_each(services, service)
         if (json_get_bool(json_get(service, CONTAINER), "is_workloads",
                           json_each_text(service, NULL, names_directory, NULL)))
             return service;
-    return json_at(services, 0);
+
+    json_object *web = json_find(services, "name", WEB);
+    return json_get(web, CONTAINER) ? web : json_at(services, 0);
 }
 
 static int add_release(json_object *shipment, json_object *workload, json_object *service)

@@ -28,22 +28,26 @@ END
 printf '%s\n' 'set -e' 'chown -R shop:shop /uploads' 'export ENTERED=yes' \
     'exec setpriv --reuid shop --regid shop --clear-groups "$@"' >app/entry.sh
 echo 1 >app/version
+echo first >app/first.sql
 
 write_shop() {
     configure "build: dockerfile" "database: postgresql" "environment: {TITLE: Shop, OTHER: $1, KEY: 'secret:key'}" \
         "release: cat /version >>/uploads/released" 'jobs: {note: {at: "0 3 29 2 *", command: cp /version /uploads/noted}}' \
         'files: [{path: "%c/store.conf", content: "secret:key", mode: "0600"}]' \
         "services:" "  web: {depends_on: [store]}" "  worker: python3 /server.py 80" \
-        '  store: {image_archive: store.tar, volumes: ["%c/store.conf:/etc/store.conf"]}'
+        '  store: {image_archive: store.tar, volumes: ["%c/store.conf:/etc/store.conf", "%p/first.sql:/etc/first.sql"]}'
     as_1_2
 }
 write_shop one
 printf hush-4711-hush >key
 expect 0 memories deploy a.yaml --secret key=key
+memories logs a --service memories-receiver | lacks "without store"
 
 echo "three containers have port 80, and find each other by name"
 equal "$(get /) $(get /title) $(get /peer/store/version) $(get /peer/store/peer/worker/etc/hostname)" "1 Shop store worker"
 equal "$(get /peer/store/etc/store.conf) $(get /peer/store/store/seed)" "hush-4711-hush seed"
+equal "$(get /peer/store/etc/first.sql)" first
+get /client | finds '^10\.89\.0\.'
 
 echo "commands follow the entrypoint, and reach the database"
 put /uploads/order tea

@@ -8,6 +8,8 @@ import sys
 
 class Handler(http.server.BaseHTTPRequestHandler):
     def content(self):
+        if self.path == "/client":
+            return self.client_address[0].encode()
         if self.path.startswith("/peer/"):
             host, _, path = self.path[len("/peer/"):].partition("/")
             peer = http.client.HTTPConnection(host, timeout=5)

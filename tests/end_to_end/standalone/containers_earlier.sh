@@ -19,12 +19,12 @@ ADD base.tar /
 RUN mkdir -p /srv/files/inner /app
 COPY server.py version /
 WORKDIR /app
-VOLUME /srv/files
+VOLUME /srv/files ./near
 ENTRYPOINT ["false"]
 END
 configure "build: dockerfile" "keep: [notes.db, uploads]" 'services: {web: python3 /server.py $PORT}'
-write='for path in notes.db uploads/list /srv/files/inner/list; do echo $0 >>$path; done; echo changed >/version; id -u'
-has() { equal "$({ get /app/notes.db; get /app/uploads/list; get /srv/files/inner/list; } | xargs)" "$1 $1 $1"; }
+write='for path in notes.db uploads/list /srv/files/inner/list near/list; do echo $0 >>$path; done; echo changed >/version; id -u'
+has() { equal "$({ get /app/notes.db; get /app/uploads/list; get /srv/files/inner/list; get /app/near/list; } | xargs)" "$1 $1 $1 $1"; }
 
 expect 0 previous deploy a.yaml
 account=$(previous run a -- sh -c "$write" one)
@@ -35,6 +35,7 @@ expect 0 memories update a a.yaml
 expect 0 memories restart a
 equal "$(memories run a -- sh -c "$write" two)" "$account"
 has "one two"
+memories run a -- python3 -c 'import os; open("uploads/a", "w"); os.rename("uploads/a", "/srv/files/a")'
 memories logs a --service memories-receiver >receiver.log
 equal "$(matching 'STEP 1/' <receiver.log | wc -l)" 1
 

@@ -50,7 +50,7 @@ expect 0 memories delete a --yes
 
 echo "so it does for a base image; and a program without an image reaches a published port"
 port=$(python3 -c 'import socket; print(socket.create_server(("127.0.0.1", 0)).getsockname()[1])')
-echo "FROM $registry/shop:stable" >app/Dockerfile
+printf '%s\n' 'ARG TAG=stable' "FROM $registry/shop:\${TAG}" 'RUN ! grep -s auths /dev/shm/*/auth.json' >app/Dockerfile
 configure "build: dockerfile" "port: 3000"
 with_login
 expect 0 memories deploy a.yaml --secret registry=right
@@ -68,9 +68,19 @@ if [ "$(podman --version)" = "podman version 4.3.1" ]; then
     contains "$err" "podman 4.3 is too old for Dockerfile, which has a here-document"
 fi
 
-write_file "services:" "  plain: sleep 600" "  shop: {image: $registry/shop:stable, publish: ['127.0.0.1:$port:3000']}"
+write_file "environment: {DATABASE_URL: 'postgres://me@127.0.0.1:3000/shop'}" "services:" "  plain: sleep 600" "  shop: {image: $registry/shop:stable, publish: ['127.0.0.1:$port:3000']}"
 with_login
 expect 0 memories update a a.yaml
 answers() { [ "$(curl -s --noproxy '*' "127.0.0.1:$port")" = 3 ]; }
 wait_until 20 answers
+
+echo "the links of an image lead to no file of the node, and to no other volume"
+printf '%s\n' 'RUN python3 -c "import os; os.symlink(\"/.memories-volumes/other\", \"/data\")"' 'VOLUME /data' 'CMD ["sleep", "600"]' |
+    make_image linked
+write_file "services:" "  shop: {image: $registry/shop:stable, volumes: ['other:/data']}" "  linked: {image_archive: linked.tar}"
+with_login
+expect 0 memories update a a.yaml
+memories run a --service shop -- touch /data/private
+expect 1 memories run a --service linked -- test -e /data/private
+contains "$err" "/data is not kept"
 expect 0 memories delete a --yes
