@@ -40,9 +40,9 @@ const struct command commands[] = {
         .name = "init",
         .arguments = "[DIR]",
         .summary = "Write a first configuration for the application in a directory",
-        .details = "It recognizes Python, Node.js, Deno, Ruby, Go, Rust, Java, .NET, Elixir, Gleam, CMake and Meson "
-                   "projects, static sites, a Procfile, a Dockerfile and a Compose file. It runs none of the "
-                   "application's code, and overwrites no file.",
+        .details = "It reads a Dockerfile for production, a Compose file and a Procfile first. It also recognizes "
+                   "Python, Node.js, Deno, Ruby, Go, Rust, Java, .NET, Elixir, Gleam, CMake and Meson projects, and "
+                   "static sites. It runs none of the application's code, and overwrites no file.",
         .words = { WORDS_DIRECTORY },
         .reads_config = true,
         .run = run_init,

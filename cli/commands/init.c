@@ -10,6 +10,11 @@ static int print_result(struct program *program, json_object *result)
         print_field(json_get_string(one, "file"), json_get_string(one, "text"));
     json_each_string(json_get(result, "written"), name)
         printf("Wrote %s\n", name);
+    if (json_count(json_get(result, "decisions")))
+        printf("\nDecide before you deploy:\n");
+    json_each(json_get(result, "decisions"), one)
+        print_field(json_get_string(one, "file"), json_get_string(one, "text"));
+
     fflush(stdout);
     report_advice(program, "check these guesses, and try it%s with: memories deploy memories.yaml",
                   program->settings.argument_count ? " in that directory" : "");
@@ -24,6 +29,7 @@ int run_init(struct program *program)
     options.provider = program_value(program, OPTION_PROVIDER);
     options.name = program_value(program, OPTION_NAME);
     options.assignments = program_values(program, OPTION_SET);
+    options.use = program_value(program, OPTION_USE);
     if (options.provider)
         unsetenv("MEMORIES_PROVIDER"); /* what is typed on the command line overrides the environment */
     char *text = memories_init(program->context, directory, &options, &error);

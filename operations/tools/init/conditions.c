@@ -16,8 +16,6 @@
 #define PATHS_OF_FOLDER_MAX 2000
 #define FILES_OF_PATTERN_MAX 500
 #define FILES_OF_PATTERN_LATE_MAX 5 /* after ALL_SOURCES_BYTES_MAX */
-#define SOURCE_BYTES_MAX (128u << 10)
-#define ALL_SOURCES_BYTES_MAX (64u << 20)
 #define LINE_BYTES_MAX 1000
 #define MATCHES_MAX 64
 #define GROUPS_MAX 64
@@ -205,4 +203,35 @@ json_object *condition_find(struct project *project, const char *condition, bool
     if (search.has_regex)
         regfree(&search.regex);
     return search.matches;
+}
+
+/* ---- Patterns for names and values, of which few are tried on many texts ---- */
+
+static void free_regex(json_object *holder, void *regex)
+{
+    regfree(regex);
+    free(regex);
+}
+
+static regex_t *find_regex(struct project *project, const char *pattern)
+{
+    json_object *holder = json_get(project->patterns, pattern);
+    if (holder)
+        return json_object_get_userdata(holder);
+
+    holder = json_set_new_object(project->patterns, pattern);
+    AUTO_FREE regex_t *regex = holder ? malloc(sizeof *regex) : NULL;
+    project->no_memory |= !regex;
+    if (!regex || regcomp(regex, pattern, REG_EXTENDED | REG_NEWLINE | REG_ICASE | REG_NOSUB)) {
+        project_fail(project, NULL, "can't compile the pattern %s", pattern);
+        return NULL;
+    }
+    json_object_set_userdata(holder, regex, free_regex);
+    return STEAL(regex);
+}
+
+bool condition_matches(struct project *project, const char *text, const char *pattern)
+{
+    regex_t *regex = find_regex(project, pattern);
+    return regex && !regexec(regex, text, 0, NULL, 0);
 }

@@ -74,6 +74,26 @@ static void add_static_files(struct project *project, const char *package)
                 "`build` collects the static files; variables that the settings demand need a value there too");
 }
 
+/* A version's directory is read-only. */
+static void drop_collectstatic(struct project *project)
+{
+    json_object *services = json_get(project->workload, "services");
+    const char *web = json_get_string_or(services, "web", "");
+    const char *word = strstr(web, "manage.py collectstatic");
+    const char *end = word ? strpbrk(word, "&;") : NULL;
+    if (!end)
+        return;
+
+    const char *start = word;
+    while (start > web && !strchr("&;", start[-1]))
+        start--;
+    start += strspn(start, " ");
+
+    const char *shorter = project_format(project, "%.*s%s", (int)(start - web), web, end + strspn(end, "&; "));
+    project->no_memory |= json_set_string(services, "web", shorter) != 0;
+    project_say(project, "Procfile", "web does not run collectstatic, since the build does");
+}
+
 static void add_settings(struct project *project, const char *module)
 {
     project_set_variable(project, "DJANGO_SETTINGS_MODULE", SETTINGS, SETTINGS);
@@ -92,7 +112,7 @@ static void add_settings(struct project *project, const char *module)
     else
         project_say(project, SETTINGS ".py", "it is used as it is");
     if (!project->domain)
-        project_say(project, MANAGE, "when it gets a domain, add that to ALLOWED_HOSTS in `environment`");
+        project_ask(project, MANAGE, "when it gets a domain, add that to ALLOWED_HOSTS in `environment`");
 }
 
 void guess_django(struct project *project)
@@ -100,7 +120,7 @@ void guess_django(struct project *project)
     const char *source = project_read(project, MANAGE), *module = find_settings(project, source);
     if (!module) {
         if (*source)
-            project_say(project, MANAGE, "it names no DJANGO_SETTINGS_MODULE, so nothing is set up for Django");
+            project_ask(project, MANAGE, "it names no DJANGO_SETTINGS_MODULE, so nothing is set up for Django");
         return;
     }
     const char *package = project_format(project, "%.*s", (int)strcspn(module, "."), module);
@@ -116,6 +136,7 @@ void guess_django(struct project *project)
     else
         add_requirements(project, package);
     add_static_files(project, package);
+    drop_collectstatic(project);
     if (project_set(project, NULL, "release", "python manage.py migrate --noinput"))
         project_say(project, MANAGE, "`release` migrates the database");
     add_settings(project, module);

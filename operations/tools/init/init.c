@@ -10,14 +10,14 @@
 
 #include "common/base/io.h"
 #include "core/base/argument.h"
+#include "operations/bundle/ignore.h"
 #include "operations/config/config.h"
 #include "operations/config/rules.h"
 #include "operations/context/context.h"
 #include "operations/tools/compose/compose.h"
-#include "operations/tools/init/project.h"
+#include "operations/tools/init/declared.h"
 
 #define CONFIGURATION "memories.yaml"
-#define IGNORE_FILE ".memoriesignore"
 /* Leaves room for the name of an environment. */
 #define NAME_BYTES_MAX 40
 /* An ignore file may have twice as much. */
@@ -71,21 +71,34 @@ static const char *nested_ignore_lines(struct project *project)
     return all;
 }
 
+static void add_ignore_file(struct project *project)
+{
+    const char *lines = project_format(
+        project, "# What is not shipped to the node, in the notation of .gitignore\n%s\n%s/" CONFIGURATION "\n%s",
+        rules_hold(project, "$copies_gitignore") ? project_read(project, ".gitignore") : "",
+        nested_ignore_lines(project), json_get_string(project->variables, "ignored") ?: "");
+    if (rules_hold(project, "$image_is_built"))
+        lines = project_format(project, "%s%s", lines, image_exceptions(project, lines));
+
+    if (!project_add_file(project, IGNORE_FILE, lines))
+        project_say(project, IGNORE_FILE, "it is used as it is; see that it names .env and other files with secrets");
+}
+
 /* These two return the configuration, which the project owns, or NULL. */
 
 static json_object *of_workload(struct project *project)
 {
-    static const char *const order[] = { "directory", "packages", "build",       "database", "database_url",
-                                         "cache",     "keep",     "environment", "release",  "static",
-                                         "services",  "ports",    NULL };
-    project_set(project, NULL, "directory", ".");
+    static const char *const order[] = { "directory",    "image",    "packages", "build",   "port",        "database",
+                                         "database_url", "cache",    "keep",     "volumes", "environment", "release",
+                                         "static",       "services", "ports",    NULL };
     guess_variables(project);
-    const char *ignored = project_format(
-        project, "# What is not shipped to the node, in the notation of .gitignore\n%s\n%s/" CONFIGURATION "\n%s",
-        rules_hold(project, "$copies_gitignore") ? project_read(project, ".gitignore") : "",
-        nested_ignore_lines(project), json_get_string(project->variables, "ignored") ?: "");
-    if (!project_add_file(project, IGNORE_FILE, ignored))
-        project_say(project, IGNORE_FILE, "it is used as it is; see that it names .env and other files with secrets");
+    if (rules_hold(project, "$image"))
+        finish_image(project);
+    if (!json_get(project->workload, "image") || rules_hold(project, "$mounts_files")) {
+        project_set(project, NULL, "directory", ".");
+        add_ignore_file(project);
+    }
+
     json_object *file = project_keep(project, json_object_new_object());
     json_object *config = json_set_new_object(file, "config");
     project->no_memory |= json_set_string(config, DEFAULTS_KEY, DEFAULTS_NEWEST) != 0;
@@ -134,15 +147,48 @@ static memories_config *parse_with_options(const struct init *init, const char *
     return failed ? NULL : STEAL(config);
 }
 
+/* The end of the lines below the key at `at`, which are indented by more than `depth`. */
+static const char *end_of_block(const char *at, size_t depth)
+{
+    do {
+        at += strcspn(at, "\n");
+        at += *at == '\n';
+    } while (strspn(at, " ") > depth);
+    return at;
+}
+
+/* With the variables that are not set at the end of the workload's `environment`. */
+static const char *with_comments(struct project *project, const char *yaml)
+{
+    const char *workload = strstr(yaml, "\n  workload:\n");
+    if (!workload || !json_count(project->comments))
+        return yaml;
+
+    const char *end = end_of_block(workload + 1, 2);
+    const char *environment = strstr(workload, "\n    environment:\n");
+    bool has_block = environment && environment < end;
+    if (has_block)
+        end = end_of_block(environment + 1, 4);
+
+    json_object *lines = project_new_array(project);
+    json_each_string(project->comments, comment) {
+        const char *key = project_format(project, "\n      %.*s:", (int)strcspn(comment, ":"), comment);
+        project->no_memory |= !strstr(workload, key) && json_add_format(lines, "      # %s\n", comment);
+    }
+    return project_format(project, "%.*s%s%s%s", (int)(end - yaml), yaml, has_block ? "" : "    # environment:\n",
+                          syntax_join(project, lines, "", SIZE_MAX), end);
+}
+
 static int add_configuration(const struct init *init, struct project *project, json_object *file,
                              memories_error **error)
 {
-    project->no_memory |= !json_get(file, "name") && json_set_string(file, "name", guess_name(project, init->path));
+    project->no_memory |= !json_get(file, "name") && json_set_string(file, "name", project->name);
     AUTO_FREE char *json = json_text(file);
     AUTO_CONFIG memories_config *config = json ? parse_with_options(init, json, error) : error_null(error);
     if (!config)
         return MEMORIES_FAILED;
-    AUTO_FREE char *yaml = memories_config_yaml(config);
+    AUTO_FREE char *bare = memories_config_yaml(config);
+    const char *yaml = bare ? with_comments(project, bare) : NULL;
     bool proposes = yaml && json_says(file, "topology", "standalone") && !strstr(yaml, "\n  backup:");
     const char *text = proposes ? project_format(project, "%s" ARCHIVE_PROPOSAL, yaml, config->name) : yaml;
     return !text || json_set_string(project->files, CONFIGURATION, text) || project->no_memory ? error_no_memory(error)
@@ -155,6 +201,10 @@ static int guess(const struct init *init, struct project *project, memories_erro
     if (!given)
         return MEMORIES_INVALID;
     project->domain = json_get_string(json_get(project_keep(project, json_ref(given->config)), "network"), "domain");
+    project->name = guess_name(project, init->path);
+    project->use = init->options.use;
+    project_state(project, "domain", project->domain);
+
     guess_procfile(project);
     guess_by_rules(project);
     const char *compose_file = json_get_string(project->variables, "swarm");
@@ -244,6 +294,8 @@ char *memories_init(memories_context *context, const char *directory, const stru
         argument_flags(options.flags, 0, error))
         return NULL;
     __attribute__((cleanup(project_clear))) struct project project = project_new();
+    struct declared declared = { 0 };
+    project.declared = &declared;
     AUTO_FREE char *path = realpath(directory, NULL);
     project.directory = path ? open(path, O_PATH | O_DIRECTORY | O_CLOEXEC) : -1;
     const struct init init = { context, path, options };
@@ -251,6 +303,7 @@ char *memories_init(memories_context *context, const char *directory, const stru
         create_files(&project, error) || check_options(&init, &project, error))
         return NULL;
     AUTO_JSON json_object *result =
-        json_build(JSON_NEW("written", json_keys(project.files)), JSON_REF("guesses", project.guesses));
+        json_build(JSON_NEW("written", json_keys(project.files)), JSON_REF("guesses", project.guesses),
+                   JSON_REF("decisions", project.decisions));
     return result ? json_result(result, error) : error_null(error);
 }

@@ -1,10 +1,17 @@
 operations_sources += \
+	%D%/compose_workload.c \
+	%D%/composition.c \
 	%D%/conditions.c \
+	%D%/declared.c %D%/declared.h \
 	%D%/django.c \
+	%D%/dockerfile.c \
+	%D%/image.c \
 	%D%/init.c \
 	%D%/procfile.c \
 	%D%/project.c %D%/project.h \
 	%D%/rules.c \
+	%D%/sources.c \
+	%D%/syntax.c \
 	%D%/variables.c
 operations_strings += %D%/django_settings.py.c %D%/rules.json.c
 EXTRA_DIST += %D%/django_settings.py.in %D%/rules.json %D%/README.md

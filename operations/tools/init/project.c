@@ -8,12 +8,16 @@
 #include "common/base/cleanup.h"
 #include "common/base/encoding.h"
 #include "common/base/fs.h"
+#include "common/base/utf8.h"
 #include "common/base/variadic.h"
+#include "common/product/specifiers.h"
 
 struct project project_new(void)
 {
     struct project project = { .directory = -1, .kept = json_object_new_array() };
     project.paths = project_keep(&project, json_object_new_array());
+    project.facts = project_new_object(&project);
+    project.patterns = project_new_object(&project);
     project_forget(&project);
     return project;
 }
@@ -24,6 +28,11 @@ void project_forget(struct project *project)
     project->files = project_keep(project, json_object_new_object());
     project->guesses = project_keep(project, json_object_new_array());
     project->variables = project_keep(project, json_object_new_object());
+    project->decisions = project_new_array(project);
+    project->names = project_new_object(project);
+    project->literal_keys = project_new_array(project);
+    project->comments = project_new_array(project);
+    project->no_memory |= json_set_all(project->variables, project->facts) != 0;
     project->build_loads_settings = false;
 }
 
@@ -53,14 +62,43 @@ const char *project_format(struct project *project, const char *format, ...)
     return VARIADIC_RESULT(format, keep_text, project);
 }
 
+json_object *project_new_object(struct project *project)
+{
+    return project_keep(project, json_object_new_object());
+}
+
+json_object *project_new_array(struct project *project)
+{
+    return project_keep(project, json_object_new_array());
+}
+
+const char *project_escape(struct project *project, const char *text)
+{
+    AUTO_FREE char *escaped = specifiers_escape(text);
+    project->no_memory |= !escaped;
+    return project_format(project, "%s", escaped ? escaped : "");
+}
+
+void project_state(struct project *project, const char *name, const char *value)
+{
+    project->no_memory |=
+        json_set_string(project->facts, name, value ?: "") || json_set_string(project->variables, name, value ?: "");
+}
+
+static void add_remark(struct project *project, json_object *remarks, const char *file, const char *text)
+{
+    AUTO_JSON json_object *remark = json_build(JSON_TEXT("file", file), JSON_TEXT("text", text));
+    project->no_memory |= !remark || (!json_has(remarks, remark) && json_add(remarks, json_ref(remark)));
+}
+
 void project_say(struct project *project, const char *file, const char *format, ...)
 {
-    va_list arguments;
-    va_start(arguments, format);
-    json_object *guess = json_add_new_object(project->guesses);
-    project->no_memory |=
-        json_set_string(guess, "file", file) || json_set_string(guess, "text", keep_text(project, format, arguments));
-    va_end(arguments);
+    add_remark(project, project->guesses, file, VARIADIC_RESULT(format, keep_text, project));
+}
+
+void project_ask(struct project *project, const char *file, const char *format, ...)
+{
+    add_remark(project, project->decisions, file, VARIADIC_RESULT(format, keep_text, project));
 }
 
 void project_fail(struct project *project, const char *hint, const char *format, ...)
@@ -96,6 +134,15 @@ const char *project_read(struct project *project, const char *file)
     for (char *at = text; (at = strchr(at, '\r'));)
         *at = '\n';
     return project_format(project, "%s", text);
+}
+
+const char *project_read_source(struct project *project, const char *file)
+{
+    size_t count = 0;
+    AUTO_FREE char *bytes =
+        project_has(project, file) ? fs_read(project->directory, file, SOURCE_BYTES_MAX, &count) : NULL;
+    AUTO_FREE char *text = bytes ? encoding_read_lines(bytes, &count) : NULL;
+    return text && strlen(text) == count && utf8_is_valid(text, count) ? project_format(project, "%s", text) : "";
 }
 
 const char *project_next_line(struct project *project, const char **text)

@@ -7,24 +7,36 @@
 #ifndef OPERATIONS_TOOLS_INIT_PROJECT_H
 #define OPERATIONS_TOOLS_INIT_PROJECT_H
 
+#include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
 
 #define UPPER_CASE "ABCDEFGHIJKLMNOPQRSTUVWXYZ"
+#define DIGITS "0123456789"
 #define WORD_CHARACTERS UPPER_CASE "abcdefghijklmnopqrstuvwxyz0123456789_"
 #define UNUSED_VALUE "unused"
 #define FILE_BYTES_MAX (1u << 20)
+#define SOURCE_BYTES_MAX (128u << 10)
+#define ALL_SOURCES_BYTES_MAX (64u << 20)
 
 struct project {
     int directory; /* owned; the names of files are relative to it */
     json_object *workload;
-    json_object *files;   /* {name: content} of those to be written */
-    json_object *guesses; /* [{"file", "text"}] */
-    json_object *kept;    /* owns texts and documents */
+    json_object *files;               /* {name: content} of those to be written */
+    json_object *guesses, *decisions; /* [{"file", "text"}] */
+    json_object *names;               /* {name: what is known} of the application's variables */
+    json_object *literal_keys;        /* [{"file", "name"}] of signing keys in the code */
+    json_object *comments;            /* ["NAME: VALUE"] of variables that are not set */
+    json_object *facts;               /* the variables of rules that outlast project_forget */
+    struct declared *declared;
+    const char *name;  /* after its directory */
+    const char *use;   /* see struct memories_init_options */
+    json_object *kept; /* owns texts and documents */
     json_object *rules, *variables;
-    json_object *paths;  /* those near the top first; a directory's ends in "/" */
-    size_t source_bytes; /* read so far of the files that wildcards have found */
-    const char *domain;  /* that the caller has set, or NULL */
+    json_object *paths;    /* those near the top first; a directory's ends in "/" */
+    json_object *patterns; /* {pattern of rules_match: its compiled form} */
+    size_t source_bytes;   /* read so far of the files that wildcards have found */
+    const char *domain;    /* that the caller has set, or NULL */
     const char *problem, *hint;
     bool build_loads_settings; /* and so fails without the application's variables */
     bool no_memory;
@@ -39,15 +51,25 @@ void project_forget(struct project *project);
 
 /* Takes the reference over. */
 json_object *project_keep(struct project *project, json_object *value);
+json_object *project_new_object(struct project *project);
+json_object *project_new_array(struct project *project);
+/* With each per cent sign doubled, so that none begins a specifier. */
+const char *project_escape(struct project *project, const char *text);
+/* Sets a variable of the rules for good. NULL is empty. */
+void project_state(struct project *project, const char *name, const char *value);
 /* Never NULL. */
 const char *project_format(struct project *project, const char *format, ...) PRINTF_LIKE(2, 3);
 void project_say(struct project *project, const char *file, const char *format, ...) PRINTF_LIKE(3, 4);
+/* Something that the user has to decide or do. */
+void project_ask(struct project *project, const char *file, const char *format, ...) PRINTF_LIKE(3, 4);
 /* The first failure counts. */
 void project_fail(struct project *project, const char *hint, const char *format, ...) PRINTF_LIKE(3, 4);
 
 bool project_has(const struct project *project, const char *file);
 /* With LF and without a byte order mark, however it was saved; "" if there is no such file. */
 const char *project_read(struct project *project, const char *file);
+/* The same for a file that init can do without: one that is large, unreadable or not text counts as empty. */
+const char *project_read_source(struct project *project, const char *file);
 /* The line at *text without the spaces around it, and moves on; NULL at the end. */
 const char *project_next_line(struct project *project, const char **text);
 
@@ -66,7 +88,44 @@ bool project_add_file(struct project *project, const char *name, const char *con
 void guess_procfile(struct project *project);
 void guess_django(struct project *project);
 void guess_by_rules(struct project *project);
+void guess_declarations(struct project *project);
+void guess_image(struct project *project);
+void guess_from_sources(struct project *project);
+
+/* ---- image.c ---- */
+
+/* When all services are known. */
+void finish_image(struct project *project);
+/* The lines that an ignore file needs after these, so that what the Dockerfile copies is shipped. */
+const char *image_exceptions(struct project *project, const char *lines);
+
+/* ---- variables.c: first all are noted and collected, and then guessed ---- */
+
+/* how: "is_required"; "is_demanded", which means the same unless another place "is_guarded"; or "is_read". */
+void variables_note_read(struct project *project, const char *file, const char *name, const char *how);
+void variables_note_image(struct project *project, const char *file, const char *name, const char *value);
+/* variable: {"value", "file", "missing", "is_required", "is_example"} */
+void variables_note_declared(struct project *project, const char *name, json_object *variable);
+void collect_variables(struct project *project);
 void guess_variables(struct project *project);
+bool variables_sounds_secret(struct project *project, const char *name);
+/* Whether the application signs or encrypts with it, so that a random value will do. */
+bool variables_is_own_key(struct project *project, const char *name);
+
+/* ---- syntax.c ---- */
+
+/* The elements of a JSON array, or the words of a text without their quotes. */
+json_object *syntax_words(struct project *project, const char *text);
+/* As json_join for a list of texts, which may be NULL. */
+const char *syntax_join(struct project *project, json_object *words, const char *separator, size_t most);
+/* Replaces $NAME, ${NAME} and ${NAME:-DEFAULT}. *missing gets a name that has no value, unless it is NULL. */
+const char *syntax_substitute(struct project *project, const char *text, json_object *values, const char **missing);
+/* A path that starts in `folder`, without "." and "..". The top is "."; whatever is above it, "..". */
+const char *syntax_path(struct project *project, const char *folder, const char *path);
+const char *syntax_folder(struct project *project, const char *path);
+const char *syntax_last_name(const char *path);
+/* The lines NAME=VALUE of a file: [{"name", "value", "is_comment", "remark": the text since the previous one}]. */
+json_object *syntax_assignments(struct project *project, const char *file);
 
 /* ---- conditions.c and rules.c ---- */
 
@@ -74,9 +133,13 @@ void guess_variables(struct project *project);
 void project_list(struct project *project);
 /* For each match, or only the first, the variables that it gives: [{name: text}]. */
 json_object *condition_find(struct project *project, const char *condition, bool wants_all);
+/* As rules_match, without variables. */
+bool condition_matches(struct project *project, const char *text, const char *pattern);
 /* The conditions of these two may have variables in them. */
 json_object *rules_find_all(struct project *project, const char *condition);
 /* The condition may be negated. A match sets variables. */
 bool rules_hold(struct project *project, const char *condition);
+/* Whether a regular expression, which may have variables in it, matches whatever the case. Never for NULL or "". */
+bool rules_match(struct project *project, const char *text, const char *pattern);
 
 #endif

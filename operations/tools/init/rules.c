@@ -35,6 +35,27 @@ bool rules_hold(struct project *project, const char *condition)
     return is_negated == !match;
 }
 
+bool rules_match(struct project *project, const char *text, const char *pattern)
+{
+    if (!text || !*text)
+        return false;
+
+    /* This is called for each file and variable, so the texts of the expansion are not kept. */
+    size_t kept = json_count(project->kept);
+    bool matches = condition_matches(project, text, expand(project, pattern));
+    if (!project->problem && json_count(project->kept) > kept)
+        json_object_array_del_idx(project->kept, kept, json_count(project->kept) - kept);
+    return matches;
+}
+
+static void set_scalar(struct project *project, json_object *target, const char *key, const char *text)
+{
+    if (!strcmp(key, "port"))
+        project->no_memory |= json_set_int(target, key, strtol(text, NULL, 10)) != 0;
+    else
+        project->no_memory |= json_set_string(target, key, text) != 0;
+}
+
 /* The first value for a key counts, and lists grow. */
 static void merge(struct project *project, json_object *target, json_object *fragment)
 {
@@ -43,7 +64,9 @@ static void merge(struct project *project, json_object *target, json_object *fra
         if (json_object_is_type(value, json_type_object) && !json_get_string(target, key))
             merge(project, json_ensure_object(target, key), value);
         if (json_object_is_type(value, json_type_string) && !json_get(target, key))
-            project->no_memory |= json_set_string(target, key, expand(project, json_object_get_string(value))) != 0;
+            set_scalar(project, target, key, expand(project, json_object_get_string(value)));
+        if (json_object_is_type(value, json_type_array))
+            project->no_memory |= !json_ensure_array(target, key);
         for (size_t i = 0; i < json_count(value); i++) {
             json_object *list = json_ensure_array(target, key), *element = json_at(value, i);
             const char *text = expand(project, json_string_at(value, i));
@@ -55,10 +78,39 @@ static void merge(struct project *project, json_object *target, json_object *fra
     }
 }
 
+static void load_settings_in_build(struct project *project)
+{
+    project->build_loads_settings = true;
+}
+
+static void use(struct project *project, const char *name)
+{
+    static const struct {
+        const char *name;
+        void (*apply)(struct project *project);
+    } in_c[] = {
+        { "declarations", guess_declarations },
+        { "declared workload", guess_image },
+        { "Django", guess_django },
+        { "names of variables", collect_variables },
+        { "stand-ins", load_settings_in_build },
+    };
+
+    for (size_t i = 0; i < sizeof in_c / sizeof *in_c; i++) {
+        if (!strcmp(name, in_c[i].name))
+            in_c[i].apply(project);
+    }
+    apply_list(project, json_get(project->rules, name), false);
+}
+
 static void apply_effect(struct project *project, const char *effect, json_object *value)
 {
     const char *text =
         json_object_is_type(value, json_type_string) ? expand(project, json_object_get_string(value)) : "";
+    const char *colon = strstr(text, ": ");
+    const char *file = colon ? project_format(project, "%.*s", (int)(colon - text), text) : NULL;
+    const char *rest = colon ? colon + strlen(": ") : NULL;
+
     if (!strcmp(effect, "let")) {
         json_each_member(value, name, one)
             project->no_memory |=
@@ -71,19 +123,18 @@ static void apply_effect(struct project *project, const char *effect, json_objec
         json_object *services = json_get(project->workload, "services");
         const char *longer = project_format(project, "%s%s", json_get_string(services, "web") ?: "", text);
         project->no_memory |= json_set_string(services, "web", longer) != 0;
-    } else if (!strcmp(effect, "say") && strstr(text, ": ")) {
-        const char *end = strstr(text, ": ");
-        project_say(project, project_format(project, "%.*s", (int)(end - text), text), "%s", end + strlen(": "));
+    } else if (!strcmp(effect, "say") && rest) {
+        project_say(project, file, "%s", rest);
+    } else if (!strcmp(effect, "ask") && rest) {
+        project_ask(project, file, "%s", rest);
     } else if (!strcmp(effect, "refuse")) {
         merge(project, project->variables, value);
     } else if (!strcmp(effect, "forget")) {
         project_forget(project);
     } else if (!strcmp(effect, "all") || !strcmp(effect, "first")) {
         apply_list(project, value, !strcmp(effect, "first"));
-    } else if (!strcmp(effect, "use") && !strcmp(text, "Django")) {
-        guess_django(project);
     } else if (!strcmp(effect, "use")) {
-        apply_list(project, json_get(project->rules, text), false);
+        use(project, text);
     }
 }
 

@@ -1,16 +1,170 @@
-/* variables.c - the names of a project's variables. Their values are a developer's, or secret, and are never taken. */
+/*
+ * variables.c - decides what becomes of each variable: a value, a secret, a decision, or a comment
+ *
+ * The values in a real .env are a developer's, or secret, and are never taken.
+ */
 #include <ctype.h>
 #include <string.h>
 
 #include "operations/tools/init/project.h"
 
 #define NAME_BYTES_MAX 63
+#define VARIABLES_MAX 2000
+#define COMMENTS_MAX 100
+#define EXAMPLE_BYTES_MAX 80
+#define NAMES_SHOWN 8
 
-static bool sounds_secret(const char *name)
+/* The variables that one decision names. */
+enum question { ASKS_KEY, ASKS_OWNER, ASKS_FORM, ASKS_VALUE, ASKS_ADDRESS, ASKS_SERVER, QUESTION_COUNT };
+
+struct variable {
+    struct project *project;
+    json_object **questions;
+    const char *name, *file;
+    const char *value;  /* of an example or of Compose; "" if there is none */
+    const char *remark; /* the comment above it in an example */
+    bool is_listed;     /* in a file of variables or in Compose, and not as a comment */
+    bool is_declared;   /* Compose sets it */
+    bool is_from_env_file;
+    bool is_required;
+    bool is_in_image; /* by ENV */
+};
+
+/* ---- Collecting ---- */
+
+/* Its entry in `names`; NULL if it can't be a variable's name. */
+static json_object *note(struct project *project, const char *file, const char *name)
 {
-    return strstr(name, "SECRET") || strstr(name, "PASSW") ||
-           text_is_listed(strrchr(name, '_') ? strrchr(name, '_') + 1 : name,
-                          (const char *const[]){ "KEY", "TOKEN", "PASS", "SALT", NULL });
+    json_object *entry = json_get(project->names, name);
+    if (entry)
+        return entry;
+    if (!isalpha((unsigned char)*name) || name[strspn(name, WORD_CHARACTERS)] || strlen(name) > NAME_BYTES_MAX ||
+        !project->names || json_object_object_length(project->names) >= VARIABLES_MAX)
+        return NULL;
+
+    entry = json_set_new_object(project->names, name);
+    project->no_memory |= json_set_string(entry, "file", file) != 0;
+    return entry;
+}
+
+static void mark(struct project *project, json_object *entry, const char *flag, bool holds)
+{
+    project->no_memory |= entry && holds && json_set_bool(entry, flag, true);
+}
+
+void variables_note_read(struct project *project, const char *file, const char *name, const char *how)
+{
+    mark(project, note(project, file, name), how, true);
+}
+
+void variables_note_image(struct project *project, const char *file, const char *name, const char *value)
+{
+    if (*value)
+        mark(project, note(project, file, name), "is_in_image", true);
+}
+
+void variables_note_declared(struct project *project, const char *name, json_object *variable)
+{
+    json_object *entry = note(project, json_get_string(variable, "file"), name);
+    if (!entry)
+        return;
+    project->no_memory |= json_set_all(entry, variable) != 0;
+    mark(project, entry, "is_declared", !json_get(variable, "is_example"));
+    mark(project, entry, "is_listed", true);
+}
+
+static void read_file(struct project *project, const char *file, bool is_example)
+{
+    json_each(syntax_assignments(project, file), assignment) {
+        const char *name = json_get_string(assignment, "name");
+        bool is_comment = json_get_bool(assignment, "is_comment", false);
+        if (name[strspn(name, UPPER_CASE DIGITS "_")] || (is_comment && !is_example))
+            continue;
+        json_object *entry = note(project, file, name);
+        mark(project, entry, "is_listed", !is_comment);
+        if (!entry || !is_example)
+            continue;
+
+        if (!json_get(entry, "value"))
+            project->no_memory |= json_set(entry, "value", json_ref(json_get(assignment, "value"))) != 0;
+        project->no_memory |= json_set(entry, "remark", json_ref(json_get(assignment, "remark"))) != 0;
+    }
+}
+
+/* Heroku's manifest, in which a variable is required unless it says otherwise. */
+static void read_manifest(struct project *project)
+{
+    json_object *manifest = json_tokener_parse(project_read_source(project, "app.json"));
+    json_object *variables = manifest ? json_get_object(project_keep(project, manifest), "env") : NULL;
+    json_each_member(variables, name, variable) {
+        json_object *entry = note(project, "app.json", name);
+        bool has_value = json_get_string(variables, name) || json_get(variable, "value");
+        mark(project, entry, "is_generated", json_says(variable, "generator", "secret"));
+        mark(project, entry, "is_required", !has_value && json_get_bool(variable, "required", true));
+    }
+}
+
+void collect_variables(struct project *project)
+{
+    json_each(rules_find_all(project, "{examples}"), match)
+        read_file(project, json_get_string(match, "file"), true);
+    read_file(project, ".env", false);
+    read_manifest(project);
+    if (!json_get(project->workload, "static"))
+        guess_from_sources(project);
+
+    json_object *lines = project_new_array(project);
+    json_each_member(project->names, name, entry) {
+        bool is_listed = json_get(entry, "is_listed");
+        project->no_memory |=
+            json_add_format(lines, "%s=%s", name, is_listed ? json_get_string_or(entry, "value", "") : "") != 0;
+    }
+    project_state(project, "known", syntax_join(project, lines, "\n", SIZE_MAX));
+}
+
+/* ---- Kinds of names ---- */
+
+bool variables_sounds_secret(struct project *project, const char *name)
+{
+    return rules_match(project, name, "{secret_name}") && !rules_match(project, name, "{setting_name}");
+}
+
+/* Without a prefix that is the project's name, or that many of its variables have. */
+static const char *without_prefix(struct project *project, const char *name)
+{
+    int length = (int)strcspn(name, "_");
+    if (!name[length])
+        return name;
+    const char *prefix = project_format(project, "%.*s", length, name);
+    if (rules_match(project, prefix, "^({project_names})$"))
+        return name + length + 1;
+
+    int count = 0;
+    json_each_member(project->names, other, entry)
+        count += !strncmp(other, name, (size_t)length + 1);
+    bool is_common = count >= 8 && 3 * count >= json_object_object_length(project->names);
+    return is_common && !rules_match(project, name, "{foreign_name}") ? name + length + 1 : name;
+}
+
+bool variables_is_own_key(struct project *project, const char *name)
+{
+    if (json_get(json_get(project->names, name), "is_generated"))
+        return true;
+    const char *rest = without_prefix(project, name);
+    return variables_sounds_secret(project, name) && !rules_match(project, rest, "{foreign_name}") &&
+           rules_match(project, rest, "{signing_key}");
+}
+
+/* X_SECRET beside X_ID is a login at another service. */
+static bool has_login_name(struct project *project, const char *name)
+{
+    const char *end = strstr(name, "_SECRET");
+    static const char *const endings[] = { "ID", "KEY", "KEY_ID", "ACCESS_KEY", "URL", "SITE_KEY", NULL };
+    for (const char *const *ending = endings; end && *ending; ending++) {
+        if (json_get(project->names, project_format(project, "%.*s_%s", (int)(end - name), name, *ending)))
+            return true;
+    }
+    return false;
 }
 
 /* What `database` offers for a name like DB_HOST, or NULL. */
@@ -31,76 +185,236 @@ static const char *find_database_value(const char *name)
     return NULL;
 }
 
-/* A random value in a URL or a switch would only break the application. */
-static void add_variable(struct project *project, const char *file, const char *name)
+/* ---- Outcomes ---- */
+
+static void comment(const struct variable *variable, const char *value)
 {
-    if (text_is_listed(name, (const char *const[]){ "PORT", "PATH", "HOME", NULL }) ||
-        json_get(json_get(project->workload, "environment"), name) ||
-        (!strcmp(name, "DATABASE_URL") && json_get(project->workload, "database")))
+    struct project *project = variable->project;
+    if (json_count(project->comments) >= COMMENTS_MAX && !variable->is_listed && !variable->is_required)
         return;
-    const char *value = json_get(project->workload, "database") ? find_database_value(name) : NULL;
-    project->no_memory |= json_set_string(project->variables, "name", name) != 0;
-    if (rules_hold(project, "$name ~ ^{public}")) {
-        project_say(project, file, "%s is public, and not set; the pages get the value that it has in `environment`",
+    bool is_shown = strlen(value) <= EXAMPLE_BYTES_MAX && !rules_match(project, value, "[^ -~]|[\"\\\\]|://[^/]*:.*@");
+    project->no_memory |= json_add_format(project->comments, "%s: \"%s\"", variable->name,
+                                          is_shown && !strchr(value, '\n') ? project_escape(project, value) : "") != 0;
+}
+
+static void ask(const struct variable *variable, enum question question)
+{
+    variable->project->no_memory |= json_add_object(variable->questions[question], JSON_TEXT("name", variable->name),
+                                                    JSON_TEXT("file", variable->file)) != 0;
+}
+
+static const char *as_secret(const struct variable *variable)
+{
+    return project_format(variable->project, "secret:%s", variable->name);
+}
+
+static void decide_secret(const struct variable *variable)
+{
+    struct project *project = variable->project;
+    const char *name = variable->name;
+    const char *rest = without_prefix(project, name);
+    bool is_foreign = rules_match(project, rest, "{foreign_name}") || has_login_name(project, name);
+    bool is_wanted = variable->is_listed || variable->is_required;
+    bool is_own = variables_is_own_key(project, name) ||
+                  (!is_foreign && is_wanted && rules_match(project, rest, "{own_password}"));
+
+    if (json_get(project->workload, "static")) {
+        project_say(project, variable->file, "%s is not set: a static site has no program that could keep a secret",
                     name);
-    } else if (json_get(project->workload, "cache") && text_begins_with(name, "REDIS_")) {
-        if (strcmp(name, "REDIS_URL"))
-            project_say(project, file, "%s is not set; have the application read REDIS_URL, which `cache` gives", name);
-    } else if (value) {
-        project_set_variable(project, name, value, *value == '%' ? UNUSED_VALUE : value);
-        project_say(project, file, "%s is that of the node's database", name);
-    } else if (sounds_secret(name) && json_get(project->workload, "static")) {
-        project_say(project, file, "%s is not set: a static site has no program that could keep a secret", name);
-    } else if (sounds_secret(name)) {
-        project_set_variable(project, name, project_format(project, "secret:%s", name), UNUSED_VALUE);
-        project_say(project, file, "%s is a secret: random, unless you deploy with --secret %s=FILE", name, name);
+    } else if (is_own) {
+        project_set_variable(project, name, as_secret(variable), UNUSED_VALUE);
+        project_say(project, variable->file, "%s is a secret: random, unless you deploy with --secret %s=FILE", name,
+                    name);
+        if (rules_match(project, variable->remark, "\\bhex|fernet") || rules_match(project, name, "FERNET") ||
+            (rules_match(project, name, "CRYPT") && rules_match(project, variable->remark, "base64|64 char")))
+            ask(variable, ASKS_FORM);
     } else {
-        project_say(project, file, "%s is not set; if it is needed, add it to `environment`", name);
+        bool is_expected = variable->is_required || (variable->is_listed && *variable->value &&
+                                                     !rules_match(project, variable->value, "^(null|none|false)$"));
+        comment(variable, as_secret(variable));
+        if (!is_foreign && rules_match(project, name, "{possible_signing_key}"))
+            ask(variable, ASKS_OWNER);
+        else if (is_expected)
+            ask(variable, ASKS_KEY);
+        if (variable->is_required)
+            project_set_variable(project, name, NULL, UNUSED_VALUE);
     }
 }
 
-static void add_once(struct project *project, const char *file, const char *name, json_object *seen)
+/* Where visitors reach the application. */
+static bool is_own_address(const struct variable *variable)
 {
-    if (!name || !isupper((unsigned char)*name) || name[strspn(name, UPPER_CASE "0123456789_")] ||
-        strlen(name) > NAME_BYTES_MAX || json_get(seen, name))
+    struct project *project = variable->project;
+    if (!rules_match(project, without_prefix(project, variable->name), "{address_name}"))
+        return false;
+    if (*variable->value)
+        return variable->is_listed && rules_match(project, variable->value, "{example_host}");
+    return variable->is_required || variable->is_declared || rules_match(project, variable->name, "ALLOWED_HOSTS$");
+}
+
+static void decide_address(const struct variable *variable)
+{
+    struct project *project = variable->project;
+    const char *host = strstr(variable->value, "://");
+    bool is_url = host || (!*variable->value && rules_match(project, variable->name, "(URL|URI|ORIGINS?|ROOT)$"));
+    const char *path = host ? strchr(host + strlen("://"), '/') : NULL;
+    const char *value = project_format(project, "%s%s%s", is_url ? "https://" : "", project->domain ?: "DOMAIN",
+                                       project_escape(project, path ?: ""));
+    if (project->domain) {
+        project_set(project, "environment", variable->name, value);
+        project_say(project, variable->file, "%s is the site's address", variable->name);
         return;
-    project->no_memory |= json_set_bool(seen, name, true) != 0;
-    add_variable(project, file, name);
-}
-
-/* A value in quotes, or a pasted key, may have further lines, which can look like assignments. */
-static const char *end_of_value(const char *at)
-{
-    if (*at && strchr("\"'`", *at)) {
-        for (char quote = *at++; *at && *at != quote; at++)
-            at += *at == '\\' && at[1];
-    } else if (text_begins_with(at, "-----BEGIN")) {
-        const char *end = strstr(at, "-----END");
-        at = end ? end : at + strlen(at);
     }
-    return at + strcspn(at, "\n");
+
+    if (variable->is_declared && *variable->value)
+        project_set(project, "environment", variable->name, project_escape(project, variable->value));
+    else
+        comment(variable, value);
+    ask(variable, ASKS_ADDRESS);
 }
 
-static void read_names(struct project *project, const char *file, json_object *seen)
+/* Returns whether the node's database or cache is its subject. */
+static bool decide_store(const struct variable *variable)
 {
-    for (const char *at = project_read(project, file); *(at += strspn(at, " \t\n")); at = end_of_value(at)) {
-        const char *exported = text_after(at, "export "), *word = exported ? exported + strspn(exported, " ") : at;
-        size_t length = strspn(word, WORD_CHARACTERS ".-");
-        const char *value = text_after(word + length + strspn(word + length, " \t"), "=");
-        if (!value)
+    struct project *project = variable->project;
+    const char *name = variable->name;
+    bool is_native = !rules_hold(project, "$image");
+
+    if (json_get(project->workload, "cache") && !strcmp(name, "REDIS_URL"))
+        return true;
+    if (!json_get(project->workload, "database"))
+        return false;
+    if (rules_match(project, name, "^(DATABASE_URL|PG(HOST|USER|DATABASE|PORT|PASSWORD))$"))
+        return true;
+    if (!variable->is_declared && rules_match(project, name, "^(DB|DATABASE|POSTGRES)_PASS(WORD)?$") &&
+        !variable->is_required) {
+        comment(variable, "");
+        return true;
+    }
+
+    const char *value = variable->is_listed || variable->is_required || !rules_hold(project, "$known ~ ^DATABASE_URL=")
+                            ? find_database_value(name)
+                            : NULL;
+    if (rules_match(project, name, "^(DB|DATABASE|POSTGRES)_PASS(WORD)?$"))
+        value = UNUSED_VALUE; /* the socket asks for none */
+    if (!strcmp(name, "POSTGRES_URL") ||
+        (variable->is_listed && text_begins_with(variable->value, "postgres") && strstr(variable->value, "://")))
+        value = json_get_string_or(json_get(project->workload, "environment"), "DATABASE_URL", "postgresql:///app");
+    if (value && !is_native && variable->is_listed && !rules_hold(project, "$known ~ ^DATABASE_URL="))
+        project_ask(project, variable->file,
+                    "an image gets the database only as DATABASE_URL; have the application read that");
+    if (!value || !is_native)
+        return false;
+
+    project_set_variable(project, name, value, strchr(value, '%') ? UNUSED_VALUE : value);
+    project_say(project, variable->file, "%s is that of the node's database", name);
+    return true;
+}
+
+static void decide_plain(const struct variable *variable)
+{
+    struct project *project = variable->project;
+    const char *line = project_format(project, "%s=%s", variable->name, variable->value);
+    bool is_taken =
+        variable->is_declared || (variable->is_from_env_file && rules_match(project, line, "{needed_setting}"));
+    bool has_password = rules_match(project, variable->value, "://[^/]*:[^/]*@");
+    bool is_example = has_password || rules_match(project, variable->value, "{placeholder}");
+
+    if (is_taken && *variable->value && !is_example && !rules_match(project, line, "{development_setting}")) {
+        project_set(project, "environment", variable->name, project_escape(project, variable->value));
+        return;
+    }
+    if (variable->is_in_image)
+        return;
+
+    comment(variable, variable->value);
+    if (variable->is_required || (variable->is_declared && is_example))
+        ask(variable, ASKS_VALUE);
+    else if (variable->is_listed && rules_match(project, line, "{store_setting}"))
+        ask(variable, ASKS_SERVER);
+}
+
+static void decide(const struct variable *variable)
+{
+    struct project *project = variable->project;
+    const char *name = variable->name;
+    if (json_get(json_get(project->workload, "environment"), name) || !strcmp(name, "PORT") ||
+        (!variable->is_declared && rules_match(project, name, "{system_name}")) || decide_store(variable))
+        return;
+
+    if (is_own_address(variable))
+        decide_address(variable);
+    else if (variables_sounds_secret(project, name) && !rules_match(project, name, "^{public}"))
+        decide_secret(variable);
+    else
+        decide_plain(variable);
+}
+
+static void pose(struct project *project, json_object *variables, const char *text)
+{
+    if (!json_count(variables))
+        return;
+    AUTO_FREE char *names = json_join(variables, "name", ", ", NAMES_SHOWN);
+    project->no_memory |= !names;
+    project_ask(project, json_get_string(json_at(variables, 0), "file"), "%s: %s", text, names ?: "");
+}
+
+/* Many frameworks let a variable of the same name override a setting. */
+static void ask_for_literal_keys(struct project *project)
+{
+    json_each(project->literal_keys, key) {
+        const char *name = json_get_string(key, "name");
+        const char *file = json_get_string(key, "file");
+        bool is_read =
+            json_get(project->names, name) || rules_hold(project, "$environment.DJANGO_SETTINGS_MODULE ~ ^memories");
+        if (is_read && json_get(json_get(project->workload, "environment"), name))
             continue;
-        at = value + strspn(value, " \t");
-        add_once(project, file, project_format(project, "%.*s", (int)length, word), seen);
+
+        if (!name[strspn(name, UPPER_CASE "_")] && variables_is_own_key(project, name))
+            project_set(project, "environment", name, project_format(project, "secret:%s", name));
+        project_ask(project, file,
+                    "the key %s is written here, for all who have the code; unless production overrides it, read it "
+                    "from a variable with a secret",
+                    name);
     }
 }
 
 void guess_variables(struct project *project)
 {
-    static const char *const files[] = { ".env",      ".env.example", ".env.sample", ".env.template",
-                                         ".env.dist", ".example.env", NULL };
-    json_object *seen = project_keep(project, json_object_new_object());
-    for (const char *const *file = files; *file; file++)
-        read_names(project, *file, seen);
-    json_each(rules_find_all(project, "{demanded}"), variable)
-        add_once(project, json_get_string(variable, "file"), json_get_string(variable, "name"), seen);
+    static const char *const texts[QUESTION_COUNT] = {
+        [ASKS_KEY] = "only you have these keys; uncomment those that you use, and deploy with --secret NAME=FILE",
+        [ASKS_OWNER] = "uncomment these secrets if they are the application's own, which makes them random; for "
+                       "another party's, also deploy with --secret NAME=FILE",
+        [ASKS_FORM] = "these keys need the form that this file describes; deploy with --secret NAME=FILE",
+        [ASKS_VALUE] = "uncomment these variables, and give them your values",
+        [ASKS_ADDRESS] = "set the site's address in `environment`",
+        [ASKS_SERVER] =
+            "the node runs no server for these variables; set them, or add one to `services` with its `image`",
+    };
+    json_object *questions[QUESTION_COUNT];
+    for (size_t i = 0; i < QUESTION_COUNT; i++)
+        questions[i] = project_new_array(project);
+
+    json_each_member(project->names, name, entry) {
+        decide(&(struct variable){
+            .project = project,
+            .questions = questions,
+            .name = name,
+            .file = json_get_string(entry, "file"),
+            .value = json_get(entry, "missing") ? "" : json_get_string_or(entry, "value", ""),
+            .remark = json_get_string(entry, "remark"),
+            .is_listed = json_get_bool(entry, "is_listed", false),
+            .is_declared = json_get_bool(entry, "is_declared", false),
+            .is_from_env_file = json_get_bool(entry, "is_example", false),
+            .is_required = json_get_bool(entry, "is_required", false) ||
+                           (json_get(entry, "is_demanded") && !json_get(entry, "is_guarded")),
+            .is_in_image = json_get_bool(entry, "is_in_image", false),
+        });
+    }
+
+    ask_for_literal_keys(project);
+    for (size_t i = 0; i < QUESTION_COUNT; i++)
+        pose(project, questions[i], texts[i]);
+    if (json_count(project->comments))
+        project_say(project, "memories.yaml", "variables that are not set are comments in `environment`");
 }

@@ -37,9 +37,8 @@ refused "package.json is not a JSON object"
 project "2 My_Shop!"
 printf '# ours\r\n\r\nweb :\tpython3 -m http.server $PORT \r\nrelease: test "$(printf %%d 7)" = 7\r\nconsole: sh' |
     iconv -t UTF-16 >Procfile
-printf '%s\n' 'export API_KEY = hush' 'tls="hush\"' 'HUSH_KEY=' '"' 'PORT=1' 'MODE=hush' '# OLD_KEY=hush' >.env
-writes "name: my-shop" "API_KEY: secret:API_KEY"
-contains "$out" "MODE is not set"
+printf '%s\n' 'export APP_KEY = hush' 'tls="hush\"' 'HUSH_KEY=' '"' 'PORT=1' 'MODE=hush' '# OLD_KEY=hush' >.env
+writes "name: my-shop" "APP_KEY: secret:APP_KEY" "# MODE:"
 sed 's/# backup:/backup:/; s/BUCKET/bucket/' memories.yaml >../archived.yaml
 contains "$(cat ../archived.yaml)" '  backup: {archive: {to: "s3://bucket/my-shop"'
 memories --quiet validate - <../archived.yaml
@@ -82,10 +81,10 @@ equal "$(settings "" STATIC_ROOT)" "$(pwd -P)/.static" # with its version, for a
 finds 'command: .*collectstatic' <memories.yaml
 rm memories.yaml
 echo 'COMPRESS_OFFLINE = True' >>shop/settings.py
-echo MAIL_TOKEN= >.env.dist
+echo ADMIN_TOKEN= >.env.dist
 printf -- '-r base.txt\n# gunicorn\n' >requirements.txt
 printf 'Psycopg2-binary==2.9\n-r requirements.txt\n' >base.txt
-writes ".extras gunicorn whitenoise" "database: postgresql" "manage.py compress" "MAIL_TOKEN: unused" \
+writes ".extras gunicorn whitenoise" "database: postgresql" "manage.py compress" "ADMIN_TOKEN: unused" \
     "DATABASE_URL: postgresql:///unused"
 lacks libpq <memories.yaml
 for case in psycopg2:libpq-dev psycopg:libpq5; do
@@ -105,7 +104,7 @@ done
 
 project node
 printf '\357\273\277{"scripts": {"start": "node a.js"}, "dependencies": {"postgres": "3"}}' >package.json
-echo 'server.listen(3000)' >a.js
+echo 'postgres(process.env.DATABASE_URL); server.listen(3000)' >a.js
 writes "language: node" "web: npm start" 3000 "DATABASE_URL: postgresql:///app"
 memories validate memories.yaml 2>&1 | lacks "goes before"
 rm memories.yaml
@@ -113,7 +112,7 @@ echo '{"scripts": {"start": "node a.js", "migrate": "knex migrate:latest"}, "dep
     >package.json
 printf '%s\n' DB_HOST=localhost DB_USER=me >.example.env
 writes "release: npm run migrate" "DB_HOST: %d/.database/live" "DB_USER: app"
-contains "$out" "name that file in \`keep\`"
+contains "$out" "that file in \`keep\`"
 rm memories.yaml
 sed -i 's/knex migrate:latest/prisma migrate dev/' package.json
 writes

@@ -11,20 +11,22 @@ project() {
 }
 
 writes() {
-    expect 0 memories init
-    result="$out
+    expect 0 memories init "$@"
+    result="$(echo "$out" | sed '/^Decide before/,$s/^/decide /')
 $(tr -d '"' <memories.yaml)
-$(sed 's/^/ignore /' .memoriesignore)"
+$([ ! -e .memoriesignore ] || sed 's/^/ignore /' .memoriesignore)"
     expect 0 memories --quiet validate memories.yaml
+    rm -f memories.yaml .memoriesignore
 }
 
+# shellcheck disable=SC2086 # $text has several options
 while read -r word text; do
     case $word in
     '' | '#') ;;
     '==') project "$text" ;;
-    writes) writes ;;
+    writes) writes $text ;;
     refuses)
-        expect 3 memories init
+        expect 3 memories init $text
         [ ! -e memories.yaml ]
         result=$err
         ;;

@@ -172,6 +172,7 @@ class InitOptions(ctypes.Structure):
         ("provider", c_char_p),
         ("name", c_char_p),
         ("assignments", POINTER(c_char_p)),
+        ("use", c_char_p),
     ]
 
 

@@ -232,9 +232,10 @@ class DeploymentManager:
         return self._ask("schema", encode(topology), encode(provider))
 
     def init_config(self, directory: Path = ".", *, provider: Optional[str] = None, name: Optional[str] = None,
-                    changes: Optional[Changes] = None) -> Document:
-        """Writes a first memories.yaml for the application in a directory. Returns "written" and "guesses"."""
-        options = options_of(InitOptions, 0, encode(provider), encode(name), strings(assignments(changes)))
+                    changes: Optional[Changes] = None, use: Optional[str] = None) -> Document:
+        """Writes a first memories.yaml for the application in a directory. Returns "written", "guesses" and
+        "decisions". use: "language", "image", or the path of a Dockerfile or Compose file within the directory."""
+        options = options_of(InitOptions, 0, encode(provider), encode(name), strings(assignments(changes)), encode(use))
         return self._ask("init", encode(directory), options)
 
     def import_compose(self, file: Path, *, topology: str = "swarmed") -> Document:

@@ -1,0 +1,432 @@
+/* compose_workload.c - the volumes, variables, processes and stores of a Compose file become those of the workload */
+#include <string.h>
+
+#include "operations/tools/init/declared.h"
+
+struct carrier {
+    struct project *project;
+    const struct composition *compose;
+    json_object *variables; /* the application's {name: {"value", "file", "missing", "is_required"}} */
+    json_object *secrets;   /* {a store's password or its variable: the name of its secret} */
+};
+
+static const char *text_of(const struct carrier *carrier, json_object *value)
+{
+    return composition_text(carrier->project, carrier->compose, value);
+}
+
+/* As a service's or secret's name. */
+static const char *label_of(struct project *project, const char *name)
+{
+    char label[48];
+    size_t length = 0;
+    for (; name[length] && length < sizeof label; length++) {
+        bool is_letter = name[length] != '_' && strchr(WORD_CHARACTERS, name[length]);
+        label[length] = is_letter ? name[length] | ('a' - 'A') : '-';
+    }
+    return project_format(project, "%.*s", (int)length, label);
+}
+
+/* ---- Variables ---- */
+
+static json_object *read_variables(const struct carrier *carrier, json_object *service)
+{
+    struct project *project = carrier->project;
+    const struct composition *compose = carrier->compose;
+    json_object *variables = project_new_object(project);
+
+    json_each_member(json_get(service, "env_file") ? compose->values : NULL, key, example)
+        project->no_memory |= json_set_new(variables, key,
+                                           json_build(JSON_REF("value", example), JSON_TEXT("file", compose->example),
+                                                      JSON_BOOL("is_example", true))) != 0;
+
+    json_object *written = composition_environment(project, service);
+    json_each_member(written, name, value) {
+        const char *text = json_object_get_string(value);
+        const char *missing = NULL;
+        const char *result = syntax_substitute(project, text, compose->values, &missing);
+        bool is_required = rules_match(project, text, "\\$\\{\\w+:?\\?");
+        project->no_memory |= json_set_new(variables, name,
+                                           json_build(JSON_TEXT("value", result), JSON_TEXT("file", compose->file),
+                                                      JSON_OPTIONAL_TEXT("missing", missing),
+                                                      JSON_BOOL("is_required", is_required))) != 0;
+    }
+    return variables;
+}
+
+/* What two variables with the same password share; "" if it has no value at all. */
+static const char *identity_of(struct project *project, json_object *variable)
+{
+    const char *missing = json_get_string(variable, "missing");
+    return missing ? project_format(project, "$%s", missing) : json_get_string(variable, "value");
+}
+
+static bool names_host(struct project *project, const char *value, const char *host)
+{
+    return rules_match(project, host, "^[[:alnum:]_.-]+$") &&
+           rules_match(project, value, project_format(project, "(^|//|@|(host|server)=)%s(:[0-9]*)?([/;?, ]|$)", host));
+}
+
+/* The names of the application's variables that lead to a service. */
+static json_object *find_references(const struct carrier *carrier, const char *host)
+{
+    struct project *project = carrier->project;
+    json_object *names = project_new_array(project);
+    json_each_member(carrier->variables, name, variable) {
+        const char *value = json_get_string(variable, "value");
+        bool is_only_word = !strcmp(value, host) && !rules_match(project, name, "HOST|SERVER|ADDR|URL|ENDPOINT|SEEDS");
+        project->no_memory |= names_host(project, value, host) && !is_only_word && json_add_string(names, name);
+    }
+    return names;
+}
+
+/* A value is final once it has specifiers. */
+static void settle(const struct carrier *carrier, const char *name, const char *value)
+{
+    project_set(carrier->project, "environment", name, value);
+    json_object_object_del(carrier->variables, name);
+}
+
+/* ---- Volumes and commands ---- */
+
+/* Returns whether the mount needs no volume. */
+static bool carry_bound_files(const struct carrier *carrier, json_object *mount, json_object *to)
+{
+    struct project *project = carrier->project;
+    const char *file = carrier->compose->file;
+    const char *source = json_get_string(mount, "source");
+    const char *target = json_get_string(mount, "target");
+    bool is_read_only = json_get_bool(mount, "is_read_only", false);
+    bool is_shipped = *source && *source != '/' && strcmp(source, "..") && declared_exists(project, source);
+
+    if (!strcmp(source, ".") || rules_match(project, target, "^/etc/(localtime|timezone)$"))
+        return true;
+    if (is_shipped && (is_read_only || project_has(project, source) || strstr(target, "initdb"))) {
+        project->no_memory |= json_add_format(json_ensure_array(to, "volumes"), "%%p/%s:%s",
+                                              project_escape(project, source), target) != 0;
+        project_state(project, "mounts_files", "yes");
+        if (project_has(project, source))
+            project_ask(project, file, "%s is mounted as it is; see that it has no example's address or password",
+                        source);
+        return true;
+    }
+    if (*source && (is_read_only || rules_match(project, target, "\\.sock$|{settings_name}"))) {
+        project_ask(project, file,
+                    "it mounts %s, which is not in this directory; if it is needed, ship it and add "
+                    "\"%%p/FILE:%s\" to `volumes`",
+                    source, target);
+        return true;
+    }
+    return false;
+}
+
+static json_object *words_of(const struct carrier *carrier, json_object *command)
+{
+    struct project *project = carrier->project;
+    bool is_text = json_object_is_type(command, json_type_string);
+    json_object *words = json_object_new_array();
+    json_each_string(is_text ? syntax_words(project, json_object_get_string(command)) : command, word) {
+        const char *text = syntax_substitute(project, word ?: "", carrier->compose->values, NULL);
+        project->no_memory |= json_add_string(words, project_escape(project, text)) != 0;
+    }
+    return words;
+}
+
+static void carry_command(const struct carrier *carrier, json_object *from, json_object *to)
+{
+    struct project *project = carrier->project;
+    json_object *command = json_get(from, "command");
+    const char *text = text_of(carrier, command);
+
+    if (rules_match(project, text, "://[^/ ]*:[^/ ]*@|--passw"))
+        project_ask(project, carrier->compose->file, "a command in `services` has a password; have it read a variable");
+    if (json_get(from, "entrypoint"))
+        project->no_memory |= json_set(to, "entrypoint", words_of(carrier, json_get(from, "entrypoint"))) != 0;
+    if (json_get_string(from, "command") && rules_match(project, text, "^[[:alnum:] _./:=,-]+$") && !strchr(text, '\n'))
+        project->no_memory |= json_set_string(to, "command", text) != 0;
+    else if (*text)
+        project->no_memory |= json_set(to, "command", words_of(carrier, command)) != 0;
+}
+
+/* ---- Stores ---- */
+
+/* The node's own database or cache serves an application that takes only its URL. */
+static bool replace_by_node(const struct carrier *carrier, const char *image, json_object *references)
+{
+    struct project *project = carrier->project;
+    const char *name = json_count(references) == 1 ? json_string_at(references, 0) : "";
+    const char *url = json_get_string(json_get(carrier->variables, name), "value");
+
+    if (!strcmp(name, "DATABASE_URL") && rules_match(project, image, "(^|/)postgres(:|$)") &&
+        rules_match(project, url, "^postgres(ql)?://")) {
+        project_set(project, NULL, "database", "postgresql");
+        if (strstr(url, "sslmode=disable"))
+            project_set(project, "environment", "PGSSLMODE", "disable");
+    } else if (!strcmp(name, "REDIS_URL") && rules_match(project, image, "(^|/)(redis|valkey)(:|$)")) {
+        project_set(project, NULL, "cache", "redis");
+    } else {
+        return false;
+    }
+
+    project_say(project, carrier->compose->file, "the node provides %s in place of the image %s", name, image);
+    json_object_object_del(carrier->variables, name);
+    return true;
+}
+
+/* Returns the name of the secret that the application logs in with, or NULL. */
+static const char *carry_store_variables(const struct carrier *carrier, const char *label, json_object *from,
+                                         json_object *to)
+{
+    struct project *project = carrier->project;
+    json_object *variables = read_variables(carrier, from);
+    const char *login = NULL;
+
+    json_each_member(variables, name, variable) {
+        const char *value = json_get_string(variable, "value");
+        const char *identity = identity_of(project, variable);
+        bool is_foreign =
+            json_get(variable, "is_example") && !rules_match(project, name, "^(POSTGRES|MYSQL|MARIADB|MONGO|MEILI)_");
+        bool is_secret =
+            variables_sounds_secret(project, name) && !rules_match(project, value, "^(yes|no|true|false)$");
+        if (is_foreign || !*(is_secret ? identity : value))
+            continue;
+
+        if (is_secret) {
+            bool is_root = strstr(name, "ROOT");
+            const char *secret = project_format(project, "%s-%s", label, is_root ? "root" : "password");
+            if (!is_root || !json_get(carrier->secrets, identity))
+                project->no_memory |= json_set_string(carrier->secrets, identity, secret) != 0;
+            if (!is_root || !login)
+                login = secret;
+            value = project_format(project, "secret:%s", secret);
+        } else {
+            value = project_escape(project, value);
+        }
+        project->no_memory |= json_set_string(json_ensure_object(to, "environment"), name, value) != 0;
+    }
+    return login;
+}
+
+/* With the host's new name, and the secret in place of a URL's password. */
+static const char *redirect(struct project *project, const char *value, const char *host, const char *secret)
+{
+    value = project_escape(project, value);
+    const char *scheme_end = strstr(value, "://");
+    const char *login = scheme_end ? scheme_end + strlen("://") : value;
+    const char *sign = strrchr(login, '@');
+    const char *found = strstr(sign ?: login, host);
+    if (!found)
+        return value;
+
+    const char *rest = project_format(project, "%s%s", label_of(project, host), found + strlen(host));
+    const char *password = strcasestr(rest, "password=");
+    if (password && secret) {
+        password += strlen("password=");
+        rest = project_format(project, "%.*s%%{secret:%s}%s", (int)(password - rest), rest, secret,
+                              password + strcspn(password, "; &"));
+    }
+    if (!sign)
+        return project_format(project, "%.*s%s", (int)(found - value), value, rest);
+
+    int user_end = (int)(login - value + strcspn(login, ":@"));
+    if (!secret)
+        return project_format(project, "%.*s@%s", user_end, value, rest);
+    if (text_begins_with(login, "root:"))
+        secret = project_format(project, "%s-root", label_of(project, host));
+    return project_format(project, "%.*s:%%{secret:%s:url}@%s", user_end, value, secret, rest);
+}
+
+static void carry_store(const struct carrier *carrier, const char *name, json_object *from, json_object *references)
+{
+    struct project *project = carrier->project;
+    const char *file = carrier->compose->file;
+    const char *image = composition_image(project, carrier->compose, from);
+    const char *label = label_of(project, name);
+    json_object *to = project_keep(project, json_build(JSON_TEXT("image", image)));
+
+    /* Only the application reaches a store, so it can do without a password that its command would show. */
+    if (!strstr(text_of(carrier, json_get(from, "command")), "requirepass"))
+        carry_command(carrier, from, to);
+    if (json_get(from, "secrets"))
+        project_ask(project, file, "`secrets` of %s is not taken; give it \"secret:NAME\" in a variable", name);
+    const char *secret = carry_store_variables(carrier, label, from, to);
+
+    json_each(composition_mounts(project, carrier->compose, from), mount) {
+        if (carry_bound_files(carrier, mount, to))
+            continue;
+        json_object *volumes = json_ensure_array(to, "volumes");
+        const char *number = json_count(volumes) ? project_format(project, "-%zu", json_count(volumes) + 1) : "";
+        project->no_memory |= json_add_format(volumes, "%s%s:%s", label, number, json_get_string(mount, "target")) != 0;
+    }
+
+    json_each_string(references, key)
+        settle(carrier, key,
+               redirect(project, json_get_string(json_get(carrier->variables, key), "value"), name, secret));
+
+    image_add_process(project, label, to);
+    project_say(project, file, "%s runs beside it, from the image %s", label, image);
+    if (rules_match(project, image, "{database_image}"))
+        project_state(project, "database_service", label);
+    if (strcmp(label, name) && !json_count(references))
+        project_ask(project, file, "%s is now named %s; tell the application that host", name, label);
+}
+
+static bool depends_on(json_object *service, const char *name)
+{
+    json_object *others = json_get(service, "depends_on") ?: json_get(service, "links");
+    return json_get(others, name) || json_has_string(others, name);
+}
+
+static bool shares_files(const struct carrier *carrier, json_object *service)
+{
+    const struct composition *compose = carrier->compose;
+    json_object *own = composition_mounts(carrier->project, compose, json_get(compose->services, compose->main));
+    json_each(composition_mounts(carrier->project, compose, service), mount) {
+        if (json_find(own, "name", json_get_string(mount, "name")))
+            return true;
+    }
+    return json_get(service, "volumes_from");
+}
+
+static void carry_other(const struct carrier *carrier, const char *name, json_object *service)
+{
+    struct project *project = carrier->project;
+    const struct composition *compose = carrier->compose;
+    const char *image = composition_image(project, compose, service);
+    json_object *references = find_references(carrier, name);
+    bool is_needed = json_count(references) || depends_on(json_get(compose->services, compose->main), name) ||
+                     rules_match(project, image, "{store_image}");
+
+    if (rules_match(project, image, "{proxy_image}") && shares_files(carrier, service))
+        project_ask(project, compose->file,
+                    "%s is left out, but has served files of the application; see that the application serves them, or "
+                    "add %s to `services` as web",
+                    name, name);
+    else if (rules_match(project, image, "{proxy_image}"))
+        project_say(project, compose->file, "%s is left out; the node's gateway takes its place", name);
+    else if (rules_match(project, image, "{tool_image}") || (json_get(service, "profiles") && !json_count(references)))
+        project_say(project, compose->file, "%s is left out, as a tool or an option", name);
+    else if (json_get(service, "build") || !*image)
+        project_ask(project, compose->file,
+                    "%s is not deployed, since it has a build of its own; build and push its "
+                    "image, and add it to `services`",
+                    name);
+    else if (!is_needed)
+        project_ask(project, compose->file,
+                    "%s is not deployed; if it is needed, add it to `services` with `image: %s`", name, image);
+    else if (!replace_by_node(carrier, image, references))
+        carry_store(carrier, name, service, references);
+
+    if (rules_match(project, image, "{tool_image}")) {
+        json_each_string(references, key) {
+            project_ask(project, compose->file, "%s led to %s; set it to a real server", key, name);
+            json_object_object_del(carrier->variables, key);
+        }
+    }
+}
+
+/* ---- The application ---- */
+
+/* One that has ended before the others start. */
+static bool runs_once(const struct carrier *carrier, const char *name)
+{
+    json_each_member(carrier->compose->services, other, service) {
+        if (json_says(json_get(json_get(service, "depends_on"), name), "condition", "service_completed_successfully"))
+            return true;
+    }
+    return rules_match(carrier->project, name, "migrat|prestart|(^|[-_])(init|setup)$");
+}
+
+static void carry_own_variables(const struct carrier *carrier, const char *name, json_object *from, json_object *to)
+{
+    struct project *project = carrier->project;
+    json_object *shared =
+        composition_environment(project, json_get(carrier->compose->services, carrier->compose->main));
+    json_object *own = composition_environment(project, from);
+
+    json_each_member(own, key, value) {
+        const char *text = text_of(carrier, value);
+        if (json_equal(value, json_get(shared, key)) || !*text)
+            continue;
+        if (variables_sounds_secret(project, key) || strchr(text, '@'))
+            project_ask(project, carrier->compose->file, "%s has a %s of its own; add it to that service", name, key);
+        else
+            project->no_memory |=
+                json_set_string(json_ensure_object(to, "environment"), key, project_escape(project, text)) != 0;
+    }
+}
+
+static void ask_for_rest(const struct carrier *carrier, const char *name, json_object *service)
+{
+    static const char *const keys[] = { "extends", "secrets", "configs", "privileged", "cap_add", "devices", NULL };
+    struct project *project = carrier->project;
+    const struct composition *compose = carrier->compose;
+
+    for (const char *const *key = keys; *key; key++) {
+        if (json_get(service, *key))
+            project_ask(project, compose->file, "`%s` of %s is not taken; see whether the service works without", *key,
+                        name);
+    }
+
+    const char *files = text_of(carrier, json_get(service, "env_file"));
+    if (*files && (!compose->example || !rules_match(project, files, "^[./]*\\.env(\\.production)?$")))
+        project_ask(project, compose->file, "%s is not read; add its variables to `environment`", files);
+}
+
+static void carry_process(const struct carrier *carrier, const char *name, json_object *from)
+{
+    struct project *project = carrier->project;
+    const char *file = carrier->compose->file;
+    bool is_main = !strcmp(name, carrier->compose->main);
+    json_object *to = project_new_object(project);
+
+    json_each(composition_mounts(project, carrier->compose, from), mount) {
+        if (!carry_bound_files(carrier, mount, is_main ? project->workload : to))
+            image_keep(project, file, json_get_string(mount, "target"));
+    }
+    carry_command(carrier, from, to);
+    ask_for_rest(carrier, name, from);
+
+    if (!is_main && runs_once(carrier, name)) {
+        json_object *command = json_get(to, "command");
+        if (!command || json_get(to, "entrypoint") || json_get(project->workload, "release")) {
+            project_ask(project, file, "%s runs once before the others, and is left out; add it to `release`", name);
+            return;
+        }
+        project->no_memory |= json_set(project->workload, "release", json_ref(command)) != 0;
+        project_say(project, file, "%s is `release`, which runs before each new version starts", name);
+        return;
+    }
+
+    if (!is_main) {
+        carry_own_variables(carrier, name, from, to);
+        project_say(project, file, "%s is a service in the same image", name);
+    }
+    if (is_main && !json_first_entry(to))
+        return;
+    if (!json_get(to, "command") && !json_get(to, "entrypoint"))
+        project->no_memory |= json_set_string(to, "command", "CMD") != 0;
+    image_add_process(project, is_main ? "web" : label_of(project, name), to);
+}
+
+void carry_compose(struct project *project, const struct declared *declared)
+{
+    const struct composition *compose = &declared->compose;
+    struct carrier carrier = { project, compose, .secrets = project_new_object(project) };
+    carrier.variables = read_variables(&carrier, json_get(compose->services, compose->main));
+
+    json_each_member(compose->services, name, service) {
+        if (!composition_is_own(project, compose, service))
+            carry_other(&carrier, name, service);
+        else if (!json_get(service, "profiles"))
+            carry_process(&carrier, name, service);
+    }
+
+    json_each_member(carrier.variables, key, variable) {
+        const char *secret = json_get_string(carrier.secrets, identity_of(project, variable));
+        if (secret && variables_sounds_secret(project, key) && !variables_is_own_key(project, key))
+            project_set(project, "environment", key, project_format(project, "secret:%s", secret));
+        else
+            variables_note_declared(project, key, variable);
+    }
+}

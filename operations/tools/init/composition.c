@@ -1,0 +1,229 @@
+/* composition.c - finds a project's Compose file, and the application among its services */
+#include <string.h>
+
+#include "operations/config/config.h"
+#include "operations/tools/init/declared.h"
+
+#define SERVICES_MAX 64
+
+static const char *substitute(struct project *project, const struct composition *compose, const char *text)
+{
+    return syntax_substitute(project, text ?: "", compose->values, NULL);
+}
+
+const char *composition_text(struct project *project, const struct composition *compose, json_object *value)
+{
+    if (json_object_is_type(value, json_type_string))
+        return substitute(project, compose, json_object_get_string(value));
+
+    json_object *words = project_new_array(project);
+    json_each_string(value, word)
+        project->no_memory |= json_add_string(words, substitute(project, compose, word)) != 0;
+    return syntax_join(project, words, " ", SIZE_MAX);
+}
+
+const char *composition_image(struct project *project, const struct composition *compose, json_object *service)
+{
+    return substitute(project, compose, json_get_string(service, "image"));
+}
+
+json_object *composition_environment(struct project *project, json_object *service)
+{
+    json_object *variables = project_new_object(project);
+    json_object *written = json_get(service, "environment");
+
+    json_each_member(json_get_object(service, "environment"), name, value) {
+        const char *text = json_get_string(written, name) ?: project_format(project, "${%s}", name);
+        project->no_memory |= json_set_string(variables, name, text) != 0;
+    }
+    json_each_string(written, line) {
+        if (!line)
+            continue;
+        const char *sign = strchr(line, '=');
+        const char *key = project_format(project, "%.*s", (int)strcspn(line, "="), line);
+        const char *text = sign ? sign + 1 : project_format(project, "${%s}", key);
+        project->no_memory |= json_set_string(variables, key, text) != 0;
+    }
+    return variables;
+}
+
+/* "a:b:c" as a list. */
+static json_object *split_at_colons(struct project *project, const char *text)
+{
+    json_object *parts = project_new_array(project);
+    do {
+        int length = (int)strcspn(text, ":");
+        project->no_memory |= json_add_format(parts, "%.*s", length, text) != 0;
+        text += length;
+    } while (*text++);
+    return parts;
+}
+
+json_object *composition_mounts(struct project *project, const struct composition *compose, json_object *service)
+{
+    json_object *mounts = project_new_array(project);
+    json_each(json_get_array(service, "volumes"), volume) {
+        const char *source = substitute(project, compose, json_get_string(volume, "source"));
+        const char *target = substitute(project, compose, json_get_string(volume, "target"));
+        bool is_read_only = json_says(volume, "read_only", "true");
+        if (json_object_is_type(volume, json_type_string)) {
+            json_object *parts = split_at_colons(project, composition_text(project, compose, volume));
+            source = json_count(parts) > 1 ? json_string_at(parts, 0) : "";
+            target = json_string_at(parts, json_count(parts) > 1) ?: "";
+            is_read_only = text_begins_with(json_string_at(parts, 2) ?: "", "ro");
+        }
+        if (*target != '/' || json_says(volume, "type", "tmpfs"))
+            continue;
+
+        const char *written = source;
+        source = *source && strchr("./", *source) ? syntax_path(project, compose->folder, source) : "";
+        project->no_memory |= json_add_object(mounts, JSON_TEXT("name", written), JSON_TEXT("source", source),
+                                              JSON_TEXT("target", syntax_path(project, "/", target)),
+                                              JSON_BOOL("is_read_only", is_read_only)) != 0;
+    }
+    return mounts;
+}
+
+json_object *composition_ports(struct project *project, const struct composition *compose, json_object *service)
+{
+    json_object *ports = project_new_array(project);
+    json_each(json_get_array(service, "ports") ?: json_get_array(service, "expose"), port) {
+        const char *text = composition_text(project, compose, json_get(port, "target") ?: port);
+        const char *last = strrchr(text, ':') ? strrchr(text, ':') + 1 : text;
+        const char *number = project_format(project, "%.*s", (int)strspn(last, DIGITS), last);
+        if (*number && !strstr(last, "/udp") && !json_has_string(ports, number))
+            project->no_memory |= json_add_string(ports, number) != 0;
+    }
+    return ports;
+}
+
+/* ---- The application's service ---- */
+
+/* The Dockerfile of a service whose context is the project's directory, or NULL. */
+static const char *find_dockerfile(struct project *project, const struct composition *compose, json_object *service)
+{
+    json_object *build = json_get(service, "build");
+    const char *context = json_get_string(service, "build") ?: json_get_string_or(build, "context", ".");
+    bool is_own_repository = rules_match(project, context, "^https://.*/({project_names})(\\.git)?(#|$)");
+    bool is_top = !strcmp(syntax_path(project, compose->folder, substitute(project, compose, context)), ".");
+    if (!build || !(is_top || is_own_repository))
+        return NULL;
+    return syntax_path(project, "",
+                       substitute(project, compose, json_get_string_or(build, "dockerfile", "Dockerfile")));
+}
+
+bool composition_is_own(struct project *project, const struct composition *compose, json_object *service)
+{
+    json_object *main = json_get(compose->services, compose->main ?: "");
+    const char *image = composition_image(project, compose, service);
+    if (*image && !strcmp(image, composition_image(project, compose, main)))
+        return true;
+    return compose->dockerfile && text_equals(find_dockerfile(project, compose, service), compose->dockerfile);
+}
+
+/* How likely a service is the one that serves the application's pages; 0: it is not. */
+static int rate_service(struct project *project, const struct composition *compose, const char *name)
+{
+    json_object *service = json_get(compose->services, name);
+    const char *image = composition_image(project, compose, service);
+    bool is_built_here = find_dockerfile(project, compose, service);
+    bool has_own_name = rules_match(project, image, "(^|/)({project_names})[^/]*(/|:|$)");
+
+    if (json_get(service, "profiles") || rules_match(project, image, "{store_image}|{proxy_image}|{tool_image}"))
+        return 0;
+    if (!is_built_here && (json_get(service, "build") || !*image))
+        return 0;
+
+    int rating = 1;
+    rating += rules_match(project, name, "^(web|app|server|{project_names})$") ? 1 : 0;
+    rating += json_count(composition_ports(project, compose, service)) ? 2 : 0;
+    rating += rules_match(project, name, "{process_name}") ? 0 : 4;
+    rating += is_built_here || has_own_name ? 8 : 0;
+    return rating;
+}
+
+static bool is_for_development(struct project *project, const struct composition *compose)
+{
+    json_object *service = json_get(compose->services, compose->main);
+    json_each(composition_mounts(project, compose, service), mount) {
+        if (rules_match(project, json_get_string(mount, "source"), "^(\\.|src|app)$") &&
+            !json_get_bool(mount, "is_read_only", false))
+            return true;
+    }
+    return rules_match(project, composition_text(project, compose, json_get(service, "command")), "{development}") ||
+           rules_match(project, json_get_string(json_get(service, "build"), "target"), "{development_name}") ||
+           rules_match(project, compose->dockerfile, "{development_name}");
+}
+
+/* ---- The file ---- */
+
+/* A real .env is never read for its values. */
+static void read_example(struct project *project, struct composition *compose)
+{
+    const char *prefix = strcmp(compose->folder, ".") ? project_format(project, "%s/", compose->folder) : "";
+    json_object *found = rules_find_all(project, project_format(project, "%s{example_name} {example_name}", prefix));
+    compose->example = json_get_string(json_at(found, 0), "file");
+    compose->values = project_new_object(project);
+
+    json_each(compose->example ? syntax_assignments(project, compose->example) : NULL, one) {
+        const char *value = syntax_substitute(project, json_get_string(one, "value"), compose->values, NULL);
+        if (!json_get_bool(one, "is_comment", false))
+            project->no_memory |= json_set_string(compose->values, json_get_string(one, "name"), value) != 0;
+    }
+}
+
+static struct composition read_file(struct project *project, const char *file)
+{
+    const char *text = project_read_source(project, file);
+    json_object *root = config_parse_foreign(text, strlen(text), file, NULL);
+    json_object *services = root ? json_get_object(project_keep(project, root), "services") : NULL;
+    if (!services || json_object_object_length(services) > SERVICES_MAX)
+        return (struct composition){ 0 };
+
+    struct composition compose = { .file = file, .folder = syntax_folder(project, file), .services = services };
+    read_example(project, &compose);
+
+    int best = 0;
+    json_each_member(services, name, service) {
+        int rating = rate_service(project, &compose, name);
+        if (rating <= best)
+            continue;
+        best = rating;
+        compose.main = name;
+        compose.dockerfile = find_dockerfile(project, &compose, service);
+    }
+
+    compose.is_for_development = compose.main && is_for_development(project, &compose);
+    return compose;
+}
+
+/* A file that only adds to another one names neither an image nor a build for some of its services. */
+static bool is_complete(const struct composition *compose)
+{
+    json_each_member(compose->services, name, service) {
+        if (!json_get(service, "image") && !json_get(service, "build") && !json_get(service, "extends"))
+            return false;
+    }
+    return true;
+}
+
+struct composition composition_find(struct project *project, const char *only)
+{
+    if (only)
+        return read_file(project, only);
+
+    struct composition first = { 0 };
+    json_each(rules_find_all(project, "{compose_files}"), match) {
+        const char *file = json_get_string(match, "file");
+        if (rules_match(project, file, "{development_name}|override"))
+            continue;
+        struct composition compose = read_file(project, file);
+        if (!is_complete(&compose))
+            continue;
+        if (compose.main && !compose.is_for_development)
+            return compose;
+        if (!first.file)
+            first = compose;
+    }
+    return first;
+}

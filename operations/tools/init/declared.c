@@ -1,0 +1,270 @@
+/* declared.c - chooses among a project's Dockerfiles and Compose files, and gives the rules what they declare */
+#include "operations/tools/init/declared.h"
+
+#include <string.h>
+#include <sys/stat.h>
+
+#define SCRIPTS_MAX 12
+
+bool declared_exists(struct project *project, const char *pattern)
+{
+    /* Docker lets a pattern match nothing. */
+    return strpbrk(pattern, "*?[") || !fstatat(project->directory, pattern, &(struct stat){ 0 }, 0);
+}
+
+/* ---- What an image starts ---- */
+
+/* The project's file that an image has at this path, or NULL. */
+static const char *find_script(struct project *project, const char *path)
+{
+    for (const char *rest = path; rest; rest = strchr(rest, '/')) {
+        rest += strspn(rest, "/");
+        if (!strstr(rest, "..") && project_has(project, rest))
+            return rest;
+    }
+    json_each_string(strchr(syntax_last_name(path), '.') || strstr(path, "entry") ? project->paths : NULL, known) {
+        if (!strcmp(syntax_last_name(known), syntax_last_name(path)))
+            return known;
+    }
+    return NULL;
+}
+
+static const char *without_comments(struct project *project, const char *text)
+{
+    json_object *lines = project_new_array(project);
+    for (const char *line; (line = project_next_line(project, &text));)
+        project->no_memory |= *line != '#' && json_add_string(lines, line);
+    return syntax_join(project, lines, "\n", SIZE_MAX);
+}
+
+/* The text of the script or file of settings that a word of a command names, or NULL. */
+static const char *read_named(struct project *project, const char *word, const char *before, json_object *scripts)
+{
+    if (rules_match(project, before, "^(npm|pnpm|yarn|bun|run|npm-run-all|run-s)$") && json_get_string(scripts, word))
+        return json_get_string(scripts, word);
+
+    const char *file = find_script(project, word);
+    if (!file || rules_match(project, file, "(^|/)(rails|bundle|rake|manage\\.py|artisan)$|\\.[cm]?[jt]s$"))
+        return NULL;
+    const char *text = project_read_source(project, file);
+    bool is_script = text_begins_with(text, "#!") || rules_match(project, file, "\\.(sh|ini|conf)$|Procfile$");
+    return is_script ? without_comments(project, text) : NULL;
+}
+
+/* A command, and all scripts that it leads to. */
+static const char *follow(struct project *project, const char *command)
+{
+    json_object *manifest = json_tokener_parse(project_read_source(project, "package.json"));
+    json_object *scripts = manifest ? json_get(project_keep(project, manifest), "scripts") : NULL;
+    json_object *texts = project_new_array(project);
+    project->no_memory |= json_add_string(texts, command) != 0;
+
+    json_each_string(texts, text) {
+        const char *before = "";
+        while (*(text += strcspn(text, WORD_CHARACTERS "./")) && json_count(texts) < SCRIPTS_MAX) {
+            const char *word = project_format(project, "%.*s", (int)strspn(text, WORD_CHARACTERS "./:-"), text);
+            const char *named = read_named(project, word, before, scripts);
+            project->no_memory |= named && !json_has_string(texts, named) && json_add_string(texts, named);
+            text += strlen(word);
+            before = word;
+        }
+    }
+    return syntax_join(project, texts, "\n", SIZE_MAX);
+}
+
+/* Whether a command that follows the entrypoint is run. */
+static bool runs_arguments(struct project *project, const struct dockerfile *dockerfile)
+{
+    if (!*dockerfile->entrypoint || rules_match(project, dockerfile->entrypoint, "(init|tini)( +-[-a-z]*)*$"))
+        return true;
+    return rules_match(project, follow(project, dockerfile->entrypoint), "(^|exec .*|gosu .*)\"?\\$\\{?[@*]");
+}
+
+/* ---- Dockerfiles ---- */
+
+static json_object *main_service(const struct declared *declared)
+{
+    return json_get(declared->compose.services, declared->compose.main ?: "");
+}
+
+static const char *find_missing_source(struct project *project, const struct dockerfile *dockerfile, const char *folder)
+{
+    json_each_string(dockerfile->sources, source) {
+        if (strcmp(source, ".git") && !declared_exists(project, syntax_path(project, folder, source)))
+            return source;
+    }
+    return NULL;
+}
+
+/* Compose's, or else the image's. */
+static const char *find_command(struct project *project, const struct declared *declared)
+{
+    json_object *service = declared->compose.is_for_development ? NULL : main_service(declared);
+    const char *entrypoint = composition_text(project, &declared->compose, json_get(service, "entrypoint"));
+    const char *command = composition_text(project, &declared->compose, json_get(service, "command"));
+    return project_format(project, "%s %s", text_or_null(entrypoint) ?: declared->dockerfile.entrypoint,
+                          text_or_null(command) ?: declared->dockerfile.command);
+}
+
+static const char *find_development_sign(struct project *project, const struct declared *declared)
+{
+    const struct dockerfile *dockerfile = &declared->dockerfile;
+    const char *command = find_command(project, declared);
+    bool runs_start = rules_match(project, command, "(npm|yarn|pnpm|bun)( run)? start *$");
+
+    if (rules_match(project, command, "{development}|(^| )(air|dev)( |$)|sleep infinity|tail -f /dev/null") ||
+        (runs_start && rules_hold(project, "package.json#scripts.start ~ {development}")))
+        return "it starts a development server";
+    if (rules_match(project, dockerfile->file, "{development_name}"))
+        return "its name says that it is for development";
+    json_each_member(dockerfile->environment, name, value) {
+        if (rules_match(project, name, "^(NODE|RAILS|RACK|FLASK|APP|MIX)_ENV$") &&
+            rules_match(project, json_object_get_string(value), "^(dev|development|local|test)$"))
+            return project_format(project, "it sets %s for development", name);
+    }
+    if (declared->compose.is_for_development && !json_has_string(dockerfile->sources, ".") &&
+        text_equals(declared->compose.dockerfile, dockerfile->file) &&
+        !rules_match(project, syntax_join(project, dockerfile->sources, "\n", SIZE_MAX), "^(src|app)$"))
+        return project_format(project, "it lacks the sources, which %s mounts", declared->compose.file);
+    return NULL;
+}
+
+/* Why the Dockerfile is not one for production, or NULL. `flaw` gets the kind of reason. */
+static const char *find_flaw(struct project *project, const struct declared *declared, const char **flaw)
+{
+    const struct dockerfile *dockerfile = &declared->dockerfile;
+    const char *target = json_get_string(json_get(main_service(declared), "build"), "target");
+    bool has_other_target = target && !declared->compose.is_for_development && strcmp(target, dockerfile->stage) &&
+                            text_equals(declared->compose.dockerfile, dockerfile->file);
+
+    *flaw = "stage";
+    if (has_other_target)
+        return project_format(project, "the node builds its last stage, but %s asks for the stage %s",
+                              declared->compose.file, target);
+    if (json_count(dockerfile->stages) > 1 &&
+        rules_match(project, dockerfile->stage, "{development_name}|{side_stage}"))
+        return project_format(project, "the node builds its last stage, and %s is not one for production",
+                              dockerfile->stage);
+
+    *flaw = "development";
+    const char *sign = find_development_sign(project, declared);
+    if (sign)
+        return sign;
+
+    *flaw = "other";
+    const char *command = find_command(project, declared);
+    if (!rules_match(project, command, "[^ ]") && rules_match(project, dockerfile->base, "{bare_image}") &&
+        !json_get(json_get(declared->processes, "services"), "web"))
+        return "it starts nothing";
+    if (rules_match(project, command, "litefs"))
+        return "it starts LiteFS, which needs FUSE";
+
+    const char *folder = syntax_folder(project, dockerfile->file);
+    const char *missing = find_missing_source(project, dockerfile, "");
+    if (missing && !find_missing_source(project, dockerfile, folder))
+        return project_format(project, "its context is %s, not this directory", folder);
+
+    *flaw = "artefact";
+    return missing ? project_format(project, "it copies %s, which has to be built outside of it", missing) : NULL;
+}
+
+/* The first one without a flaw, or else the first. */
+static void choose_dockerfile(struct project *project, struct declared *declared, const char *only)
+{
+    const char *named = declared->compose.is_for_development ? NULL : declared->compose.dockerfile;
+    json_object *files = project_new_array(project);
+    if (only || named)
+        project->no_memory |= json_add_string(files, only ?: named) != 0;
+    if (!only && rules_hold(project, "fly.toml ~ ^ *dockerfile *= *{q}[./]*(?<name>{path})"))
+        project->no_memory |= json_add(files, json_ref(json_get(project->variables, "name"))) != 0;
+    json_each(only ? NULL : rules_find_all(project, "{dockerfiles}"), match)
+        project->no_memory |= json_add(files, json_ref(json_get(match, "file"))) != 0;
+
+    struct dockerfile first = dockerfile_read(project, NULL);
+    json_each_string(files, file) {
+        const char *flaw;
+        declared->dockerfile = dockerfile_read(project, file);
+        if (!declared->dockerfile.file)
+            continue;
+        if (!find_flaw(project, declared, &flaw))
+            return;
+        if (!first.file)
+            first = declared->dockerfile;
+    }
+    declared->dockerfile = first;
+}
+
+/* ---- The facts ---- */
+
+static void state_dockerfile(struct project *project, const struct declared *declared)
+{
+    const struct dockerfile *dockerfile = &declared->dockerfile;
+    const char *flaw = NULL;
+    const char *reason = dockerfile->file ? find_flaw(project, declared, &flaw) : NULL;
+
+    project_state(project, "dockerfile", dockerfile->file);
+    project_state(project, "unfit", reason);
+    project_state(project, "flaw", reason ? flaw : NULL);
+    project_state(project, "base", dockerfile->base);
+    project_state(project, "workdir", dockerfile->workdir);
+    project_state(project, "novelties", syntax_join(project, dockerfile->novelties, ", ", SIZE_MAX));
+    project_state(project, "copied", syntax_join(project, dockerfile->sources, "\n", SIZE_MAX));
+    project_state(project, "volumes", syntax_join(project, dockerfile->volumes, "\n", SIZE_MAX));
+    project_state(project, "build_secrets", syntax_join(project, dockerfile->secrets, ", ", SIZE_MAX));
+    project_state(project, "runs_arguments", runs_arguments(project, dockerfile) ? "yes" : NULL);
+
+    const char *command = find_command(project, declared);
+    project_state(project, "image_command", command);
+    project_state(project, "started", follow(project, command));
+}
+
+static void state_compose(struct project *project, const struct declared *declared)
+{
+    const struct composition *compose = &declared->compose;
+    json_object *images = project_new_array(project);
+    json_each_member(compose->services, name, service)
+        project->no_memory |= json_add_string(images, composition_image(project, compose, service)) != 0;
+
+    json_object *main = main_service(declared);
+    const char *image = json_get(main, "build") ? NULL : composition_image(project, compose, main);
+    bool is_named = rules_match(project, image, "(^|/)({project_names})[^/]*(/|:|$)");
+
+    project_state(project, "compose_file", compose->file);
+    project_state(project, "compose_images", syntax_join(project, images, "\n", SIZE_MAX));
+    project_state(project, "compose_main", compose->is_for_development ? NULL : compose->main);
+    project_state(project, "offered", image);
+    project_state(project, "published", is_named && !compose->is_for_development ? image : NULL);
+}
+
+/* What the project calls itself, as alternatives of a regular expression. */
+static void state_names(struct project *project)
+{
+    json_object *names = project_new_array(project);
+    project->no_memory |= json_add_string(names, project->name) != 0;
+    json_each(rules_find_all(project, "{named}"), match)
+        project->no_memory |= json_add(names, json_ref(json_get(match, "name"))) != 0;
+    project_state(project, "project_names", syntax_join(project, names, "|", SIZE_MAX));
+}
+
+void guess_declarations(struct project *project)
+{
+    struct declared *declared = project->declared;
+    const char *use = project->use ?: "";
+    bool is_word = text_is_listed(use, (const char *const[]){ "", "language", "image", NULL });
+    const char *file = is_word ? NULL : syntax_path(project, "", use);
+    bool is_compose = rules_match(project, file, "\\.ya?ml$");
+
+    declared->processes = project_keep(project, json_copy(project->workload));
+    state_names(project);
+    declared->compose = composition_find(project, is_compose ? file : NULL);
+    choose_dockerfile(project, declared, is_compose ? NULL : file);
+
+    if (file && (!rules_match(project, file, "^{path}$") || *file == '/' ||
+                 !(is_compose ? declared->compose.main : declared->dockerfile.file)))
+        project_fail(project, "give language, image, or the path of such a file within the application's directory",
+                     "\"%s\" is not a Dockerfile, or a Compose file with the application's service", use);
+
+    project_state(project, "choice", file && !is_compose ? "dockerfile" : use);
+    state_dockerfile(project, declared);
+    state_compose(project, declared);
+}

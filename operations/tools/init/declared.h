@@ -1,0 +1,77 @@
+/* declared.h - what the authors of a project declare in a Dockerfile and a Compose file. All belongs to the project. */
+#ifndef OPERATIONS_TOOLS_INIT_DECLARED_H
+#define OPERATIONS_TOOLS_INIT_DECLARED_H
+
+#include "operations/tools/init/project.h"
+
+/* The last stage of a Dockerfile, with what it inherits from others. Texts may be empty, and are never NULL. */
+struct dockerfile {
+    const char *file; /* NULL: there is none */
+    const char *stage, *base, *workdir;
+    const char *command, *entrypoint, *health_check; /* their words, separated by spaces */
+    json_object *ports, *volumes;                    /* [text] */
+    json_object *environment;                        /* {name: value} */
+
+    /* Of all stages: */
+    json_object *stages;    /* [name] */
+    json_object *sources;   /* [path or pattern] that it takes from its context */
+    json_object *secrets;   /* [id] that it mounts */
+    json_object *novelties; /* ["COPY --parents"]: what podman 4.3 refuses */
+};
+
+struct composition {
+    const char *file; /* NULL: there is none */
+    const char *folder;
+    json_object *services;
+    json_object *values;     /* {name: value} of the example for its .env */
+    const char *example;     /* that file, or NULL */
+    const char *main;        /* the name of the application's service, or NULL */
+    const char *dockerfile;  /* that this service builds, or NULL */
+    bool is_for_development; /* it runs the mounted sources, or a development server */
+};
+
+struct declared {
+    struct dockerfile dockerfile;
+    struct composition compose;
+    json_object *processes; /* the workload that the Procfile gives */
+};
+
+/* ---- dockerfile.c ---- */
+
+struct dockerfile dockerfile_read(struct project *project, const char *file);
+
+/* ---- composition.c ---- */
+
+/* only: the file that the user has chosen, or NULL. */
+struct composition composition_find(struct project *project, const char *only);
+/* A scalar, or the words of a list, with the values of variables. Never NULL. */
+const char *composition_text(struct project *project, const struct composition *compose, json_object *value);
+/* The image of a service; "" if it names none. */
+const char *composition_image(struct project *project, const struct composition *compose, json_object *service);
+/* Whether a service runs the application's image. */
+bool composition_is_own(struct project *project, const struct composition *compose, json_object *service);
+/* {name: value as it is written} */
+json_object *composition_environment(struct project *project, json_object *service);
+/* [{"name": as written, "source", "target", "is_read_only"}]. The source is "" for a volume, else a path that is
+ * absolute or relative to the project. */
+json_object *composition_mounts(struct project *project, const struct composition *compose, json_object *service);
+/* The TCP ports in the container, as texts. */
+json_object *composition_ports(struct project *project, const struct composition *compose, json_object *service);
+
+/* ---- compose_workload.c: adds the volumes, variables, processes and stores of the Compose file ---- */
+
+void carry_compose(struct project *project, const struct declared *declared);
+
+/* ---- image.c ---- */
+
+/* Adds a service that runs a command in the workload's image. */
+void image_add_process(struct project *project, const char *name, json_object *command);
+/* Adds an absolute path to `keep`, unless it lasts already, or should not. */
+void image_keep(struct project *project, const char *file, const char *path);
+
+/* ---- declared.c ---- */
+
+/* Whether a path, or one that fits a pattern, is in the project. */
+bool declared_exists(struct project *project, const char *pattern);
+
+#endif

@@ -1,0 +1,228 @@
+/* image.c - the workload of an image: its port, its processes, and the files that its build needs */
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#include "operations/bundle/ignore.h"
+#include "operations/tools/init/declared.h"
+
+#define PORT_MAX 65535
+
+void image_add_process(struct project *project, const char *name, json_object *command)
+{
+    json_object *services = json_ensure_object(project->workload, "services");
+    if (json_get(services, name))
+        return;
+    project->no_memory |= json_set(services, name, json_ref(command)) != 0;
+}
+
+static bool lies_in(const char *path, json_object *folders)
+{
+    json_each_string(folders, folder) {
+        const char *rest = text_after(path, folder);
+        if (rest && (!*rest || *rest == '/' || rest[-1] == '/'))
+            return true;
+    }
+    return false;
+}
+
+void image_keep(struct project *project, const char *file, const char *path)
+{
+    bool is_built = rules_hold(project, "$image_is_built");
+    if (rules_match(project, path, "{passing_path}") || lies_in(path, json_get(project->workload, "keep")) ||
+        (is_built && lies_in(path, project->declared->dockerfile.volumes)))
+        return;
+
+    bool looks_like_file = strchr(syntax_last_name(path) + 1, '.') && !rules_match(project, path, "{file_name}");
+    json_object *keep = json_ensure_array(project->workload, "keep");
+    project->no_memory |= json_add_format(keep, "%s%s", path, looks_like_file ? "/" : "") != 0;
+    project_say(project, file, "%s outlasts updates, and is in backups", path);
+}
+
+/* ---- The port ---- */
+
+static const char *choose_port(json_object *ports)
+{
+    static const char *const usual[] = { "80", "8080", "3000", "8000", NULL };
+    for (const char *const *port = usual; *port; port++) {
+        if (json_has_string(ports, *port))
+            return *port;
+    }
+    return json_string_at(ports, 0);
+}
+
+static void set_port(struct project *project, const char *file, const char *port)
+{
+    long number = strtol(port, NULL, 10);
+    if (number < 1 || number > PORT_MAX || json_get(project->workload, "port"))
+        return;
+    project->no_memory |= json_set_int(project->workload, "port", number) != 0;
+    project_say(project, file, "web listens on port %s", port);
+}
+
+static void add_port(struct project *project, const struct declared *declared, bool is_built)
+{
+    const struct composition *compose = &declared->compose;
+    json_object *exposed = is_built ? declared->dockerfile.ports : NULL;
+    json_object *service = compose->is_for_development ? NULL : json_get(compose->services, compose->main ?: "");
+    json_object *ports = composition_ports(project, compose, service);
+    const char *port = choose_port(ports);
+
+    if (port && (json_count(exposed) != 1 || !json_has_string(exposed, port)))
+        set_port(project, compose->file, port);
+    if (!port && json_count(exposed) > 1)
+        set_port(project, declared->dockerfile.file, choose_port(exposed));
+
+    json_each_string(ports, other) {
+        if (strcmp(other, port) && strcmp(other, "443"))
+            project_ask(project, compose->file, "port %s is closed; if it is needed, give web `publish: [\"%s:%s\"]`",
+                        other, other, other);
+    }
+
+    bool is_known = port || json_count(exposed) || json_get(declared->dockerfile.environment, "PORT");
+    project_state(project, "has_port", is_known ? "yes" : NULL);
+    project_state(project, "health_check", declared->dockerfile.health_check);
+}
+
+/* ---- Processes ---- */
+
+/* Its line for web is written for another platform, and the image has its own. */
+static void add_procfile(struct project *project, const struct declared *declared)
+{
+    if (rules_hold(project, "$started ~ Procfile|foreman|honcho|overmind|hivemind")) {
+        project_say(project, "Procfile", "the image starts its processes");
+        return;
+    }
+
+    bool has_command = rules_hold(project, "$image_command ~ [^ ]") || rules_hold(project, "!$base ~ {bare_image}");
+    bool has_processes = json_get(project->workload, "services");
+    json_each_member(json_get(declared->processes, "services"), name, command) {
+        if (strcmp(name, "web") ? has_processes : has_command)
+            continue;
+        image_add_process(project, name, command);
+        project_say(project, "Procfile", "%s is a service in the image", name);
+    }
+
+    const char *release = json_get_string(declared->processes, "release");
+    if (release && rules_hold(project, "$runs_arguments") && project_set(project, NULL, "release", release))
+        project_say(project, "Procfile", "release runs before each new version starts");
+    else if (release)
+        project_ask(project, "Procfile", "release is left out, since the image's ENTRYPOINT would not run it");
+}
+
+void guess_image(struct project *project)
+{
+    const struct declared *declared = project->declared;
+    bool is_built = rules_hold(project, "$image_is_built");
+
+    add_port(project, declared, is_built);
+    if (rules_hold(project, "$compose_main"))
+        carry_compose(project, declared);
+    if (is_built && json_get(declared->processes, "services"))
+        add_procfile(project, declared);
+
+    json_each(json_get(project->workload, "keep") || json_count(declared->dockerfile.volumes)
+                  ? NULL
+                  : rules_find_all(project, "{documented_volume}"),
+              match)
+        image_keep(project, json_get_string(match, "file"), syntax_path(project, "/", json_get_string(match, "name")));
+
+    json_each_member(is_built ? declared->dockerfile.environment : NULL, name, value)
+        variables_note_image(project, declared->dockerfile.file, name, json_object_get_string(value));
+}
+
+/* A command of the Procfile or of a rule is whole, so it can't follow an entrypoint that starts the server. */
+static json_object *past_entrypoint(struct project *project, json_object *service)
+{
+    bool is_whole = json_object_is_type(service, json_type_string) && strcmp(json_object_get_string(service), "CMD");
+    if (!is_whole || rules_hold(project, "$runs_arguments"))
+        return json_ref(service);
+    return json_build(JSON_REF("command", service), JSON_NEW("entrypoint", json_object_new_array()));
+}
+
+void finish_image(struct project *project)
+{
+    json_object *services = json_get(project->workload, "services");
+    if (!services)
+        return;
+
+    json_object *all = project_keep(project, json_build(JSON_TEXT("web", "CMD")));
+    json_each_member(services, name, service) {
+        json_object *command = json_get(service, "command");
+        bool is_short = json_get_string(service, "command") && json_object_object_length(service) == 1;
+        project->no_memory |=
+            json_set(all, name, is_short ? json_ref(command) : past_entrypoint(project, service)) != 0;
+    }
+    project->no_memory |= json_set(project->workload, "services", json_ref(all)) != 0;
+}
+
+/* ---- What is shipped ---- */
+
+/* The path, or the highest directory above it, that the lines leave out; or NULL. */
+static const char *find_ignored(struct project *project, const char *lines, const char *path)
+{
+    struct ignore *ignore = ignore_parse(NULL, lines, strlen(lines), NULL);
+    const char *found = NULL;
+    for (const char *end = path; ignore && !found && *end;) {
+        end += 1 + strcspn(end + 1, "/");
+        const char *part = project_format(project, "%.*s", (int)(end - path), path);
+        if (ignore_matches(ignore, part, !project_has(project, part)))
+            found = part;
+    }
+    ignore_free(ignore);
+    return found;
+}
+
+/* In a .dockerignore each pattern starts at the top. */
+static const char *read_dockerignore(struct project *project, const char *dockerfile)
+{
+    const char *own = project_format(project, "%s.dockerignore", dockerfile);
+    const char *text = project_read_source(project, project_has(project, own) ? own : ".dockerignore");
+    json_object *lines = project_new_array(project);
+    for (const char *line; (line = project_next_line(project, &text));) {
+        if (*line == '!')
+            return ""; /* its exceptions can reach into a directory that is left out */
+        project->no_memory |= *line && *line != '#' && json_add_format(lines, "/%s", line + (*line == '/'));
+    }
+    return syntax_join(project, lines, "\n", SIZE_MAX);
+}
+
+const char *image_exceptions(struct project *project, const char *lines)
+{
+    const struct dockerfile *dockerfile = &project->declared->dockerfile;
+    const char *dockerignore = read_dockerignore(project, dockerfile->file);
+    bool is_theirs = project_has(project, IGNORE_FILE);
+    const char *exceptions = "";
+
+    json_each_string(dockerfile->sources, source) {
+        const char *path = project_format(project, "%.*s", (int)strcspn(source, "*?["), source);
+        if (strcmp(path, source))
+            path = syntax_folder(project, path);
+        if (!rules_match(project, path, "^{path}$") || !strcmp(path, "."))
+            continue;
+
+        if (rules_match(project, path, "^\\.git(/|$)")) {
+            project_ask(project, dockerfile->file, "it copies .git, which is never shipped; remove that step");
+            continue;
+        }
+        if (rules_match(project, path, "{secret_file}")) {
+            project_ask(project, dockerfile->file,
+                        "it copies %s, which is not shipped; remove that step, or add !/%s to " IGNORE_FILE, path,
+                        path);
+            continue;
+        }
+        if (find_ignored(project, dockerignore, path))
+            project_ask(project, dockerfile->file, "it copies %s, which .dockerignore leaves out", path);
+
+        const char *all =
+            is_theirs ? project_read(project, IGNORE_FILE) : project_format(project, "%s%s", lines, exceptions);
+        const char *ignored = find_ignored(project, all, path);
+        if (ignored && is_theirs)
+            project_ask(project, dockerfile->file, "it copies %s; add !/%s to " IGNORE_FILE, path, ignored);
+        if (ignored)
+            exceptions = project_format(project, "%s!/%s\n", exceptions, ignored);
+        if (ignored && strcmp(ignored, path))
+            exceptions = project_format(project, "%s!/%s\n", exceptions, path);
+    }
+    return exceptions;
+}

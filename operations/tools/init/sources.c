@@ -1,0 +1,150 @@
+/* sources.c - finds the variables that a project's code reads, and signing keys that are written in it */
+#include <ctype.h>
+#include <fnmatch.h>
+#include <string.h>
+
+#include "common/base/cleanup.h"
+#include "common/base/fs.h"
+#include "operations/tools/init/project.h"
+
+#define LINE_BYTES_MAX 300
+#define LOOKBEHIND_BYTES 24
+#define LITERAL_KEYS_MAX 3
+
+struct source {
+    struct project *project;
+    const char *file, *text;
+    bool is_schema; /* it declares variables as the members of a class or object */
+    bool is_settings;
+};
+
+static bool ends_with(const char *start, const char *end, const char *ending)
+{
+    size_t length = strlen(ending);
+    return (size_t)(end - start) >= length && !strncasecmp(end - length, ending, length);
+}
+
+static const char *skip_spaces_back(const char *start, const char *at)
+{
+    while (at > start && isspace((unsigned char)at[-1]))
+        at--;
+    return at;
+}
+
+/* Whether `call`, which ends before a parenthesis or bracket, is one such as os.environ.get or ENV.fetch. */
+static bool is_accessor(const char *start, const char *end)
+{
+    const char *call = end;
+    while (call > start && end - call < LOOKBEHIND_BYTES && strchr(WORD_CHARACTERS ".:!<>$", call[-1]))
+        call--;
+    char name[LOOKBEHIND_BYTES + 1] = "";
+    memcpy(name, call, (size_t)(end - call));
+    return strcasestr(name, "env") || strcasestr(name, "configService") || !strcmp(name, "config");
+}
+
+static bool is_read(const struct source *source, const char *word, const char *end)
+{
+    const char *text = source->text;
+    const char *before = skip_spaces_back(text, word);
+
+    if (ends_with(text, word, "env.") || (source->is_settings && ends_with(text, word, "${")))
+        return true;
+    if (source->is_schema && *end == ':' && memchr(before, '\n', (size_t)(word - before)))
+        return true;
+    if (word == text || !strchr("\"'", word[-1]) || *end != word[-1])
+        return false;
+
+    const char *opening = skip_spaces_back(text, word - 1);
+    return opening > text && strchr("([", opening[-1]) && is_accessor(text, opening - 1);
+}
+
+static const char *line_at(const struct source *source, const char *at)
+{
+    const char *start = at;
+    while (start > source->text && start[-1] != '\n' && at - start < LINE_BYTES_MAX)
+        start--;
+    size_t length = strnlen(start, 2 * LINE_BYTES_MAX);
+    const char *end = memchr(start, '\n', length);
+    return project_format(source->project, "%.*s", (int)(end ? (size_t)(end - start) : length), start);
+}
+
+static void note_variable(const struct source *source, const char *word, const char *end)
+{
+    struct project *project = source->project;
+    const char *name = project_format(project, "%.*s", (int)(end - word), word);
+    const char *line = line_at(source, word);
+    if (rules_match(project, line, "^\\s*(#|//|\\*)"))
+        return;
+
+    const char *found = strstr(line, name) ?: line;
+    const char *marked = project_format(project, "%.*s@@%s", (int)(found - line), line, text_after(found, name) ?: "");
+    bool is_required = rules_match(project, marked, "{demanded}") && !rules_match(project, marked, "{has_default}");
+    const char *next = end + strcspn(end, "\n");
+    const char *both = project_format(project, "%s %s", marked, *next ? line_at(source, next + 1) : "");
+
+    if (rules_match(project, both, "{fatal_guard}"))
+        variables_note_read(project, source->file, name, "is_required");
+    else if (rules_match(project, marked, "{guarded}"))
+        variables_note_read(project, source->file, name, "is_guarded");
+    else
+        variables_note_read(project, source->file, name, is_required ? "is_demanded" : "is_read");
+}
+
+static void note_literal_key(const struct source *source, const char *word)
+{
+    struct project *project = source->project;
+    const char *line = line_at(source, word);
+    if (json_count(project->literal_keys) >= LITERAL_KEYS_MAX || json_find(project->literal_keys, "file", source->file))
+        return;
+    if (!rules_match(project, line, "{literal_key}") &&
+        !(strstr(source->text, "session(") && rules_match(project, line, "\\bsecret *: *{q}[^\"'`$]+{q}")))
+        return;
+
+    const char *name = project_format(project, "%.*s", (int)strspn(word, WORD_CHARACTERS), word);
+    project->no_memory |=
+        json_add_object(project->literal_keys, JSON_TEXT("file", source->file), JSON_TEXT("name", name)) != 0;
+}
+
+static void scan(const struct source *source)
+{
+    for (const char *at = source->text; *(at += strcspn(at, WORD_CHARACTERS));) {
+        const char *word = at;
+        at += strspn(at, WORD_CHARACTERS);
+        size_t length = (size_t)(at - word);
+
+        if (length > 1 && isupper((unsigned char)*word) && strspn(word, UPPER_CASE DIGITS "_") == length &&
+            is_read(source, word, at))
+            note_variable(source, word, at);
+
+        const char *next = at + strspn(at, "\"'] ");
+        bool is_assigned = *next == '=' || *next == ':';
+        if (is_assigned && (ends_with(word, at, "secret") || ends_with(word, at, "secret_key") ||
+                            ends_with(word, at, "secretkey") || ends_with(word, at, "secret_key_base")))
+            note_literal_key(source, word);
+    }
+}
+
+void guess_from_sources(struct project *project)
+{
+    const char *code = json_get_string_or(project->variables, "code_files", "");
+    const char *settings = json_get_string_or(project->variables, "settings_files", "");
+    size_t bytes = 0;
+
+    json_each_string_while(project->paths, file, bytes < ALL_SOURCES_BYTES_MAX) {
+        bool is_settings = !fnmatch(settings, syntax_last_name(file), FNM_EXTMATCH);
+        if (!is_settings && fnmatch(code, syntax_last_name(file), FNM_EXTMATCH))
+            continue;
+        if (!project_has(project, file) || rules_match(project, file, "{side_file}"))
+            continue;
+
+        size_t count = 0;
+        AUTO_FREE char *text = fs_read(project->directory, file, SOURCE_BYTES_MAX, &count);
+        if (!text)
+            continue;
+        bytes += count;
+
+        bool is_schema = strstr(text, "BaseSettings") || strstr(text, "envalid") || strstr(text, "createEnv") ||
+                         (strstr(text, "process.env") && (strstr(text, "z.object") || strstr(text, "Joi.object")));
+        scan(&(struct source){ project, file, text, is_schema, is_settings });
+    }
+}
