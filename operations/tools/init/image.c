@@ -110,6 +110,22 @@ static void add_procfile(struct project *project, const struct declared *declare
         project_ask(project, "Procfile", "release is left out, since the image's ENTRYPOINT would not run it");
 }
 
+/* What `docker run` gets in the project's manual. */
+static void add_documented(struct project *project, const struct declared *declared)
+{
+    bool has_volumes = json_get(project->workload, "keep") || json_count(declared->dockerfile.volumes);
+    json_each(has_volumes ? NULL : rules_find_all(project, "{documented_volume}"), volume)
+        image_keep(project, json_get_string(volume, "file"),
+                   syntax_path(project, "/", json_get_string(volume, "name")));
+
+    json_each(rules_hold(project, "$compose_main") ? NULL : rules_find_all(project, "{documented_variable}"),
+              variable) {
+        const char *name = json_get_string(variable, "name");
+        const char *how = variables_sounds_secret(project, name) ? "is_required" : "is_read";
+        variables_note_read(project, json_get_string(variable, "file"), name, how);
+    }
+}
+
 void guess_image(struct project *project)
 {
     const struct declared *declared = project->declared;
@@ -121,11 +137,7 @@ void guess_image(struct project *project)
     if (is_built && json_get(declared->processes, "services"))
         add_procfile(project, declared);
 
-    json_each(json_get(project->workload, "keep") || json_count(declared->dockerfile.volumes)
-                  ? NULL
-                  : rules_find_all(project, "{documented_volume}"),
-              match)
-        image_keep(project, json_get_string(match, "file"), syntax_path(project, "/", json_get_string(match, "name")));
+    add_documented(project, declared);
 
     json_each_member(is_built ? declared->dockerfile.environment : NULL, name, value)
         variables_note_image(project, declared->dockerfile.file, name, json_object_get_string(value));
