@@ -54,11 +54,12 @@ static json_object *read_variables(const struct carrier *carrier, json_object *s
     return variables;
 }
 
-/* What two variables with the same password share; "" if it has no value at all. */
-static const char *identity_of(struct project *project, json_object *variable)
+/* What two variables with the same password share. */
+static const char *identity_of(struct project *project, const char *name, json_object *variable)
 {
+    const char *value = text_or_null(json_get_string(variable, "value"));
     const char *missing = json_get_string(variable, "missing");
-    return missing ? project_format(project, "$%s", missing) : json_get_string(variable, "value");
+    return value && !missing ? value : project_format(project, "$%s", missing ?: name);
 }
 
 static bool names_host(struct project *project, const char *value, const char *host)
@@ -138,6 +139,11 @@ static void carry_command(const struct carrier *carrier, json_object *from, json
     json_object *command = json_get(from, "command");
     const char *text = text_of(carrier, command);
 
+    const char *missing = NULL;
+    syntax_substitute(project, command ? json_object_get_string(command) : "", carrier->compose->values, &missing);
+    if (missing)
+        project_ask(project, carrier->compose->file, "a command in `services` uses %s, which has no value; complete it",
+                    missing);
     if (rules_match(project, text, "://[^/ ]*:[^/ ]*@|--passw"))
         project_ask(project, carrier->compose->file, "a command in `services` has a password; have it read a variable");
     if (json_get(from, "entrypoint"))
@@ -173,25 +179,40 @@ static bool replace_by_node(const struct carrier *carrier, const char *image, js
     return true;
 }
 
+/* Of a file of variables that all services share, those that begin as the image's name does. */
+static bool is_for_image(struct project *project, const char *name, const char *image)
+{
+    const char *prefix = project_format(project, "%.*s", (int)strcspn(name, "_"), name);
+    if (!strcmp(prefix, "POSTGRES"))
+        return rules_match(project, image, "{postgres_image}");
+    if (!strcmp(prefix, "MYSQL"))
+        return rules_match(project, image, "mysql|mariadb");
+    return strlen(prefix) > 3 && strcmp(prefix, "REDIS") && strcasestr(image, prefix);
+}
+
 /* Returns the name of the secret that the application logs in with, or NULL. */
 static const char *carry_store_variables(const struct carrier *carrier, const char *label, json_object *from,
                                          json_object *to)
 {
     struct project *project = carrier->project;
+    const char *image = json_get_string(to, "image");
     json_object *variables = read_variables(carrier, from);
     const char *login = NULL;
 
+    if (rules_match(project, image, "{postgres_image}") && !json_get(variables, "POSTGRES_HOST_AUTH_METHOD") &&
+        !json_get(variables, "POSTGRES_PASSWORD") && !json_get(from, "secrets"))
+        project->no_memory |= json_set_new(variables, "POSTGRES_PASSWORD", json_build(JSON_TEXT("value", ""))) != 0;
+
     json_each_member(variables, name, variable) {
         const char *value = json_get_string(variable, "value");
-        const char *identity = identity_of(project, variable);
-        bool is_foreign =
-            json_get(variable, "is_example") && !rules_match(project, name, "^(POSTGRES|MYSQL|MARIADB|MONGO|MEILI)_");
         bool is_secret =
             variables_sounds_secret(project, name) && !rules_match(project, value, "^(yes|no|true|false)$");
-        if (is_foreign || !*(is_secret ? identity : value))
+        if ((json_get(variable, "is_example") && !is_for_image(project, name, image)) || (!is_secret && !*value))
             continue;
 
+        value = project_escape(project, value);
         if (is_secret) {
+            const char *identity = identity_of(project, name, variable);
             bool is_root = strstr(name, "ROOT");
             const char *secret = project_format(project, "%s-%s", label, is_root ? "root" : "password");
             if (!is_root || !json_get(carrier->secrets, identity))
@@ -199,8 +220,6 @@ static const char *carry_store_variables(const struct carrier *carrier, const ch
             if (!is_root || !login)
                 login = secret;
             value = project_format(project, "secret:%s", secret);
-        } else {
-            value = project_escape(project, value);
         }
         project->no_memory |= json_set_string(json_ensure_object(to, "environment"), name, value) != 0;
     }
@@ -251,11 +270,12 @@ static void carry_store(const struct carrier *carrier, const char *name, json_ob
         project_ask(project, file, "`secrets` of %s is not taken; give it \"secret:NAME\" in a variable", name);
     const char *secret = carry_store_variables(carrier, label, from, to);
 
+    int count = 0;
     json_each(composition_mounts(project, carrier->compose, from), mount) {
         if (carry_bound_files(carrier, mount, to))
             continue;
         json_object *volumes = json_ensure_array(to, "volumes");
-        const char *number = json_count(volumes) ? project_format(project, "-%zu", json_count(volumes) + 1) : "";
+        const char *number = count++ ? project_format(project, "-%d", count) : "";
         project->no_memory |= json_add_format(volumes, "%s%s:%s", label, number, json_get_string(mount, "target")) != 0;
     }
 
@@ -265,10 +285,13 @@ static void carry_store(const struct carrier *carrier, const char *name, json_ob
 
     image_add_process(project, label, to);
     project_say(project, file, "%s runs beside it, from the image %s", label, image);
-    if (rules_match(project, image, "{database_image}"))
+    if (rules_match(project, image, "{database_image}")) {
         project_state(project, "database_service", label);
-    if (strcmp(label, name) && !json_count(references))
-        project_ask(project, file, "%s is now named %s; tell the application that host", name, label);
+        project_state(project, "database_secret", secret);
+    }
+    if (!json_count(references))
+        project_ask(project, file, "no variable leads to %s; see that the application looks for it at the host %s",
+                    name, label);
 }
 
 static bool depends_on(json_object *service, const char *name)
@@ -423,8 +446,10 @@ void carry_compose(struct project *project, const struct declared *declared)
     }
 
     json_each_member(carrier.variables, key, variable) {
-        const char *secret = json_get_string(carrier.secrets, identity_of(project, variable));
-        if (secret && variables_sounds_secret(project, key) && !variables_is_own_key(project, key))
+        const char *secret = json_get_string(carrier.secrets, identity_of(project, key, variable));
+        bool is_own = variables_is_own_key(project, key) ||
+                      (rules_match(project, key, "{own_password}") && !rules_match(project, key, "{foreign_name}"));
+        if (secret && variables_sounds_secret(project, key) && !is_own)
             project_set(project, "environment", key, project_format(project, "secret:%s", secret));
         else
             variables_note_declared(project, key, variable);

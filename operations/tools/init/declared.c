@@ -5,6 +5,8 @@
 #include <sys/stat.h>
 
 #define SCRIPTS_MAX 12
+#define WORDS_MAX 1000
+#define LINE_BYTES_MAX 1000
 
 bool declared_exists(struct project *project, const char *pattern)
 {
@@ -33,7 +35,7 @@ static const char *without_comments(struct project *project, const char *text)
 {
     json_object *lines = project_new_array(project);
     for (const char *line; (line = project_next_line(project, &text));)
-        project->no_memory |= *line != '#' && json_add_string(lines, line);
+        project->no_memory |= *line != '#' && json_add_format(lines, "%.*s", LINE_BYTES_MAX, line);
     return syntax_join(project, lines, "\n", SIZE_MAX);
 }
 
@@ -59,9 +61,10 @@ static const char *follow(struct project *project, const char *command)
     json_object *texts = project_new_array(project);
     project->no_memory |= json_add_string(texts, command) != 0;
 
+    int words_left = WORDS_MAX;
     json_each_string(texts, text) {
         const char *before = "";
-        while (*(text += strcspn(text, WORD_CHARACTERS "./")) && json_count(texts) < SCRIPTS_MAX) {
+        while (*(text += strcspn(text, WORD_CHARACTERS "./")) && json_count(texts) < SCRIPTS_MAX && words_left-- > 0) {
             const char *word = project_format(project, "%.*s", (int)strspn(text, WORD_CHARACTERS "./:-"), text);
             const char *named = read_named(project, word, before, scripts);
             project->no_memory |= named && !json_has_string(texts, named) && json_add_string(texts, named);
@@ -211,6 +214,7 @@ static void state_dockerfile(struct project *project, const struct declared *dec
     project_state(project, "copied", syntax_join(project, dockerfile->sources, "\n", SIZE_MAX));
     project_state(project, "volumes", syntax_join(project, dockerfile->volumes, "\n", SIZE_MAX));
     project_state(project, "build_secrets", syntax_join(project, dockerfile->secrets, ", ", SIZE_MAX));
+    project_state(project, "build_arguments", syntax_join(project, dockerfile->arguments, ", ", SIZE_MAX));
     project_state(project, "runs_arguments", runs_arguments(project, dockerfile) ? "yes" : NULL);
 
     const char *command = find_command(project, declared);
@@ -222,8 +226,13 @@ static void state_compose(struct project *project, const struct declared *declar
 {
     const struct composition *compose = &declared->compose;
     json_object *images = project_new_array(project);
-    json_each_member(compose->services, name, service)
-        project->no_memory |= json_add_string(images, composition_image(project, compose, service)) != 0;
+    json_object *processes = project_new_array(project);
+    json_each_member(compose->services, name, service) {
+        bool is_process = compose->main && strcmp(name, compose->main) &&
+                          composition_is_own(project, compose, service) && rules_match(project, name, "{process_name}");
+        project->no_memory |= json_add_string(images, composition_image(project, compose, service)) ||
+                              (is_process && json_add_string(processes, name));
+    }
 
     json_object *main = main_service(declared);
     const char *image = json_get(main, "build") ? NULL : composition_image(project, compose, main);
@@ -232,6 +241,7 @@ static void state_compose(struct project *project, const struct declared *declar
     project_state(project, "compose_file", compose->file);
     project_state(project, "compose_images", syntax_join(project, images, "\n", SIZE_MAX));
     project_state(project, "compose_main", compose->is_for_development ? NULL : compose->main);
+    project_state(project, "compose_processes", syntax_join(project, processes, ", ", SIZE_MAX));
     project_state(project, "offered", image);
     project_state(project, "published", is_named && !compose->is_for_development ? image : NULL);
 }

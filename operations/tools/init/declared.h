@@ -15,6 +15,7 @@ struct dockerfile {
     /* Of all stages: */
     json_object *stages;    /* [name] */
     json_object *sources;   /* [path or pattern] that it takes from its context */
+    json_object *arguments; /* [name] that a FROM needs, without a default */
     json_object *secrets;   /* [id] that it mounts */
     json_object *novelties; /* ["COPY --parents"]: what podman 4.3 refuses */
 };

@@ -46,8 +46,10 @@ static void skip_here_document(struct reader *reader, const char *arguments, con
     const char *start = sign + strspn(sign, "<-\"'");
     const char *end = project_format(reader->project, "%.*s", (int)strspn(start, WORD_CHARACTERS), start);
     const char *rest = *text;
+    if (!*end || !strstr(rest, project_format(reader->project, "%s\n", end)))
+        return;
 
-    for (const char *line; *end && (line = project_next_line(reader->project, &rest));) {
+    for (const char *line; (line = project_next_line(reader->project, &rest));) {
         if (strcmp(line, end))
             continue;
         add_once(reader, reader->result.novelties, "a here-document");
@@ -60,7 +62,9 @@ static void add_source(struct reader *reader, const char *word)
 {
     const char *missing = NULL;
     const char *path = syntax_substitute(reader->project, word, reader->values, &missing);
-    if (missing || strstr(path, "://") || text_begins_with(path, "git@") || text_begins_with(path, "<<"))
+    if (missing)
+        path = syntax_folder(reader->project, project_format(reader->project, "%.*s", (int)strcspn(word, "$"), word));
+    if (strstr(word, "://") || strstr(path, "://") || text_begins_with(path, "git@") || text_begins_with(path, "<<"))
         return;
     add_once(reader, reader->result.sources, syntax_path(reader->project, "", path + strspn(path, "/")));
 }
@@ -114,7 +118,11 @@ static bool read_options(struct reader *reader, const char *keyword, const char 
 static void begin_stage(struct reader *reader, json_object *words)
 {
     struct project *project = reader->project;
-    const char *base = syntax_substitute(project, json_string_at(words, 0) ?: "", reader->values, NULL);
+    const char *missing = NULL;
+    const char *base = syntax_substitute(project, json_string_at(words, 0) ?: "", reader->values, &missing);
+    if (missing && !rules_match(project, missing, "^(TARGET|BUILD)(PLATFORM|OS|ARCH|VARIANT)$"))
+        add_once(reader, reader->result.arguments, missing);
+
     json_object *parent = json_get(reader->stages, base);
 
     reader->stage = project_keep(project, parent ? json_copy(parent) : json_build(JSON_TEXT("base", base)));
@@ -214,6 +222,7 @@ struct dockerfile dockerfile_read(struct project *project, const char *file)
     result->stages = project_new_array(project);
     result->sources = project_new_array(project);
     result->secrets = project_new_array(project);
+    result->arguments = project_new_array(project);
     result->novelties = project_new_array(project);
 
     const char *text = file ? project_read_source(project, file) : "";

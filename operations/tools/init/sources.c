@@ -10,6 +10,7 @@
 #define LINE_BYTES_MAX 300
 #define LOOKBEHIND_BYTES 24
 #define LITERAL_KEYS_MAX 3
+#define FINDS_MAX 20000
 
 struct source {
     struct project *project;
@@ -86,6 +87,8 @@ static void note_variable(const struct source *source, const char *word, const c
         variables_note_read(project, source->file, name, "is_required");
     else if (rules_match(project, marked, "{guarded}"))
         variables_note_read(project, source->file, name, "is_guarded");
+    else if (rules_match(project, marked, "process\\.env\\.@@!([^=]|$)"))
+        variables_note_read(project, source->file, name, "is_asserted");
     else
         variables_note_read(project, source->file, name, is_required ? "is_demanded" : "is_read");
 }
@@ -105,23 +108,30 @@ static void note_literal_key(const struct source *source, const char *word)
         json_add_object(project->literal_keys, JSON_TEXT("file", source->file), JSON_TEXT("name", name)) != 0;
 }
 
-static void scan(const struct source *source)
+/* Returns how many places it has looked at closely. */
+static size_t scan(const struct source *source)
 {
+    size_t finds = 0;
     for (const char *at = source->text; *(at += strcspn(at, WORD_CHARACTERS));) {
         const char *word = at;
         at += strspn(at, WORD_CHARACTERS);
         size_t length = (size_t)(at - word);
 
         if (length > 1 && isupper((unsigned char)*word) && strspn(word, UPPER_CASE DIGITS "_") == length &&
-            is_read(source, word, at))
+            is_read(source, word, at)) {
             note_variable(source, word, at);
+            finds++;
+        }
 
         const char *next = at + strspn(at, "\"'] ");
         bool is_assigned = *next == '=' || *next == ':';
         if (is_assigned && (ends_with(word, at, "secret") || ends_with(word, at, "secret_key") ||
-                            ends_with(word, at, "secretkey") || ends_with(word, at, "secret_key_base")))
+                            ends_with(word, at, "secretkey") || ends_with(word, at, "secret_key_base"))) {
             note_literal_key(source, word);
+            finds++;
+        }
     }
+    return finds;
 }
 
 void guess_from_sources(struct project *project)
@@ -129,8 +139,9 @@ void guess_from_sources(struct project *project)
     const char *code = json_get_string_or(project->variables, "code_files", "");
     const char *settings = json_get_string_or(project->variables, "settings_files", "");
     size_t bytes = 0;
+    size_t finds = 0;
 
-    json_each_string_while(project->paths, file, bytes < ALL_SOURCES_BYTES_MAX) {
+    json_each_string_while(project->paths, file, bytes < ALL_SOURCES_BYTES_MAX && finds < FINDS_MAX) {
         bool is_settings = !fnmatch(settings, syntax_last_name(file), FNM_EXTMATCH);
         if (!is_settings && fnmatch(code, syntax_last_name(file), FNM_EXTMATCH))
             continue;
@@ -145,6 +156,6 @@ void guess_from_sources(struct project *project)
 
         bool is_schema = strstr(text, "BaseSettings") || strstr(text, "envalid") || strstr(text, "createEnv") ||
                          (strstr(text, "process.env") && (strstr(text, "z.object") || strstr(text, "Joi.object")));
-        scan(&(struct source){ project, file, text, is_schema, is_settings });
+        finds += scan(&(struct source){ project, file, text, is_schema, is_settings });
     }
 }

@@ -248,8 +248,11 @@ static bool is_own_address(const struct variable *variable)
     if (!rules_match(project, without_prefix(project, variable->name), "{address_name}"))
         return false;
     if (*variable->value)
-        return variable->is_listed && rules_match(project, variable->value, "{example_host}");
-    return variable->is_required || variable->is_declared || rules_match(project, variable->name, "ALLOWED_HOSTS$");
+        return (variable->is_listed || strstr(variable->value, "://")) &&
+               rules_match(project, variable->value, "{example_host}");
+    if (variable->is_listed && !strcmp(variable->name, "URL"))
+        return true;
+    return variable->is_required || variable->is_declared || rules_match(project, variable->name, "{certain_address}");
 }
 
 static void decide_address(const struct variable *variable)
@@ -279,6 +282,11 @@ static bool decide_store(const struct variable *variable)
     struct project *project = variable->project;
     const char *name = variable->name;
     bool is_native = !rules_hold(project, "$image");
+
+    if (rules_hold(project, "$database_secret") && rules_match(project, name, "{database_password}"))
+        return project_set(
+            project, "environment", name,
+            project_format(project, "secret:%s", json_get_string(project->variables, "database_secret")));
 
     if (json_get(project->workload, "cache") && !strcmp(name, "REDIS_URL"))
         return true;
@@ -379,6 +387,27 @@ static void ask_for_literal_keys(struct project *project)
     }
 }
 
+static void ask_for_database_password(struct project *project)
+{
+    const char *secret = text_or_null(json_get_string(project->variables, "database_secret"));
+    json_each_member(json_get(project->workload, "environment"), name, value) {
+        if (strstr(json_object_get_string(value), project_format(project, "secret:%s", secret ?: "")))
+            return;
+    }
+    if (secret)
+        project_ask(project, json_get_string(project->variables, "compose_file"),
+                    "no variable has the database's new password; give the application \"secret:%s\"", secret);
+}
+
+static bool is_required(json_object *entry)
+{
+    bool is_left_empty = json_says(entry, "value", "");
+    if (json_get_bool(entry, "is_required", false))
+        return true;
+    return !json_get(entry, "is_guarded") &&
+           (json_get(entry, "is_demanded") || (json_get(entry, "is_asserted") && !is_left_empty));
+}
+
 void guess_variables(struct project *project)
 {
     static const char *const texts[QUESTION_COUNT] = {
@@ -406,13 +435,13 @@ void guess_variables(struct project *project)
             .is_listed = json_get_bool(entry, "is_listed", false),
             .is_declared = json_get_bool(entry, "is_declared", false),
             .is_from_env_file = json_get_bool(entry, "is_example", false),
-            .is_required = json_get_bool(entry, "is_required", false) ||
-                           (json_get(entry, "is_demanded") && !json_get(entry, "is_guarded")),
+            .is_required = is_required(entry),
             .is_in_image = json_get_bool(entry, "is_in_image", false),
         });
     }
 
     ask_for_literal_keys(project);
+    ask_for_database_password(project);
     for (size_t i = 0; i < QUESTION_COUNT; i++)
         pose(project, questions[i], texts[i]);
     if (json_count(project->comments))
