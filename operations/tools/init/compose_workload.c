@@ -35,17 +35,25 @@ static json_object *read_variables(const struct carrier *carrier, json_object *s
     const struct composition *compose = carrier->compose;
     json_object *variables = project_new_object(project);
 
-    json_each_member(json_get(service, "env_file") ? compose->values : NULL, key, example)
+    json_each_member(json_get(service, "env_file") && compose->example ? compose->values : NULL, key, example)
         project->no_memory |= json_set_new(variables, key,
                                            json_build(JSON_REF("value", example), JSON_TEXT("file", compose->example),
                                                       JSON_BOOL("is_example", true))) != 0;
 
-    json_object *written = composition_environment(project, service);
+    json_object *written = composition_variables(project, service, "environment");
     json_each_member(written, name, value) {
         const char *text = json_object_get_string(value);
         const char *missing = NULL;
         const char *result = syntax_substitute(project, text, compose->values, &missing);
         bool is_required = rules_match(project, text, "\\$\\{\\w+:?\\?");
+
+        /* By convention NAME_FILE is another way to give NAME. */
+        if (text_begins_with(result, "/run/secrets/") && rules_match(project, name, "._FILE$")) {
+            name = project_format(project, "%.*s", (int)(strlen(name) - strlen("_FILE")), name);
+            missing = result;
+            result = "";
+        }
+
         project->no_memory |= json_set_new(variables, name,
                                            json_build(JSON_TEXT("value", result), JSON_TEXT("file", compose->file),
                                                       JSON_OPTIONAL_TEXT("missing", missing),
@@ -163,8 +171,15 @@ static bool replace_by_node(const struct carrier *carrier, const char *image, js
     const char *name = json_count(references) == 1 ? json_string_at(references, 0) : "";
     const char *url = json_get_string(json_get(carrier->variables, name), "value");
 
-    if (!strcmp(name, "DATABASE_URL") && rules_match(project, image, "(^|/)postgres(:|$)") &&
-        rules_match(project, url, "^postgres(ql)?://")) {
+    /* Where Compose shows no way to a store, the code may. */
+    bool is_postgres = rules_match(project, image, "(^|/)postgres(:|$)");
+    const char *usual = is_postgres ? "DATABASE_URL" : "REDIS_URL";
+    if (!json_count(references) && json_get(project->names, usual)) {
+        name = usual;
+        url = "postgresql://";
+    }
+
+    if (!strcmp(name, "DATABASE_URL") && is_postgres && rules_match(project, url, "^postgres(ql)?://")) {
         project_set(project, NULL, "database", "postgresql");
         if (strstr(url, "sslmode=disable"))
             project_set(project, "environment", "PGSSLMODE", "disable");
@@ -183,6 +198,8 @@ static bool replace_by_node(const struct carrier *carrier, const char *image, js
 static bool is_for_image(struct project *project, const char *name, const char *image)
 {
     const char *prefix = project_format(project, "%.*s", (int)strcspn(name, "_"), name);
+    if (strstr(name, "_URL"))
+        return false;
     if (!strcmp(prefix, "POSTGRES"))
         return rules_match(project, image, "{postgres_image}");
     if (!strcmp(prefix, "MYSQL"))
@@ -200,7 +217,7 @@ static const char *carry_store_variables(const struct carrier *carrier, const ch
     const char *login = NULL;
 
     if (rules_match(project, image, "{postgres_image}") && !json_get(variables, "POSTGRES_HOST_AUTH_METHOD") &&
-        !json_get(variables, "POSTGRES_PASSWORD") && !json_get(from, "secrets"))
+        !json_get(variables, "POSTGRES_PASSWORD"))
         project->no_memory |= json_set_new(variables, "POSTGRES_PASSWORD", json_build(JSON_TEXT("value", ""))) != 0;
 
     json_each_member(variables, name, variable) {
@@ -266,8 +283,6 @@ static void carry_store(const struct carrier *carrier, const char *name, json_ob
     /* Only the application reaches a store, so it can do without a password that its command would show. */
     if (!strstr(text_of(carrier, json_get(from, "command")), "requirepass"))
         carry_command(carrier, from, to);
-    if (json_get(from, "secrets"))
-        project_ask(project, file, "`secrets` of %s is not taken; give it \"secret:NAME\" in a variable", name);
     const char *secret = carry_store_variables(carrier, label, from, to);
 
     int count = 0;
@@ -364,8 +379,8 @@ static void carry_own_variables(const struct carrier *carrier, const char *name,
 {
     struct project *project = carrier->project;
     json_object *shared =
-        composition_environment(project, json_get(carrier->compose->services, carrier->compose->main));
-    json_object *own = composition_environment(project, from);
+        composition_variables(project, json_get(carrier->compose->services, carrier->compose->main), "environment");
+    json_object *own = composition_variables(project, from, "environment");
 
     json_each_member(own, key, value) {
         const char *text = text_of(carrier, value);
@@ -381,7 +396,7 @@ static void carry_own_variables(const struct carrier *carrier, const char *name,
 
 static void ask_for_rest(const struct carrier *carrier, const char *name, json_object *service)
 {
-    static const char *const keys[] = { "extends", "secrets", "configs", "privileged", "cap_add", "devices", NULL };
+    static const char *const keys[] = { "extends", "configs", "privileged", "cap_add", "devices", NULL };
     struct project *project = carrier->project;
     const struct composition *compose = carrier->compose;
 
@@ -391,9 +406,34 @@ static void ask_for_rest(const struct carrier *carrier, const char *name, json_o
                         name);
     }
 
-    const char *files = text_of(carrier, json_get(service, "env_file"));
-    if (*files && (!compose->example || !rules_match(project, files, "^[./]*\\.env(\\.production)?$")))
-        project_ask(project, compose->file, "%s is not read; add its variables to `environment`", files);
+    const char *written = json_object_get_string(json_get(service, "environment")) ?: "";
+    if (json_get(service, "secrets") && !strstr(written, "_FILE"))
+        project_ask(project, compose->file, "`secrets` of %s is not taken; give it \"secret:NAME\" in variables", name);
+
+    const char *file = composition_env_file(project, compose, service);
+    if (file && (!compose->example || json_count(json_get(service, "env_file")) > 1))
+        project_ask(project, compose->file, "`env_file` is not read; add the variables of %s to `environment`", file);
+}
+
+static void carry_arguments(const struct carrier *carrier, json_object *service)
+{
+    struct project *project = carrier->project;
+    json_object *arguments = composition_variables(project, json_get(service, "build"), "args");
+
+    json_each_member(rules_hold(project, "$image_is_built") ? arguments : NULL, name, value) {
+        const char *text = text_of(carrier, value);
+        if (!*text || variables_sounds_secret(project, name))
+            continue;
+        if (rules_match(project, text, "{placeholder}"))
+            project_ask(project, carrier->compose->file, "%s in `build.environment` has an example's value", name);
+
+        const char *dockerfile = project->declared->dockerfile.file;
+        if (json_get_string(project->workload, "build"))
+            project->no_memory |=
+                json_set_new(project->workload, "build", json_build(JSON_TEXT("dockerfile", dockerfile))) != 0;
+        json_object *variables = json_ensure_object(json_get(project->workload, "build"), "environment");
+        project->no_memory |= json_set_string(variables, name, project_escape(project, text)) != 0;
+    }
 }
 
 static void carry_process(const struct carrier *carrier, const char *name, json_object *from)
@@ -437,6 +477,7 @@ void carry_compose(struct project *project, const struct declared *declared)
     const struct composition *compose = &declared->compose;
     struct carrier carrier = { project, compose, .secrets = project_new_object(project) };
     carrier.variables = read_variables(&carrier, json_get(compose->services, compose->main));
+    carry_arguments(&carrier, json_get(compose->services, compose->main));
 
     json_each_member(compose->services, name, service) {
         if (!composition_is_own(project, compose, service))

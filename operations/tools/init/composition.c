@@ -27,12 +27,12 @@ const char *composition_image(struct project *project, const struct composition 
     return substitute(project, compose, json_get_string(service, "image"));
 }
 
-json_object *composition_environment(struct project *project, json_object *service)
+json_object *composition_variables(struct project *project, json_object *holder, const char *group)
 {
     json_object *variables = project_new_object(project);
-    json_object *written = json_get(service, "environment");
+    json_object *written = json_get(holder, group);
 
-    json_each_member(json_get_object(service, "environment"), name, value) {
+    json_each_member(json_get_object(holder, group), name, value) {
         const char *text = json_get_string(written, name) ?: project_format(project, "${%s}", name);
         project->no_memory |= json_set_string(variables, name, text) != 0;
     }
@@ -157,14 +157,33 @@ static bool is_for_development(struct project *project, const struct composition
 
 /* ---- The file ---- */
 
-/* A real .env is never read for its values. */
-static void read_example(struct project *project, struct composition *compose)
+const char *composition_env_file(struct project *project, const struct composition *compose, json_object *service)
 {
-    const char *prefix = strcmp(compose->folder, ".") ? project_format(project, "%s/", compose->folder) : "";
-    json_object *found = rules_find_all(project, project_format(project, "%s{example_name} {example_name}", prefix));
-    compose->example = json_get_string(json_at(found, 0), "file");
-    compose->values = project_new_object(project);
+    json_object *first = json_at(json_get(service, "env_file"), 0) ?: json_get(service, "env_file");
+    const char *path = composition_text(project, compose, json_get(first, "path") ?: first);
+    return *path ? syntax_path(project, compose->folder, path) : NULL;
+}
 
+/* The example for a file of variables, which itself is never read for its values; or NULL. */
+static const char *find_example(struct project *project, const char *file)
+{
+    static const char *const endings[] = { ".example", ".sample", ".template", ".dist", NULL };
+    for (const char *const *ending = endings; *ending; ending++) {
+        const char *example = project_format(project, "%s%s", file, *ending);
+        if (*file != '/' && project_has(project, example))
+            return example;
+    }
+
+    if (!rules_match(project, file, "^({path}/)?\\.env(\\.production)?$"))
+        return NULL;
+    const char *prefix = project_format(project, "%.*s", (int)(syntax_last_name(file) - file), file);
+    json_object *found = rules_find_all(project, project_format(project, "%s{example_name} {example_name}", prefix));
+    return json_get_string(json_at(found, 0), "file");
+}
+
+static void read_example(struct project *project, struct composition *compose, const char *file)
+{
+    compose->example = find_example(project, file);
     json_each(compose->example ? syntax_assignments(project, compose->example) : NULL, one) {
         const char *value = syntax_substitute(project, json_get_string(one, "value"), compose->values, NULL);
         if (!json_get_bool(one, "is_comment", false))
@@ -181,7 +200,8 @@ static struct composition read_file(struct project *project, const char *file)
         return (struct composition){ 0 };
 
     struct composition compose = { .file = file, .folder = syntax_folder(project, file), .services = services };
-    read_example(project, &compose);
+    compose.values = project_new_object(project);
+    read_example(project, &compose, syntax_path(project, compose.folder, ".env"));
 
     int best = 0;
     json_each_member(services, name, service) {
@@ -192,6 +212,10 @@ static struct composition read_file(struct project *project, const char *file)
         compose.main = name;
         compose.dockerfile = find_dockerfile(project, &compose, service);
     }
+
+    const char *env_file = composition_env_file(project, &compose, json_get(services, compose.main ?: ""));
+    if (env_file)
+        read_example(project, &compose, env_file);
 
     compose.is_for_development = compose.main && is_for_development(project, &compose);
     return compose;

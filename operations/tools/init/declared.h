@@ -24,8 +24,8 @@ struct composition {
     const char *file; /* NULL: there is none */
     const char *folder;
     json_object *services;
-    json_object *values;     /* {name: value} of the example for its .env */
-    const char *example;     /* that file, or NULL */
+    json_object *values;     /* {name: value} of the examples for its .env and the application's env_file */
+    const char *example;     /* the last of these files, or NULL */
     const char *main;        /* the name of the application's service, or NULL */
     const char *dockerfile;  /* that this service builds, or NULL */
     bool is_for_development; /* it runs the mounted sources, or a development server */
@@ -51,8 +51,10 @@ const char *composition_text(struct project *project, const struct composition *
 const char *composition_image(struct project *project, const struct composition *compose, json_object *service);
 /* Whether a service runs the application's image. */
 bool composition_is_own(struct project *project, const struct composition *compose, json_object *service);
-/* {name: value as it is written} */
-json_object *composition_environment(struct project *project, json_object *service);
+/* {name: value as it is written} of the mapping or list `group`, such as "environment". */
+json_object *composition_variables(struct project *project, json_object *holder, const char *group);
+/* The first `env_file` of a service, relative to the project; or NULL. */
+const char *composition_env_file(struct project *project, const struct composition *compose, json_object *service);
 /* [{"name": as written, "source", "target", "is_read_only"}]. The source is "" for a volume, else a path that is
  * absolute or relative to the project. */
 json_object *composition_mounts(struct project *project, const struct composition *compose, json_object *service);

@@ -118,9 +118,13 @@ static void add_settings(struct project *project, const char *module)
 void guess_django(struct project *project)
 {
     const char *source = project_read(project, MANAGE), *module = find_settings(project, source);
+    if (!module && *source && rules_hold(project, "*/wsgi.py ~ DJANGO_SETTINGS_MODULE"))
+        module = find_settings(project, project_read(project, json_get_string(project->variables, "file")));
     if (!module) {
         if (*source)
-            project_ask(project, MANAGE, "it names no DJANGO_SETTINGS_MODULE, so nothing is set up for Django");
+            project_ask(project, MANAGE,
+                        "it names no DJANGO_SETTINGS_MODULE, so nothing is set up for Django: set that variable, run "
+                        "collectstatic in `build.command`, and name MEDIA_ROOT in `keep`");
         return;
     }
     const char *package = project_format(project, "%.*s", (int)strcspn(module, "."), module);

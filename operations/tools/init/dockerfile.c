@@ -142,6 +142,8 @@ static void read_variables(struct reader *reader, json_object *words, bool is_ke
         const char *written = sign ? sign + 1 : json_string_at(words, 1);
         const char *value = syntax_substitute(project, written ?: "", reader->values, NULL);
 
+        if (!is_kept && rules_match(project, value, "please|provide|change_?me"))
+            value = "";
         project->no_memory |= json_set_string(reader->values, name, value) != 0;
         if (is_kept)
             project->no_memory |= json_set_string(json_ensure_object(reader->stage, "ENV"), name, value) != 0;
@@ -217,6 +219,8 @@ static const char *find_keyword(const char *line, size_t length)
 struct dockerfile dockerfile_read(struct project *project, const char *file)
 {
     struct reader reader = { project, .values = project_new_object(project), .stages = project_new_object(project) };
+    project->no_memory |= json_set_string(reader.values, "TARGETPLATFORM", "linux") != 0;
+
     struct dockerfile *result = &reader.result;
     result->stage = "";
     result->stages = project_new_array(project);

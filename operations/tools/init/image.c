@@ -114,9 +114,11 @@ static void add_procfile(struct project *project, const struct declared *declare
 static void add_documented(struct project *project, const struct declared *declared)
 {
     bool has_volumes = json_get(project->workload, "keep") || json_count(declared->dockerfile.volumes);
-    json_each(has_volumes ? NULL : rules_find_all(project, "{documented_volume}"), volume)
-        image_keep(project, json_get_string(volume, "file"),
-                   syntax_path(project, "/", json_get_string(volume, "name")));
+    json_each(has_volumes ? NULL : rules_find_all(project, "{documented_volume}"), volume) {
+        const char *path = syntax_path(project, "/", json_get_string(volume, "name"));
+        if (!rules_match(project, path, "^/var/lib/(postgresql|mysql)"))
+            image_keep(project, json_get_string(volume, "file"), path);
+    }
 
     json_each(rules_hold(project, "$compose_main") ? NULL : rules_find_all(project, "{documented_variable}"),
               variable) {

@@ -107,7 +107,11 @@ void variables_note_read(struct project *project, const char *file, const char *
 void variables_note_image(struct project *project, const char *file, const char *name, const char *value);
 /* variable: {"value", "file", "missing", "is_required", "is_example"} */
 void variables_note_declared(struct project *project, const char *name, json_object *variable);
+/* The value that the code falls back on. */
+void variables_note_default(struct project *project, const char *name, const char *value);
 void collect_variables(struct project *project);
+/* Gives the rules `known`. */
+void state_variables(struct project *project);
 void guess_variables(struct project *project);
 bool variables_sounds_secret(struct project *project, const char *name);
 /* Whether the application signs or encrypts with it, so that a random value will do. */

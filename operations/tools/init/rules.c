@@ -93,6 +93,7 @@ static void use(struct project *project, const char *name)
         { "declared workload", guess_image },
         { "Django", guess_django },
         { "names of variables", collect_variables },
+        { "known variables", state_variables },
         { "stand-ins", load_settings_in_build },
     };
 

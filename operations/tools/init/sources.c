@@ -17,6 +17,7 @@ struct source {
     const char *file, *text;
     bool is_schema; /* it declares variables as the members of a class or object */
     bool is_settings;
+    const char *prefix; /* that a library puts before the names of such members and of tags */
 };
 
 static bool ends_with(const char *start, const char *end, const char *ending)
@@ -55,6 +56,9 @@ static bool is_read(const struct source *source, const char *word, const char *e
     if (word == text || !strchr("\"'", word[-1]) || *end != word[-1])
         return false;
 
+    if (ends_with(text, word, "env:\""))
+        return true; /* the tag of a field in Go */
+
     const char *opening = skip_spaces_back(text, word - 1);
     return opening > text && strchr("([", opening[-1]) && is_accessor(text, opening - 1);
 }
@@ -83,7 +87,10 @@ static void note_variable(const struct source *source, const char *word, const c
     const char *next = end + strcspn(end, "\n");
     const char *both = project_format(project, "%s %s", marked, *next ? line_at(source, next + 1) : "");
 
-    if (rules_match(project, both, "{fatal_guard}"))
+    if (*end == ':' || ends_with(source->text, word, "env:\""))
+        name = project_format(project, "%s%s", source->prefix, name);
+
+    if (rules_match(project, both, "{fatal_guard}") || (is_required && *end == ':'))
         variables_note_read(project, source->file, name, "is_required");
     else if (rules_match(project, marked, "{guarded}"))
         variables_note_read(project, source->file, name, "is_guarded");
@@ -91,6 +98,11 @@ static void note_variable(const struct source *source, const char *word, const c
         variables_note_read(project, source->file, name, "is_asserted");
     else
         variables_note_read(project, source->file, name, is_required ? "is_demanded" : "is_read");
+
+    const char *address = strstr(line, "http://localhost");
+    if (address)
+        variables_note_default(project, name,
+                               project_format(project, "%.*s", (int)strspn(address, WORD_CHARACTERS ":/.-"), address));
 }
 
 static void note_literal_key(const struct source *source, const char *word)
@@ -134,6 +146,27 @@ static size_t scan(const struct source *source)
     return finds;
 }
 
+/* "SHOP_" of env_prefix="shop_" or PrefixLookuper("SHOP_"); "" if there is none. */
+static const char *find_prefix(struct project *project, const char *text)
+{
+    static const char *const signs[] = { "env_prefix", "PrefixLookuper", "env.Options{Prefix", NULL };
+    for (const char *const *sign = signs; *sign; sign++) {
+        const char *at = strstr(text, *sign);
+        if (!at)
+            continue;
+        at += strlen(*sign);
+        at += strspn(at, " =:(");
+        if (*at != '"' && *at != '\'')
+            continue;
+
+        char prefix[LOOKBEHIND_BYTES + 1] = "";
+        for (size_t i = 0; i < LOOKBEHIND_BYTES && i < strspn(at + 1, WORD_CHARACTERS); i++)
+            prefix[i] = at[1 + i] >= 'a' ? at[1 + i] - ('a' - 'A') : at[1 + i];
+        return project_format(project, "%s", prefix);
+    }
+    return "";
+}
+
 void guess_from_sources(struct project *project)
 {
     const char *code = json_get_string_or(project->variables, "code_files", "");
@@ -156,6 +189,6 @@ void guess_from_sources(struct project *project)
 
         bool is_schema = strstr(text, "BaseSettings") || strstr(text, "envalid") || strstr(text, "createEnv") ||
                          (strstr(text, "process.env") && (strstr(text, "z.object") || strstr(text, "Joi.object")));
-        finds += scan(&(struct source){ project, file, text, is_schema, is_settings });
+        finds += scan(&(struct source){ project, file, text, is_schema, is_settings, find_prefix(project, text) });
     }
 }

@@ -57,6 +57,13 @@ void variables_note_read(struct project *project, const char *file, const char *
     mark(project, note(project, file, name), how, true);
 }
 
+void variables_note_default(struct project *project, const char *name, const char *value)
+{
+    json_object *entry = json_get(project->names, name);
+    project->no_memory |=
+        entry && !text_or_null(json_get_string(entry, "value")) && json_set_string(entry, "value", value);
+}
+
 void variables_note_image(struct project *project, const char *file, const char *name, const char *value)
 {
     if (*value)
@@ -112,7 +119,10 @@ void collect_variables(struct project *project)
     read_manifest(project);
     if (!json_get(project->workload, "static"))
         guess_from_sources(project);
+}
 
+void state_variables(struct project *project)
+{
     json_object *lines = project_new_array(project);
     json_each_member(project->names, name, entry) {
         bool is_listed = json_get(entry, "is_listed");
@@ -214,7 +224,7 @@ static void decide_secret(const struct variable *variable)
     const char *name = variable->name;
     const char *rest = without_prefix(project, name);
     bool is_foreign = rules_match(project, rest, "{foreign_name}") || has_login_name(project, name);
-    bool is_wanted = variable->is_listed || variable->is_required;
+    bool is_wanted = variable->is_listed || variable->is_required || rules_match(project, variable->value, "^admin$");
     bool is_own = variables_is_own_key(project, name) ||
                   (!is_foreign && is_wanted && rules_match(project, rest, "{own_password}"));
 
