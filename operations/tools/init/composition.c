@@ -5,6 +5,7 @@
 #include "operations/tools/init/declared.h"
 
 #define SERVICES_MAX 64
+#define HEADING_BYTES 300
 
 static const char *substitute(struct project *project, const struct composition *compose, const char *text)
 {
@@ -145,6 +146,10 @@ static int rate_service(struct project *project, const struct composition *compo
 static bool is_for_development(struct project *project, const struct composition *compose)
 {
     json_object *service = json_get(compose->services, compose->main);
+    const char *beginning = project_format(project, "%.*s", HEADING_BYTES, project_read_source(project, compose->file));
+    if (rules_match(project, beginning, "{development_remark}"))
+        return true;
+
     json_each(composition_mounts(project, compose, service), mount) {
         if (rules_match(project, json_get_string(mount, "source"), "^(\\.|src|app)$") &&
             !json_get_bool(mount, "is_read_only", false))

@@ -19,6 +19,11 @@ bool declared_exists(struct project *project, const char *pattern)
 /* The project's file that an image has at this path, or NULL. */
 static const char *find_script(struct project *project, const char *path)
 {
+    const char *origin = json_get_string_or(project->declared->dockerfile.origins, syntax_last_name(path), "");
+    origin = syntax_path(project, "", origin + strspn(origin, "/"));
+    if (rules_match(project, path, "[[:alnum:]]$") && project_has(project, origin))
+        return origin;
+
     for (const char *rest = path; rest; rest = strchr(rest, '/')) {
         rest += strspn(rest, "/");
         if (!strstr(rest, "..") && project_has(project, rest))

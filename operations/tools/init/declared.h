@@ -16,6 +16,7 @@ struct dockerfile {
     json_object *stages;    /* [name] */
     json_object *sources;   /* [path or pattern] that it takes from its context */
     json_object *arguments; /* [name] that a FROM needs, without a default */
+    json_object *origins;   /* {the name of a copy: its source} */
     json_object *secrets;   /* [id] that it mounts */
     json_object *novelties; /* ["COPY --parents"]: what podman 4.3 refuses */
 };

@@ -195,6 +195,9 @@ static void read_instruction(struct reader *reader, const char *keyword, const c
     } else if (!strcmp(keyword, "COPY") || !strcmp(keyword, "ADD")) {
         for (size_t i = 0; !has_from && i + 1 < json_count(words); i++)
             add_source(reader, json_string_at(words, i));
+        if (!has_from && json_count(words) == 2)
+            project->no_memory |= json_set_string(reader->result.origins, syntax_last_name(json_string_at(words, 1)),
+                                                  json_string_at(words, 0)) != 0;
     } else if (!strcmp(keyword, "WORKDIR")) {
         const char *path = syntax_substitute(project, json_string_at(words, 0) ?: "", reader->values, NULL);
         path = syntax_path(project, json_get_string_or(reader->stage, keyword, "/"), path);
@@ -227,6 +230,7 @@ struct dockerfile dockerfile_read(struct project *project, const char *file)
     result->sources = project_new_array(project);
     result->secrets = project_new_array(project);
     result->arguments = project_new_array(project);
+    result->origins = project_new_object(project);
     result->novelties = project_new_array(project);
 
     const char *text = file ? project_read_source(project, file) : "";

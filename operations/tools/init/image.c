@@ -48,7 +48,11 @@ static const char *choose_port(json_object *ports)
         if (json_has_string(ports, *port))
             return *port;
     }
-    return json_string_at(ports, 0);
+    json_each_string(ports, other) {
+        if (strcmp(other, "443") && strcmp(other, "8443") && strcmp(other, "22"))
+            return other;
+    }
+    return NULL;
 }
 
 static void set_port(struct project *project, const char *file, const char *port)
@@ -70,11 +74,11 @@ static void add_port(struct project *project, const struct declared *declared, b
 
     if (port && (json_count(exposed) != 1 || !json_has_string(exposed, port)))
         set_port(project, compose->file, port);
-    if (!port && json_count(exposed) > 1)
+    if (!port && json_count(exposed) > 1 && choose_port(exposed))
         set_port(project, declared->dockerfile.file, choose_port(exposed));
 
     json_each_string(ports, other) {
-        if (strcmp(other, port) && strcmp(other, "443"))
+        if (!text_equals(other, port) && strcmp(other, "443"))
             project_ask(project, compose->file, "port %s is closed; if it is needed, give web `publish: [\"%s:%s\"]`",
                         other, other, other);
     }
@@ -123,7 +127,7 @@ static void add_documented(struct project *project, const struct declared *decla
     json_each(rules_hold(project, "$compose_main") ? NULL : rules_find_all(project, "{documented_variable}"),
               variable) {
         const char *name = json_get_string(variable, "name");
-        const char *how = variables_sounds_secret(project, name) ? "is_required" : "is_read";
+        const char *how = rules_match(project, name, "^(P?[UG]ID|TZ)$") ? "is_read" : "is_documented";
         variables_note_read(project, json_get_string(variable, "file"), name, how);
     }
 }

@@ -41,7 +41,8 @@ static bool is_accessor(const char *start, const char *end)
         call--;
     char name[LOOKBEHIND_BYTES + 1] = "";
     memcpy(name, call, (size_t)(end - call));
-    return strcasestr(name, "env") || strcasestr(name, "configService") || !strcmp(name, "config");
+    return strcasestr(name, "env") || strcasestr(name, "configService") || !strcmp(name, "config") ||
+           text_begins_with(name, "must");
 }
 
 static bool is_read(const struct source *source, const char *word, const char *end)
@@ -53,11 +54,10 @@ static bool is_read(const struct source *source, const char *word, const char *e
         return true;
     if (source->is_schema && *end == ':' && memchr(before, '\n', (size_t)(word - before)))
         return true;
-    if (word == text || !strchr("\"'", word[-1]) || *end != word[-1])
-        return false;
-
     if (ends_with(text, word, "env:\""))
         return true; /* the tag of a field in Go */
+    if (word == text || !strchr("\"'", word[-1]) || *end != word[-1])
+        return false;
 
     const char *opening = skip_spaces_back(text, word - 1);
     return opening > text && strchr("([", opening[-1]) && is_accessor(text, opening - 1);

@@ -15,7 +15,17 @@
 #define NAMES_SHOWN 8
 
 /* The variables that one decision names. */
-enum question { ASKS_KEY, ASKS_OWNER, ASKS_FORM, ASKS_VALUE, ASKS_ADDRESS, ASKS_SERVER, QUESTION_COUNT };
+enum question {
+    ASKS_KEY,
+    ASKS_OWNER,
+    ASKS_FORM,
+    ASKS_VALUE,
+    ASKS_DOCUMENTED,
+    ASKS_EXAMPLE,
+    ASKS_ADDRESS,
+    ASKS_SERVER,
+    QUESTION_COUNT
+};
 
 struct variable {
     struct project *project;
@@ -27,7 +37,8 @@ struct variable {
     bool is_declared;   /* Compose sets it */
     bool is_from_env_file;
     bool is_required;
-    bool is_in_image; /* by ENV */
+    bool is_documented; /* `docker run` gets it in the manual */
+    bool is_in_image;   /* by ENV */
 };
 
 /* ---- Collecting ---- */
@@ -224,7 +235,8 @@ static void decide_secret(const struct variable *variable)
     const char *name = variable->name;
     const char *rest = without_prefix(project, name);
     bool is_foreign = rules_match(project, rest, "{foreign_name}") || has_login_name(project, name);
-    bool is_wanted = variable->is_listed || variable->is_required || rules_match(project, variable->value, "^admin$");
+    bool is_wanted = variable->is_listed || variable->is_documented || variable->is_required ||
+                     rules_match(project, variable->value, "^admin$");
     bool is_own = variables_is_own_key(project, name) ||
                   (!is_foreign && is_wanted && rules_match(project, rest, "{own_password}"));
 
@@ -235,12 +247,12 @@ static void decide_secret(const struct variable *variable)
         project_set_variable(project, name, as_secret(variable), UNUSED_VALUE);
         project_say(project, variable->file, "%s is a secret: random, unless you deploy with --secret %s=FILE", name,
                     name);
-        if (rules_match(project, variable->remark, "\\bhex|fernet") || rules_match(project, name, "FERNET") ||
-            (rules_match(project, name, "CRYPT") && rules_match(project, variable->remark, "base64|64 char")))
+        if (rules_match(project, variable->remark, "\\bhex|fernet") || rules_match(project, name, "{cipher_key}"))
             ask(variable, ASKS_FORM);
     } else {
-        bool is_expected = variable->is_required || (variable->is_listed && *variable->value &&
-                                                     !rules_match(project, variable->value, "^(null|none|false)$"));
+        bool is_expected =
+            variable->is_required || variable->is_documented ||
+            (variable->is_listed && *variable->value && !rules_match(project, variable->value, "^(null|none|false)$"));
         comment(variable, as_secret(variable));
         if (!is_foreign && rules_match(project, name, "{possible_signing_key}"))
             ask(variable, ASKS_OWNER);
@@ -262,7 +274,8 @@ static bool is_own_address(const struct variable *variable)
                rules_match(project, variable->value, "{example_host}");
     if (variable->is_listed && !strcmp(variable->name, "URL"))
         return true;
-    return variable->is_required || variable->is_declared || rules_match(project, variable->name, "{certain_address}");
+    return variable->is_required || variable->is_declared || variable->is_documented ||
+           rules_match(project, variable->name, "{certain_address}");
 }
 
 static void decide_address(const struct variable *variable)
@@ -348,8 +361,12 @@ static void decide_plain(const struct variable *variable)
     comment(variable, variable->value);
     if (variable->is_required || (variable->is_declared && is_example))
         ask(variable, ASKS_VALUE);
+    else if (variable->is_documented)
+        ask(variable, ASKS_DOCUMENTED);
     else if (variable->is_listed && rules_match(project, line, "{store_setting}"))
         ask(variable, ASKS_SERVER);
+    else if (variable->is_listed && (is_example || rules_match(project, line, "{mail_setting}")))
+        ask(variable, ASKS_EXAMPLE);
 }
 
 static void decide(const struct variable *variable)
@@ -424,7 +441,11 @@ void guess_variables(struct project *project)
         [ASKS_KEY] = "only you have these keys; uncomment those that you use, and deploy with --secret NAME=FILE",
         [ASKS_OWNER] = "uncomment these secrets if they are the application's own, which makes them random; for "
                        "another party's, also deploy with --secret NAME=FILE",
-        [ASKS_FORM] = "these keys need the form that this file describes; deploy with --secret NAME=FILE",
+        [ASKS_FORM] = "these keys get 32 random letters and digits; if they need another form, such as 64 hexadecimal "
+                      "digits, deploy with --secret NAME=FILE",
+        [ASKS_DOCUMENTED] =
+            "the project's manual passes these variables to `docker run`; see there whether you need them",
+        [ASKS_EXAMPLE] = "these variables are comments with an example's placeholders; set those that you use",
         [ASKS_VALUE] = "uncomment these variables, and give them your values",
         [ASKS_ADDRESS] = "set the site's address in `environment`",
         [ASKS_SERVER] =
@@ -446,6 +467,7 @@ void guess_variables(struct project *project)
             .is_declared = json_get_bool(entry, "is_declared", false),
             .is_from_env_file = json_get_bool(entry, "is_example", false),
             .is_required = is_required(entry),
+            .is_documented = json_get_bool(entry, "is_documented", false),
             .is_in_image = json_get_bool(entry, "is_in_image", false),
         });
     }
