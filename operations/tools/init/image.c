@@ -74,6 +74,12 @@ static void add_port(struct project *project, const struct declared *declared, b
 
     if (port && (json_count(exposed) != 1 || !json_has_string(exposed, port)))
         set_port(project, compose->file, port);
+    const char *check = composition_text(project, compose, json_get(json_get(service, "healthcheck"), "test"));
+    check = text_or_null(check) ?: declared->dockerfile.health_check;
+    json_each_string(!port && json_count(exposed) > 1 ? exposed : NULL, checked) {
+        if (rules_match(project, check, project_format(project, ":%s\\b", checked)))
+            set_port(project, declared->dockerfile.file, checked);
+    }
     if (!port && json_count(exposed) > 1 && choose_port(exposed))
         set_port(project, declared->dockerfile.file, choose_port(exposed));
 
