@@ -175,7 +175,8 @@ static const char *find_example(struct project *project, const char *file)
     static const char *const endings[] = { ".example", ".sample", ".template", ".dist", NULL };
     for (const char *const *ending = endings; *ending; ending++) {
         const char *example = project_format(project, "%s%s", file, *ending);
-        if (*file != '/' && project_has(project, example))
+        if (rules_match(project, file, "^[^/]") && rules_match(project, file, "^{path}$") &&
+            project_has(project, example))
             return example;
     }
 
@@ -191,7 +192,7 @@ static void read_example(struct project *project, struct composition *compose, c
     compose->example = find_example(project, file);
     json_each(compose->example ? syntax_assignments(project, compose->example) : NULL, one) {
         const char *value = syntax_substitute(project, json_get_string(one, "value"), compose->values, NULL);
-        if (!json_get_bool(one, "is_comment", false))
+        if (!json_get_bool(one, "is_comment", false) && !rules_match(project, value, "development$"))
             project->no_memory |= json_set_string(compose->values, json_get_string(one, "name"), value) != 0;
     }
 }

@@ -83,10 +83,11 @@ static void add_port(struct project *project, const struct declared *declared, b
     if (!port && json_count(exposed) > 1 && choose_port(exposed))
         set_port(project, declared->dockerfile.file, choose_port(exposed));
 
-    json_each_string(ports, other) {
-        if (!text_equals(other, port) && strcmp(other, "443"))
-            project_ask(project, compose->file, "port %s is closed; if it is needed, give web `publish: [\"%s:%s\"]`",
-                        other, other, other);
+    const char *web = json_object_get_string(json_get(project->workload, "port")) ?: choose_port(exposed);
+    json_each_string(json_count(ports) ? ports : exposed, other) {
+        if (!text_equals(other, web) && !rules_match(project, other, "^(80|443|8443)$"))
+            project_ask(project, json_count(ports) ? compose->file : declared->dockerfile.file,
+                        "port %s is closed; if it is needed, give web `publish: [\"%s:%s\"]`", other, other, other);
     }
 
     bool is_known = port || json_count(exposed) || json_get(declared->dockerfile.environment, "PORT");

@@ -59,6 +59,9 @@ static bool is_read(const struct source *source, const char *word, const char *e
     if (word == text || !strchr("\"'", word[-1]) || *end != word[-1])
         return false;
 
+    if (text_begins_with(end + 1, " in os.environ"))
+        return true;
+
     const char *opening = skip_spaces_back(text, word - 1);
     return opening > text && strchr("([", opening[-1]) && is_accessor(text, opening - 1);
 }

@@ -20,6 +20,8 @@ enum question {
     ASKS_OWNER,
     ASKS_FORM,
     ASKS_VALUE,
+    ASKS_CHECK,
+    ASKS_OPEN,
     ASKS_DOCUMENTED,
     ASKS_EXAMPLE,
     ASKS_ADDRESS,
@@ -38,6 +40,7 @@ struct variable {
     bool is_from_env_file;
     bool is_required;
     bool is_documented; /* `docker run` gets it in the manual */
+    bool is_open;       /* Compose takes it from a variable that has no value */
     bool is_in_image;   /* by ENV */
 };
 
@@ -283,9 +286,11 @@ static void decide_address(const struct variable *variable)
     struct project *project = variable->project;
     const char *host = strstr(variable->value, "://");
     bool is_url = host || (!*variable->value && rules_match(project, variable->name, "(URL|URI|ORIGINS?|ROOT)$"));
-    const char *path = host ? strchr(host + strlen("://"), '/') : NULL;
+    const char *rest = host ? host + strlen("://") : "";
+    rest += strcspn(rest, "/, ");
+    const char *path = project_format(project, "%.*s", (int)strcspn(rest, ", "), rest);
     const char *value = project_format(project, "%s%s%s", is_url ? "https://" : "", project->domain ?: "DOMAIN",
-                                       project_escape(project, path ?: ""));
+                                       project_escape(project, path));
     if (project->domain) {
         project_set(project, "environment", variable->name, value);
         project_say(project, variable->file, "%s is the site's address", variable->name);
@@ -352,7 +357,11 @@ static void decide_plain(const struct variable *variable)
     bool is_example = has_password || rules_match(project, variable->value, "{placeholder}");
 
     if (is_taken && *variable->value && !is_example && !rules_match(project, line, "{development_setting}")) {
+        const char *remarked =
+            project_format(project, "%s ~i ^[ -]*%s *[:=].*#.*{request}", variable->file, variable->name);
         project_set(project, "environment", variable->name, project_escape(project, variable->value));
+        if (rules_match(project, line, "{doubtful_setting}") || rules_hold(project, remarked))
+            ask(variable, ASKS_CHECK);
         return;
     }
     if (variable->is_in_image)
@@ -361,6 +370,8 @@ static void decide_plain(const struct variable *variable)
     comment(variable, variable->value);
     if (variable->is_required || (variable->is_declared && is_example))
         ask(variable, ASKS_VALUE);
+    else if (variable->is_open)
+        ask(variable, ASKS_OPEN);
     else if (variable->is_documented)
         ask(variable, ASKS_DOCUMENTED);
     else if (variable->is_listed && rules_match(project, line, "{store_setting}"))
@@ -445,6 +456,8 @@ void guess_variables(struct project *project)
                       "digits, deploy with --secret NAME=FILE",
         [ASKS_DOCUMENTED] =
             "the project's manual passes these variables to `docker run`; see there whether you need them",
+        [ASKS_CHECK] = "these variables have the authors' values; see that they suit your site",
+        [ASKS_OPEN] = "it leaves these variables to you; set those that you use",
         [ASKS_EXAMPLE] = "these variables are comments with an example's placeholders; set those that you use",
         [ASKS_VALUE] = "uncomment these variables, and give them your values",
         [ASKS_ADDRESS] = "set the site's address in `environment`",
@@ -468,6 +481,7 @@ void guess_variables(struct project *project)
             .is_from_env_file = json_get_bool(entry, "is_example", false),
             .is_required = is_required(entry),
             .is_documented = json_get_bool(entry, "is_documented", false),
+            .is_open = json_get(entry, "missing"),
             .is_in_image = json_get_bool(entry, "is_in_image", false),
         });
     }
