@@ -31,6 +31,20 @@ static bool add_process(struct project *project, const char *name, const char *c
     return project_set(project, is_release ? NULL : "services", name, escaped);
 }
 
+/* Only the service web gets PORT. */
+static void find_web(struct project *project)
+{
+    json_object *services = json_get(project->workload, "services");
+    json_each_member(json_get(services, "web") ? NULL : services, name, command) {
+        if (!rules_match(project, json_object_get_string(command), "\\$\\{?PORT\\b"))
+            continue;
+        project_say(project, PROCFILE, "%s is named web, since it listens on $PORT", name);
+        project->no_memory |= json_set(services, "web", json_ref(command)) != 0;
+        json_object_object_del(services, name);
+        return;
+    }
+}
+
 void guess_procfile(struct project *project)
 {
     const char *text = project_read(project, PROCFILE), *line;
@@ -47,4 +61,6 @@ void guess_procfile(struct project *project)
         else if (!add_process(project, project_format(project, "%.*s", length, line), command + strspn(command, " \t")))
             project_fail(project, "remove one of them", PROCFILE ":%u: %.*s is there twice", number, length, line);
     }
+
+    find_web(project);
 }

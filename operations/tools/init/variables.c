@@ -347,6 +347,18 @@ static bool decide_store(const struct variable *variable)
     return true;
 }
 
+/* Such as ADMIN_NAME, without which the application ignores ADMIN_PASSWORD. */
+static bool names_first_account(const struct variable *variable)
+{
+    struct project *project = variable->project;
+    if (!rules_match(project, variable->name, "(ADMIN|SUPERUSER)_(NAME|USER|USERNAME|EMAIL)$"))
+        return false;
+
+    int length = (int)(strrchr(variable->name, '_') - variable->name);
+    json_object *password = json_get(project->names, project_format(project, "%.*s_PASSWORD", length, variable->name));
+    return json_get(password, "is_listed");
+}
+
 static void decide_plain(const struct variable *variable)
 {
     struct project *project = variable->project;
@@ -368,7 +380,7 @@ static void decide_plain(const struct variable *variable)
         return;
 
     comment(variable, variable->value);
-    if (variable->is_required || (variable->is_declared && is_example))
+    if (variable->is_required || (variable->is_declared && is_example) || names_first_account(variable))
         ask(variable, ASKS_VALUE);
     else if (variable->is_open)
         ask(variable, ASKS_OPEN);
