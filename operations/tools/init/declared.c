@@ -137,22 +137,42 @@ static const char *find_development_sign(struct project *project, const struct d
     return NULL;
 }
 
+static bool has_side_stage(struct project *project, const struct dockerfile *dockerfile)
+{
+    return json_count(dockerfile->stages) > 1 &&
+           rules_match(project, dockerfile->stage, "{development_name}|{side_stage}");
+}
+
+/* The stage that Compose names; or else the last one, unless only an earlier one is for production. */
+static struct dockerfile read_best_stage(struct project *project, const struct declared *declared, const char *file)
+{
+    const struct composition *compose = &declared->compose;
+    json_object *build = json_get(main_service(declared), "build");
+    const char *target = composition_text(project, compose, json_get(build, "target"));
+    if (*target && !compose->is_for_development && text_equals(compose->dockerfile, file))
+        return dockerfile_read(project, file, target);
+
+    /* The authors' own image is more certain than a stage that is chosen by its name. */
+    struct dockerfile last = dockerfile_read(project, file, NULL);
+    if (!has_side_stage(project, &last) || (!project->use && rules_hold(project, "$published")))
+        return last;
+
+    const char *best = NULL;
+    json_each_string(last.stages, stage) {
+        if (rules_match(project, stage, "{production_stage}"))
+            best = stage;
+    }
+    return best ? dockerfile_read(project, file, best) : last;
+}
+
 /* Why the Dockerfile is not one for production, or NULL. `flaw` gets the kind of reason. */
 static const char *find_flaw(struct project *project, const struct declared *declared, const char **flaw)
 {
     const struct dockerfile *dockerfile = &declared->dockerfile;
-    const char *target = json_get_string(json_get(main_service(declared), "build"), "target");
-    bool has_other_target = target && !declared->compose.is_for_development && strcmp(target, dockerfile->stage) &&
-                            text_equals(declared->compose.dockerfile, dockerfile->file);
 
     *flaw = "stage";
-    if (has_other_target)
-        return project_format(project, "the node builds its last stage, but %s asks for the stage %s",
-                              declared->compose.file, target);
-    if (json_count(dockerfile->stages) > 1 &&
-        rules_match(project, dockerfile->stage, "{development_name}|{side_stage}"))
-        return project_format(project, "the node builds its last stage, and %s is not one for production",
-                              dockerfile->stage);
+    if (has_side_stage(project, dockerfile))
+        return project_format(project, "its last stage, %s, is not one for production", dockerfile->stage);
 
     *flaw = "development";
     const char *sign = find_development_sign(project, declared);
@@ -188,10 +208,10 @@ static void choose_dockerfile(struct project *project, struct declared *declared
     json_each(only ? NULL : rules_find_all(project, "{dockerfiles}"), match)
         project->no_memory |= json_add(files, json_ref(json_get(match, "file"))) != 0;
 
-    struct dockerfile first = dockerfile_read(project, NULL);
+    struct dockerfile first = dockerfile_read(project, NULL, NULL);
     json_each_string(files, file) {
         const char *flaw;
-        declared->dockerfile = dockerfile_read(project, file);
+        declared->dockerfile = read_best_stage(project, declared, file);
         if (!declared->dockerfile.file)
             continue;
         if (!find_flaw(project, declared, &flaw))
@@ -211,6 +231,7 @@ static void state_dockerfile(struct project *project, const struct declared *dec
     const char *reason = dockerfile->file ? find_flaw(project, declared, &flaw) : NULL;
 
     project_state(project, "dockerfile", dockerfile->file);
+    project_state(project, "target", dockerfile->target);
     project_state(project, "unfit", reason);
     project_state(project, "flaw", reason ? flaw : NULL);
     project_state(project, "base", dockerfile->base);
@@ -272,6 +293,7 @@ void guess_declarations(struct project *project)
     declared->processes = project_keep(project, json_copy(project->workload));
     state_names(project);
     declared->compose = composition_find(project, is_compose ? file : NULL);
+    state_compose(project, declared);
     choose_dockerfile(project, declared, is_compose ? NULL : file);
 
     if (file && (!rules_match(project, file, "^{path}$") || *file == '/' ||
@@ -281,5 +303,4 @@ void guess_declarations(struct project *project)
 
     project_state(project, "choice", file && !is_compose ? "dockerfile" : use);
     state_dockerfile(project, declared);
-    state_compose(project, declared);
 }

@@ -4,7 +4,7 @@
 
 #include "operations/tools/init/project.h"
 
-/* The last stage of a Dockerfile, with what it inherits from others. Texts may be empty, and are never NULL. */
+/* A stage of a Dockerfile, with what it inherits from others. Texts may be empty, and are never NULL. */
 struct dockerfile {
     const char *file; /* NULL: there is none */
     const char *stage, *base, *workdir;
@@ -12,7 +12,9 @@ struct dockerfile {
     json_object *ports, *volumes;                    /* [text] */
     json_object *environment;                        /* {name: value} */
 
-    /* Of all stages: */
+    const char *target; /* the stage, unless it is the last one; else NULL */
+
+    /* Of all stages up to this one: */
     json_object *stages;    /* [name] */
     json_object *sources;   /* [path or pattern] that it takes from its context */
     json_object *arguments; /* [name] that a FROM needs, without a default */
@@ -40,7 +42,8 @@ struct declared {
 
 /* ---- dockerfile.c ---- */
 
-struct dockerfile dockerfile_read(struct project *project, const char *file);
+/* Reads up to the end of the stage `target`, or of the file if that is NULL. */
+struct dockerfile dockerfile_read(struct project *project, const char *file, const char *target);
 
 /* ---- composition.c ---- */
 

@@ -219,7 +219,7 @@ static const char *find_keyword(const char *line, size_t length)
     return NULL;
 }
 
-struct dockerfile dockerfile_read(struct project *project, const char *file)
+struct dockerfile dockerfile_read(struct project *project, const char *file, const char *target)
 {
     struct reader reader = { project, .values = project_new_object(project), .stages = project_new_object(project) };
     project->no_memory |= json_set_string(reader.values, "TARGETPLATFORM", "linux") != 0;
@@ -241,6 +241,10 @@ struct dockerfile dockerfile_read(struct project *project, const char *file)
         const char *arguments = line + length + strspn(line + length, " \t");
         if (!keyword)
             continue;
+        if (!strcmp(keyword, "FROM") && text_equals(result->stage, target)) {
+            result->target = target;
+            break;
+        }
         skip_here_document(&reader, arguments, &text);
         read_instruction(&reader, keyword, arguments);
     }
