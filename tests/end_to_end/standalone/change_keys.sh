@@ -1,7 +1,13 @@
 #!/bin/sh
 # change_keys.sh - change_order.sh tests each key of a workload's schema under slow and streaming clients
+#
+# registry.sh changes those of an image.
 . "${srcdir:-.}/tests/assert.sh"
 
-tested=$(sed -n 's/^\([a-z0-9_]*\)[.=].*/\1/p' "$srcdir/tests/end_to_end/standalone/change_keys.txt" | sort -u)
+here=$srcdir/tests/end_to_end/standalone
+tested=$({
+    sed -n 's/^\([a-z0-9_]*\)[.=].*/\1/p' "$here/change_keys.txt"
+    sed -n 's/^changes \([a-z_]*\) .*/\1/p' "$here/registry.sh"
+} | sort -u)
 known=$(jq -r '.schema.properties.workload.properties | keys[]' "$srcdir/plugins/topologies/standalone/standalone.json" | sort)
 equal "$tested" "$known"

@@ -46,6 +46,27 @@ expect 0 memories update a a.yaml
 equal "$(get /)" 2
 expect 0 memories rollback a 1
 equal "$(get /)" 1
+
+echo "with overlap, no request fails while a key of the image changes"
+# changes KEY VALUE PATH TEXT [OPTION…] - the server then finds this text at that path
+changes() {
+    setting=workload.$1=$2 page=$3 text=$4
+    shift 4
+    while get /version -f >/dev/null; do :; done &
+    asker=$!
+    expect 0 memories update a --set "$setting" "$@"
+    kill $asker || fail "a request has failed during the change of $setting"
+    get "$page" | tr '\0' ' ' | finds -- "$text"
+}
+expect 0 memories update a --set update.overlap=true --set workload.release=null
+push_image shop shop:next
+changes image "$registry/shop:next" / 2
+changes image_archive "$PWD/shop.tar" / 2 --set workload.image=null
+changes image_user shop /proc/self/status 'Uid:.1234'
+changes working_dir /data /proc/self/cwd/released 2
+changes volumes '["more:/more"]' /proc/self/mounts ' /more '
+changes entrypoint '[python3, -u, /server.py, "3000"]' /proc/self/cmdline ' -u '
+changes port 81 /proc/self/environ PORT=81 --set 'workload.entrypoint=[python3, /server.py, "81"]'
 expect 0 memories delete a --yes
 
 echo "so it does for a base image; and a program without an image reaches a published port"
@@ -74,7 +95,7 @@ expect 0 memories update a a.yaml
 answers() { [ "$(curl -s --noproxy '*' "127.0.0.1:$port")" = 3 ]; }
 wait_until 20 answers
 
-echo "the links of an image lead to no file of the node, and to no other volume"
+echo "the links of an image lead to no other volume"
 printf '%s\n' 'RUN python3 -c "import os; os.symlink(\"/.memories-volumes/other\", \"/data\")"' 'VOLUME /data' 'CMD ["sleep", "600"]' |
     make_image linked
 write_file "services:" "  shop: {image: $registry/shop:stable, volumes: ['other:/data']}" "  linked: {image_archive: linked.tar}"
