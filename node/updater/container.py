@@ -10,6 +10,7 @@ number, with its writable layer and these files:
     name      of its service, unless it runs a job or another command
     ready     the same, once other services reach it
     pid       of its first process, from the runtime
+    process   the same as a Process, which a later one can't be taken for
 """
 from __future__ import annotations
 
@@ -21,14 +22,16 @@ import resource
 import shutil
 import signal
 import subprocess
+import termios
 import threading
 import time
 from contextlib import suppress
 from pathlib import Path
 from typing import Any, NoReturn
 
-from .base import BLOCK, Document, Refusal, has_hung_up, parse, read, remove, require, try_to_write, write_fully
-from .container_config import describe_container, describe_program, program_words, web_port
+from .base import BLOCK, Document, Refusal, has_hung_up, load, members_of, parse, read, remove, require, try_to_write
+from .base import write_fully
+from .container_config import as_words, describe_container, describe_program, program_words, web_port
 from .container_files import Root, mount_layers, stage_shipped
 from .container_network import Network, path_of, tool_variables
 from .entry import CONTAINERS, VARIABLES, Entry, Published, has_container_ids, parse_container, tell
@@ -36,8 +39,10 @@ from .heap import share_heap, trim_heap
 from .kernel import CLONE_NEWNS, CLONE_NEWUSER, MS_NODEV, MS_NOEXEC, MS_NOSUID, MS_RDONLY, MS_REC, MS_SLAVE
 from .kernel import PR_SET_CHILD_SUBREAPER, bind, call, mount, set_read_only
 from .master import PASSED_ON, end_with
+from .processes import Process, identity
 
 CONTAINERS_MAX = 253
+KILL_S = 10
 READY_S = 120  # how long a service waits for another one
 STAGE = "stage"  # a tmpfs with the runtime's bundle, which has the secrets
 BUNDLE = "/tmp"  # where the runtime finds the stage: a container's root can't enter the node's directories
@@ -75,6 +80,17 @@ def list_numbers() -> list[int]:
 def list_members() -> list[int]:
     """The containers that run. The caller holds the lock of the working directory."""
     return [number for number in list_numbers() if is_running(str(number))]
+
+
+def remove_abandoned(number: int) -> None:
+    """After a power cut, or if the guard was killed too. The container must not share its volumes with a new one."""
+    if document := load(f"{number}/process"):
+        process = parse(Process, document)
+        process.send(signal.SIGKILL)
+        deadline = time.monotonic() + KILL_S
+        while process.is_alive() and time.monotonic() < deadline:
+            time.sleep(0.01)
+    remove(str(number))
 
 
 def open_hub(members: list[int]) -> tuple[int, int] | None:
@@ -168,7 +184,7 @@ class Run:
         with open(os.open(entry.image + "/config.json", os.O_NOFOLLOW), "rb") as file:
             self.config: Document = json.loads(file.read(1 << 20))
         self.entry, self.variables = entry, variables
-        self.words = program_words(entry, self.config, command)
+        self.command, self.words = command, program_words(entry, self.config, command)
         self.is_root, self.has_ids = not os.getuid(), bool(entry.container) and has_container_ids()
         self.has_terminal = os.isatty(0) and os.isatty(1)
 
@@ -179,11 +195,14 @@ class Run:
         self.outputs: list[threading.Thread] = []
         self.is_stopping = False
 
+    def own_file(self, name: str) -> str:
+        return f"{self.number}/{name}"
+
     # ---- The setup ----
 
     def take_number(self, members: list[int]) -> None:
-        for number in set(list_numbers()) - set(members):  # left by a power cut
-            remove(str(number))
+        for number in set(list_numbers()) - set(members):
+            remove_abandoned(number)
         require(len(members) < CONTAINERS_MAX, f"the node has {CONTAINERS_MAX} containers already")
 
         self.number = min(set(range(1, CONTAINERS_MAX + 1)) - set(members))
@@ -192,7 +211,7 @@ class Run:
                                       stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL, env=tool_variables(),
                                       pass_fds=[lock_directory(str(self.number))], start_new_session=True)
         if self.entry.is_service:
-            try_to_write(f"{self.number}/name", self.entry.service.encode())
+            try_to_write(self.own_file("name"), self.entry.service.encode())
 
     def join_others(self) -> None:
         """One container at a time."""
@@ -207,35 +226,34 @@ class Run:
         if self.entry.container:
             self.network = Network(self.entry, self.number, self.has_ids)
             self.network.join(hub, members)
-            Path(f"{self.number}/hub").write_text(f"{os.getpid()} {self.network.hub}")
+            Path(self.own_file("hub")).write_text(f"{os.getpid()} {self.network.hub}")
         os.close(lock)
 
     def open_ports(self, network: Network) -> None:
-        container, here = self.entry.container, os.open(str(self.number), os.O_PATH)
+        container = self.entry.container
         assert container
         ports, web = list(container.published), web_port(container, self.config) if container.serves_web else 0
         if web:
             ports.append(Published(int(self.variables["PORT"]), web))
             self.variables["PORT"] = str(web)
 
-        def tell_ready() -> None:
-            with suppress(OSError):
-                Path(path_of(here), "ready").write_text(self.entry.service)
-
         network.reach_node()
         if self.entry.is_service:
-            network.publish(ports, web, tell_ready)
+            network.publish(ports, lambda: try_to_write(self.own_file("ready"), self.entry.service.encode()))
 
     def describe(self) -> dict[str, Any]:
         root, network = Root(self.entry, self.config, self.has_ids, self.is_root), self.network
         mount_layers(self.entry, str(self.number), STAGE + "/root", self.is_root)
+        copied = {path: read(path) for path in ("/etc/resolv.conf", "/etc/hosts") if os.path.exists(path)}
+        root.furnish(STAGE + "/root", network.files() if network else copied)
+
+        needs_shell = (as_words(self.command) if network else self.command)[0] == "sh"
+        require(root.has_shell or not needs_shell,
+                "can't execute sh in the image; without a shell, write the command as a list of words")
         if not network:
-            copied = {path: read(path) for path in ("/etc/resolv.conf", "/etc/hosts") if os.path.exists(path)}
-            root.furnish(STAGE + "/root", copied)
             bounding = int(re.findall(r"CapBnd:\s*(\w+)", read("/proc/self/status"))[0], 16)
             return describe_program(root, self.words, self.variables, self.has_terminal, bounding)
 
-        root.furnish(STAGE + "/root", network.files())
         shipped = {path: f"{BUNDLE}/{name}" for path, name in stage_shipped(self.entry, STAGE, root.owner).items()}
         self.slirp = network.lead_outside()
         self.open_ports(network)
@@ -278,9 +296,19 @@ class Run:
         if self.has_terminal:
             return child
 
-        advice = "; without a shell, write the command as a list of words" * (self.words[0] == "sh")
-        require(not os.waitpid(child, 0)[1], f"can't execute {self.words[0]} in the image{advice}")
-        return int(read(pid_file))
+        require(not os.waitpid(child, 0)[1], f"can't execute {self.words[0]} in the image")
+        pid = int(read(self.own_file("pid")))
+        try_to_write(self.own_file("process"), json.dumps(Process(pid, identity(pid)), default=members_of).encode())
+        return pid
+
+    def resize_terminal(self) -> None:
+        """Some versions of crun leave this undone."""
+        pid = int(read(self.own_file("pid")))
+        terminal = os.open(f"/proc/{pid}/fd/0", os.O_RDWR | os.O_NOCTTY | os.O_NONBLOCK)
+        try:
+            fcntl.ioctl(terminal, termios.TIOCSWINSZ, fcntl.ioctl(0, termios.TIOCGWINSZ, bytes(8)))
+        finally:
+            os.close(terminal)
 
     def stop_signal(self) -> int:
         name = str(self.config.get("StopSignal") or "TERM").upper().removeprefix("SIG")
@@ -292,7 +320,7 @@ class Run:
         number = event.si_signo
         self.is_stopping |= number in ENDING_SIGNALS
         if self.has_terminal:
-            return os.kill(child, number)
+            return self.resize_terminal() if number == signal.SIGWINCH else os.kill(child, number)
 
         if not self.entry.container:  # systemd signals all processes of such a unit itself.
             if not self.entry.has_systemd or event.si_pid != 1:
@@ -304,6 +332,10 @@ class Run:
         masks = re.findall(r"Sig(?:Blk|Cgt):\s*(\w+)", read(f"/proc/{child}/status"))
         is_handled = any(int(mask, 16) >> number - 1 & 1 for mask in masks)
         os.kill(child if is_handled else -child, number)
+
+        is_alone = not read(f"/proc/{child}/task/{child}/children")
+        if not is_handled and is_alone and not self.entry.is_service and event.si_signo in ENDING_SIGNALS:
+            os.kill(child, signal.SIGKILL)
 
     def watch(self, child: int) -> int:
         """Returns the exit code. The child is not reaped, so no other process gets its number before the guard ends."""
@@ -319,7 +351,7 @@ class Run:
 
             event = signal.sigwaitinfo({*PASSED_ON, signal.SIGCHLD})
             if event.si_signo != signal.SIGCHLD:
-                with suppress(OSError):
+                with suppress(OSError, ValueError):
                     self.pass_on(child, event)
 
     def finish(self) -> None:

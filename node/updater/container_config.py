@@ -79,10 +79,15 @@ def process_of(root: Root, words: list[str], variables: dict[str, str], capabili
     usual = {"PATH": USUAL_PATH} if entry.container else {"PATH": os.defpath, "PWD": directory}
     variables = {"HOME": user.home, **usual, **image_variables(root.config), **variables}
 
+    # A container's first process would ignore Ctrl-C. The /init of s6-overlay has to be that one.
+    if has_terminal and entry.container and root.has_shell and os.path.basename(words[0]) != "init":
+        words = ["sh", "-c", '"$@"; exit', "sh", *words]
+
     umask = os.umask(0o22)
     held = capabilities if not user.uid or not entry.container else []
     passed = held if user.uid else []  # Other users than root lose theirs at exec.
     return {"args": words, "cwd": directory, "env": [f"{name}={value}" for name, value in variables.items()],
+            "consoleSize": dict(zip(("width", "height"), os.get_terminal_size(0))) if has_terminal else None,
             "terminal": has_terminal, "noNewPrivileges": not entry.container,
             "user": {"uid": user.uid, "gid": user.gid, "umask": 0o22 if entry.container else umask},
             "capabilities": {"bounding": capabilities, "effective": held, "permitted": held, "inheritable": passed,

@@ -18,6 +18,7 @@ from .kernel import within_root
 TEMPORARY = "/tmp", "/run", "/var/run", "/var/tmp"  # as a VOLUME, these mean only that they are written to
 KEPT_INSIDE = "/.memories-kept"  # A kept file is a link to there, so that SQLite's -wal stays beside it.
 VOLUMES_INSIDE = "/.memories-volumes"  # only while the volumes are mounted
+SHELLS = "/bin/sh", "/usr/bin/sh", "/busybox/sh"
 OWN_DATA = ".memories-", ".database", ".redis", ".left-behind", KEPT, VOLUMES, "lost+found"
 
 
@@ -123,6 +124,7 @@ class Root:
         self.is_root = is_root  # of the node; otherwise all files have one owner
         self.working_dir = entry.container and entry.container.working_dir or config.get("WorkingDir") or "/"
         self.user = User(0, 0)
+        self.has_shell = False
         self.mounted: list[Path] = []
 
     @property
@@ -324,6 +326,7 @@ class Root:
 
         with within_root(merged):
             self.choose_user()
+            self.has_shell = any(map(os.path.exists, SHELLS))
             for path, text in texts.items():
                 self.write(path, text)
             self.make_directory(self.working_dir)

@@ -1,8 +1,9 @@
 """A container's own network. It changes nothing in the node's.
 
     eth0   leads outside by slirp4netns, which runs under the service's account
-    eth1   leads to the other containers by a hub: a namespace that routes, and lasts while a container holds it open
-    lo     has the ports of port_relay.py
+    eth1   leads to a hub: a namespace that routes, and lasts while a container holds it open. The other containers
+           are there, and the clients of the node's ports come from there, by port_relay.py
+    lo     has the node's database and its like, by another relay
 
 Each container has an address for its own connections. A service also has one for its name, which two versions share
 while they overlap: the hub's first route for it counts, and ends with its container.
@@ -20,16 +21,15 @@ from pathlib import Path
 from typing import Callable
 
 from .base import Refusal, read, require, spawn
-from .entry import Entry, Published, tell
+from .entry import Entry, Published
 from .kernel import in_network, mount
-from .port_relay import Relay, bind_port
+from .port_relay import Relay, bind_port, listening_ports, open_socket_tables
 
 SERVICES, CONTAINERS, OUTSIDE = "10.89.0.", "10.89.1.", "10.89.2."
 HUB = CONTAINERS + "254"
 NOBODY = 65534
 TUN = "/dev/net/tun"
 TOOLS_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
-WRONG_PORT_S = 15
 DRAIN_S = 2
 
 
@@ -70,15 +70,6 @@ def open_tun() -> None:
             os.chmod(TUN, 0o666)
 
 
-def explain_silence(listening: dict[int, bool], web: int) -> str:
-    if web in listening:
-        return f"the image listens on port {web} of localhost only; have it listen on 0.0.0.0"
-
-    ports = sorted(listening, key=lambda port: (not listening[port], port))
-    return (f"the image listens on port {', '.join(map(str, ports))}, but requests go to {web}; "
-            f"if that is wrong, set port: {ports[0]}")
-
-
 class Network:
     def __init__(self, entry: Entry, number: int, has_ids: bool) -> None:
         self.entry, self.link, self.address = entry, f"c{number}", f"{CONTAINERS}{number}"
@@ -86,7 +77,7 @@ class Network:
         account = (entry.uid, entry.gid) if entry.uid else (NOBODY, NOBODY)
         self.namespace, self.users = make_namespaces(account if has_ids else None)
         self.hub = -1
-        self.inward = Relay()
+        self.inward = Relay(self.link)
 
     # ---- Names ----
 
@@ -182,27 +173,23 @@ class Network:
         if self.entry.node_ports:
             spawn(outward.run)
 
-    def publish(self, ports: list[Published], web: int, on_ready: Callable[[], None]) -> None:
-        """web: the port in the container that the health check needs, or 0. on_ready: when others reach any port.
+    def publish(self, ports: list[Published], on_ready: Callable[[], None]) -> None:
+        """on_ready: when others reach any port.
 
-        No connection goes to loopback, which programs trust: PostgreSQL's image asks for no password there.
+        Connections come from the hub, since programs trust their own host: PostgreSQL's image asks for no password.
         """
-        began, is_ready, has_advised = time.monotonic(), False, False
-        relayed = {port for _, port in self.entry.node_ports}
+        tables, is_ready = in_network(self.namespace, open_socket_tables), False
         for each in ports:
             target = self.address_of(self.entry.service), each.target
             self.inward.add_when_listening(bind_port(each.address, each.port), target)
 
-        def look(listening: dict[int, bool]) -> bool:
-            nonlocal is_ready, has_advised
-            own = {port: is_open for port, is_open in listening.items() if port not in relayed}
-            if not is_ready and any(own.values()):
+        def look() -> bool:
+            nonlocal is_ready
+            listening = listening_ports(tables)
+            self.inward.release_held(listening)
+            if not is_ready and any(listening.values()):
                 is_ready = True
                 on_ready()
+            return is_ready and not self.inward.held
 
-            if web and own and not own.get(web) and not has_advised and time.monotonic() > began + WRONG_PORT_S:
-                has_advised = True
-                tell(explain_silence(own, web))
-            return is_ready
-
-        in_network(self.namespace, lambda: spawn(self.inward.run, look))
+        in_network(self.hub, lambda: spawn(self.inward.run, look))

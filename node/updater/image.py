@@ -28,6 +28,7 @@ BASES = "bases"  # among the builds
 FETCHING = "fetching"  # likewise: an image whose digest is not known yet
 FETCH_TIMEOUT_S = 3600
 LOGINS = "MEMORIES_LOGINS"
+DENIAL = "(?i)denied|unauthorized|authentication"
 DIGEST = "sha256:[0-9a-f]{64}"
 
 # Syntax that podman has learned late: what it is, the release that knows it, a pattern, and what to write instead.
@@ -220,7 +221,7 @@ def fetch_image(node: Node, settings: Settings, container: Container) -> None:
     except Refusal as failure:
         if container.image and name in node.state.tools:
             failure.message += "; if the registry has dropped this digest, take the tag's present one with --rebuild"
-        elif container.image and not settings.registries:
+        elif container.image and not settings.registries and re.search(DENIAL, failure.output or ""):
             failure.message += "; a private image needs a login in config.registries"
         raise
 

@@ -1,20 +1,19 @@
 """Carries TCP connections between the node's network and a container's.
 
-A relay's listeners are made in one network, and its thread runs in the other, so it connects there. It has no thread
+A relay's listeners are made in one network, and its thread runs in another, so it connects there. It has no thread
 for each connection, since a unit's tasks are limited.
 """
 from __future__ import annotations
 
 import errno
+import os
 import re
 import selectors
 import socket
 import struct
 import time
 from contextlib import suppress
-from typing import Callable
-
-from .base import read
+from typing import IO, Callable
 
 BLOCK_BYTES = 1 << 16
 LOOK_S_MIN, LOOK_S_MAX = 0.02, 2
@@ -39,24 +38,28 @@ def bind_port(address: str, port: int) -> socket.socket:
     return listener
 
 
-def listening_ports() -> dict[int, bool]:
-    """Of this thread's network, each with whether others than loopback reach it."""
-    table = ""
-    for name in "tcp", "tcp6":
-        with suppress(OSError):
-            table += read("/proc/thread-self/net/" + name)
+def open_socket_tables() -> list[IO[str]]:
+    """They keep showing the network of the thread that has opened them."""
+    return [open(path) for path in ("/proc/thread-self/net/tcp", "/proc/thread-self/net/tcp6") if os.path.exists(path)]
 
+
+def listening_ports(tables: list[IO[str]]) -> dict[int, bool]:
+    """Each with whether others than loopback reach it."""
     ports: dict[int, bool] = {}
-    for address, port in re.findall(r": (\w+):(\w{4}) \S+ 0A ", table):
-        is_loopback = address.endswith("0100007F") or address == "0" * 24 + "01000000"
-        ports[int(port, 16)] = ports.get(int(port, 16), False) or not is_loopback
+    for table in tables:
+        table.seek(0)
+        for address, port in re.findall(r": (\w+):(\w{4}) \S+ 0A ", table.read()):
+            is_loopback = address.endswith("0100007F") or address == "0" * 24 + "01000000"
+            ports[int(port, 16)] = ports.get(int(port, 16), False) or not is_loopback
     return ports
 
 
-def begin_connection(target: Address) -> socket.socket | None:
+def begin_connection(target: Address, device: str) -> socket.socket | None:
     with suppress(OSError):
         connection = socket.socket()
         connection.setblocking(False)
+        if device:
+            connection.setsockopt(socket.SOL_SOCKET, socket.SO_BINDTODEVICE, device.encode())
         if connection.connect_ex(target) in (0, errno.EINPROGRESS):
             return connection
         connection.close()
@@ -108,7 +111,8 @@ class End:
 
 
 class Relay:
-    def __init__(self) -> None:
+    def __init__(self, device: str = "") -> None:
+        self.device = device  # by which its connections leave
         self.selector = selectors.DefaultSelector()
         self.held: list[tuple[socket.socket, Address]] = []
         self.open_ends = 0
@@ -127,7 +131,7 @@ class Relay:
         except OSError as error:
             return time.sleep(LOOK_S_MIN if error.errno in (errno.EMFILE, errno.ENFILE) else 0)
 
-        if not (server := begin_connection(target)):
+        if not (server := begin_connection(target, self.device)):
             return reset(client)
 
         one, other = End(client), End(server)
@@ -170,13 +174,12 @@ class Relay:
             self.held.remove((listener, target))
             self.add(listener, target)
 
-    def run(self, look: Callable[[dict[int, bool]], bool] | None = None) -> None:
-        """look: gets the listening ports from time to time, until it returns true and no listener is held."""
+    def run(self, look: Callable[[], bool] | None = None) -> None:
+        """look: is called from time to time, until it returns true."""
         began = look_at = time.monotonic()
         while True:
             if look and (now := time.monotonic()) >= look_at:
-                self.release_held(ports := listening_ports())
-                look = None if look(ports) and not self.held else look
+                look = None if look() else look
                 look_at = now + min(max((now - began) / 20, LOOK_S_MIN), LOOK_S_MAX)
 
             for key, events in self.selector.select(look_at - time.monotonic() if look else None):

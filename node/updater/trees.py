@@ -14,8 +14,8 @@ from .store import build_tree
 
 
 def trees_in_use(node: Node) -> set[str]:
-    used = (name for process in node.processes.alive() for name in (process.tree, process.mounted_tree or ""))
-    return {*node.state.settings.trees, *used}
+    used = (name for process in node.processes.alive() for name in (process.tree, process.mounted_tree))
+    return {*node.state.settings.trees, *filter(None, used)}
 
 
 def has_tree(node: Node, name: str) -> bool:

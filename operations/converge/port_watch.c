@@ -61,6 +61,18 @@ static bool is_stray(json_object *awaited, json_object *socket)
            json_get_int(socket, "port", 0) < EPHEMERAL_PORT_FIRST;
 }
 
+/* The node's port opens as soon as the container listens where that leads. So any socket there is a wrong one. */
+static struct port_finding find_in_container(json_object *awaited, json_object *listeners)
+{
+    struct port_finding finding = { PORT_NO_FAULT, NULL };
+    json_each(json_get(listeners, "in_containers"), socket) {
+        bool is_own = json_says(socket, "service", json_get_string(awaited, "service"));
+        if (is_own && (!finding.socket || !is_loopback(socket)))
+            finding = (struct port_finding){ is_loopback(socket) ? PORT_WRONG_LOCAL_PORT : PORT_WRONG_PORT, socket };
+    }
+    return finding;
+}
+
 struct port_finding port_find_fault(json_object *awaited, const char *address, json_object *listeners, bool is_silent)
 {
     json_object *sockets = json_get(listeners, "sockets"), *misplaced = NULL, *stray = NULL;
@@ -80,7 +92,7 @@ struct port_finding port_find_fault(json_object *awaited, const char *address, j
     if (misplaced)
         return (struct port_finding){ PORT_WRONG_ADDRESS, misplaced };
     if (!stray)
-        return (struct port_finding){ PORT_NO_FAULT, NULL };
+        return find_in_container(awaited, listeners);
     bool is_local = !is_for_clients(stray, address, true);
     return (struct port_finding){ is_local ? PORT_WRONG_LOCAL_PORT : PORT_WRONG_PORT, stray };
 }
@@ -99,6 +111,8 @@ static char *describe(const struct port_finding *finding, json_object *awaited)
     if (finding->fault == PORT_BLOCKED)
         return text_format("port %d of %s is blocked: %s listens on %s, but no connection from this machine arrives",
                            (int)json_get_int(finding->socket, "port", 0), node, service, place);
+    if (json_get(finding->socket, "in_container"))
+        return text_format("%s on %s listens on %s in its container, where no request arrives", service, node, place);
     if (finding->fault == PORT_WRONG_ADDRESS)
         return text_format("%s on %s listens on %s only, where clients can't reach it", service, node, place);
     if (json_count(json_get(awaited, "ports")) > 1)
@@ -117,6 +131,11 @@ static int give_up(const struct port_watch *watch, const struct session *session
                    "open it in the node's firewall (such as: ufw allow %d/tcp), in the hoster's and in this network's, "
                    "and run the command again; if this machine has a new address, let it in with: memories update %s",
                    port, session->id);
+        return MEMORIES_FAILED;
+    }
+    if (json_get(finding->socket, "in_container")) {
+        error_hint(error, "have it listen on 0.0.0.0, name that port in the service's key `port`, and run the command "
+                          "again; if it only listens there later in its start, set health.start_period_s");
         return MEMORIES_FAILED;
     }
     error_hint(

@@ -40,11 +40,16 @@ static int add_line(json_object *listeners, const char *line)
     long long ticks;
     if (sscanf(line, "cpu %255s %15lld", service, &ticks) == 2)
         return json_set_int(json_get(listeners, "cpu_ms"), service, ticks * TICK_MS);
-    if (sscanf(line, "socket %255s %32[0-9A-F]:%4x %8x", service, digits, &port, &queued) != 4 ||
+
+    const char *inner = text_after(line, "inner "), *rest = inner ? inner : text_after(line, "socket ");
+    if (!rest || sscanf(rest, "%255s %32[0-9A-F]:%4x %8x", service, digits, &port, &queued) != 4 ||
         !read_address(digits, address))
         return 0;
-    return json_add_object(json_get(listeners, "sockets"), JSON_TEXT("service", strcmp(service, "?") ? service : NULL),
-                           JSON_TEXT("address", address), JSON_INT("port", port), JSON_INT("queued", queued));
+
+    json_object *socket = json_add_new_object(json_ensure_array(listeners, inner ? "in_containers" : "sockets"));
+    return json_fill(socket, JSON_TEXT("service", strcmp(service, "?") ? service : NULL), JSON_TEXT("address", address),
+                     JSON_INT("port", port), JSON_INT("queued", queued)) ||
+           (inner && json_set_bool(socket, "in_container", true));
 }
 
 json_object *listeners_parse(char *output)

@@ -9,7 +9,8 @@
 
 /* {"sockets": [{"service", "address", "port", "queued"}], "cpu_ms": {service: the CPU time of its processes}}.
  * "service" is null for a socket of another program on the same host; "queued" counts the connections that have arrived
- * and are not accepted yet. New reference; NULL if the node can't be asked. */
+ * and are not accepted yet. "in_containers" may list those in the networks of containers, each with "in_container". New
+ * reference; NULL if the node can't be asked. */
 json_object *listeners_ask(struct session *session, json_object *resources, const char *node);
 
 /* The same from the output of listeners.sh, which is changed. Lines of another form are skipped. */

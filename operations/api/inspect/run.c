@@ -60,14 +60,17 @@ static char *write_request(const struct memories_exec_options *options, const ch
     return failed ? NULL : json_text(request);
 }
 
-/* A build's programs come first in its services' PATH, so root must not get their variables. */
+/* A build's programs come first in its services' PATH, so root must not get their variables. A container's
+ * command belongs in its image. */
 static bool needs_account(const struct session *session, json_object *node, const char *service)
 {
+    json_object *launcher =
+        service ? json_find(json_get(json_get(node, "bootstrap"), "services"), "name", service) : NULL;
+    if (json_get_bool(launcher, "is_container", false))
+        return true;
     if (!rule_applies(record_spec(session->record), RULE_EXEC_AS_SERVICE))
         return false;
 
-    json_object *launcher =
-        service ? json_find(json_get(json_get(node, "bootstrap"), "services"), "name", service) : NULL;
     return json_get(shipment_of(node), "build") && json_get(launcher, "user") && !json_says(launcher, "user", "root") &&
            !json_get_bool(launcher, "apart", false);
 }

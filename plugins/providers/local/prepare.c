@@ -71,9 +71,12 @@ static int note_unreachable_authority(const struct preparation *preparation)
 
 /* ---- isolation ---- */
 
+/* The node also fetches a container's image. */
 static bool has_build(const struct preparation *preparation)
 {
-    return json_get(json_get(preparation->local->config, "workload"), "build");
+    json_object *bootstrap = json_get(json_at(json_get(preparation->spec, "nodes"), 0), "bootstrap");
+    return json_get(json_get(preparation->local->config, "workload"), "build") ||
+           json_find_having(json_get_array(bootstrap, "services"), "is_container");
 }
 
 /* What nodes have to reach outside of their network; or NULL. */

@@ -144,7 +144,7 @@ static bool is_web(struct spec *spec, json_object *workload, json_object *progra
 {
     if (program != workload)
         return json_says(program, "name", WEB);
-    if (json_get(program, CONTAINER) && json_get(workload, "port"))
+    if (json_get(program, CONTAINER) && (json_get(workload, "port") || !build_dockerfile(workload)))
         return true;
     return mentions_port(spec, program) || (balancer_is_wanted(spec) && !json_get(workload, "ports"));
 }

@@ -47,7 +47,7 @@ echo "three containers have port 80, and find each other by name"
 equal "$(get /) $(get /title) $(get /peer/store/version) $(get /peer/store/peer/worker/etc/hostname)" "1 Shop store worker"
 equal "$(get /peer/store/etc/store.conf) $(get /peer/store/store/seed)" "hush-4711-hush seed"
 equal "$(get /peer/store/etc/first.sql)" first
-get /client | finds '^10\.89\.0\.'
+equal "$(get /client)" 10.89.1.254
 
 echo "commands follow the entrypoint, and reach the database"
 put /uploads/order tea
@@ -56,6 +56,7 @@ inside 'python3 -c "import os, socket; socket.create_connection((os.environ[\"PG
 memories run a --job note
 equal "$(get /uploads/noted)" 1
 memories run a --service store -- sh -c 'echo sold >/store/stock'
+equal "$(memories exec a --service store -- cat /version)" store
 
 echo "an image's root is not the node's"
 equal "$(inside 'echo $(cat /proc/self/uid_map)')" "0 2001000000 65536"

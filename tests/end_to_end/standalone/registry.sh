@@ -15,7 +15,7 @@ publish() {
 with_login() { printf '%s\n' "  registries: [{server: '$registry', username: me, password: 'secret:registry'}]" >>a.yaml; }
 write_file() {
     configure "$@"
-    sed -i /directory:/d a.yaml
+    sed -i "/directory:/d; /isolation:/d" a.yaml
 }
 printf right >right
 printf wrong-password >wrong

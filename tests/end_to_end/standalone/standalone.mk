@@ -6,7 +6,7 @@ plain_tests += %D%/verdict.sh %D%/verdict_database.sh %D%/verdict_gateway.sh %D%
 EXTRA_DIST += tests/end_to_end/lib/verdict.sh tests/end_to_end/lib/application.sh tests/end_to_end/lib/dockerfile.sh
 
 # Images in containers
-system_tests += %D%/containers.sh %D%/like_podman.sh %D%/registry.sh
+system_tests += %D%/container_faults.sh %D%/containers.sh %D%/like_podman.sh %D%/registry.sh
 plain_tests += %D%/containers_earlier.sh %D%/containers_unprivileged.sh %D%/image_keys.sh %D%/variables.sh
 EXTRA_DIST += tests/end_to_end/lib/containers.sh tests/end_to_end/lib/image_server.py tests/end_to_end/lib/images.sh
 EXTRA_DIST += tests/end_to_end/lib/other_user.sh
