@@ -92,6 +92,7 @@ static json_object *of_workload(struct project *project)
                                          "database_url", "cache",    "keep",     "volumes", "environment", "release",
                                          "static",       "services", "ports",    NULL };
     guess_variables(project);
+    guess_gaps(project);
     if (rules_hold(project, "$image"))
         finish_image(project);
     if (!json_get(project->workload, "image") || rules_hold(project, "$mounts_files")) {

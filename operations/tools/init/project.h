@@ -88,6 +88,8 @@ bool project_add_file(struct project *project, const char *name, const char *con
 void guess_procfile(struct project *project);
 void guess_django(struct project *project);
 void guess_by_rules(struct project *project);
+/* After the variables: asks for what every web application needs, and nothing has shown. */
+void guess_gaps(struct project *project);
 void guess_declarations(struct project *project);
 void guess_image(struct project *project);
 void guess_from_sources(struct project *project);

@@ -165,6 +165,18 @@ static void apply_list(struct project *project, json_object *rules, bool only_fi
             return;
 }
 
+void guess_gaps(struct project *project)
+{
+    json_object *lines = project_new_array(project);
+    json_each(project->decisions, decision) {
+        const char *file = json_get_string(decision, "file");
+        project->no_memory |= json_add_format(lines, "%s: %s", file, json_get_string(decision, "text")) != 0;
+    }
+
+    project_state(project, "asked", syntax_join(project, lines, "\n", SIZE_MAX));
+    use(project, "gaps");
+}
+
 void guess_by_rules(struct project *project)
 {
     project->rules = project_keep(project, json_tokener_parse(schema_rules));
