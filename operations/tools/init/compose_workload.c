@@ -243,8 +243,10 @@ static const char *carry_store_variables(const struct carrier *carrier, const ch
     return login;
 }
 
-/* With the host's new name, and the secret in place of a URL's password. */
-static const char *redirect(struct project *project, const char *value, const char *host, const char *secret)
+/* With the host's new name, and the secret in place of a URL's password. A password that the store's command has stays.
+ */
+static const char *redirect(struct project *project, const char *value, const char *host, const char *secret,
+                            const char *command)
 {
     value = project_escape(project, value);
     const char *scheme_end = strstr(value, "://");
@@ -265,8 +267,9 @@ static const char *redirect(struct project *project, const char *value, const ch
         return project_format(project, "%.*s%s", (int)(found - value), value, rest);
 
     int user_end = (int)(login - value + strcspn(login, ":@"));
+    const char *own = project_format(project, "%.*s", (int)(sign - value) - user_end, value + user_end);
     if (!secret)
-        return project_format(project, "%.*s@%s", user_end, value, rest);
+        return project_format(project, "%.*s%s@%s", user_end, value, *own && strstr(command, own + 1) ? own : "", rest);
     if (text_begins_with(login, "root:"))
         secret = project_format(project, "%s-root", label_of(project, host));
     return project_format(project, "%.*s:%%{secret:%s:url}@%s", user_end, value, secret, rest);
@@ -294,9 +297,11 @@ static void carry_store(const struct carrier *carrier, const char *name, json_ob
         project->no_memory |= json_add_format(volumes, "%s%s:%s", label, number, json_get_string(mount, "target")) != 0;
     }
 
-    json_each_string(references, key)
-        settle(carrier, key,
-               redirect(project, json_get_string(json_get(carrier->variables, key), "value"), name, secret));
+    const char *command = json_object_get_string(json_get(to, "command")) ?: "";
+    json_each_string(references, key) {
+        const char *value = json_get_string(json_get(carrier->variables, key), "value");
+        settle(carrier, key, redirect(project, value, name, secret, command));
+    }
 
     image_add_process(project, label, to);
     project_say(project, file, "%s runs beside it, from the image %s", label, image);

@@ -224,6 +224,18 @@ static void choose_dockerfile(struct project *project, struct declared *declared
 
 /* ---- The facts ---- */
 
+/* The earlier stages that expose a port, if the one that is built exposes none; or NULL. */
+static const char *list_serving_stages(struct project *project, const struct dockerfile *dockerfile)
+{
+    json_object *names = project_new_array(project);
+    json_each_string(json_count(dockerfile->ports) || dockerfile->target ? NULL : dockerfile->stages, stage) {
+        bool is_candidate = *stage && !rules_match(project, stage, "{development_name}");
+        if (is_candidate && json_count(dockerfile_read(project, dockerfile->file, stage).ports))
+            project->no_memory |= json_add_string(names, stage) != 0;
+    }
+    return json_count(names) ? syntax_join(project, names, ", ", SIZE_MAX) : NULL;
+}
+
 static void state_dockerfile(struct project *project, const struct declared *declared)
 {
     const struct dockerfile *dockerfile = &declared->dockerfile;
@@ -232,6 +244,7 @@ static void state_dockerfile(struct project *project, const struct declared *dec
 
     project_state(project, "dockerfile", dockerfile->file);
     project_state(project, "target", dockerfile->target);
+    project_state(project, "serving_stages", list_serving_stages(project, dockerfile));
     project_state(project, "unfit", reason);
     project_state(project, "flaw", reason ? flaw : NULL);
     project_state(project, "base", dockerfile->base);
