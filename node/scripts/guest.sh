@@ -494,7 +494,7 @@ remove_all() {
     for tree in "$configuration" "$data_top" "$logs" "$scripts"; do remove_tree "$tree"; done
     rm -rf "$held" "/run/$stem-gateway" "/var/lib/$stem-gateway" "/run/sysctl.d/zz-$stem.conf" "/etc/apt/apt.conf.d/$stem"
     rm -f "/etc/systemd/system/$stem.restore.service" "/run/$stem-restore"
-    rm -rf "$reason_file" "$requested" "/run/systemd/system/$stem-.service.d"
+    rm -rf "$reason_file" "$requested" "/run/systemd/system/$stem-.service.d" "/run/$stem-containers"
     lines "$guests/directories" | sort -r | while IFS= read -r path; do rmdir "$path" 2>/dev/null || :; done
     for name in $(lines "$record/passwd"); do remove_name passwd "$name" userdel; done
     for name in $(lines "$record/group"); do remove_name group "$name" groupdel; done

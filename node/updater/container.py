@@ -2,15 +2,6 @@
 
 `podman run` would move the program out of its service's unit, and keep a large process beside it. This one passes
 signals on, and ends when and as the program does. It starts as root, or becomes that in a user namespace.
-
-It works in the directory CONTAINERS, with mounts of its own. There a container has a locked directory, named by its
-number, with its writable layer and these files:
-
-    hub       the process id and the descriptor by which others join its namespaces
-    name      of its service, unless it runs a job or another command
-    ready     the same, once other services reach it
-    pid       of its first process, from the runtime
-    process   the same as a Process, which a later one can't be taken for
 """
 from __future__ import annotations
 
@@ -24,101 +15,26 @@ import signal
 import subprocess
 import termios
 import threading
-import time
 from contextlib import suppress
 from pathlib import Path
 from typing import Any, NoReturn
 
-from .base import BLOCK, Document, Refusal, has_hung_up, load, members_of, parse, read, remove, require, try_to_write
-from .base import write_fully
+from .base import BLOCK, Document, Refusal, has_hung_up, members_of, parse, read, require, try_to_write, write_fully
 from .container_config import as_words, describe_container, describe_program, program_words, web_port
 from .container_files import Root, mount_layers, stage_shipped
 from .container_network import Network, path_of, tool_variables
-from .entry import CONTAINERS, VARIABLES, Entry, Published, has_container_ids, parse_container, tell
+from .container_table import await_services, list_members, lock_directory, open_hub, take_number
+from .entry import VARIABLES, Entry, Published, has_container_ids, parse_container, tell
 from .heap import share_heap, trim_heap
 from .kernel import CLONE_NEWNS, CLONE_NEWUSER, MS_NODEV, MS_NOEXEC, MS_NOSUID, MS_RDONLY, MS_REC, MS_SLAVE
 from .kernel import PR_SET_CHILD_SUBREAPER, bind, call, mount, set_read_only
 from .master import PASSED_ON, end_with
 from .processes import Process, identity
 
-CONTAINERS_MAX = 253
-KILL_S = 10
-READY_S = 120  # how long a service waits for another one
 STAGE = "stage"  # a tmpfs with the runtime's bundle, which has the secrets
 BUNDLE = "/tmp"  # where the runtime finds the stage: a container's root can't enter the node's directories
 HYBRID_CGROUPS = "/sys/fs/cgroup/unified"  # crun refuses to start if it sees them, even if it uses none
 ENDING_SIGNALS = {signal.SIGINT, signal.SIGQUIT, signal.SIGTERM}
-# sh -c GUARD NUMBER: cleans up when its input ends, so also if this process is killed.
-GUARD = 'read -r _; pid=$(cat "$0/pid") && kill -s KILL -- "-$pid" "$pid"; rm -rf "$0"'
-
-
-# ---- The containers of a node ----
-
-def lock_directory(path: str, flags: int = 0) -> int:
-    descriptor = os.open(path, os.O_RDONLY | os.O_DIRECTORY)
-    try:
-        fcntl.flock(descriptor, fcntl.LOCK_EX | flags)
-    except OSError:
-        os.close(descriptor)
-        raise
-    return descriptor
-
-
-def is_running(name: str) -> bool:
-    with suppress(FileNotFoundError):
-        try:
-            os.close(lock_directory(name, fcntl.LOCK_NB))
-        except BlockingIOError:
-            return True
-    return False
-
-
-def list_numbers() -> list[int]:
-    return [int(name) for name in os.listdir() if name.isdigit()]
-
-
-def list_members() -> list[int]:
-    """The containers that run. The caller holds the lock of the working directory."""
-    return [number for number in list_numbers() if is_running(str(number))]
-
-
-def remove_abandoned(number: int) -> None:
-    """After a power cut, or if the guard was killed too. The container must not share its volumes with a new one."""
-    if document := load(f"{number}/process"):
-        process = parse(Process, document)
-        process.send(signal.SIGKILL)
-        deadline = time.monotonic() + KILL_S
-        while process.is_alive() and time.monotonic() < deadline:
-            time.sleep(0.01)
-    remove(str(number))
-
-
-def open_hub(members: list[int]) -> tuple[int, int] | None:
-    """Descriptors of the hub, and of the user namespace in which its containers have been started."""
-    for number in members:
-        with suppress(OSError, ValueError):
-            pid, descriptor = read(f"{number}/hub").split()
-            return os.open(f"/proc/{pid}/fd/{descriptor}", os.O_RDONLY), os.open(f"/proc/{pid}/ns/user", os.O_RDONLY)
-    return None
-
-
-def await_services(names: list[str]) -> None:
-    """A signal ends the wait, and this process."""
-    deadline, missing, has_told = time.monotonic() + READY_S, set(names), False
-    while missing and time.monotonic() < deadline:
-        lock = lock_directory(".")
-        for number in list_members():
-            with suppress(OSError):
-                missing.discard(read(f"{number}/ready"))
-        os.close(lock)
-
-        if missing and not has_told:
-            has_told = True
-            tell(f"waiting for a port of {' and '.join(sorted(missing))}")
-        time.sleep(0.1 * bool(missing))
-
-    if missing:
-        tell(f"starting after {READY_S} s without {' and '.join(sorted(missing))}")
 
 
 # ---- Namespaces ----
@@ -134,7 +50,7 @@ def become_root(users: int | None) -> None:
         Path("/proc/self", name).write_text(text)
 
 
-def part_mounts(directory: str) -> None:
+def part_mounts(entry: Entry) -> None:
     """A unit sees %c read-only, and hides parts of /proc, which would keep the runtime from mounting another one.
 
     runc leaves a program in its service's cgroup only if it can't create another one.
@@ -149,9 +65,9 @@ def part_mounts(directory: str) -> None:
     if os.path.ismount(HYBRID_CGROUPS):
         mount("memories", HYBRID_CGROUPS, "tmpfs", MS_RDONLY)
 
-    bind(directory, directory)
-    set_read_only(directory, False)
-    os.chdir(directory)
+    bind(entry.layers, entry.layers)
+    set_read_only(entry.layers, False)
+    os.chdir(entry.table)
     os.makedirs(STAGE, exist_ok=True)
     mount("memories", STAGE, "tmpfs", MS_NOSUID | MS_NODEV, "mode=711")
 
@@ -188,6 +104,7 @@ class Run:
         self.is_root, self.has_ids = not os.getuid(), bool(entry.container) and has_container_ids()
         self.has_terminal = os.isatty(0) and os.isatty(1)
 
+        self.layers = os.path.relpath(entry.layers, entry.table)  # BUNDLE may cover both
         self.number = 0
         self.guard: subprocess.Popen[bytes] | None = None
         self.network: Network | None = None
@@ -200,19 +117,6 @@ class Run:
 
     # ---- The setup ----
 
-    def take_number(self, members: list[int]) -> None:
-        for number in set(list_numbers()) - set(members):
-            remove_abandoned(number)
-        require(len(members) < CONTAINERS_MAX, f"the node has {CONTAINERS_MAX} containers already")
-
-        self.number = min(set(range(1, CONTAINERS_MAX + 1)) - set(members))
-        os.mkdir(str(self.number), 0o700)
-        self.guard = subprocess.Popen(["/bin/sh", "-c", GUARD, str(self.number)], stdin=subprocess.PIPE,
-                                      stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL, env=tool_variables(),
-                                      pass_fds=[lock_directory(str(self.number))], start_new_session=True)
-        if self.entry.is_service:
-            try_to_write(self.own_file("name"), self.entry.service.encode())
-
     def join_others(self) -> None:
         """One container at a time."""
         lock = lock_directory(".")
@@ -220,8 +124,11 @@ class Run:
         hub, users = open_hub(members) or (None, None)
         if not self.is_root:
             become_root(users)
-        part_mounts(f"{self.entry.private}/{CONTAINERS}")
-        self.take_number(members)
+        part_mounts(self.entry)
+
+        self.number, self.guard = take_number(members, self.layers)
+        if self.entry.is_service:
+            try_to_write(self.own_file("name"), self.entry.service.encode())
 
         if self.entry.container:
             self.network = Network(self.entry, self.number, self.has_ids)
@@ -243,7 +150,11 @@ class Run:
 
     def describe(self) -> dict[str, Any]:
         root, network = Root(self.entry, self.config, self.has_ids, self.is_root), self.network
-        mount_layers(self.entry, str(self.number), STAGE + "/root", self.is_root)
+        is_on_disk = mount_layers(self.entry, f"{self.layers}/{self.number}", STAGE + "/root", self.is_root)
+        place = f"{self.entry.layers}/{self.number}" if is_on_disk else f"/proc/{os.getpid()}/root{BUNDLE}"
+        with suppress(OSError):
+            os.symlink(place + "/upper", self.own_file("layer"))
+
         copied = {path: read(path) for path in ("/etc/resolv.conf", "/etc/hosts") if os.path.exists(path)}
         root.furnish(STAGE + "/root", network.files() if network else copied)
 
@@ -366,7 +277,8 @@ class Run:
             thread.join(None if self.entry.container else 1)  # A daemon that has left the group may keep it open.
 
     def execute(self) -> int:
-        os.chdir(f"{self.entry.private}/{CONTAINERS}")
+        os.makedirs(self.entry.table, 0o700, exist_ok=True)
+        os.chdir(self.entry.table)
         await_services(self.entry.container.depends_on if self.entry.container else [])
 
         signal.pthread_sigmask(signal.SIG_BLOCK, {*PASSED_ON, signal.SIGCHLD})

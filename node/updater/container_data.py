@@ -10,7 +10,7 @@ from itertools import islice
 from .base import Document, load, read
 from .container_files import KEPT_INSIDE, VOLUMES_INSIDE, volumes_of
 from .entering import entry_for
-from .entry import CONTAINERS, KEPT, VOLUMES
+from .entry import KEPT, VOLUMES
 from .kept import CACHE_FILES_MAX, DATABASE_NAME, TRANSIENT, UPLOADS, list_names, walk
 from .node import Node
 from .settings import Settings
@@ -30,12 +30,12 @@ def is_data(path: str) -> bool:
     return bool(DATABASE_NAME.fullmatch(name) or name in DATABASE_MARKS or UPLOADS.search(path))
 
 
-def find_in_layers() -> list[str]:
+def find_in_layers(node: Node) -> list[str]:
     """The files that the services' containers have written, as "SERVICE:/PATH". A deleted file is a device there."""
-    found = []
-    for number in os.listdir(CONTAINERS) if os.path.isdir(CONTAINERS) else []:
+    found, table = [], node.layout.container_table
+    for number in os.listdir(table) if os.path.isdir(table) else []:
         with suppress(OSError):
-            service, layer = read(f"{CONTAINERS}/{number}/name"), f"{CONTAINERS}/{number}/upper"
+            service, layer = read(f"{table}/{number}/name"), f"{table}/{number}/layer"
             for path in islice(walk(layer, may_be_data), CACHE_FILES_MAX):
                 if stat.S_ISREG((info := os.lstat(f"{layer}/{path}")).st_mode) and info.st_size:
                     found.append(f"{service}:/{path}")
@@ -47,9 +47,9 @@ def describe_data(files: list[str]) -> str:
     return f"the containers have written {list_names(data)} outside of their volumes" if data else ""
 
 
-def report_layers() -> Document:
+def report_layers(node: Node) -> Document:
     """As report_written. Only what looks like a database or an upload makes a backup incomplete."""
-    files, report = find_in_layers(), {}
+    files, report = find_in_layers(node), {}
     if text := describe_data(files):
         report["message"] = f"{text}, so these files end at the next restart; {ADVICE}"
     if others := [file for file in files if not is_data(file)]:
@@ -80,5 +80,5 @@ def warn_of_container_data(node: Node, settings: Settings) -> None:
             if place not in coming and not stays_kept and os.listdir(f"{node.layout.data}/{place}"):
                 node.warn(f"the volume at {path} is no longer mounted; its files stay in %d/{place}")
 
-    if text := describe_data(find_in_layers()):
+    if text := describe_data(find_in_layers(node)):
         node.warn(f"{text}; these files are lost whenever their service restarts. To prevent that, {ADVICE}")

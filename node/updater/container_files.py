@@ -1,6 +1,7 @@
 """The files of a container: the image below a writable layer, with its volumes and the node's directories."""
 from __future__ import annotations
 
+import errno
 import fcntl
 import os
 import shutil
@@ -18,6 +19,7 @@ from .kernel import within_root
 TEMPORARY = "/tmp", "/run", "/var/run", "/var/tmp"  # as a VOLUME, these mean only that they are written to
 KEPT_INSIDE = "/.memories-kept"  # A kept file is a link to there, so that SQLite's -wal stays beside it.
 VOLUMES_INSIDE = "/.memories-volumes"  # only while the volumes are mounted
+LAYER_BYTES_MIN = 16 << 20
 SHELLS = "/bin/sh", "/usr/bin/sh", "/busybox/sh"
 OWN_DATA = ".memories-", ".database", ".redis", ".left-behind", KEPT, VOLUMES, "lost+found"
 
@@ -201,7 +203,8 @@ class Root:
             visit_tree(place, give)
 
     def is_lasting(self, path: str) -> bool:
-        return any(Path(path).is_relative_to(top) for top in (Path(kept_directory(self.entry)), *self.mounted))
+        kept = Path(kept_directory(self.entry)).resolve()
+        return any(Path(path).is_relative_to(top) for top in (kept, *self.mounted))
 
     def is_covered(self, typed: str, path: str, place: str) -> bool:
         """Whether the path lasts already, as a part of another volume, and has no place of its own."""
@@ -345,8 +348,8 @@ class Root:
             os.close(descriptor)
 
 
-def mount_layers(entry: Entry, directory: str, merged: str, is_root: bool) -> None:
-    """The writable layer lies in `directory`, or in memory if that file system can't hold one."""
+def mount_layers(entry: Entry, directory: str, merged: str, is_root: bool) -> bool:
+    """Returns whether the writable layer lies in `directory`. If that can't hold it, it is beside `merged`."""
     lower = os.open(entry.image + "/root", os.O_PATH | os.O_NOFOLLOW)
     info = os.fstat(lower)
 
@@ -362,10 +365,16 @@ def mount_layers(entry: Entry, directory: str, merged: str, is_root: bool) -> No
 
     os.mkdir(merged)
     try:
+        os.makedirs(directory, 0o700, exist_ok=True)
+        if shutil.disk_usage(directory).free < LAYER_BYTES_MIN:
+            raise OSError(errno.ENOSPC, directory)
         mount_in(directory)
+        return True
     except OSError:
         mount_in(os.path.dirname(merged))
-    os.close(lower)
+        return False
+    finally:
+        os.close(lower)
 
 
 def stage_shipped(entry: Entry, directory: str, owner: tuple[int, int]) -> dict[str, str]:

@@ -8,7 +8,7 @@ from dataclasses import replace
 from pathlib import PurePath
 
 from .base import digest_of, require
-from .entry import IMAGE, Container, Entry
+from .entry import IMAGE, LAYERS, Container, Entry
 from .layout import BUILDER, CACHE, DATABASE, GATEWAY
 from .manifest import entries
 from .node import Node
@@ -104,7 +104,8 @@ def entry_for(node: Node, settings: Settings, service: Service, in_data: bool) -
     account = node.accounts.of_service.get(service.name)
     groups = node.accounts.groups_of(account) if account else []
     sockets = layout.database_sockets
-    entry = Entry(f"{settings.tree}/{IMAGE}", service.name, layout.shipping + "/private", layout.data,
+    entry = Entry(f"{settings.tree}/{IMAGE}", service.name, layout.container_table,
+                  f"{layout.shipping}/private/{LAYERS}", layout.data,
                   [layout.configuration, layout.data, layout.log, *[sockets] * (not sockets.startswith(layout.data))],
                   settings.keep or [], node.accounts.uid_of(service.name), account.pw_gid if account else os.getgid(),
                   [*groups, BUILDER] if account else [], layout.has_systemd, in_data=in_data)

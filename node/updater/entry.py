@@ -14,7 +14,7 @@ IMAGE = ".image"  # the output of image.sh
 OWN_COMMAND = "CMD"
 KEPT = ".kept"  # below the data directory
 VOLUMES = ".volumes"  # likewise
-CONTAINERS = "containers"  # in the private directory: a numbered one for each container that runs
+LAYERS = "containers"  # in the private directory: a numbered one for the writable layer of each container
 VARIABLES = "MEMORIES_VARIABLES"  # as JSON, so that root's Python gets none of them
 
 FIRST_ID = 2001000000  # of a container's root, as in common/product/container_ids.h
@@ -60,7 +60,8 @@ def parse_container(document: Document | None) -> Container | None:
 class Entry:
     image: str
     service: str
-    private: str
+    table: str  # see container_table.py
+    layers: str  # the path of LAYERS
     data: str
     shared: list[str]  # the node's directories that the program sees, at the same paths
     keep: list[str]

@@ -16,7 +16,7 @@ from .base import Answer, Document, Refusal, digest_of, empty_directory, load, p
 from .build_report import BuildReport
 from .container_data import report_layers
 from .database import keep_postgresql
-from .entry import CONTAINERS, make_closed_directory
+from .entry import LAYERS, make_closed_directory
 from .files import put_files
 from .gateway import DrainLease, end_drain, hold, limit_log, prepare_certificates, prepare_control, report_requests
 from .heap import share_heap, trim_heap
@@ -124,7 +124,7 @@ class Handler:
 
     def removable_bytes(self, coming: list[str]) -> int:
         node, kept = self.node, ["tree", *(self.node.layout.builds + key for key in self.node.state.last_build)]
-        kept += [CONTAINERS, *(node.layout.builds + key for key in node.state.images)]
+        kept += [LAYERS, *(node.layout.builds + key for key in node.state.images)]
         for name in {*trees_in_use(node), *node.state.settings.version, *coming, *node.store.pending}:
             tree = node.state.trees.get(name, Tree())
             kept += [node.layout.trees + name, saved_name(tree.builds),
@@ -262,7 +262,7 @@ class Handler:
         if request == "PUT /v1/jobs":
             return 200, self.timetable.report()
         if request == "PUT /v1/written":
-            reports = report_written(self.node), report_layers()
+            reports = report_written(self.node), report_layers(self.node)
             return 200, {key: "; ".join(each[key] for each in reports if key in each)
                          for report in reports for key in report}
         if request.startswith("PUT /v1/bundles/"):
@@ -301,7 +301,7 @@ class Handler:
         if settings.is_unreadable:
             return
         with suppress(OSError):
-            make_closed_directory(CONTAINERS)
+            make_closed_directory(LAYERS)
         link_app(node)
         refresh_list(node, marks_losses=True)
         try:  # Whatever fails here, the receiver has to go on: new settings may be the cure.

@@ -6,6 +6,7 @@ import re
 from dataclasses import dataclass
 
 from .base import digest_of, read
+from .entry import LAYERS
 from .passwords import Passwords, insert_passwords
 
 GATEWAY = "memories-gateway"
@@ -61,6 +62,11 @@ class Layout:
     def gateway_control(self) -> str:
         """The directory of the gateway's socket. For a unit of systemd, %c is read-only."""
         return f"/run/{self.stem}-gateway" if self.has_systemd else self.shipping + "/gateway"
+
+    @property
+    def container_table(self) -> str:
+        """On a server it is in memory, since a full disk must not keep a container from starting."""
+        return f"/run/{self.stem}-containers" if self.has_systemd else f"{self.shipping}/private/{LAYERS}"
 
     @property
     def database_sockets(self) -> str:

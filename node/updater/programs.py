@@ -48,8 +48,8 @@ def with_build(node: Node, settings: Settings, program: Program, is_service: boo
     """The program as it runs with what was built or fetched: in its image, or with the tools."""
     if program.container or settings.has_image:
         entry = replace(entry_for(node, settings, program, in_data), is_service=is_service)
-        return replace(program, entry=[sys.executable, "-I", "-S", entry.private + "/updater.py", "enter",
-                                       json.dumps(entry, default=members_of)])
+        return replace(program, entry=[sys.executable, "-I", "-S", node.layout.shipping + "/private/updater.py",
+                                       "enter", json.dumps(entry, default=members_of)])
     if settings.build:
         return replace(program, environment=build_variables(settings.build, settings.tree, program.environment))
     return program

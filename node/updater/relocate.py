@@ -9,6 +9,8 @@ from pathlib import Path
 
 def relocate(old: bytes, new: bytes) -> None:
     for path in list(Path().rglob("*")) if old != new else []:
+        if path.parts[1:2] == (".image",):  # An image knows nothing of the node, and its directories may be read-only.
+            continue
         if path.is_symlink():
             target = os.readlink(bytes(path))
             path.unlink()
