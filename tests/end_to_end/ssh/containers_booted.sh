@@ -16,7 +16,7 @@ provider=ssh provider_keys="hosts: [admin@host1]"
 . "$srcdir/tests/end_to_end/lib/containers.sh"
 
 echo "containers start on a full disk"
-configure "services: {web: {image_archive: store.tar}, store: {image_archive: store.tar}}"
+configure "services: {web: {image_archive: store.tar, port: 80}, store: {image_archive: store.tar}}"
 expect 0 memories deploy a.yaml
 on_host 1 'layers=$(echo /etc/memories_*/shipping/private/containers)
     mount -t tmpfs -o size=4k,nr_inodes=1,mode=700 none $layers && systemctl restart "memories_*-web.service" "memories_*-store.service"'
