@@ -16,7 +16,7 @@ from .node import Node
 from .settings import Settings
 
 # Programs and their entrypoints write here at each start.
-SCRATCH = re.compile(r"(tmp|run|etc|dev|proc|sys|var/(cache|log|run|tmp|lock))$|(.*/)?(\.?cache|tmp|logs?)$")
+SCRATCH = re.compile(r"(tmp|run|etc|dev|proc|sys|var/(cache|log|run|tmp|lock))$|(.*/)?(\.?cache|tmp|logs?|sessions)$")
 DATABASE_MARKS = "PG_VERSION", "ibdata1", "WiredTiger", "dump.rdb"
 ADVICE = "add the paths to volumes, or to workload.keep"
 
@@ -31,13 +31,18 @@ def is_data(path: str) -> bool:
 
 
 def find_in_layers(node: Node) -> list[str]:
-    """The files that the services' containers have written, as "SERVICE:/PATH". A deleted file is a device there."""
+    """The files that the services' containers have written, as "SERVICE:/PATH".
+
+    A layer also has a device for each deleted file, and a copy of each one that has only got another owner or mode.
+    """
     found, table = [], node.layout.container_table
     for number in os.listdir(table) if os.path.isdir(table) else []:
         with suppress(OSError):
             service, layer = read(f"{table}/{number}/name"), f"{table}/{number}/layer"
+            started_ns = os.lstat(layer).st_mtime_ns
             for path in islice(walk(layer, may_be_data), CACHE_FILES_MAX):
-                if stat.S_ISREG((info := os.lstat(f"{layer}/{path}")).st_mode) and info.st_size:
+                info = os.lstat(f"{layer}/{path}")
+                if stat.S_ISREG(info.st_mode) and info.st_size and info.st_mtime_ns >= started_ns:
                     found.append(f"{service}:/{path}")
     return found
 

@@ -181,7 +181,7 @@ class Network:
         tables, is_ready = in_network(self.namespace, open_socket_tables), False
         for each in ports:
             target = self.address_of(self.entry.service), each.target
-            self.inward.add_when_listening(bind_port(each.address, each.port), target)
+            self.inward.add_when_listening(bind_port(each.address or self.entry.listens_at, each.port), target)
 
         def look() -> bool:
             nonlocal is_ready

@@ -126,4 +126,5 @@ def entry_for(node: Node, settings: Settings, service: Service, in_data: bool) -
     image = f"{node.layout.builds}{key_of(node, settings, container)}/{IMAGE}" if container.source else entry.image
     return replace(entry, image=image, shared=shared, keep=entry.keep if container.is_workloads else [], groups=groups,
                    container=container, shipped=shipped, peers=sorted(settings.containers),
-                   node_address=layout.advertised.strip("[]"), node_ports=loopback_ports(service, settings))
+                   node_address=layout.advertised.strip("[]"), node_ports=loopback_ports(service, settings),
+                   listens_at=layout.address if layout.address.startswith("127.") else "")

@@ -77,6 +77,7 @@ class Entry:
     shipped: dict[str, str] = field(default_factory=dict)  # the node's path for a path in the container; read-only
     peers: list[str] = field(default_factory=list)  # all services that have containers
     node_address: str = ""
+    listens_at: str = ""  # the address of its ports on the node; empty: all
     node_ports: list[tuple[str, int]] = field(default_factory=list)  # those of the node's loopback that it reaches
 
 

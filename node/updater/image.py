@@ -31,11 +31,12 @@ LOGINS = "MEMORIES_LOGINS"
 DENIAL = "(?i)denied|unauthorized|authentication"
 DIGEST = "sha256:[0-9a-f]{64}"
 
-# Syntax that podman has learned late: what it is, the release that knows it, a pattern, and what to write instead.
+# Syntax that podman has learned late: what it is, the first release that may know it, a pattern, and what to write instead.
 # The podman 4.9 of Ubuntu 24.04 lacks here-documents, although its makers' has them.
 OPTIONS = r"\s+(?:--\S+\s+)*"
 LATE_SYNTAX = [
     ("a cache mount", (4, 0), rf"RUN{OPTIONS}--mount=\S*type=cache", "leave it out"),
+    ("a mount with a relative target", (4, 4), rf"RUN{OPTIONS}--mount=\S*\btarget=[\w.]", "write the absolute path"),
     ("RUN --network", (4, 5), rf"RUN{OPTIONS}--network=", "leave it out"),
     ("a secret's required", (4, 6), rf"RUN{OPTIONS}--mount=\S*\brequired(?!=)", "write required=true"),
     ("ADD --checksum", (4, 8), rf"ADD{OPTIONS}--checksum=", "check the file with sha256sum"),
@@ -113,10 +114,10 @@ def explain_late_syntax(build: Build, tree: str) -> str:
         return ""
 
     text, own = read_instructions(build, tree), (int(version[1]), int(version[2]))
-    found = [f"{what} (podman {since[0]}.{since[1]}; or {advice})" for what, since, pattern, advice in LATE_SYNTAX
+    found = [f"{what} ({advice})" for what, since, pattern, advice in LATE_SYNTAX
              if own < since and re.search(rf"(?im)^\s*{pattern}", text)]
     if own < (4, 0) and set(build.secrets or {}) - {LOGINS}:
-        found.append("build.secrets (podman 4.0)")
+        found.append("build.secrets")
     if not found:
         return ""
     return (f"the node's podman {version[0]} is too old for {build.dockerfile}, which has {' and '.join(found)}. Use a "

@@ -27,15 +27,16 @@ class Layout:
     is_local: bool  # memories-node supervises the node, among the files of the user's own machine
     has_systemd: bool
     stem: str  # what the names of the node's units, accounts and groups come from; see sdk/kit/machine/layout.h
+    address: str = ""  # %a
 
     @staticmethod
     def of_receiver(arguments: list[str]) -> Layout:
         """arguments: %c %d %l ADDRESS PORT %r SERVICE=USER…"""
-        configuration, data, log, _, _, advertised, *users = arguments
+        configuration, data, log, address, _, advertised, *users = arguments
         advertised = f"[{advertised}]" if ":" in advertised else advertised  # as the header Host has it
         unit = re.search(r"/(memories(_[a-z0-9]+)?)-memories-receiver\.service\n", read("/proc/self/cgroup"))
         return Layout(configuration, data, log, advertised, dict(user.split("=") for user in users),
-                      "MEMORIES_NODE" in os.environ, bool(unit), unit[1] if unit else "memories")
+                      "MEMORIES_NODE" in os.environ, bool(unit), unit[1] if unit else "memories", address)
 
     @property
     def app(self) -> str:

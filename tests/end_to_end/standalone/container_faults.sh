@@ -16,6 +16,7 @@ echo "a single command stays the web service"
 configure "image_archive: site.tar" "command: python3 /server.py 80 of-$$"
 expect 0 memories deploy a.yaml
 equal "$(get /)" 1
+expect 7 curl -s --noproxy '*' "192.0.2.1:$(endpoint | sed 's/.*://')"
 
 echo "the container of a parent and a guard that were both killed ends before the next one starts"
 servers() { pgrep --uid 2001000000 --full "of-$$\$"; }
