@@ -36,7 +36,8 @@ DIGEST = "sha256:[0-9a-f]{64}"
 OPTIONS = r"\s+(?:--\S+\s+)*"
 LATE_SYNTAX = [
     ("a cache mount", (4, 0), rf"RUN{OPTIONS}--mount=\S*type=cache", "leave it out"),
-    ("a mount with a relative target", (4, 4), rf"RUN{OPTIONS}--mount=\S*\btarget=[\w.]", "write the absolute path"),
+    ("a mount with a relative target", (4, 4), rf"RUN{OPTIONS}--mount=\S*\btarget=[\w.]",
+     "write the absolute path"),
     ("RUN --network", (4, 5), rf"RUN{OPTIONS}--network=", "leave it out"),
     ("a secret's required", (4, 6), rf"RUN{OPTIONS}--mount=\S*\brequired(?!=)", "write required=true"),
     ("ADD --checksum", (4, 8), rf"ADD{OPTIONS}--checksum=", "check the file with sha256sum"),
