@@ -31,7 +31,7 @@ LOGINS = "MEMORIES_LOGINS"
 DENIAL = "(?i)denied|unauthorized|authentication"
 DIGEST = "sha256:[0-9a-f]{64}"
 
-# Syntax that podman has learned late: what it is, the first release that may know it, a pattern, and what to write instead.
+# Syntax that podman has learned late: its name, the first release that may know it, a pattern, and an alternative.
 # The podman 4.9 of Ubuntu 24.04 lacks here-documents, although its makers' has them.
 OPTIONS = r"\s+(?:--\S+\s+)*"
 LATE_SYNTAX = [
