@@ -7,6 +7,8 @@ operations_sources += \
 	%D%/import_state.c \
 	%D%/leftovers.c \
 	%D%/mounts.c \
+	%D%/notation.c \
+	%D%/notation.h \
 	%D%/passwords.c \
 	%D%/ports.c \
 	%D%/services.c \

@@ -5,6 +5,7 @@
 #include <strings.h>
 
 #include "operations/tools/compose/compose.h"
+#include "operations/tools/compose/notation.h"
 
 #define LETTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
 #define DIGITS "0123456789"
@@ -115,27 +116,6 @@ bool compose_read_bytes(const char *text, double *bytes)
 
 /* ---- Commands ---- */
 
-#define SPACES " \t\r\n"
-
-/* Appends the word at *at without its quotes and backslashes, and goes past it. false: a quote is not closed. */
-static bool scan_word(const char **at, struct buffer *word)
-{
-    char quote = 0;
-    const char *next = *at;
-    for (; *next && (quote || !strchr(SPACES, *next)); next++) {
-        if (*next == quote) {
-            quote = 0;
-        } else if (!quote && (*next == '"' || *next == '\'')) {
-            quote = *next;
-        } else {
-            next += *next == '\\' && quote != '\'' && next[1];
-            buffer_add_bytes(word, next, 1);
-        }
-    }
-    *at = next;
-    return !quote;
-}
-
 json_object *compose_words(struct import *import, json_object *value)
 {
     const char *at = compose_text(value);
@@ -145,9 +125,9 @@ json_object *compose_words(struct import *import, json_object *value)
     if (!at)
         return json_object_is_type(value, json_type_array) ? value : NULL;
     json_object *words = import_keep(import, json_object_new_array());
-    for (at += strspn(at, SPACES); *at; at += strspn(at, SPACES)) {
+    for (at = notation_skip_spaces(at); *at;) {
         struct buffer text = { 0 };
-        bool is_whole = scan_word(&at, &text);
+        bool is_whole = notation_scan_word(&at, &text);
         AUTO_FREE char *word = buffer_take(&text);
         if (!is_whole)
             return NULL;

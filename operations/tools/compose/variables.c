@@ -8,9 +8,7 @@
 #include "core/base/file.h"
 #include "operations/config/config.h"
 #include "operations/tools/compose/compose.h"
-
-#define NAME_CHARACTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz_0123456789"
-#define NESTING_MAX 32
+#include "operations/tools/compose/notation.h"
 
 /* ---- Interpolation ---- */
 
@@ -18,8 +16,6 @@ struct expansion {
     struct import *import;
     const char *key;      /* for notes and errors */
     json_object *earlier; /* variables of the lines before, in a file of variables; or NULL */
-    struct buffer text;
-    unsigned depth;
 };
 
 const char *variables_get(struct import *import, const char *name)
@@ -32,8 +28,12 @@ const char *variables_get(struct import *import, const char *name)
     return value && import_spend(import, "", strlen(value)) ? value : NULL;
 }
 
-static const char *look_up(struct expansion *expansion, const char *name)
+static const char *look_up(void *context, const char *name)
 {
+    struct expansion *expansion = context;
+    if (expansion->import->error)
+        return NULL;
+
     const char *value = variables_get(expansion->import, name);
     if (value)
         return value;
@@ -42,89 +42,51 @@ static const char *look_up(struct expansion *expansion, const char *name)
 }
 
 /* A password that is not known here gets a text in its place, by which passwords.c finds where it is used. */
-static void put_missing(struct expansion *expansion, const char *name, bool is_required)
+static void put_missing(void *context, const char *name, bool is_required, struct buffer *result)
 {
+    struct expansion *expansion = context;
     const char *hint = "set it in the environment or in .env, and import again";
     if (passwords_is_name(name))
-        buffer_printf(&expansion->text, "${%s}", name);
+        buffer_printf(result, "${%s}", name);
     else if (is_required)
         import_fail(expansion->import, expansion->key, hint, "the variable %s needs a value", name);
     else
         import_note(expansion->import, expansion->key, hint, "the variable %s is not set, and counts as empty", name);
 }
 
-static void expand(struct expansion *expansion, const char *at, const char *end);
-
-/* `at` to `end` is what follows the name inside the braces, such as ":-default"; it may be empty. */
-static void substitute(struct expansion *expansion, const char *name, const char *at, const char *end)
+static void remember_password(void *context, const char *name, const char *text)
 {
-    const char *value = look_up(expansion, name);
-    size_t start = expansion->text.length;
-    bool has_colon = at < end && *at == ':';
-    char sign = at + has_colon < end ? at[has_colon] : '\0';
-    bool is_set = value && (*value || !has_colon);
-    if (!*name || (at < end && (!sign || !strchr("-+?", sign))))
+    struct expansion *expansion = context;
+    passwords_remember(expansion->import, name, text);
+}
+
+static void refuse(void *context, const char *name, enum notation_flaw flaw, struct buffer *result)
+{
+    struct expansion *expansion = context;
+    switch (flaw) {
+    case NOTATION_UNKNOWN_FORM:
         import_fail(expansion->import, expansion->key,
                     "write ${NAME}, ${NAME:-default}, ${NAME:+other} or ${NAME:?error}, and $$ for a dollar sign",
                     "what follows ${%s is not a variable as Compose has them", name);
-    else if (sign == '+' ? is_set : sign == '-' && !is_set)
-        expand(expansion, at + has_colon + 1, end);
-    else if (sign != '+' && is_set)
-        buffer_add(&expansion->text, value);
-    else if (sign != '+')
-        put_missing(expansion, name, sign == '?');
-    if (sign != '+' && !expansion->text.failed && expansion->text.length > start)
-        passwords_remember(expansion->import, name, expansion->text.data + start);
-}
-
-/* The brace that closes the one before `at`; NULL if there is none. */
-static const char *closing_brace(const char *at, const char *end)
-{
-    for (size_t open = 1; at < end; at++) {
-        open += *at == '{';
-        if (*at == '}' && !--open)
-            return at;
-    }
-    return NULL;
-}
-
-/* `at` follows a dollar sign. Returns where the text goes on. */
-static const char *expand_dollar(struct expansion *expansion, const char *at, const char *end)
-{
-    bool is_braced = at < end && *at == '{';
-    const char *name = at + is_braced;
-    size_t length = name < end && (*name < '0' || *name > '9') ? strspn(name, NAME_CHARACTERS) : 0;
-    if (!is_braced && !length) {
-        buffer_add(&expansion->text, "$");
-        return at + (at < end && *at == '$');
-    }
-    const char *last = is_braced ? closing_brace(name, end) : name + length;
-    if (!last) {
+        break;
+    case NOTATION_UNCLOSED:
         import_fail(expansion->import, expansion->key, "close it, or write $$ for a dollar sign", "a ${ is not closed");
-        return end;
-    }
-    substitute(expansion, import_format(expansion->import, "%.*s", (int)length, name), name + length, last);
-    return last + is_braced;
-}
-
-static void expand(struct expansion *expansion, const char *at, const char *end)
-{
-    if (++expansion->depth > NESTING_MAX)
+        break;
+    case NOTATION_TOO_DEEP:
         import_fail(expansion->import, expansion->key, "write the value out", "variables are nested more than %d deep",
-                    NESTING_MAX);
-    while (at < end && !expansion->import->error) {
-        const char *dollar = memchr(at, '$', (size_t)(end - at));
-        buffer_add_bytes(&expansion->text, at, (size_t)((dollar ? dollar : end) - at));
-        at = dollar ? expand_dollar(expansion, dollar + 1, end) : end;
+                    NOTATION_NESTING_MAX);
+        break;
     }
-    expansion->depth--;
 }
 
 static const char *expanded(struct import *import, const char *text, const char *key, json_object *earlier)
 {
     struct expansion expansion = { .import = import, .key = key, .earlier = earlier };
-    expand(&expansion, text, text + strlen(text));
-    return import_finish(import, &expansion.text);
+    struct notation_source source = { &expansion, look_up, put_missing, remember_password, refuse };
+    struct buffer result = { 0 };
+    if (!import->error)
+        notation_interpolate(&source, text, &result);
+    return import_finish(import, &result);
 }
 
 /* The key of a value is only made for as long as it is needed, because a tree may have many long ones. */

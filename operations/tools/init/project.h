@@ -125,7 +125,7 @@ bool variables_is_own_key(struct project *project, const char *name);
 json_object *syntax_words(struct project *project, const char *text);
 /* As json_join for a list of texts, which may be NULL. */
 const char *syntax_join(struct project *project, json_object *words, const char *separator, size_t most);
-/* Replaces $NAME, ${NAME} and ${NAME:-DEFAULT}. *missing gets a name that has no value, unless it is NULL. */
+/* Replaces variables such as ${NAME:-DEFAULT}. *missing gets a name that has no value, unless it is NULL. */
 const char *syntax_substitute(struct project *project, const char *text, json_object *values, const char **missing);
 /* A path that starts in `folder`, without "." and "..". The top is "."; whatever is above it, "..". */
 const char *syntax_path(struct project *project, const char *folder, const char *path);

@@ -1,13 +1,21 @@
 /* syntax.c - the notations that Dockerfiles, Compose files and files of variables share */
-#include <ctype.h>
 #include <stdio.h>
 #include <string.h>
 
+#include "operations/tools/compose/notation.h"
 #include "operations/tools/init/project.h"
 
 /* Longer results are cut. */
 #define TEXT_BYTES_MAX 4096
 #define WORDS_MAX 256
+
+/* Empties `text`. */
+static const char *finish(struct project *project, struct buffer *text)
+{
+    AUTO_FREE char *whole = buffer_take(text);
+    project->no_memory |= !whole;
+    return project_format(project, "%.*s", TEXT_BYTES_MAX, whole ?: "");
+}
 
 json_object *syntax_words(struct project *project, const char *text)
 {
@@ -16,19 +24,10 @@ json_object *syntax_words(struct project *project, const char *text)
         return project_keep(project, list);
 
     json_object *words = project_keep(project, json_object_new_array());
-    while (*(text += strspn(text, " \t\n")) && json_count(words) < WORDS_MAX) {
-        char word[TEXT_BYTES_MAX];
-        size_t length = 0;
-        for (char quote = 0; *text && (quote || !strchr(" \t\n", *text)); text++) {
-            if (*text == quote)
-                quote = 0;
-            else if (!quote && strchr("\"'", *text))
-                quote = *text;
-            else if (length < sizeof word - 1)
-                word[length++] = *text;
-        }
-        word[length] = '\0';
-        project->no_memory |= json_add_string(words, word) != 0;
+    for (text = notation_skip_spaces(text); *text && json_count(words) < WORDS_MAX;) {
+        struct buffer word = { 0 };
+        notation_scan_word(&text, &word);
+        project->no_memory |= json_add_string(words, finish(project, &word)) != 0;
     }
     return words;
 }
@@ -40,58 +39,51 @@ const char *syntax_join(struct project *project, json_object *words, const char 
     return project_format(project, "%s", text ? text : "");
 }
 
-/* The brace that closes the one before `text`, or the end. */
-static const char *find_closing_brace(const char *text)
+struct substitution {
+    struct project *project;
+    json_object *values;
+    size_t bytes;        /* of the values that have been inserted */
+    const char *missing; /* the last variable without a value, or NULL */
+};
+
+/* An example leaves a variable empty to have it filled in, so that counts as not set. */
+static const char *look_up(void *context, const char *name)
 {
-    for (int depth = 1; *text; text++) {
-        depth += (*text == '{') - (*text == '}');
-        if (!depth)
-            break;
-    }
-    return text;
+    struct substitution *substitution = context;
+    const char *value = text_or_null(json_get_string(substitution->values, name));
+    if (!value || substitution->bytes > TEXT_BYTES_MAX)
+        return NULL;
+
+    substitution->bytes += strlen(value);
+    return value;
+}
+
+static void note_missing(void *context, const char *name, bool is_required, struct buffer *result)
+{
+    struct substitution *substitution = context;
+    substitution->missing = project_format(substitution->project, "%s", name);
+}
+
+/* A form such as ${NAME%.*} edits the value, which is close enough for a guess. */
+static void insert_unedited(void *context, const char *name, enum notation_flaw flaw, struct buffer *result)
+{
+    const char *value = look_up(context, name);
+    if (value)
+        buffer_add(result, value);
+    else if (*name)
+        note_missing(context, name, false, result);
 }
 
 const char *syntax_substitute(struct project *project, const char *text, json_object *values, const char **missing)
 {
-    char result[TEXT_BYTES_MAX] = "";
-    size_t length = 0;
-    int open_defaults = 0;
+    struct substitution substitution = { .project = project, .values = values };
+    struct notation_source source = { &substitution, look_up, note_missing, .note_flaw = insert_unedited };
+    struct buffer result = { 0 };
+    notation_interpolate(&source, text, &result);
 
-    while (*text && length < sizeof result - 1) {
-        bool has_braces = text_begins_with(text, "${");
-        const char *start = text + 1 + has_braces;
-        int name_length = *text == '$' && !isdigit((unsigned char)*start) ? (int)strspn(start, WORD_CHARACTERS) : 0;
-        if (*text == '}' && open_defaults) {
-            open_defaults--;
-            text++;
-            continue;
-        }
-        if (!name_length) {
-            result[length++] = *text;
-            text += 1 + text_begins_with(text, "$$");
-            continue;
-        }
-
-        const char *name = project_format(project, "%.*s", name_length, start);
-        const char *value = text_or_null(json_get_string(values, name));
-        text = start + name_length;
-        const char *otherwise = has_braces ? text_after(text + (*text == ':'), "-") : NULL;
-        if (!value && otherwise) {
-            open_defaults++;
-            text = otherwise;
-            continue;
-        }
-
-        if (has_braces) {
-            text = find_closing_brace(text);
-            text += *text == '}';
-        }
-        if (!value && missing)
-            *missing = name;
-        snprintf(result + length, sizeof result - length, "%s", value ? value : "");
-        length = strlen(result);
-    }
-    return project_format(project, "%.*s", (int)length, result);
+    if (missing && substitution.missing)
+        *missing = substitution.missing;
+    return finish(project, &result);
 }
 
 const char *syntax_path(struct project *project, const char *folder, const char *path)
