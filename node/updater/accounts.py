@@ -69,17 +69,17 @@ class Accounts:
             os.chmod(path, mode | (0o2000 if stat.S_ISDIR(info.st_mode) and mode & 0o20 else 0))
 
     def give_if_on_disk(self, descriptor: int) -> None:
-        with suppress(OSError):
-            if os.fstat(descriptor).st_dev == os.stat(self.layout.data).st_dev:
-                self.give(descriptor)
+        if os.fstat(descriptor).st_dev == os.stat(self.layout.data).st_dev:
+            self.give(descriptor)
 
     def give_data(self) -> None:
         """The files of containers keep their owners."""
-        visit_tree(self.layout.data + "/.", self.give_if_on_disk, lambda info: not is_container_id(info.st_uid))
+        visit_tree(self.layout.data + "/.", self.give_if_on_disk, lambda info: not is_container_id(info.st_uid),
+                   ignored=OSError)
 
     def reclaim_data(self) -> None:
         """Takes back what the application has written while it ran in a container."""
         with suppress(OSError):
             for file in os.scandir(self.layout.data) if self.owners else []:
                 if file.name != VOLUMES and is_container_id(file.stat(follow_symlinks=False).st_uid):
-                    visit_tree(file.path, self.give_if_on_disk)
+                    visit_tree(file.path, self.give_if_on_disk, ignored=OSError)

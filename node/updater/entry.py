@@ -111,20 +111,22 @@ def make_closed_directory(path: str) -> None:
 
 
 def visit_tree(path: str, visit: Callable[[int], None], counts: Callable[[os.stat_result], bool] = bool,
-               parent: int | None = None) -> None:
+               ignored: type[OSError] = FileNotFoundError, parent: int | None = None) -> None:
     """Calls `visit` with a descriptor of each file that counts, and of a directory after what is in it.
 
     It follows no link that a service may have laid: root would give away what that points to.
+    ignored: the errors that only skip a file, or the content of a directory.
     """
-    with suppress(FileNotFoundError, RecursionError), ExitStack() as stack:
+    with suppress(ignored, RecursionError), ExitStack() as stack:
         descriptor = os.open(path, os.O_PATH | os.O_NOFOLLOW, dir_fd=parent)
         stack.callback(os.close, descriptor)
         if not counts(info := os.fstat(descriptor)):
             return
 
         if stat.S_ISDIR(info.st_mode):
-            directory = os.open(".", os.O_RDONLY, dir_fd=descriptor)
-            stack.callback(os.close, directory)
-            for name in os.listdir(directory):
-                visit_tree(name, visit, counts, directory)
+            with suppress(ignored):
+                directory = os.open(".", os.O_RDONLY, dir_fd=descriptor)
+                stack.callback(os.close, directory)
+                for name in os.listdir(directory):
+                    visit_tree(name, visit, counts, ignored, directory)
         visit(descriptor)

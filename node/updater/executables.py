@@ -5,6 +5,7 @@ import sys
 
 from .base import require
 from .node import Node
+from .processes import Program
 from .settings import Settings
 
 
@@ -43,12 +44,13 @@ def check_programs(node: Node, settings: Settings, may_lack: bool) -> None:
             check_executable(path, f"{name}: {path.replace(settings.tree, '%p')}")
 
 
-def check_start(node: Node, settings: Settings, path: str, what: str, directory: str) -> None:
+def check_start(node: Node, settings: Settings, program: Program, what: str, directory: str) -> None:
     """Refuses a program that lacks something at the moment of its start. Until then, a command may still bring it."""
-    if settings.has_image or what in settings.containers:
+    if program.entry:  # It finds its files in an image.
         return
 
-    if "/" in path and not os.path.exists(os.path.join(directory, path)):
+    path = program.command[0]
+    if "/" in path and not settings.has_image and not os.path.exists(os.path.join(directory, path)):
         require(not os.path.isfile(os.path.join(settings.tree, path)),
                 f"{what}: there is no {path} in %d, where programs start; write %p/{os.path.normpath(path)}")
     if (path := shipped(node, settings, path)) and (match := re.match(rb"#![ \t]*(/\S+)", first_line(path))):

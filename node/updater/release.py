@@ -100,11 +100,11 @@ def execute_release(node: Node, settings: Settings, release: Release, helpers_si
     service = release.service or next(iter(node.layout.users))
     require(service in node.layout.users, f"the node has no service {service}")
     directory = settings.tree if settings.tree_name and os.path.isdir(settings.tree) else node.layout.data
-    if service not in settings.containers:
-        check_start(node, settings, release.command[0], "release", directory)
 
     own = Service(service, [], release.environment, container=settings.containers.get(service))
     program = as_command(node, settings, own, release.command)
+    check_start(node, settings, program, "release", directory)
+
     while True:
         try:
             return run(node, "the release command", program.entry + release.command, release.timeout_s, directory,

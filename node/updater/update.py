@@ -245,7 +245,7 @@ class Update:
             note_tree(node, settings, replace(tree_of(node, settings), served_ns=time.time_ns()))
         wanted = programs_of(node, settings)
         for name, program in wanted.items():
-            check_start(node, settings, program.command[0], name, program.directory or node.layout.data)
+            check_start(node, settings, program, name, program.directory or node.layout.data)
         overlaps = self.try_new_version(wanted)
         refuse_stale_copies(node, settings, self.occasion)
         warn_of_container_data(node, settings)

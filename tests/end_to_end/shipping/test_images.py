@@ -1,0 +1,79 @@
+"""What the updater checks and reads on a node with images; no container runs here."""
+from __future__ import annotations
+
+import os
+import resource
+import tempfile
+import unittest
+from pathlib import Path
+from unittest import mock
+
+from updater.base import Refusal
+from updater.layout import Layout
+from updater.node import Node
+from updater.overlap import Versions
+from updater.settings import Occasion, parse_settings
+from updater.update import Update
+
+BUNDLE = "bundle:" + "0" * 64
+
+
+class Case(unittest.TestCase):
+    def setUp(self):
+        directory = tempfile.TemporaryDirectory()
+        self.addCleanup(directory.cleanup)
+        self.addCleanup(os.chdir, os.getcwd())
+
+        self.top = Path(directory.name)
+        for name in "data", "config/shipping/private":
+            (self.top / name).mkdir(parents=True)
+        os.chdir(self.top / "config/shipping/private")
+
+        self.node = Node(Layout(f"{self.top}/config", f"{self.top}/data", f"{self.top}/log", "127.0.0.1", {}, True,
+                                False, "memories"))
+
+    def settings(self, **document):
+        return parse_settings(document, self.node.layout, {})
+
+
+class Data(Case):
+    def test_a_directory_that_cannot_be_read_is_skipped(self):
+        """Root runs out of descriptors in a deep tree."""
+        data, given = self.top / "data", set()
+        data.joinpath(*"d" * 100).mkdir(parents=True)
+        (data / "file").touch()
+
+        limits = resource.getrlimit(resource.RLIMIT_NOFILE)
+        self.addCleanup(resource.setrlimit, resource.RLIMIT_NOFILE, limits)
+        with mock.patch.object(self.node.accounts, "give", lambda descriptor: given.add(os.fstat(descriptor).st_ino)):
+            resource.setrlimit(resource.RLIMIT_NOFILE, (50, limits[1]))
+            self.node.accounts.give_data()
+
+        self.assertLessEqual({path.stat().st_ino for path in (data, data / "d", data / "file")}, given)
+
+
+class Interpreters(Case):
+    def prepare(self, service):
+        settings = self.settings(directory=BUNDLE, build={"timeout_s": 1, "dockerfile": "Dockerfile"},
+                                 files=[{"path": "%c/script", "content": "#!/no/python\n", "mode": "0755"}],
+                                 services=[{"name": "web", "command": ["CMD", "%p"]}, {"name": "other", **service}])
+        os.makedirs(settings.tree)
+
+        update = Update(self.node, Versions(self.node), settings, Occasion())
+        with mock.patch.object(update, "store_settings"):
+            update.prepare()
+
+    def test_a_script_beside_the_image_needs_its_interpreter_on_the_node(self):
+        with self.assertRaises(Refusal) as caught:
+            self.prepare({"command": ["%c/script"]})
+        self.assertIn("begins with #!/no/python, which the node does not have", caught.exception.message)
+
+    def test_a_script_in_the_image_does_not(self):
+        self.prepare({"command": ["%c/script", "%p"]})
+
+    def test_a_script_in_a_container_does_not(self):
+        self.prepare({"command": ["%c/script"], "container": {"image": "other"}})
+
+
+if __name__ == "__main__":
+    unittest.main(verbosity=2)
