@@ -70,7 +70,7 @@ updater_modules = \
 	node/updater/languages.py node/updater/static_site.py node/updater/steps.py node/updater/tools.py \
 	node/updater/kept_list.py node/updater/memory.py node/updater/memory_guard.py node/updater/versions.py \
 	node/updater/container_config.py node/updater/container_files.py node/updater/container_network.py \
-	node/updater/container_data.py node/updater/container_table.py \
+	node/updater/container_data.py node/updater/container_table.py node/updater/volumes.py \
 	node/updater/entering.py node/updater/entry.py node/updater/kernel.py node/updater/port_relay.py \
 	node/scripts/image.sh
 CLEANFILES += node/receiver.py node/receiver.py.c node/updater.py node/updater.py.c

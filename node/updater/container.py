@@ -19,12 +19,12 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any, NoReturn
 
-from .base import BLOCK, Document, Refusal, has_hung_up, members_of, parse, read, require, try_to_write, write_fully
+from .base import BLOCK, Refusal, has_hung_up, members_of, parse, read, require, try_to_write, write_fully
 from .container_config import as_words, describe_container, describe_program, program_words, web_port
 from .container_files import Root, mount_layers, stage_shipped
 from .container_network import Network, path_of, tool_variables
 from .container_table import await_services, list_members, lock_directory, open_hub, take_number
-from .entry import VARIABLES, Entry, Published, has_container_ids, parse_container, tell
+from .entry import VARIABLES, Entry, Published, has_container_ids, parse_container, read_image_config, tell
 from .heap import share_heap, trim_heap
 from .kernel import CLONE_NEWNS, CLONE_NEWUSER, MS_NODEV, MS_NOEXEC, MS_NOSUID, MS_RDONLY, MS_REC, MS_SLAVE
 from .kernel import PR_SET_CHILD_SUBREAPER, bind, call, mount, set_read_only
@@ -97,8 +97,7 @@ def open_pipe() -> tuple[int, int]:
 
 class Run:
     def __init__(self, entry: Entry, command: list[str], variables: dict[str, str]) -> None:
-        with open(os.open(entry.image + "/config.json", os.O_NOFOLLOW), "rb") as file:
-            self.config: Document = json.loads(file.read(1 << 20))
+        self.config = read_image_config(entry.image)
         self.entry, self.variables = entry, variables
         self.command, self.words = command, program_words(entry, self.config, command)
         self.is_root, self.has_ids = not os.getuid(), bool(entry.container) and has_container_ids()

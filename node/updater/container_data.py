@@ -7,13 +7,13 @@ import stat
 from contextlib import suppress
 from itertools import islice
 
-from .base import Document, load, read
-from .container_files import KEPT_INSIDE, VOLUMES_INSIDE, volumes_of
+from .base import Document, read
 from .entering import entry_for
-from .entry import KEPT, VOLUMES
+from .entry import KEPT, VOLUMES, read_image_config
 from .kept import CACHE_FILES_MAX, DATABASE_NAME, TRANSIENT, UPLOADS, list_names, walk
 from .node import Node
 from .settings import Settings
+from .volumes import KEPT_INSIDE, VOLUMES_INSIDE, volumes_of
 
 # Programs and their entrypoints write here at each start.
 SCRATCH = re.compile(r"(tmp|run|etc|dev|proc|sys|var/(cache|log|run|tmp|lock))$|(.*/)?(\.?cache|tmp|logs?|sessions)$")
@@ -67,12 +67,13 @@ def mounted_places(node: Node, settings: Settings) -> dict[str, str]:
     places = {}
     for name in settings.containers:
         entry = entry_for(node, settings, settings.services[name], False)
-        taken = set()
-        for volume in volumes_of(entry, load(entry.image + "/config.json")):
-            if (path := os.path.normpath(volume.path)) not in taken:
-                place = volume.place.replace(KEPT_INSIDE, KEPT, 1).replace(VOLUMES_INSIDE, VOLUMES, 1)
-                places[place] = f"{name}:{path}"
-            taken.add(path)
+        config: Document = {}
+        with suppress(OSError, ValueError):
+            config = read_image_config(entry.image)
+
+        for volume in volumes_of(entry, config):
+            place = volume.place.replace(KEPT_INSIDE, KEPT, 1).replace(VOLUMES_INSIDE, VOLUMES, 1)
+            places[place] = f"{name}:{os.path.normpath(volume.path)}"
     return places
 
 

@@ -11,14 +11,11 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from .base import Document, require
-from .entry import FIRST_ID, ID_COUNT, KEPT, VOLUMES, Entry, is_container_id, is_kept_file, make_closed_directory
-from .entry import tell, visit_tree
+from .entry import FIRST_ID, ID_COUNT, KEPT, VOLUMES, Entry, is_container_id, make_closed_directory, tell, visit_tree
 from .kernel import MNT_DETACH, MS_NODEV, MS_NOSUID, as_account, bind, call, mount, set_owner, set_read_only
 from .kernel import within_root
+from .volumes import KEPT_INSIDE, VOLUMES_INSIDE, Volume, kept_directory, volumes_of
 
-TEMPORARY = "/tmp", "/run", "/var/run", "/var/tmp"  # as a VOLUME, these mean only that they are written to
-KEPT_INSIDE = "/.memories-kept"  # A kept file is a link to there, so that SQLite's -wal stays beside it.
-VOLUMES_INSIDE = "/.memories-volumes"  # only while the volumes are mounted
 LAYER_BYTES_MIN = 16 << 20
 SHELLS = "/bin/sh", "/usr/bin/sh", "/busybox/sh"
 OWN_DATA = ".memories-", ".database", ".redis", ".left-behind", KEPT, VOLUMES, "lost+found"
@@ -31,15 +28,6 @@ class User:
     gid: int
     groups: list[int] = field(default_factory=list)
     home: str = "/"
-
-
-@dataclass(frozen=True)
-class Volume:
-    path: str
-    place: str
-    may_be_file: bool = False
-    is_linked: bool = False  # even if it is a directory
-    is_read_only: bool = False
 
 
 # ---- Users ----
@@ -83,32 +71,6 @@ def name_account(entry: Entry, text: str) -> User:
 
 
 # ---- Volumes ----
-
-def kept_directory(entry: Entry) -> str:
-    return KEPT_INSIDE if entry.container else f"{entry.data}/{KEPT}"
-
-
-def volumes_of(entry: Entry, config: Document) -> list[Volume]:
-    """A directory comes before what is in it. For one path the first counts: a named volume, then `keep`.
-
-    Without a container, paths are links into one file system, so that a program can rename a file from one to another.
-    Only root gets a VOLUME as a mount, since the `chown -R` of an entrypoint follows no link.
-    """
-    container, volumes = entry.container, []
-    for text in container.volumes if container else []:
-        name, path, *options = text.split(":")
-        if not name.startswith("/"):
-            volumes.append(Volume(path, f"{VOLUMES_INSIDE}/{name}", is_read_only="ro" in options))
-
-    top = kept_directory(entry) if not container or container.is_workloads else f"{VOLUMES_INSIDE}/.{entry.service}"
-    declared = [path.rstrip("/") + "/" for path in config.get("Volumes") or {}]
-    for typed in [*entry.keep, *declared]:
-        name = os.path.abspath(typed) if ".." in Path(typed).parts else typed
-        is_linked = not container and (bool(entry.uid) or typed in entry.keep)
-        if os.path.abspath(typed) not in TEMPORARY and os.path.abspath(typed) not in entry.shipped:
-            volumes.append(Volume(typed, os.path.normpath(f"{top}/{name}"), is_kept_file(typed), is_linked))
-    return sorted(volumes, key=lambda volume: Path(os.path.abspath(volume.path)).parts)
-
 
 def remove_path(path: str) -> None:
     if os.path.isdir(path) and not os.path.islink(path):

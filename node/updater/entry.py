@@ -1,6 +1,7 @@
 """What the updater tells container.py about a program of an image; and the ids that containers have on the node."""
 from __future__ import annotations
 
+import json
 import os
 import re
 import stat
@@ -84,6 +85,16 @@ class Entry:
 def tell(text: str) -> None:
     """In the program's log."""
     write_fully(2, f"memories: {text}\n".encode(errors="replace"))
+
+
+def read_image_file(image: str, name: str) -> str:
+    """One of those that image.sh leaves. A build may have put a link to a file of the node there."""
+    with open(os.open(f"{image}/{name}", os.O_RDONLY | os.O_NOFOLLOW), "rb") as file:
+        return file.read(1 << 20).decode(errors="replace")
+
+
+def read_image_config(image: str) -> Document:
+    return dict(json.loads(read_image_file(image, "config.json")))
 
 
 def is_kept_file(typed: str) -> bool:

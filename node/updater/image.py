@@ -11,10 +11,11 @@ import stat
 import subprocess
 from dataclasses import replace
 
-from .base import Refusal, read, remove, require
+from .base import Refusal, remove, require
 from .commands import run_tool
 from .entering import key_of, pin_name
 from .entry import CLOSED_ID, FIRST_ID, ID_COUNT, IMAGE, Container, has_container_ids, make_closed_directory
+from .entry import read_image_file
 from .languages import shipped_text
 from .layout import BUILDER
 from .manifest import entries
@@ -228,7 +229,7 @@ def fetch_image(node: Node, settings: Settings, container: Container) -> None:
         raise
 
     if container.image and name not in node.state.tools:
-        digest = read(f"{builds}{FETCHING}/{IMAGE}/digest").strip()
+        digest = read_image_file(f"{builds}{FETCHING}/{IMAGE}", "digest").strip()
         require(re.fullmatch(DIGEST, digest), f"podman has reported no digest of {container.image}")
         note_pin(node, name, digest)
         node.notes.append(f"{container.image} is pinned to {digest}")

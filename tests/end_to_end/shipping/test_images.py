@@ -1,6 +1,7 @@
 """What the updater checks and reads on a node with images; no container runs here."""
 from __future__ import annotations
 
+import json
 import os
 import resource
 import tempfile
@@ -9,6 +10,9 @@ from pathlib import Path
 from unittest import mock
 
 from updater.base import Refusal
+from updater.container_data import mounted_places
+from updater.entering import entry_for
+from updater.image import fetch_images
 from updater.layout import Layout
 from updater.node import Node
 from updater.overlap import Versions
@@ -73,6 +77,42 @@ class Interpreters(Case):
 
     def test_a_script_in_a_container_does_not(self):
         self.prepare({"command": ["%c/script"], "container": {"image": "other"}})
+
+
+class ImageFiles(Case):
+    """A build writes them, so a link among them may lead to any file of the node."""
+
+    def with_volumes(self, *volumes):
+        container = {"image": "other", "volumes": list(volumes)}
+        return self.settings(services=[{"name": "db", "command": ["CMD"], "container": container}])
+
+    def config_file(self, settings):
+        image = Path(entry_for(self.node, settings, settings.services["db"], False).image)
+        image.mkdir(parents=True)
+        return image / "config.json"
+
+    def test_a_named_volume_takes_the_place_of_a_declared_one(self):
+        settings = self.with_volumes("named:/a")
+        self.config_file(settings).write_text(json.dumps({"Volumes": {"/a/": {}, "/b": {}}}))
+
+        self.assertEqual(mounted_places(self.node, settings), {".volumes/named": "db:/a", ".volumes/.db/b": "db:/b"})
+
+    def test_a_linked_configuration_is_not_read(self):
+        settings = self.with_volumes("named:/a")
+        (self.top / "elsewhere").write_text(json.dumps({"Volumes": {"/b": {}}}))
+        self.config_file(settings).symlink_to(self.top / "elsewhere")
+
+        self.assertEqual(mounted_places(self.node, settings), {".volumes/named": "db:/a"})
+
+    def test_a_linked_digest_is_not_pinned(self):
+        image = Path(self.node.layout.builds, "fetching/.image")
+        (image / "root").mkdir(parents=True)
+        (self.top / "elsewhere").write_text("sha256:" + "1" * 64)
+        (image / "digest").symlink_to(self.top / "elsewhere")
+
+        with mock.patch("updater.image.run_step_in_space"), self.assertRaises(OSError):
+            fetch_images(self.node, self.with_volumes(), {})
+        self.assertEqual(self.node.state.tools, {})
 
 
 if __name__ == "__main__":
