@@ -8,7 +8,7 @@ from typing import Any
 
 from .base import Document, load, require
 from .container_files import Root
-from .entry import FIRST_ID, ID_COUNT, OWN_COMMAND, Container, Entry
+from .entry import FIRST_ID, ID_COUNT, OWN_COMMAND, USUAL_PATH, Container, Entry
 
 CAPABILITIES = ["CAP_" + name for name in (
     "CHOWN", "DAC_OVERRIDE", "FOWNER", "FSETID", "KILL", "NET_BIND_SERVICE", "SETFCAP", "SETGID", "SETPCAP", "SETUID",
@@ -22,7 +22,6 @@ MASKED_PATHS = ["/proc/acpi", "/proc/kcore", "/proc/keys", "/proc/timer_list", "
                 "/sys/firmware"]
 READ_ONLY_PATHS = ["/proc/bus", "/proc/fs", "/proc/irq", "/proc/sys", "/proc/sysrq-trigger"]
 SECCOMP_PROFILES = "/etc/containers/seccomp.json", "/usr/share/containers/seccomp.json"
-USUAL_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 USUAL_PORTS = 80, 8080, 3000, 8000
 PLAIN_LINE = re.compile(r"""(?:exec )?((?:[\w@%+=:,./ -]|'[^']*'|"[^"$`\\]*")+)""")
 

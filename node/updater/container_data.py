@@ -10,7 +10,7 @@ from itertools import islice
 from .base import Document, read
 from .entering import entry_for
 from .entry import KEPT, VOLUMES, read_image_config
-from .kept import CACHE_FILES_MAX, DATABASE_NAME, TRANSIENT, UPLOADS, list_names, walk
+from .kept import CACHE_FILES_MAX, DATABASE_FILE, TRANSIENT, UPLOADS, list_names, walk
 from .node import Node
 from .settings import Settings
 from .volumes import KEPT_INSIDE, VOLUMES_INSIDE, volumes_of
@@ -27,7 +27,7 @@ def may_be_data(path: str, _is_directory: bool) -> bool:
 
 def is_data(path: str) -> bool:
     name = os.path.basename(path)
-    return bool(DATABASE_NAME.fullmatch(name) or name in DATABASE_MARKS or UPLOADS.search(path))
+    return bool(DATABASE_FILE.fullmatch(name) or name in DATABASE_MARKS or UPLOADS.search(path))
 
 
 def find_in_layers(node: Node) -> list[str]:

@@ -21,7 +21,7 @@ from pathlib import Path
 from typing import Callable
 
 from .base import Refusal, read, require, spawn
-from .entry import Entry, Published
+from .entry import USUAL_PATH, Entry, Published
 from .kernel import in_network, mount
 from .port_relay import Relay, bind_port, listening_ports, open_socket_tables
 
@@ -29,12 +29,11 @@ SERVICES, CONTAINERS, OUTSIDE = "10.89.0.", "10.89.1.", "10.89.2."
 HUB = CONTAINERS + "254"
 NOBODY = 65534
 TUN = "/dev/net/tun"
-TOOLS_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 DRAIN_S = 2
 
 
 def tool_variables() -> dict[str, str]:
-    return {"PATH": os.environ.get("PATH", os.defpath) + ":" + TOOLS_PATH}
+    return {"PATH": os.environ.get("PATH", os.defpath) + ":" + USUAL_PATH}
 
 
 def make_namespaces(account: tuple[int, int] | None = None) -> tuple[int, int]:

@@ -17,6 +17,7 @@ KEPT = ".kept"  # below the data directory
 VOLUMES = ".volumes"  # likewise
 LAYERS = "containers"  # in the private directory: a numbered one for the writable layer of each container
 VARIABLES = "MEMORIES_VARIABLES"  # as JSON, so that root's Python gets none of them
+USUAL_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 
 FIRST_ID = 2001000000  # of a container's root, as in common/product/container_ids.h
 ID_COUNT = 65536

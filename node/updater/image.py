@@ -23,14 +23,13 @@ from .node import Node
 from .recipes import EVERYTHING, Step
 from .settings import Build, Settings, digest_in
 from .steps import is_kind, run_step_in_space, share_unchanged
-from .tools import read_choices
+from .tools import DIGEST, read_choices
 
 BASES = "bases"  # among the builds
 FETCHING = "fetching"  # likewise: an image whose digest is not known yet
 FETCH_TIMEOUT_S = 3600
 LOGINS = "MEMORIES_LOGINS"
 DENIAL = "(?i)denied|unauthorized|authentication"
-DIGEST = "sha256:[0-9a-f]{64}"
 
 # Syntax that podman has learned late: its name, the first release that may know it, a pattern, and an alternative.
 # The podman 4.9 of Ubuntu 24.04 lacks here-documents, although its makers' has them.

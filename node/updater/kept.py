@@ -26,7 +26,7 @@ TRANSIENT = re.compile(r"__pycache__|node_modules|\.cache|\.memories-.*|.*\.(pyc
 SCRATCH = "cache", "tmp"  # transient, except among UPLOADS
 UPLOADS = re.compile(r"(^|/)(uploads?|attachments|documents)/", re.IGNORECASE)
 TOOLS_OWN = re.compile(r"\..*|vendor|venv|deps|_build|target|obj")  # transient if the build has made them
-DATABASE_NAME = re.compile(r"(?!.*cache).*\.(db|sqlite3?)(-wal)?", re.IGNORECASE)
+DATABASE_FILE = re.compile(r"(?!.*cache).*\.(db|sqlite3?)(-wal)?", re.IGNORECASE)
 CACHE_ADVICE = "if they hold data, add their paths to workload.keep"
 CACHE_FILES_MAX = 2000  # how many files of each cache a status reads
 NAMED_MAX = 5
@@ -205,7 +205,7 @@ class Scan:
 
         for cache in self.caches if self.enters_built else []:
             for path in islice(walk(self.tree, self.may_be_data, cache + "/"), cache_files_max):
-                if DATABASE_NAME.fullmatch(os.path.basename(path)) and self.is_written(path):
+                if DATABASE_FILE.fullmatch(os.path.basename(path)) and self.is_written(path):
                     yield path
                 elif cache not in self.used_caches and self.is_written(path):
                     self.used_caches.add(cache)

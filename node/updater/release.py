@@ -28,8 +28,9 @@ RELEASED = ".memories-released"
 AWAITS_RELEASE = "/.memories-awaits-release"  # among data from an archive, whose own release is about to come
 RELEASED_MAX = 1000
 JOBS_WAIT_S = 240
-DATABASE_NAME = re.compile(r"(?i)DATABASE|DATASOURCE|CONNECTION_?STR|(^|_)DB|^PG(HOST|PORT)|POSTGRES|MARIADB|MONGO|SQL")
-NO_PLACE_NAME = re.compile(r"(?i)PASS|PWD|SECRET|TOKEN|POOL|TIMEOUT|LOG|DEBUG|SSL")
+DATABASE_VARIABLE = re.compile(
+    r"(?i)DATABASE|DATASOURCE|CONNECTION_?STR|(^|_)DB|^PG(HOST|PORT)|POSTGRES|MARIADB|MONGO|SQL")
+NO_PLACE_VARIABLE = re.compile(r"(?i)PASS|PWD|SECRET|TOKEN|POOL|TIMEOUT|LOG|DEBUG|SSL")
 DATABASE_URL = re.compile(r"(?i)(postgres|mariadb|mongodb|jdbc|\w*sql)[\w+]*:|.*\.(db|sqlite3?)$")
 
 
@@ -152,7 +153,7 @@ def changes_only_gateway(current: Settings, settings: Settings) -> bool:
 def database_variables(release: Release) -> dict[str, str]:
     """Those that seem to say which database is used, without the passwords in URLs."""
     return {name: re.sub(r"(://[^/:@]*):[^@]*@", r"\1@", value) for name, value in release.environment.items()
-            if DATABASE_URL.match(value) or DATABASE_NAME.search(name) and not NO_PLACE_NAME.search(name)}
+            if DATABASE_URL.match(value) or DATABASE_VARIABLE.search(name) and not NO_PLACE_VARIABLE.search(name)}
 
 
 def name_other_database(current: Settings, release: Release) -> str:

@@ -23,6 +23,7 @@ from .versions import Range, admitting, nearest, parse_version
 CHOICES = ".memories-tools.json"  # among the data, so that backups have it
 CHOICES_MAX = 200
 VERSION = r"\d{1,9}(?:\.\d{1,9})*"
+DIGEST = "sha256:[0-9a-f]{64}"  # the choice for a ready image
 QUOTED_MAX = 200
 OWN_KEY = "workload.build.tools"
 
@@ -159,7 +160,7 @@ def read_choices(node: Node) -> dict[str, str]:
     """Services can write to the file, so it can only choose among the versions that fit."""
     with suppress(OSError, ValueError, TypeError, RecursionError), open_among_data(node.layout, CHOICES) as file:
         return {key: value for key, value in dict(json.loads(file.read(1 << 16))).items()
-                if re.fullmatch(VERSION + "|sha256:[0-9a-f]{64}", value)}
+                if re.fullmatch(f"{VERSION}|{DIGEST}", value)}
     return {}
 
 

@@ -31,9 +31,14 @@ bool shipment_has_only_files(json_object *shipment)
     return json_get_bool(shipment, "only_files", false);
 }
 
+bool shipment_has_containers(json_object *shipment)
+{
+    return json_find_having(json_get_array(shipment, "services"), "container");
+}
+
 bool shipment_builds(json_object *shipment)
 {
-    return json_get(shipment, "build") || json_find_having(json_get_array(shipment, "services"), "container");
+    return json_get(shipment, "build") || shipment_has_containers(shipment);
 }
 
 bool shipment_prepares_versions(json_object *shipment)

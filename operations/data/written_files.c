@@ -20,7 +20,7 @@ static bool is_local(const struct session *session)
 /* A container can write to its image. On a server, only root can write to the code's directory. */
 static bool may_write(const struct session *session, json_object *node)
 {
-    if (json_find_having(json_get_array(shipment_of(node), "services"), "container"))
+    if (shipment_has_containers(shipment_of(node)))
         return true;
     if (!json_get(shipment_of(node), "directory"))
         return false;
