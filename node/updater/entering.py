@@ -5,6 +5,7 @@ import os
 import re
 from contextlib import suppress
 from dataclasses import replace
+from functools import lru_cache
 from pathlib import PurePath
 
 from .base import digest_of, require
@@ -74,6 +75,13 @@ def loopback_ports(service: Service, settings: Settings) -> list[tuple[str, int]
     return sorted({(address, int(port)) for address, port in found})
 
 
+@lru_cache(maxsize=256)
+def digest_below(bundle: str, path: PurePath) -> tuple[str, bool]:
+    """Of the bundle's entries at or below the path, and whether that is a file. A bundle never changes."""
+    files = [each for each in entries(bundle) if PurePath(each.path).is_relative_to(path)]
+    return digest_of([each.line() for each in files]), len(files) == 1 and files[0].is_file
+
+
 def content_at(settings: Settings, volume: str) -> str:
     """The volume with a digest of its shipped files in place of their tree, unless a build may add to them."""
     source, _, target = volume.partition(":")
@@ -82,11 +90,9 @@ def content_at(settings: Settings, volume: str) -> str:
 
     path = PurePath(source).relative_to(settings.tree)
     with suppress(OSError):
-        manifest = entries(settings.trees[settings.tree_name])
-        files = [each for each in manifest if PurePath(each.path).is_relative_to(path)]
-        is_file = len(files) == 1 and files[0].is_file
+        digest, is_file = digest_below(settings.trees[settings.tree_name], path)
         if is_file or settings.has_image or not (settings.build or settings.release or settings.commands):
-            return digest_of([each.line() for each in files]) + ":" + target
+            return f"{digest}:{target}"
     return volume
 
 

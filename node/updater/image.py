@@ -244,14 +244,15 @@ def fetch_image(node: Node, settings: Settings, container: Container) -> None:
 
 def fetch_images(node: Node, settings: Settings, recorded: dict[str, str]) -> None:
     """recorded: the choices that the sender knows of, as from a previous node."""
+    with node.changing() as state:
+        state.built = [key for key in state.built if os.path.isdir(node.layout.builds + key)]
+
     for container in settings.ready_images:
         name = pin_name(settings, container)
         pin = {**read_choices(node), **recorded, **node.state.tools}.get(name, "")
         if container.image and re.fullmatch(DIGEST, pin):
             note_pin(node, name, pin)
 
-        with node.changing() as state:
-            state.built = [key for key in state.built if os.path.isdir(node.layout.builds + key)]
         if key_of(node, settings, container) not in node.state.built:
             fetch_image(node, settings, container)
 
