@@ -179,7 +179,11 @@ static bool replace_by_node(const struct carrier *carrier, const char *image, js
         url = "postgresql://";
     }
 
-    if (!strcmp(name, "DATABASE_URL") && is_postgres && rules_match(project, url, "^postgres(ql)?://")) {
+    /* The node's URL has the longer scheme, which an application with a parser of its own may refuse. */
+    bool takes_url = rules_match(project, url, "^postgresql://") ||
+                     (rules_match(project, url, "^postgres://") && rules_hold(project, "{takes_any_scheme}"));
+
+    if (!strcmp(name, "DATABASE_URL") && is_postgres && takes_url) {
         project_set(project, NULL, "database", "postgresql");
         if (strstr(url, "sslmode=disable"))
             project_set(project, "environment", "PGSSLMODE", "disable");

@@ -58,8 +58,7 @@ static const char *read_named(struct project *project, const char *word, const c
     return is_script ? without_comments(project, text) : NULL;
 }
 
-/* A command, and all scripts that it leads to. */
-static const char *follow(struct project *project, const char *command)
+const char *declared_follow(struct project *project, const char *command)
 {
     json_object *manifest = json_tokener_parse(project_read_source(project, "package.json"));
     json_object *scripts = manifest ? json_get(project_keep(project, manifest), "scripts") : NULL;
@@ -85,7 +84,7 @@ static bool runs_arguments(struct project *project, const struct dockerfile *doc
 {
     if (!*dockerfile->entrypoint || rules_match(project, dockerfile->entrypoint, "(init|tini)( +-[-a-z]*)*$"))
         return true;
-    return rules_match(project, follow(project, dockerfile->entrypoint), "(^|exec .*|gosu .*)\"?\\$\\{?[@*]");
+    return rules_match(project, declared_follow(project, dockerfile->entrypoint), "(^|exec .*|gosu .*)\"?\\$\\{?[@*]");
 }
 
 /* ---- Dockerfiles ---- */
@@ -258,7 +257,7 @@ static void state_dockerfile(struct project *project, const struct declared *dec
 
     const char *command = find_command(project, declared);
     project_state(project, "image_command", command);
-    project_state(project, "started", follow(project, command));
+    project_state(project, "started", declared_follow(project, command));
 }
 
 static void state_compose(struct project *project, const struct declared *declared)

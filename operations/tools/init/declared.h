@@ -17,7 +17,7 @@ struct dockerfile {
     /* Of all stages up to this one: */
     json_object *stages;    /* [name] */
     json_object *sources;   /* [path or pattern] that it takes from its context */
-    json_object *arguments; /* [name] that a FROM needs, without a default */
+    json_object *arguments; /* [name] that a FROM or COPY needs, without a default */
     json_object *origins;   /* {the name of a copy: its source} */
     json_object *secrets;   /* [id] that it mounts */
     json_object *novelties; /* ["COPY --parents"]: what podman 4.3 refuses */
@@ -80,5 +80,7 @@ void image_keep(struct project *project, const char *file, const char *path);
 
 /* Whether a path, or one that fits a pattern, is in the project. */
 bool declared_exists(struct project *project, const char *pattern);
+/* A command, and the text of all scripts that it leads to. */
+const char *declared_follow(struct project *project, const char *command);
 
 #endif

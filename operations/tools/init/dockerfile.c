@@ -58,10 +58,18 @@ static void skip_here_document(struct reader *reader, const char *arguments, con
     }
 }
 
+/* name: may be NULL. */
+static void note_missing_argument(struct reader *reader, const char *name)
+{
+    if (name && !rules_match(reader->project, name, "^(TARGET|BUILD)(PLATFORM|OS|ARCH|VARIANT)$"))
+        add_once(reader, reader->result.arguments, name);
+}
+
 static void add_source(struct reader *reader, const char *word)
 {
     const char *missing = NULL;
     const char *path = syntax_substitute(reader->project, word, reader->values, &missing);
+    note_missing_argument(reader, missing);
     if (missing)
         path = syntax_folder(reader->project, project_format(reader->project, "%.*s", (int)strcspn(word, "$"), word));
     if (strstr(word, "://") || strstr(path, "://") || text_begins_with(path, "git@") || text_begins_with(path, "<<"))
@@ -122,8 +130,7 @@ static void begin_stage(struct reader *reader, json_object *words)
     struct project *project = reader->project;
     const char *missing = NULL;
     const char *base = syntax_substitute(project, json_string_at(words, 0) ?: "", reader->values, &missing);
-    if (missing && !rules_match(project, missing, "^(TARGET|BUILD)(PLATFORM|OS|ARCH|VARIANT)$"))
-        add_once(reader, reader->result.arguments, missing);
+    note_missing_argument(reader, missing);
 
     json_object *parent = json_get(reader->stages, base);
 

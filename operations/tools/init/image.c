@@ -16,11 +16,16 @@ void image_add_process(struct project *project, const char *name, json_object *c
     project->no_memory |= json_set(services, name, json_ref(command)) != 0;
 }
 
+static bool is_within(const char *path, const char *folder)
+{
+    const char *rest = text_after(path, folder);
+    return rest && (!*rest || *rest == '/' || rest[-1] == '/');
+}
+
 static bool lies_in(const char *path, json_object *folders)
 {
     json_each_string(folders, folder) {
-        const char *rest = text_after(path, folder);
-        if (rest && (!*rest || *rest == '/' || rest[-1] == '/'))
+        if (is_within(path, folder))
             return true;
     }
     return false;
@@ -75,7 +80,8 @@ static void add_port(struct project *project, const struct declared *declared, b
     if (port && (json_count(exposed) != 1 || !json_has_string(exposed, port)))
         set_port(project, compose->file, port);
     const char *check = composition_text(project, compose, json_get(json_get(service, "healthcheck"), "test"));
-    check = text_or_null(check) ?: declared->dockerfile.health_check;
+    const char *check_file = *check ? compose->file : declared->dockerfile.file;
+    check = declared_follow(project, text_or_null(check) ?: declared->dockerfile.health_check);
     json_each_string(!port && json_count(exposed) > 1 ? exposed : NULL, checked) {
         if (rules_match(project, check, project_format(project, ":%s\\b", checked)))
             set_port(project, declared->dockerfile.file, checked);
@@ -92,7 +98,9 @@ static void add_port(struct project *project, const struct declared *declared, b
 
     bool is_known = port || json_count(exposed) || json_get(declared->dockerfile.environment, "PORT");
     project_state(project, "has_port", is_known ? "yes" : NULL);
-    project_state(project, "health_check", declared->dockerfile.health_check);
+    project_state(project, "web_port", web);
+    project_state(project, "health_check", check);
+    project_state(project, "health_file", check_file);
 }
 
 /* ---- Processes ---- */
@@ -139,6 +147,34 @@ static void add_documented(struct project *project, const struct declared *decla
     }
 }
 
+/* A volume there would hide each new version of the code. */
+static bool holds_code(struct project *project, const struct dockerfile *dockerfile, const char *path)
+{
+    if (is_within(dockerfile->workdir, path))
+        return true;
+    if (!*dockerfile->workdir || !is_within(path, dockerfile->workdir))
+        return false;
+
+    const char *rest = path + strlen(dockerfile->workdir);
+    return rules_hold(project, project_format(project, "%s/**.@(js|ts|py|go|rb|php)", rest + strspn(rest, "/")));
+}
+
+/* The directories that the image's own variables name for data. */
+static void keep_named_data(struct project *project, const struct dockerfile *dockerfile)
+{
+    json_each_member(dockerfile->environment, name, value) {
+        const char *path = json_object_get_string(value);
+        if (!rules_match(project, name, "{data_variable}") || !rules_match(project, path, "^/{path}$"))
+            continue;
+
+        path = syntax_path(project, "/", path);
+        if (rules_match(project, path, "{file_name}"))
+            path = syntax_folder(project, path);
+        if (*path && !holds_code(project, dockerfile, path))
+            image_keep(project, dockerfile->file, path);
+    }
+}
+
 void guess_image(struct project *project)
 {
     const struct declared *declared = project->declared;
@@ -151,6 +187,9 @@ void guess_image(struct project *project)
         add_procfile(project, declared);
 
     add_documented(project, declared);
+    project_state(project, "declares_volumes", rules_hold(project, "$keep $volumes") ? "yes" : NULL);
+    if (is_built)
+        keep_named_data(project, &declared->dockerfile);
 
     json_each_member(is_built ? declared->dockerfile.environment : NULL, name, value)
         variables_note_image(project, declared->dockerfile.file, name, json_object_get_string(value));

@@ -90,7 +90,7 @@ static json_object *of_workload(struct project *project)
 {
     static const char *const order[] = { "directory",    "image",    "packages", "build",   "port",        "database",
                                          "database_url", "cache",    "keep",     "volumes", "environment", "release",
-                                         "static",       "services", "ports",    NULL };
+                                         "static",       "services", "ports",    "health",  NULL };
     guess_variables(project);
     guess_gaps(project);
     if (rules_hold(project, "$image"))

@@ -123,6 +123,16 @@ static void note_literal_key(const struct source *source, const char *word)
         json_add_object(project->literal_keys, JSON_TEXT("file", source->file), JSON_TEXT("name", name)) != 0;
 }
 
+static bool may_name_key(const char *word, const char *end)
+{
+    static const char *const endings[] = { "secret", "secret_key", "secretkey", "secret_key_base", "secret_token" };
+    for (size_t i = 0; i < ARRAY_COUNT(endings); i++) {
+        if (ends_with(word, end, endings[i]))
+            return true;
+    }
+    return false;
+}
+
 /* Returns how many places it has looked at closely. */
 static size_t scan(const struct source *source)
 {
@@ -140,8 +150,7 @@ static size_t scan(const struct source *source)
 
         const char *next = at + strspn(at, "\"'] ");
         bool is_assigned = *next == '=' || *next == ':';
-        if (is_assigned && (ends_with(word, at, "secret") || ends_with(word, at, "secret_key") ||
-                            ends_with(word, at, "secretkey") || ends_with(word, at, "secret_key_base"))) {
+        if (is_assigned && may_name_key(word, at)) {
             note_literal_key(source, word);
             finds++;
         }
