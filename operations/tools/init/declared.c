@@ -10,11 +10,21 @@
 
 bool declared_exists(struct project *project, const char *pattern)
 {
-    /* Docker lets a pattern match nothing. */
-    return strpbrk(pattern, "*?[") || !fstatat(project->directory, pattern, &(struct stat){ 0 }, 0);
+    /* Docker lets a pattern match nothing, but a missing directory shows that something has yet to be built. */
+    return !fstatat(project->directory, syntax_fixed_part(project, pattern), &(struct stat){ 0 }, 0);
 }
 
 /* ---- What an image starts ---- */
+
+const char *declared_find_by_ending(struct project *project, const char *path)
+{
+    for (const char *rest = path; rest; rest = strchr(rest, '/')) {
+        rest += strspn(rest, "/");
+        if (!strstr(rest, "..") && project_has(project, rest))
+            return rest;
+    }
+    return NULL;
+}
 
 /* The project's file that an image has at this path, or NULL. */
 static const char *find_script(struct project *project, const char *path)
@@ -24,11 +34,9 @@ static const char *find_script(struct project *project, const char *path)
     if (rules_match(project, path, "[[:alnum:]]$") && project_has(project, origin))
         return origin;
 
-    for (const char *rest = path; rest; rest = strchr(rest, '/')) {
-        rest += strspn(rest, "/");
-        if (!strstr(rest, "..") && project_has(project, rest))
-            return rest;
-    }
+    const char *found = declared_find_by_ending(project, path);
+    if (found)
+        return found;
     json_each_string(strchr(syntax_last_name(path), '.') || strstr(path, "entry") ? project->paths : NULL, known) {
         if (!strcmp(syntax_last_name(known), syntax_last_name(path)))
             return known;

@@ -78,8 +78,10 @@ void image_keep(struct project *project, const char *file, const char *path);
 
 /* ---- declared.c ---- */
 
-/* Whether a path, or one that fits a pattern, is in the project. */
+/* Whether a path, or the directory of a pattern, is in the project. */
 bool declared_exists(struct project *project, const char *pattern);
+/* The longest ending of a path that names a file of the project, or NULL. */
+const char *declared_find_by_ending(struct project *project, const char *path);
 /* A command, and the text of all scripts that it leads to. */
 const char *declared_follow(struct project *project, const char *command);
 

@@ -93,7 +93,8 @@ static void add_port(struct project *project, const struct declared *declared, b
     json_each_string(json_count(ports) ? ports : exposed, other) {
         if (!text_equals(other, web) && !rules_match(project, other, "^(80|443|8443)$"))
             project_ask(project, json_count(ports) ? compose->file : declared->dockerfile.file,
-                        "port %s is closed; if it is needed, give web `publish: [\"%s:%s\"]`", other, other, other);
+                        "port %s is closed; if it is needed, give web `publish: [\"%s:%s\"]`", other,
+                        strcmp(other, "22") ? other : "2222", other);
     }
 
     bool is_known = port || json_count(exposed) || json_get(declared->dockerfile.environment, "PORT");
@@ -133,7 +134,8 @@ static void add_procfile(struct project *project, const struct declared *declare
 static void add_documented(struct project *project, const struct declared *declared)
 {
     bool has_volumes = json_get(project->workload, "keep") || json_count(declared->dockerfile.volumes);
-    json_each(has_volumes ? NULL : rules_find_all(project, "{documented_volume}"), volume) {
+    const char *documented = rules_hold(project, "{documented_volume}") ? "{documented_volume}" : "{volume_of_run}";
+    json_each(has_volumes ? NULL : rules_find_all(project, documented), volume) {
         const char *path = syntax_path(project, "/", json_get_string(volume, "name"));
         if (!rules_match(project, path, "^/var/lib/(postgresql|mysql)"))
             image_keep(project, json_get_string(volume, "file"), path);
@@ -251,6 +253,20 @@ static const char *read_dockerignore(struct project *project, const char *docker
     return syntax_join(project, lines, "\n", SIZE_MAX);
 }
 
+/* git ships a file that it tracks although its patterns name it. Only the user knows whether it has secrets. */
+static void ask_for_ignored_files(struct project *project, const char *lines)
+{
+    json_object *asked = project_new_object(project);
+    json_each(rules_find_all(project, "$started ~ (?<name>{path}/{path}\\.[a-z]+)"), match) {
+        const char *path = declared_find_by_ending(project, json_get_string(match, "name"));
+        if (!path || json_get(asked, path) || !find_ignored(project, lines, path))
+            continue;
+
+        project->no_memory |= json_set_bool(asked, path, true) != 0;
+        project_ask(project, path, "the image's scripts use it, but it is not shipped; add !/%s to " IGNORE_FILE, path);
+    }
+}
+
 const char *image_exceptions(struct project *project, const char *lines)
 {
     const struct dockerfile *dockerfile = &project->declared->dockerfile;
@@ -259,9 +275,7 @@ const char *image_exceptions(struct project *project, const char *lines)
     const char *exceptions = "";
 
     json_each_string(dockerfile->sources, source) {
-        const char *path = project_format(project, "%.*s", (int)strcspn(source, "*?["), source);
-        if (strcmp(path, source))
-            path = syntax_folder(project, path);
+        const char *path = syntax_fixed_part(project, source);
         if (!rules_match(project, path, "^{path}$") || !strcmp(path, "."))
             continue;
 
@@ -288,5 +302,8 @@ const char *image_exceptions(struct project *project, const char *lines)
         if (ignored && strcmp(ignored, path))
             exceptions = project_format(project, "%s!/%s\n", exceptions, path);
     }
+
+    ask_for_ignored_files(project, is_theirs ? project_read(project, IGNORE_FILE)
+                                             : project_format(project, "%s%s", lines, exceptions));
     return exceptions;
 }

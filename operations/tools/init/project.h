@@ -130,6 +130,8 @@ const char *syntax_substitute(struct project *project, const char *text, json_ob
 /* A path that starts in `folder`, without "." and "..". The top is "."; whatever is above it, "..". */
 const char *syntax_path(struct project *project, const char *folder, const char *path);
 const char *syntax_folder(struct project *project, const char *path);
+/* A path as it is; of a pattern, the directory before its first wildcard. */
+const char *syntax_fixed_part(struct project *project, const char *pattern);
 const char *syntax_last_name(const char *path);
 /* The lines NAME=VALUE of a file: [{"name", "value", "is_comment", "remark": the text since the previous one}]. */
 json_object *syntax_assignments(struct project *project, const char *file);

@@ -116,6 +116,12 @@ const char *syntax_folder(struct project *project, const char *path)
     return slash ? project_format(project, "%.*s", (int)(slash - path), path) : ".";
 }
 
+const char *syntax_fixed_part(struct project *project, const char *pattern)
+{
+    int length = (int)strcspn(pattern, "*?[");
+    return pattern[length] ? syntax_folder(project, project_format(project, "%.*s", length, pattern)) : pattern;
+}
+
 const char *syntax_last_name(const char *path)
 {
     const char *slash = strrchr(path, '/');

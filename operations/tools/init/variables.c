@@ -246,11 +246,16 @@ static void decide_secret(const struct variable *variable)
     if (json_get(project->workload, "static")) {
         project_say(project, variable->file, "%s is not set: a static site has no program that could keep a secret",
                     name);
+    } else if (!strcmp(name, "SECRET_KEY_BASE") && rules_hold(project, "mix.exs")) {
+        project_set_variable(project, name, "%{secret:key-base-1}%{secret:key-base-2}", UNUSED_VALUE);
+        project_say(project, variable->file, "%s is made of two random secrets, since Phoenix needs 64 characters",
+                    name);
     } else if (is_own) {
         project_set_variable(project, name, as_secret(variable), UNUSED_VALUE);
         project_say(project, variable->file, "%s is a secret: random, unless you deploy with --secret %s=FILE", name,
                     name);
-        if (rules_match(project, variable->remark, "\\bhex|fernet") || rules_match(project, name, "{cipher_key}"))
+        if (rules_match(project, variable->remark, "\\bhex|fernet|base64 32|bcrypt") ||
+            rules_match(project, name, "{cipher_key}"))
             ask(variable, ASKS_FORM);
     } else {
         bool is_expected =
@@ -272,6 +277,9 @@ static bool is_own_address(const struct variable *variable)
     struct project *project = variable->project;
     if (!rules_match(project, without_prefix(project, variable->name), "{address_name}"))
         return false;
+    if (variable->is_listed && rules_match(project, variable->name, "^(BASE|SITE)_URL$") &&
+        rules_match(project, variable->value, "^[[:alnum:].-]+$"))
+        return true; /* the authors' own domain */
     if (*variable->value)
         return (variable->is_listed || strstr(variable->value, "://")) &&
                rules_match(project, variable->value, "{example_host}");
@@ -368,6 +376,10 @@ static void decide_plain(const struct variable *variable)
     bool has_password = rules_match(project, variable->value, "://[^/]*:[^/]*@");
     bool is_example = has_password || rules_match(project, variable->value, "{placeholder}");
 
+    if (variable->is_listed && !variable->is_in_image && rules_match(project, line, "{listening_setting}")) {
+        project_set(project, "environment", variable->name, rules_hold(project, "$image") ? "0.0.0.0" : "%a");
+        return;
+    }
     if (is_taken && *variable->value && !is_example && !rules_match(project, line, "{development_setting}")) {
         const char *remarked =
             project_format(project, "%s ~i ^[ -]*%s *[:=].*#.*{request}", variable->file, variable->name);
@@ -462,8 +474,8 @@ void guess_variables(struct project *project)
 {
     static const char *const texts[QUESTION_COUNT] = {
         [ASKS_KEY] = "only you have these keys; uncomment those that you use, and deploy with --secret NAME=FILE",
-        [ASKS_OWNER] = "uncomment these secrets if they are the application's own, which makes them random; for "
-                       "another party's, also deploy with --secret NAME=FILE",
+        [ASKS_OWNER] = "the application may need these secrets; uncomment a line to get a random value, or also deploy "
+                       "with --secret NAME=FILE to give your own",
         [ASKS_FORM] = "these keys get 32 random letters and digits; if they need another form, such as 64 hexadecimal "
                       "digits, deploy with --secret NAME=FILE",
         [ASKS_DOCUMENTED] =
