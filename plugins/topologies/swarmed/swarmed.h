@@ -95,7 +95,9 @@ enum {
 #define SERVER_API "memories-api"
 #define SERVER_WORKER WORKER_NAME
 #define SERVER_DATABASE "memories-db"
-#define SERVER_DATABASE_NODE "worker-1"
+/* The database is on one of these nodes: see server_database_node. */
+#define SERVER_DATABASE_WORKER "worker-1"
+#define SERVER_DATABASE_MANAGER "manager-1"
 /* In their containers. */
 #define SERVER_PROGRAM "/memories-server"
 #define SERVER_DATA "/data"
@@ -301,6 +303,9 @@ int32_t swarm_update_cluster(struct swarm *swarm, json_object *cluster, const ch
 
 /* check.c: answers a request of converge that has "check". The engines have not been asked yet. */
 int32_t swarm_check_update(struct swarm *swarm);
+
+/* plan/plan_server.c: the node whose volume has the notes. */
+const char *server_database_node(json_object *spec);
 
 /* encode.c: 32 digits that stand for the text in this deployment. NULL for NULL, and without memory. */
 const char *encode_fingerprint(const struct swarm *swarm, const char *text);

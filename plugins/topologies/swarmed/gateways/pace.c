@@ -10,6 +10,7 @@
  */
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
@@ -437,7 +438,7 @@ static int32_t go_on(const struct rollout *rollout, bool is_last)
 /* A gateway's ports are free only when the former one has drained. */
 static int32_t await_move(const struct rollout *rollout)
 {
-    int64_t limit_ms = SCHEDULING_MS + json_get_int(rollout->service, "stop_timeout_s", 0) * 1000;
+    int64_t limit_ms = SCHEDULING_MS + MAX(service_stop_timeout_ms(rollout->service), 0);
     if (rollout->no_room && !rollout->is_ending && unchanged_for_ms(rollout) > limit_ms)
         return fail(rollout,
                     "look at its placement and reservations: a new task starts while the former one still runs",

@@ -120,7 +120,8 @@ static int32_t lose_volume(const struct check *check, const char *node, const ch
 static int32_t check_notes(const struct check *check, bool *named)
 {
     struct swarm *swarm = check->swarm;
-    const struct swarm_node *node = server_is_planned(swarm->spec) ? swarm_find(swarm, SERVER_DATABASE_NODE) : NULL;
+    const struct swarm_node *node =
+        server_is_planned(swarm->spec) ? swarm_find(swarm, server_database_node(swarm->spec)) : NULL;
     int64_t notes;
     if (!node || !check->leaving[node - swarm->nodes])
         return MEMORIES_OK;

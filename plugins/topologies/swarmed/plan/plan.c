@@ -35,7 +35,8 @@ struct wish {
 static void read_wish(struct wish *wish, struct spec *spec)
 {
     json_object *swarm = json_get_object(spec->config, "swarm");
-    int min_workers = (int)json_get_int(swarm, "min_nodes", 1);
+    bool has_no_workers = json_get_int(swarm, "worker_nodes", -1) == 0;
+    int min_workers = (int)json_get_int(swarm, "min_nodes", has_no_workers ? 0 : 1);
     int max_workers = (int)json_get_int(swarm, "max_nodes", WORKERS_MAX);
     int workers = json_get(swarm, "min_nodes") ? min_workers : WORKERS_DEFAULT;
     /* A small max_nodes alone asks for a small swarm. */
@@ -69,6 +70,10 @@ static int32_t check_bounds(const struct wish *wish)
         return plugin_fail(
             call, MEMORIES_INVALID, "config.swarm.worker_nodes", "lower worker_nodes, or raise config.swarm.max_nodes",
             "expected at most %d workers (config.swarm.max_nodes), found %d", wish->max_workers, wish->workers);
+    if (!wish->min_workers && json_get(json_get(wish->spec->config, "scaling"), "target_cpu_utilization"))
+        return plugin_fail(call, MEMORIES_INVALID, "config.scaling.target_cpu_utilization",
+                           "set config.swarm.worker_nodes and min_nodes to at least 1, or remove this key",
+                           "autoscaling follows the load of the workers, and this swarm may have none");
     return MEMORIES_OK;
 }
 

@@ -11,7 +11,7 @@ int32_t plan_services(struct spec *spec, int managers, int workers, int engine_p
 int32_t plan_published_ports(struct spec *spec, const char *protocol, const int **ports, size_t *count);
 
 /* plan_server.c: adds the server's services to spec.services, which has the configuration's own, if it wants them. */
-int32_t plan_server(struct spec *spec, int nodes);
+int32_t plan_server(struct spec *spec, int managers, int workers);
 /* Whether a spec is that of an earlier release, whose services of the same names kept nothing. */
 bool server_is_outdated(json_object *spec);
 bool server_has_service(const char *name);
@@ -24,8 +24,8 @@ int32_t plan_route(struct spec *spec, int managers);
 /* For one of a service's `ports`: whether the gateways have it, in place of the nodes of its tasks. */
 bool plan_port_is_balanced(const struct spec *spec, json_object *port);
 
-/* plan_worker.c: adds the services of the worker and the local models. */
-int32_t plan_worker(struct spec *spec);
+/* plan_worker.c: adds the services of the worker and the local models, on each node of that role. */
+int32_t plan_worker(struct spec *spec, const char *role);
 
 /* plan_files.c: gives a service of the spec the `files` and `secrets` of config.services[index], which is `asked`. */
 int32_t plan_files(struct spec *spec, json_object *asked, size_t index, json_object *service);

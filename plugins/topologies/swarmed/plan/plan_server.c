@@ -19,6 +19,12 @@ bool server_is_outdated(json_object *spec)
     return json_get_int(spec, "revision", 0) < REVISION_NOTES;
 }
 
+const char *server_database_node(json_object *spec)
+{
+    json_object *database = json_find(json_get_array(spec, "services"), "name", SERVER_DATABASE);
+    return json_get_string_or(json_get(database, "placement"), "node", SERVER_DATABASE_WORKER);
+}
+
 bool server_has_service(const char *name)
 {
     return !strcmp(name, SERVER_API) || !strcmp(name, SERVER_WORKER) || !strcmp(name, SERVER_DATABASE);
@@ -72,20 +78,32 @@ static json_object *add_api(struct spec *spec, int64_t replicas)
 }
 
 /* Without sources and models the service is there too, but has nothing to do. */
-static void add_idle_worker(struct spec *spec)
+static void add_idle_worker(struct spec *spec, const char *role)
 {
     json_object *worker = add_service(spec, SERVER_WORKER, "worker");
     spec->failed |= json_set_string(worker, "mode", "global");
-    spec->failed |= json_set_string(json_set_new_object(worker, "placement"), "role", "worker");
+    spec->failed |= json_set_string(json_set_new_object(worker, "placement"), "role", role);
+}
+
+/* A swarm that may be without workers keeps the notes on a manager. The spec's `defaults` keep them there when workers
+ * are added. */
+static const char *choose_database_node(struct spec *spec, int workers)
+{
+    bool needs_no_worker = !workers || json_get_int(json_get(spec->config, "swarm"), "min_nodes", 1) == 0;
+    if (!needs_no_worker && !json_get_bool(json_get(spec->request, "defaults"), "notes_on_manager", false))
+        return SERVER_DATABASE_WORKER;
+
+    spec->failed |= json_set_bool(json_ensure_object(spec->document, "defaults"), "notes_on_manager", true);
+    return SERVER_DATABASE_MANAGER;
 }
 
 /* It stays with its volume. */
-static json_object *add_database(struct spec *spec)
+static json_object *add_database(struct spec *spec, const char *node)
 {
     json_object *database = add_service(spec, SERVER_DATABASE, "db");
     ADD_WORDS(spec, database, "--data", SERVER_DATA);
     spec->failed |= json_set_string(database, "mode", "replicated") | json_set_int(database, "replicas", 1);
-    spec->failed |= json_set_string(json_set_new_object(database, "placement"), "node", SERVER_DATABASE_NODE);
+    spec->failed |= json_set_string(json_set_new_object(database, "placement"), "node", node);
     json_object *volume = json_add_new_object(json_set_new_array(database, "volumes"));
     spec->failed |= json_set_string(volume, "name", SERVER_DATABASE) | json_set_string(volume, "path", SERVER_DATA);
     return database;
@@ -139,8 +157,10 @@ static void use_worker(struct spec *spec, json_object *service)
 
 /* ---- All of it ---- */
 
-static int32_t add_services(struct spec *spec, int nodes, bool keeps_notes)
+static int32_t add_services(struct spec *spec, int managers, int workers, bool keeps_notes)
 {
+    int nodes = managers + workers;
+    const char *worker_role = workers ? WORKERS : "manager";
     json_object *asked = json_get_object(spec->config, "server");
     int64_t replicas = json_get_int(asked, "replicas", nodes < API_REPLICAS ? nodes : API_REPLICAS);
     if (replicas > nodes && !server_is_balanced(spec))
@@ -149,8 +169,8 @@ static int32_t add_services(struct spec *spec, int nodes, bool keeps_notes)
                            (long long)replicas);
     json_object *api = add_api(spec, replicas);
     if (!worker_is_wanted(spec))
-        add_idle_worker(spec);
-    json_object *database = add_database(spec);
+        add_idle_worker(spec, worker_role);
+    json_object *database = add_database(spec, choose_database_node(spec, workers));
     if (!keeps_notes)
         return MEMORIES_OK;
     struct server_plan plan;
@@ -170,10 +190,10 @@ static int32_t add_services(struct spec *spec, int nodes, bool keeps_notes)
         return MEMORIES_OK;
     use_worker(spec, database);
     use_worker(spec, api);
-    return plan_worker(spec);
+    return plan_worker(spec, worker_role);
 }
 
-int32_t plan_server(struct spec *spec, int nodes)
+int32_t plan_server(struct spec *spec, int managers, int workers)
 {
     json_object *services = json_get_array(spec->document, "services");
     bool is_asked_for = json_get(spec->config, "server");
@@ -183,5 +203,5 @@ int32_t plan_server(struct spec *spec, int nodes)
     int32_t code = spec->failed ? plugin_no_memory(spec->call) : MEMORIES_OK;
     for (size_t i = 0; !code && i < json_count(services); i++)
         code = check_neighbour(spec, json_at(services, i), i);
-    return code ? code : add_services(spec, nodes, keeps_notes);
+    return code ? code : add_services(spec, managers, workers, keeps_notes);
 }

@@ -4,6 +4,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
+#include "common/base/text.h"
 #include "common/product/gateway.h"
 #include "plugins/common/used.h"
 #include "plugins/topologies/swarmed/plan/plan.h"
@@ -90,8 +91,15 @@ static int32_t check_placement(struct services *services, json_object *asked, si
     if (node && role && has_node(services, node) && strncmp(node, role, strlen(role)) != 0)
         return REFUSE(services, index, "placement.role", "leave role or node out",
                       "service %s is bound to %s, which is not a %s", name_of(asked), node, role);
+    if (!services->workers && (text_equals(role, WORKERS) || text_begins_with(node, WORKERS)))
+        return REFUSE(services, index, "placement", "remove the placement, or raise config.swarm.worker_nodes",
+                      "service %s has to run on a worker, and the swarm has none", name_of(asked));
     if (!node || has_node(services, node))
         return MEMORIES_OK;
+    if (!services->workers)
+        return REFUSE(services, index, "placement.node", "name a node that stays, or leave it out",
+                      "service %s is bound to %s, and the nodes are manager-1 to manager-%d", name_of(asked), node,
+                      services->managers);
     return REFUSE(services, index, "placement.node", "name a node that stays, or leave it out",
                   "service %s is bound to %s, and the nodes are manager-1 to manager-%d and worker-1 to worker-%d",
                   name_of(asked), node, services->managers, services->workers);
@@ -192,7 +200,7 @@ static int32_t add_environment(struct services *services, json_object *service, 
 static int32_t add_asked(struct services *services, json_object *asked, size_t index)
 {
     static const char *const keys[] = { "name", "image", "image_archive", "command", "env", "user", NULL };
-    static const char *const more[] = { "placement", "resources", "volumes", "arguments", "working_dir", NULL };
+    static const char *const more[] = { "placement", "resources", "volumes", "arguments", "working_dir", "stop_signal", "stop_timeout_ms", NULL };
     const char *mode = json_get_string(asked, "mode");
     json_object *service = json_add_new_object(services->list);
     services->spec->failed |= json_take_members(service, asked, keys);
@@ -248,7 +256,7 @@ int32_t plan_services(struct spec *spec, int managers, int workers, int engine_p
     if (!services.list)
         return plugin_no_memory(spec->call);
     used_lead_to(spec, GATEWAY_ROUTE_HOST, ROUTE_PORT);
-    return FIRST_FAILURE(add_all_asked(&services, asked), plan_server(spec, managers + workers));
+    return FIRST_FAILURE(add_all_asked(&services, asked), plan_server(spec, managers, workers));
 }
 
 int32_t plan_published_ports(struct spec *spec, const char *protocol, const int **ports, size_t *count)

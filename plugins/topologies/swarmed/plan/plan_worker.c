@@ -16,13 +16,13 @@
 /* The container has HAProxy too. */
 #define GATEWAY_MEMORY_MIB 128
 
-static json_object *add_service(struct spec *spec, const char *name, const char *image)
+static json_object *add_service(struct spec *spec, const char *name, const char *image, const char *role)
 {
     json_object *service = json_add_new_object(json_get_array(spec->document, "services"));
     spec->failed |= json_set_string(service, "name", name) | json_set_string(service, "image", image);
     spec->failed |= json_set_string(service, "user", USER) || !json_set_new_array(service, "bundles");
     spec->failed |= json_set_string(service, "mode", "global");
-    spec->failed |= json_set_string(json_set_new_object(service, "placement"), "role", WORKERS);
+    spec->failed |= json_set_string(json_set_new_object(service, "placement"), "role", role);
     return service;
 }
 
@@ -86,7 +86,8 @@ static json_object *add_program(struct spec *spec, const struct worker_places *p
 
 /* In a node's own network Docker resolves the containers' host names. While the container is away it asks the node's
  * name servers, none of which may answer for ".invalid" (RFC 6761). */
-static int32_t add_model(struct spec *spec, struct worker_places *places, json_object *model, size_t index)
+static int32_t add_model(struct spec *spec, struct worker_places *places, json_object *model, size_t index,
+                         const char *role)
 {
     const char *name = worker_model_service(spec, model), *program = json_get_string(model, "program");
     const char *host = plugin_format(spec->call, "%s.invalid", json_get_string(model, "name"));
@@ -96,7 +97,7 @@ static int32_t add_model(struct spec *spec, struct worker_places *places, json_o
     int32_t code = check_model(spec, model, index, name);
     if (code)
         return code;
-    json_object *service = add_service(spec, name, program ? WORKER_NAME : json_get_string(model, "image"));
+    json_object *service = add_service(spec, name, program ? WORKER_NAME : json_get_string(model, "image"), role);
     json_object *words =
         program ? add_program(spec, places, service, program) : json_set_new_array(service, "arguments");
     SPEC_ADD_WORDS(spec, words, "--host", "0.0.0.0", "--port", PORT);
@@ -128,10 +129,10 @@ static void add_command(struct spec *spec, const struct worker_places *places, j
     spec->failed |= json_set_string(json_set_new_object(worker, "env"), "PATH", "/");
 }
 
-static void add_worker(struct spec *spec, const struct worker_places *places, bool has_local_model)
+static void add_worker(struct spec *spec, const struct worker_places *places, bool has_local_model, const char *role)
 {
     json_object *sources = worker_sources(spec), *models = worker_models(spec);
-    json_object *worker = add_service(spec, SERVER_WORKER, WORKER_NAME);
+    json_object *worker = add_service(spec, SERVER_WORKER, WORKER_NAME, role);
     json_object *limits = json_set_new_object(json_set_new_object(worker, "resources"), "limits");
     spec->failed |= json_set_int(limits, "memory_mb", ((worker_memory_mib(spec) + GATEWAY_MEMORY_MIB) << 20) / 1000000);
     add_command(spec, places, worker);
@@ -145,7 +146,7 @@ static void add_worker(struct spec *spec, const struct worker_places *places, bo
         SPEC_ADD_WORDS(spec, json_set_new_array(worker, "networks"), SERVICE_NETWORK, MODEL_NETWORK);
 }
 
-int32_t plan_worker(struct spec *spec)
+int32_t plan_worker(struct spec *spec, const char *role)
 {
     /* Each engine chooses the addresses of its own networks. */
     struct worker_places places = { .bundles = BUNDLES_DIRECTORY "/",
@@ -156,11 +157,11 @@ int32_t plan_worker(struct spec *spec)
     for (size_t i = 0; i < json_count(models); i++) {
         if (!json_get(json_at(models, i), "file"))
             continue;
-        int32_t code = add_model(spec, &places, json_at(models, i), i);
+        int32_t code = add_model(spec, &places, json_at(models, i), i, role);
         if (code)
             return code;
         has_local_model = true;
     }
-    add_worker(spec, &places, has_local_model);
+    add_worker(spec, &places, has_local_model, role);
     return MEMORIES_OK;
 }

@@ -73,7 +73,7 @@ int32_t notes_take_snapshot(struct swarm *swarm, int64_t *count);
 int32_t notes_drop_snapshot(struct swarm *swarm);
 /* The same for a task of memories-api. Its snapshot lies below this directory of its container as it would below that
  * of the node in a backup. */
-#define NOTES_COPY_DIRECTORY "/tmp/" SERVER_DATABASE_NODE
+const char *notes_copy_directory(struct swarm *swarm);
 int32_t notes_take_copy(struct swarm *swarm, const struct container *task, int64_t *count);
 int32_t notes_drop_copy(struct swarm *swarm, const struct container *task);
 /* memories-server --begin. *problem: why it has failed, or NULL. */

@@ -76,7 +76,7 @@ int copies_report(struct swarm *swarm, const struct api_state *state, json_objec
     /* It has gone back, even if not as far as the record knows, or has made up for it by other writes. */
     if (primary.lineage && has_detached(state, primary.lineage))
         primary.lineage = swarm_format(swarm, "%s-forked", primary.lineage);
-    int failed = server_add_copy(document, SERVER_DATABASE_NODE, &primary, true);
+    int failed = server_add_copy(document, server_database_node(swarm->spec), &primary, true);
     for (size_t i = 0; i < state->count; i++)
         if (state->healths[i].copy.lineage)
             failed |= server_add_copy(document, state->tasks[i].node->name, &state->healths[i].copy, false);

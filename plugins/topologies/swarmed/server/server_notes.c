@@ -56,7 +56,8 @@ int32_t notes_take_snapshot(struct swarm *swarm, int64_t *count)
         return code;
     return plugin_fail(
         swarm->call, MEMORIES_FAILED, SERVER_DATABASE,
-        "see that " SERVER_DATABASE_NODE " has disk space for a copy of the notes, and run the command again",
+        swarm_format(swarm, "see that %s has disk space for a copy of the notes, and run the command again",
+                     server_database_node(swarm->spec)),
         SERVER_DATABASE " can't copy its notes: %s", run.problem ? run.problem : "it does not tell their number");
 }
 
@@ -85,10 +86,15 @@ int32_t notes_give_order(struct swarm *swarm, const char **problem)
 
 /* ---- The copy of a task of memories-api ---- */
 
+const char *notes_copy_directory(struct swarm *swarm)
+{
+    return swarm_format(swarm, "/tmp/%s", server_database_node(swarm->spec));
+}
+
 static int32_t ask_copy(struct swarm *swarm, const struct container *task, const char *option,
                         struct container_run *run)
 {
-    static const char output[] = NOTES_COPY_DIRECTORY "/" SERVER_DATABASE;
+    const char *output = swarm_format(swarm, "%s/" SERVER_DATABASE, notes_copy_directory(swarm));
     const char *const words[] = { SERVER_PROGRAM, "--data", SERVER_DATA, "--output", output, option, NULL };
     return containers_run(swarm, task, 1, words, SNAPSHOT_TIMEOUT_MS, run);
 }

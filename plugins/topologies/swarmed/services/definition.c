@@ -112,18 +112,27 @@ static int add_networks(struct swarm *swarm, json_object *task, json_object *ser
     return failed;
 }
 
+/* Docker would drop the fraction of a second. */
+int64_t service_stop_timeout_ms(json_object *service)
+{
+    if (json_get(service, "stop_timeout_ms"))
+        return (json_get_int(service, "stop_timeout_ms", 0) + 999) / 1000 * 1000;
+    return json_get(service, "stop_timeout_s") ? json_get_int(service, "stop_timeout_s", 0) * 1000 : -1;
+}
+
 static int add_task(struct swarm *swarm, json_object *spec, json_object *service, const char *image)
 {
-    static const char *const members[][2] = { { "command", "Command" },   { "arguments", "Args" },
-                                              { "working_dir", "Dir" },   { "user", "User" },
-                                              { "hostname", "Hostname" }, { "labels", "Labels" } };
+    static const char *const members[][2] = { { "command", "Command" },       { "arguments", "Args" },
+                                              { "working_dir", "Dir" },       { "user", "User" },
+                                              { "hostname", "Hostname" },     { "labels", "Labels" },
+                                              { "stop_signal", "StopSignal" } };
     json_object *task = json_set_new_object(spec, "TaskTemplate");
     json_object *container = json_set_new_object(task, "ContainerSpec");
     int failed = json_set_string(container, "Image", image);
     for (size_t i = 0; i < ARRAY_COUNT(members); i++)
         failed |= json_set_optional_ref(container, members[i][1], json_get(service, members[i][0]));
-    if (json_get(service, "stop_timeout_s"))
-        failed |= json_set_int(container, "StopGracePeriod", json_get_int(service, "stop_timeout_s", 0) * 1000000000);
+    if (service_stop_timeout_ms(service) >= 0)
+        failed |= json_set_int(container, "StopGracePeriod", service_stop_timeout_ms(service) * 1000000);
     failed |= add_environment(swarm, container, service);
     failed |= add_mounts(swarm, container, service);
     failed |= builtin_mount_haproxy(swarm->spec, service, container);

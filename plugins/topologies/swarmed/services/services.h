@@ -49,6 +49,8 @@ bool definition_has_same_tasks(json_object *one, json_object *two);
 int definition_take_from_task(json_object *spec, json_object *task);
 /* What was asked for in such a document, without the way of its updates. New reference; NULL if it is a stranger's. */
 json_object *definition_essence(json_object *spec);
+/* The time that a service of the spec gives its tasks to end; -1: it leaves that to Docker. */
+int64_t service_stop_timeout_ms(json_object *service);
 /* Between the tasks of an update that nobody paces. */
 int64_t definition_delay_ms(const struct swarm *swarm, json_object *service);
 

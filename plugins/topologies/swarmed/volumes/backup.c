@@ -179,8 +179,9 @@ struct notes {
 /* A snapshot without notes stays out, so that the core sees a backup without data. */
 static int32_t save_snapshot(struct swarm *swarm, struct notes *notes)
 {
-    struct volume_access access = { .node = swarm_find(swarm, SERVER_DATABASE_NODE),
-                                    .directory = "/" SERVER_DATABASE_NODE "/" SERVER_DATABASE };
+    const char *node = server_database_node(swarm->spec);
+    struct volume_access access = { .node = swarm_find(swarm, node),
+                                    .directory = swarm_format(swarm, "/%s/" SERVER_DATABASE, node) };
     notes->are_saved = true;
     return FIRST_FAILURE(notes->count > 0 ? find_snapshot(swarm, &access) : MEMORIES_OK, save(swarm, &access, 1),
                          notes_drop_snapshot(swarm));
@@ -196,7 +197,7 @@ static int32_t save_copy(struct swarm *swarm, const struct container *task, stru
     int32_t code =
         contents_open(&saving.contents) ? notes_take_copy(swarm, task, &notes->count) : plugin_no_memory(swarm->call);
     if (!code)
-        code = save_directory(swarm, &saving, task, NOTES_COPY_DIRECTORY);
+        code = save_directory(swarm, &saving, task, notes_copy_directory(swarm));
     contents_close(&saving.contents);
     return code ? code : notes_drop_copy(swarm, task);
 }

@@ -230,7 +230,7 @@ int32_t volumes_release(struct swarm *swarm)
         swarm->stopped = earlier ? json_ref(earlier) : json_object_new_object();
         struct container database = { 0 };
         code = swarm->stopped ? notes_find_database(swarm, &database) : plugin_no_memory(swarm->call);
-        const struct swarm_node *home = swarm_find(swarm, SERVER_DATABASE_NODE);
+        const struct swarm_node *home = swarm_find(swarm, server_database_node(swarm->spec));
         spares_notes = database.node || (copies_are_told(swarm) && !(home && home->swarm_state));
     }
     if (spares_notes)
