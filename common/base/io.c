@@ -2,6 +2,9 @@
 #include "common/base/io.h"
 
 #include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
@@ -90,4 +93,25 @@ ssize_t read_all_at(int fd, void *bytes, size_t count, uint64_t at)
         got += (size_t)more;
     }
     return (ssize_t)got;
+}
+
+const char *spool_directory(void)
+{
+    const char *directory = secure_getenv("TMPDIR");
+    return directory && *directory ? directory : "/var/tmp";
+}
+
+/* Some file systems have no O_TMPFILE. */
+int spool_file_new(void)
+{
+    char path[PATH_MAX];
+    if (snprintf(path, sizeof path, "%s/memories-XXXXXX", spool_directory()) >= (int)sizeof path) {
+        errno = ENAMETOOLONG;
+        return -1;
+    }
+
+    int fd = mkostemp(path, O_CLOEXEC);
+    if (fd >= 0)
+        unlink(path);
+    return fd;
 }

@@ -22,4 +22,10 @@ char *read_to_end(int fd, size_t bytes_max, size_t *count);
  * program. Unlike with a pipe nobody has to wait for the other side, and it needs no disk. The caller closes it. */
 int memory_file_new(const char *text);
 
+/* Where large files go that are needed for a while: TMPDIR, or else /var/tmp, because /tmp is often in memory. */
+const char *spool_directory(void);
+/* An empty file there that has no name, so that nothing is left of it however the process ends. The caller closes it.
+ */
+int spool_file_new(void);
+
 #endif

@@ -296,24 +296,44 @@ const char *tar_reader_problem(const struct tar_reader *reader)
     return reader->problem;
 }
 
-/* ---- One member of a file ---- */
+/* ---- The members of a file ---- */
 
 static bool read_at(int file, void *bytes, size_t count, uint64_t offset)
 {
     return pread(file, bytes, count, (off_t)offset) == (ssize_t)count;
 }
 
-char *tar_read_member(int file, const char *wanted)
+/* Those of pax, and GNU's for long names and links. */
+static bool extends_next_header(char kind)
+{
+    return kind == 'x' || kind == 'L' || kind == 'K';
+}
+
+bool tar_next_place(int file, struct tar_place *place)
 {
     char header[TAR_BLOCK_BYTES];
-    uint64_t bytes;
-    for (uint64_t at = 0; read_at(file, header, sizeof header, at) && read_octal(header + 124, 12, &bytes);
-         at += TAR_BLOCK_BYTES + padded(bytes)) {
-        const char *name = header + (strncmp(header, "./", 2) ? 0 : 2);
-        if (strncmp(name, wanted, (size_t)(header + NAME_BYTES - name)) != 0 || bytes > SMALL_MEMBER_BYTES_MAX)
+    place->at = place->end;
+    do {
+        if (!read_at(file, header, sizeof header, place->end) || !read_octal(header + 124, 12, &place->bytes))
+            return false;
+        place->content_at = place->end + TAR_BLOCK_BYTES;
+        place->end = place->content_at + padded(place->bytes);
+    } while (extends_next_header(header[156]));
+
+    int skipped = strncmp(header, "./", 2) ? 0 : 2;
+    snprintf(place->name, sizeof place->name, "%.*s", NAME_BYTES - skipped, header + skipped);
+    snprintf(place->link, sizeof place->link, "%.*s", NAME_BYTES, header + 157);
+    place->kind = (enum tar_kind)header[156];
+    return true;
+}
+
+char *tar_read_member(int file, const char *wanted)
+{
+    for (struct tar_place member = { 0 }; tar_next_place(file, &member);) {
+        if (strcmp(member.name, wanted) != 0 || member.bytes > SMALL_MEMBER_BYTES_MAX)
             continue;
-        char *text = calloc(1, (size_t)bytes + 1);
-        if (text && read_at(file, text, (size_t)bytes, at + TAR_BLOCK_BYTES))
+        char *text = calloc(1, (size_t)member.bytes + 1);
+        if (text && read_at(file, text, (size_t)member.bytes, member.content_at))
             return text;
         free(text);
         return NULL;

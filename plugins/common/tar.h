@@ -57,8 +57,20 @@ bool tar_reader_is_whole(const struct tar_reader *reader);
 /* Why reading has ended early; NULL: it has not, or the listener knows. */
 const char *tar_reader_problem(const struct tar_reader *reader);
 
-/* The content of a member of up to 1 MiB, with a NUL behind it, to be freed; NULL when there is none. It skips over the
- * other members without reading or judging them, so the file may be large, and written by any tar. */
+/* Where a member is in a file. Longer names than those of a plain header are cut. */
+struct tar_place {
+    char name[101], link[101]; /* the name has no "./" before it */
+    enum tar_kind kind;
+    uint64_t at;         /* where its headers begin */
+    uint64_t content_at; /* and its content */
+    uint64_t bytes;      /* of its content */
+    uint64_t end;        /* where the next member's headers begin */
+};
+
+/* Moves on to the next member; `place` begins with zeros. False at the end. It skips over contents without reading or
+ * judging them, so the file may be large, and written by any tar. */
+bool tar_next_place(int file, struct tar_place *place);
+/* The content of such a member of up to 1 MiB, with a NUL behind it, to be freed; NULL when there is none. */
 char *tar_read_member(int file, const char *wanted);
 
 #endif

@@ -189,6 +189,7 @@ static converge_step *const *choose_steps(json_object *request)
         form_tidy,
         form_set_heartbeat,
         credentials_rotate_authority,
+        workload_image_spread,
         set_services,
         NULL,
     };

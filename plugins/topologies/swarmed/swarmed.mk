@@ -11,11 +11,15 @@ plugins_topologies_swarmed_libswarmed_la_SOURCES = \
 	plugins/topologies/swarmed/images/base_image.c \
 	plugins/topologies/swarmed/images/built_image.c \
 	plugins/topologies/swarmed/images/builtin.c \
+	plugins/topologies/swarmed/images/copy.c \
+	plugins/topologies/swarmed/images/held_layers.c \
 	plugins/topologies/swarmed/images/image.c \
 	plugins/topologies/swarmed/images/layers.c \
 	plugins/topologies/swarmed/images/old_images.c \
 	plugins/topologies/swarmed/images/tar_stream.c \
 	plugins/topologies/swarmed/images/tar_stream.h \
+	plugins/topologies/swarmed/images/transfer.c \
+	plugins/topologies/swarmed/images/workload_image.c \
 	plugins/topologies/swarmed/nodes/nodes.h \
 	plugins/topologies/swarmed/nodes/credentials.c \
 	plugins/topologies/swarmed/nodes/form.c \

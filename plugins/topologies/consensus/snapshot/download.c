@@ -14,6 +14,7 @@
 #include "common/base/array.h"
 #include "common/base/base64.h"
 #include "common/base/cleanup.h"
+#include "common/base/io.h"
 #include "common/base/json.h"
 #include "sdk/kit/etcd/grpc.h"
 #include "sdk/kit/http.h"

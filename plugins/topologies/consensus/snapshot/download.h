@@ -36,7 +36,6 @@ struct spool {
     uint64_t bytes;
 };
 
-const char *spool_directory(void);
 /* ENOSPC if its disk has less than free_bytes. spool_close must follow in any case. */
 int spool_open(struct spool *spool, uint64_t free_bytes);
 void spool_close(struct spool *spool);

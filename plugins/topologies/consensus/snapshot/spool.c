@@ -3,23 +3,14 @@
 
 #include <endian.h>
 #include <errno.h>
-#include <fcntl.h>
 #include <limits.h>
 #include <openssl/rand.h>
 #include <sys/statvfs.h>
 
 #include "common/base/cleanup.h"
 #include "common/base/io.h"
-#include "common/base/text.h"
 
 #define BLOCK_BYTES 16
-
-/* /tmp is often in memory. */
-const char *spool_directory(void)
-{
-    const char *directory = secure_getenv("TMPDIR");
-    return directory && *directory ? directory : "/var/tmp";
-}
 
 static bool choose_key(EVP_CIPHER_CTX *cipher)
 {
@@ -33,12 +24,11 @@ static bool choose_key(EVP_CIPHER_CTX *cipher)
 int spool_open(struct spool *spool, uint64_t free_bytes)
 {
     *spool = (struct spool){ .fd = -1, .cipher = EVP_CIPHER_CTX_new() };
-    AUTO_FREE char *path = text_format("%s/memories-XXXXXX", spool_directory());
-    if (!path || !spool->cipher || !choose_key(spool->cipher))
+    if (!spool->cipher || !choose_key(spool->cipher))
         return ENOMEM;
     struct statvfs disk;
-    spool->fd = mkostemp(path, O_CLOEXEC);
-    if (spool->fd < 0 || unlink(path) || fstatvfs(spool->fd, &disk))
+    spool->fd = spool_file_new();
+    if (spool->fd < 0 || fstatvfs(spool->fd, &disk))
         return errno;
     return disk.f_blocks && (uint64_t)disk.f_bavail * disk.f_frsize < free_bytes ? ENOSPC : 0;
 }

@@ -18,8 +18,6 @@
 
 /* Before each task Docker tries to pull an image that has a name. No registry can listen on port 0. */
 #define REPOSITORY "localhost:0/memories"
-/* An engine says nothing while it unpacks gigabytes. */
-#define SILENCE_MS 1800000
 
 /* ---- Its name ---- */
 
@@ -232,7 +230,7 @@ static int32_t send_archives(const struct build *build, const struct memories_ht
     struct tar_cursor *cursors = plugin_allocate(swarm->call, count * sizeof *cursors);
     if (!cursors)
         return plugin_no_memory(swarm->call);
-    struct batch batch = { .swarm = swarm, .timeout_ms = SILENCE_MS };
+    struct batch batch = { .swarm = swarm };
     for (size_t i = 0; i < count; i++) {
         struct memories_http_request request = image_load_request(swarm, build->nodes[i]);
         request.next_body = tar_stream_read;

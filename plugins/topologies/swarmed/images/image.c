@@ -13,11 +13,9 @@
 #include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include "common/base/cleanup.h"
-#include "common/base/io.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
 #include "common/product/names.h"
@@ -26,10 +24,7 @@
 #include "plugins/topologies/swarmed/images/images.h"
 #include "plugins/topologies/swarmed/plan/plan.h"
 #include "plugins/topologies/swarmed/services/services.h"
-#include "sdk/kit/http.h"
 
-#define LOAD_TIMEOUT_MS 300000
-#define ARCHIVE_BYTES_MAX ((off_t)2 << 30)
 #define DIGEST_LENGTH 64
 
 /* ---- archives ---- */
@@ -190,23 +185,6 @@ int image_read_configuration(struct memories_call *call, json_object *request, j
     return 0;
 }
 
-static int32_t read_archive(struct swarm *swarm, json_object *service, const char *path, char **bytes, size_t *count)
-{
-    AUTO_FD int file = open(path, O_RDONLY | O_CLOEXEC);
-    struct stat info;
-    if (file < 0 || fstat(file, &info))
-        return fail_on_archive(swarm, service, path, strerror(errno));
-    if (info.st_size > ARCHIVE_BYTES_MAX)
-        return fail_on_archive(swarm, service, path, "it is larger than 2 GiB; let the nodes pull the image");
-    *bytes = malloc((size_t)info.st_size + 1);
-    if (!*bytes)
-        return plugin_no_memory(swarm->call);
-    *count = (size_t)info.st_size;
-    ssize_t got = read_all_at(file, *bytes, *count, 0);
-    const char *why = got < 0 ? strerror(errno) : "it became shorter while being read";
-    return got == info.st_size ? MEMORIES_OK : fail_on_archive(swarm, service, path, why);
-}
-
 /* ---- engines ---- */
 
 static bool may_run(json_object *service, const struct swarm_node *node)
@@ -229,42 +207,6 @@ static int32_t find_lacking(struct swarm *swarm, const struct swarm_node *const 
     for (size_t i = 0; !code && i < asked; i++)
         if (responses[i]->status != 200)
             lacking[(*lacking_count)++] = lacking[i];
-    return code;
-}
-
-struct memories_http_request image_load_request(struct swarm *swarm, const struct swarm_node *node)
-{
-    static const char *const headers[] = { "Content-Type: application/x-tar", NULL };
-    struct memories_http_request request = swarm_request(swarm, node, "POST", "/images/load?quiet=1", NULL);
-    request.headers = headers;
-    request.timeout_ms = LOAD_TIMEOUT_MS;
-    return request;
-}
-
-/* A failure may come inside of an answer with status 200. */
-int32_t image_judge_load(struct swarm *swarm, const struct swarm_node *node,
-                         const struct memories_http_response *response, const char *image)
-{
-    if (response->status == 200 && response->body && !strstr(response->body, IMAGE_ERROR_MEMBER))
-        return MEMORIES_OK;
-    return plugin_fail(swarm->call, response->status ? MEMORIES_FAILED : MEMORIES_TRANSIENT, node->name,
-                       "look for a full disk on that node", "%s can't load the image %s: %s", node->name, image,
-                       response->status == 200 ? response->body : http_problem(swarm->call, response));
-}
-
-static int32_t send_archive(struct swarm *swarm, const struct swarm_node *const *nodes, size_t count, const char *bytes,
-                            size_t byte_count, const char *image)
-{
-    struct batch batch = { .swarm = swarm };
-    for (size_t i = 0; i < count; i++) {
-        struct memories_http_request request = image_load_request(swarm, nodes[i]);
-        request.body = bytes;
-        request.body_bytes = (uint32_t)byte_count;
-        batch_add(&batch, nodes[i], request);
-    }
-    int32_t code = batch_send(&batch);
-    for (size_t i = 0; !code && i < count; i++)
-        code = image_judge_load(swarm, nodes[i], batch.responses[i], image);
     return code;
 }
 
@@ -313,6 +255,8 @@ static int32_t choose_builtin(struct swarm *swarm, json_object *service, const c
 
 int32_t image_of(struct swarm *swarm, json_object *service, const char **image)
 {
+    if (image_is_workload(service))
+        return workload_image_id(swarm, service, image);
     if (image_is_built(service))
         return (*image = built_image_name(swarm, service)) ? MEMORIES_OK : plugin_no_memory(swarm->call);
     const char *path, *pinned = pinned_id(swarm->spec, service);
@@ -348,19 +292,7 @@ static int32_t copy_image(struct swarm *swarm, const struct swarm_node *const *n
                                          "memories update %s FILE",
                                          swarm->deployment),
                            "neither the archive nor a node has the image of service %s any more, %s", name, id);
-    const char *path = swarm_format(swarm, "/images/%s/get", id);
-    struct memories_http_request request = swarm_request(swarm, holder, "GET", path, NULL);
-    const struct memories_http_response *response;
-    request.timeout_ms = LOAD_TIMEOUT_MS;
-    request.max_response_bytes = (uint32_t)ARCHIVE_BYTES_MAX;
-    code = swarm_send(swarm, request, &response);
-    if (code)
-        return code;
-    if (response->status != 200)
-        return plugin_fail(swarm->call, response->status ? MEMORIES_FAILED : MEMORIES_TRANSIENT, holder->name,
-                           "look for a full disk on that node", "%s can't hand over the image of service %s: %s",
-                           holder->name, name, http_problem(swarm->call, response));
-    return send_archive(swarm, nodes, count, response->body, response->body_bytes, json_get_string(service, "image"));
+    return image_copy(swarm, holder, id, nodes, count);
 }
 
 static int32_t load_one(struct swarm *swarm, const struct swarm_node *const *nodes, size_t count, json_object *service,
@@ -385,11 +317,11 @@ static int32_t load_one(struct swarm *swarm, const struct swarm_node *const *nod
     const char *why, *present = find_id(swarm->call, service, path, &why);
     if (!present || strcmp(present, id) != 0)
         return copy_image(swarm, lacking, lacking_count, service, id);
-    AUTO_FREE char *bytes = NULL;
-    size_t byte_count = 0;
-    code = read_archive(swarm, service, path, &bytes, &byte_count);
-    return code ? code
-                : send_archive(swarm, lacking, lacking_count, bytes, byte_count, json_get_string(service, "image"));
+
+    AUTO_FD int file = open(path, O_RDONLY | O_CLOEXEC);
+    if (file < 0)
+        return fail_on_archive(swarm, service, path, strerror(errno));
+    return transfer_archive(swarm, file, json_get_string_or(service, "image", id), lacking, lacking_count);
 }
 
 int32_t images_load(struct swarm *swarm, const struct swarm_node *const *nodes, size_t count)
@@ -398,5 +330,5 @@ int32_t images_load(struct swarm *swarm, const struct swarm_node *const *nodes, 
     int32_t code = count ? old_images_note_built(swarm) : MEMORIES_OK;
     json_each_while(json_get_array(swarm->spec, "services"), service, !code && count)
         code = load_one(swarm, nodes, count, service, seen);
-    return code;
+    return code || !count ? code : workload_image_spread(swarm);
 }

@@ -6,9 +6,13 @@
 
 /* Marks a failure within a stream of progress. Its place in the line varies, and the member "error" is deprecated. */
 #define IMAGE_ERROR_MEMBER "\"errorDetail\":"
+/* An engine says nothing while it packs or unpacks gigabytes. */
+#define IMAGE_SILENCE_MS 1800000
+/* The names of a workload's images are this, a colon, and a digest of their inputs. */
+#define WORKLOAD_REPOSITORY "memories-workload"
 
 /* image.c: makes sure that every node in `nodes` has the images that come as archives, and the built ones that it
- * may run. Archives are read at most once a call. */
+ * may run. */
 int32_t images_load(struct swarm *swarm, const struct swarm_node *const *nodes, size_t count);
 /* Notes in result.pinned which image the service's archive has, unless the request has one that is to stay. An archive
  * that can't be read is left out. Non-zero: no memory. */
@@ -29,13 +33,37 @@ bool image_is_among(const char *image, json_object *tags);
  * that can't be read. Non-zero: no memory. */
 int image_read_configuration(struct memories_call *call, json_object *request, json_object *service,
                              json_object **configuration);
-/* The image of a service's tasks: its id if it comes as an archive, its name if it is built, or the reference of the
- * configuration. */
+/* The image of a service's tasks: its id if it comes as an archive or from a builder, its name if memories builds it,
+ * or the reference of the configuration. */
 int32_t image_of(struct swarm *swarm, json_object *service, const char **image);
+
+/* transfer.c: loads an open archive of `docker save` into the nodes. image: its name in messages. */
+int32_t transfer_archive(struct swarm *swarm, int file, const char *image, const struct swarm_node *const *nodes,
+                         size_t count);
 /* The request that gives a node an archive, without its body; and whether it has worked. */
 struct memories_http_request image_load_request(struct swarm *swarm, const struct swarm_node *node);
 int32_t image_judge_load(struct swarm *swarm, const struct swarm_node *node,
                          const struct memories_http_response *response, const char *image);
+
+/* copy.c: gives the nodes the image that the holder has under this name or id. */
+int32_t image_copy(struct swarm *swarm, const struct swarm_node *holder, const char *image,
+                   const struct swarm_node *const *nodes, size_t count);
+
+/* held_layers.c: asks the nodes for their layers. *held: to be put, also after a failure. */
+int32_t held_layers_find(struct swarm *swarm, const struct swarm_node *const *nodes, size_t count, json_object **held);
+/* How many of these layers, from the lowest, an archive for that node may omit. */
+size_t held_layers_count(json_object *held, const struct swarm_node *node, json_object *layers);
+/* The digests of the layers, out of what an engine tells of an image. Borrowed. */
+json_object *image_layers(json_object *inspected);
+
+/* workload_image.c: whether a node builds the image of a service of the spec. */
+bool image_is_workload(json_object *service);
+/* The first such service; NULL if there is none. All of them have the same image. */
+json_object *workload_image_service(json_object *spec);
+/* The build that such a service is to run. */
+int32_t workload_image_id(struct swarm *swarm, json_object *service, const char **id);
+/* A step of converge: gives that build to the builder, and to each node that answers and may run it. */
+int32_t workload_image_spread(struct swarm *swarm);
 
 /* built_image.c: whether memories builds the image of a service of the spec, and whether on the worker's programs. */
 bool image_is_built(json_object *service);

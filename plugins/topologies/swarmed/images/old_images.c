@@ -6,7 +6,9 @@
  *     {"used": {image: whether memories brought it}, "now": {service: image}, "before": {service: image}}
  *
  * "used" are the images that the deployment's services have had, and that nodes may still have; "now" those with which
- * all services last worked. Nothing depends on a removal: what an engine refuses is tried again after the next change.
+ * all services last worked. A workload's images are known by their repository, also those that never got to a service;
+ * "workload": true says that nodes may have some. Nothing depends on a removal: what an engine refuses is tried again
+ * after the next change.
  */
 
 #include "common/base/cleanup.h"
@@ -31,10 +33,13 @@ static int note_present(const struct swarm *swarm, json_object *ledger, json_obj
         json_object *definition = service_listed_spec(listed);
         const char *name = json_get_string(definition, "Name"), *image = image_in(definition);
         json_object *service = service_is_ours(swarm, listed) ? service_of_spec(swarm, name) : NULL;
-        if (service && image)
-            failed = json_set_string(present, name, image) ||
-                     (!json_get(used, image) &&
-                      json_set_bool(used, image, image_is_archive(service) || image_is_built(service)));
+        if (!service || !image)
+            continue;
+        failed = json_set_string(present, name, image);
+        if (image_is_workload(service))
+            failed |= json_set_bool(ledger, "workload", true);
+        else if (!json_get(used, image))
+            failed |= json_set_bool(used, image, image_is_archive(service) || image_is_built(service));
     }
     return failed;
 }
@@ -115,6 +120,39 @@ static int32_t remove_image(struct swarm *swarm, const char *image, bool is_arch
     return code;
 }
 
+/* By its names: an engine refuses the id of an image that has several. */
+static void add_removals(struct batch *removals, const struct swarm_node *node, json_object *image)
+{
+    json_each_string(json_get_array(image, "RepoTags"), name)
+        if (text_begins_with(name, WORKLOAD_REPOSITORY ":"))
+            batch_ask(removals, node, "DELETE", swarm_format(removals->swarm, "/images/%s", name));
+}
+
+static int32_t remove_builds(struct swarm *swarm, json_object *ledger, json_object *needed)
+{
+    /* {"reference":["memories-workload"]} */
+    static const char path[] = "/images/json?filters=%7B%22reference%22%3A%5B%22" WORKLOAD_REPOSITORY "%22%5D%7D";
+    struct batch lists = { .swarm = swarm }, removals = { .swarm = swarm };
+    array_each(swarm->nodes, swarm->count, node)
+        if (node->role && node->info)
+            batch_ask(&lists, node, "GET", path);
+    int32_t code = batch_send(&lists);
+    if (code)
+        return code;
+
+    bool are_gone = !workload_image_service(swarm->spec);
+    for (size_t i = 0; i < lists.count; i++) {
+        AUTO_JSON json_object *images = swarm_document(lists.responses[i]);
+        are_gone &= images && !json_count(images);
+        json_each(images, image)
+            if (!json_get(needed, json_get_string_or(image, "Id", "")))
+                add_removals(&removals, lists.nodes[i], image);
+    }
+    if (are_gone)
+        json_object_object_del(ledger, "workload");
+    return batch_send(&removals);
+}
+
 static int32_t remove_unneeded(struct swarm *swarm, json_object *ledger)
 {
     AUTO_JSON json_object *needed = find_needed(swarm, ledger);
@@ -131,7 +169,7 @@ static int32_t remove_unneeded(struct swarm *swarm, json_object *ledger)
         if (is_gone)
             json_object_object_del(used, image);
     }
-    return MEMORIES_OK;
+    return json_get(ledger, "workload") ? remove_builds(swarm, ledger, needed) : MEMORIES_OK;
 }
 
 /* ---- The steps ---- */

@@ -12,6 +12,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
+#include "common/base/text.h"
 #include "plugins/common/tar.h"
 #include "tests/unit/plugins/topologies/swarmed/fake_gateway.h"
 #include "tests/unit/plugins/topologies/swarmed/fake_server.h"
@@ -731,14 +732,9 @@ static json_object *member_of(int archive, const char *name)
 }
 
 /* The engine tells of it what its configuration has, and as "Sent" the files of layers that came with it. */
-static void load_built_image(struct fake_engine *engine, const struct memories_http_request *request)
+static void load_built_image(struct fake_engine *engine, int archive, json_object *entry)
 {
-    AUTO_FD int archive = memfd_create("archive", MFD_CLOEXEC);
-    char bytes[1000];
-    for (int64_t count; (count = request->next_body(request->user_data, bytes, sizeof bytes)) != 0;)
-        ck_assert(count > 0 && write(archive, bytes, (size_t)count) == count);
-    AUTO_JSON json_object *manifest = member_of(archive, "manifest.json");
-    json_object *entry = json_at(manifest, 0), *layers = json_get(entry, "Layers");
+    json_object *layers = json_get(entry, "Layers");
     json_object *image = member_of(archive, json_get_string(entry, "Config"));
     json_object *sent = json_set_new_array(image, "Sent");
     for (size_t i = 0; i < json_count(layers); i++) {
@@ -770,15 +766,30 @@ static struct fake_response pull_image(struct fake_engine *engine, const char *n
     return accept_with(engine, NULL);
 }
 
-/* The digest behind "Config":" in an archive. */
 static void load_image(struct fake_engine *engine, const struct memories_http_request *request)
 {
-    static const char before[] = "\"Config\":\"";
-    const char *found = memmem(request->body, request->body_bytes, before, strlen(before));
-    ck_assert_msg(found, "what is loaded is no archive");
-    char id[80];
-    snprintf(id, sizeof id, "sha256:%.64s", found + strlen(before));
-    ck_assert(!json_set_bool(engine->images, id, true));
+    AUTO_FD int archive = memfd_create("archive", MFD_CLOEXEC);
+    char bytes[1000];
+    for (int64_t count; (count = request->next_body(request->user_data, bytes, sizeof bytes)) != 0;)
+        ck_assert(count > 0 && write(archive, bytes, (size_t)count) == count);
+
+    AUTO_JSON json_object *manifest = member_of(archive, "manifest.json");
+    const char *configuration = json_get_string(json_at(manifest, 0), "Config");
+    if (!strcmp(configuration, "image.json"))
+        load_built_image(engine, archive, json_at(manifest, 0));
+    else
+        ck_assert(!json_set_bool(engine->images, SHORT_TEXT(80, "sha256:%.64s", configuration), true));
+}
+
+/* As much of an archive as load_image reads. */
+static struct fake_response save_image(struct fake_engine *engine, const struct memories_http_request *request,
+                                       const char *id)
+{
+    char blocks[2 * TAR_BLOCK_BYTES] = "manifest.json";
+    int length = sprintf(blocks + TAR_BLOCK_BYTES, "[{\"Config\":\"%s.json\"}]", id + strlen("sha256:"));
+    sprintf(blocks + 124, "%011o", (unsigned)length);
+    ck_assert_int_eq(request->on_body(request->user_data, blocks, sizeof blocks), 0);
+    return accept_with(engine, NULL);
 }
 
 static struct fake_response list_services(struct fake_engine *engine)
@@ -1003,7 +1014,7 @@ static struct fake_response ask_engine(struct asked *asked)
         return accept_with(engine, NULL);
     }
     if (is_asked(asked, "POST", "/images/load")) {
-        (asked->request->next_body ? load_built_image : load_image)(engine, asked->request);
+        load_image(engine, asked->request);
         return accept_with(engine, NULL);
     }
     char id[80];
@@ -1017,11 +1028,8 @@ static struct fake_response ask_engine(struct asked *asked)
     json_object *image = json_get(engine->images, id);
     if (!image)
         return refuse(engine, 404, "No such image");
-    if (strstr(asked->path, "/get")) {
-        json_object *archive = json_object_new_object(); /* as much of one as load_image reads */
-        ck_assert(!json_set_string(archive, "Config", id + strlen("sha256:")));
-        return answer_json(engine, 200, archive);
-    }
+    if (strstr(asked->path, "/get"))
+        return save_image(engine, asked->request, id);
     if (json_object_is_type(image, json_type_object) && !strcmp(asked->request->method, "GET"))
         return answer_json(engine, 200, json_ref(image));
     if (!strcmp(asked->request->method, "DELETE"))
