@@ -1,4 +1,4 @@
-"""When a job is due, in seconds since 1970. plugins/topologies/standalone/standalone.h describes a schedule."""
+"""When a job is due, in seconds since 1970. plugins/common/workload/workload.h describes a schedule."""
 import datetime
 import zoneinfo
 from dataclasses import dataclass

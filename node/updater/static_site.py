@@ -1,4 +1,4 @@
-"""Prepares a tree for the server of `static`; plugins/topologies/standalone/static_site.conf has its settings."""
+"""Prepares a tree for the server of `static`; plugins/common/workload/static_site.conf has its settings."""
 import os
 import re
 

@@ -11,7 +11,22 @@ plugins_common_libcommon_la_SOURCES = \
 	plugins/common/used.h \
 	plugins/common/worker.h \
 	plugins/common/worker_node.c \
-	plugins/common/worker_plan.c
+	plugins/common/worker_plan.c \
+	plugins/common/workload/build.c \
+	plugins/common/workload/cron.c \
+	plugins/common/workload/forms.c \
+	plugins/common/workload/images.c \
+	plugins/common/workload/jobs.c \
+	plugins/common/workload/shell_line.c \
+	plugins/common/workload/static_site.c \
+	plugins/common/workload/workload.c \
+	plugins/common/workload/workload.h
+static_site_conf = plugins/common/workload/static_site.conf
+nodist_plugins_common_libcommon_la_SOURCES = $(static_site_conf:.conf=_conf.c)
+$(static_site_conf:.conf=_conf.c): $(static_site_conf)
+	$(call embed,static_site_conf)
+CLEANFILES += $(static_site_conf:.conf=_conf.c)
+EXTRA_DIST += $(static_site_conf)
 plugins_common_libcommon_la_CFLAGS = $(plugin_cflags)
 plugins_common_libcommon_la_LIBADD = sdk/kit/libkit.la
 plugin_libs = plugins/common/libcommon.la $(JSON_C_LIBS)

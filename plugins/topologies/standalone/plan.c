@@ -3,12 +3,10 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "common/product/gunicorn.h"
 #include "common/product/rules.h"
 #include "plugins/common/server.h"
 #include "plugins/common/used.h"
 #include "plugins/topologies/standalone/standalone.h"
-#include "sdk/kit/site_name.h"
 #include "sdk/kit/sites.h"
 
 #define SNAPSHOT_TIMEOUT_S 3600
@@ -41,31 +39,13 @@ static int32_t add_port(struct wish *wish, int port)
     return MEMORIES_OK;
 }
 
-/* A name is read as that of a site. What only a Host can be, such as an address or a name with a port, stays as it is.
- */
-static int32_t read_health_host(struct wish *wish, const char *typed)
-{
-    static const char where[] = "config.workload.health.host";
-    struct memories_call *call = wish->spec->call;
-    if (!wish->health_path)
-        return plugin_fail(call, MEMORIES_INVALID, where, "add path, or leave host out",
-                           "a check without a path only connects, and sends no Host");
-    wish->health_host = typed;
-    if (gateway_can_send_host(typed) && (strpbrk(typed, ":_") || !typed[strspn(typed, "0123456789.")]))
-        return MEMORIES_OK;
-    int32_t code = site_name_read(call, typed, where, &wish->health_host);
-    if (!code && *wish->health_host == '*')
-        return plugin_fail(call, MEMORIES_INVALID, where, "write a name that it covers", "a wildcard can't be a Host");
-    return code;
-}
-
 static int32_t read_health(struct wish *wish)
 {
     json_object *health = json_get_object(wish->workload, "health");
     if (!health)
         return MEMORIES_OK;
     wish->health_path = json_get_string(health, "path");
-    int32_t code = json_get(health, "host") ? read_health_host(wish, json_get_string(health, "host")) : MEMORIES_OK;
+    int32_t code = workload_read_health_host(wish->spec, wish->workload, &wish->health_host);
     if (code)
         return code;
     wish->health_port = (int)json_get_int(health, "port", wish->port_count ? wish->ports[0] : 0);
@@ -80,30 +60,15 @@ static int32_t read_health(struct wish *wish)
     return add_port(wish, wish->health_port);
 }
 
-static int32_t check_workload(const struct wish *wish)
+static int32_t refuse_replicas(struct spec *spec, json_object *workload)
 {
-    struct memories_call *call = wish->spec->call;
-    json_object *services = json_get_array(wish->workload, "services");
-    bool has_command = json_get(wish->workload, "command");
-    if (has_command && services)
-        return plugin_fail(call, MEMORIES_INVALID, "config.workload", "make the command one of the services",
-                           "expected either command or services, found both");
-    if (!has_command && !services)
-        return plugin_fail(call, MEMORIES_INVALID, "config.workload",
-                           "add command, or leave config.workload out to run memories-server",
-                           "expected command or services, found neither");
-    AUTO_JSON json_object *names = json_object_new_object();
-    for (size_t i = 0; i < json_count(services); i++) {
-        const char *name = json_get_string(json_at(services, i), "name");
-        json_object *earlier = json_get(names, name);
-        if (earlier)
-            return plugin_fail(call, MEMORIES_INVALID, plugin_format(call, "config.workload.services[%zu].name", i),
-                               "give each service a name of its own",
-                               "\"%s\" is the name of config.workload.services[%d] too", name,
-                               json_object_get_int(earlier));
-        wish->spec->failed |= json_set_int(names, name, (int64_t)i);
-    }
-    return MEMORIES_OK;
+    json_object *program = json_find_having(json_get_array(workload, "services"), "replicas");
+    if (!program && !json_get(workload, "replicas"))
+        return MEMORIES_OK;
+
+    return plugin_fail(spec->call, MEMORIES_INVALID, workload_key(spec, program ? program : workload, "replicas"),
+                       "leave it out, or deploy this workload with topology: swarmed",
+                       "a standalone runs each program once, on its one node");
 }
 
 static int32_t read_wish(struct wish *wish, struct spec *spec)
@@ -131,10 +96,9 @@ static int32_t read_wish(struct wish *wish, struct spec *spec)
                            "expected either server or workload, found both");
     wish->ships = uses || shipment_is_wanted(wish->workload);
     wish->ships |= later_rule_applies(spec->request, RULE_SHIP_COMMANDS) && workload_exposes_root(wish->workload);
-    int32_t code =
-        FIRST_FAILURE(shipment_check_specifiers(spec, wish->workload), static_site_expand(spec, wish->workload),
-                      forms_expand(spec, wish->workload), check_workload(wish), backup_expand(spec, wish->workload),
-                      database_expand(spec, wish->workload), cache_expand(spec, wish->workload));
+    int32_t code = FIRST_FAILURE(workload_read(spec, wish->workload), refuse_replicas(spec, wish->workload),
+                                 backup_expand(spec, wish->workload), database_expand(spec, wish->workload),
+                                 cache_expand(spec, wish->workload));
     used_add(spec, wish->workload, "environment");
     json_each_while(json_get_array(wish->workload, "ports"), port, !code)
         code = add_port(wish, json_object_get_int(port));
@@ -173,7 +137,7 @@ static void add_service(struct wish *wish, json_object *services, json_object *f
     wish->spec->failed |= json_set_optional_string(service, "directory", json_get_string(from, "directory_of_start"));
     if (wish->ships)
         copy(wish, from, service, "takes_port");
-    images_add_service(wish->spec, wish->workload, from, service);
+    containers_add_service(wish->spec, wish->workload, from, service);
 }
 
 /* A backup has a snapshot in place of the files that the server is writing to. One without notes is left out, so that
@@ -213,7 +177,7 @@ static void add_workload(struct wish *wish, json_object *bootstrap)
     json_object *asked = json_get_array(wish->workload, "services");
     json_object *services = json_set_new_array(bootstrap, "services");
     if (!asked)
-        add_service(wish, services, wish->workload, "workload");
+        add_service(wish, services, wish->workload, ONLY_SERVICE);
     for (size_t i = 0; i < json_count(asked); i++)
         add_service(wish, services, json_at(asked, i), json_get_string(json_at(asked, i), "name"));
     database_add_service(wish->spec, wish->workload, services);
@@ -261,17 +225,6 @@ static void warn_of_level(struct spec *spec)
         spec_warn(spec, "logging.level %s is recorded, not honoured: the workload decides itself what it logs", level);
 }
 
-static void warn_of_gunicorn(struct spec *spec, json_object *service)
-{
-    const char *more = json_get_string(json_get(service, "environment"), "GUNICORN_CMD_ARGS");
-    AUTO_FREE char *command = json_join(json_get(service, "command"), NULL, " ", SIZE_MAX);
-    if (gunicorn_is_synchronous(command ? plugin_format(spec->call, "%s %s", command, more ? more : "") : NULL))
-        spec_warn(spec,
-                  "the gunicorn of %s serves one request for each worker, so slow visitors keep all others waiting: "
-                  "add " GUNICORN_THREADS " to its command, or -c gunicorn.conf.py if that file sees to it",
-                  json_get_string(service, "name"));
-}
-
 /* Clients find a port that the balancer takes there. On the node it is open only for memories' own health check;
  * if the gateway has its number or the program has two ports, balancing_plan opens others for that. */
 static int32_t add_network(const struct wish *wish)
@@ -307,9 +260,9 @@ int32_t standalone_plan(struct memories_call *call, const char *request)
     code = build_plan(&spec, wish.workload, bootstrap);
     if (code)
         return code;
-    images_plan(&spec, wish.workload, bootstrap);
+    containers_plan(&spec, wish.workload, bootstrap);
     add_health(&wish);
-    code = jobs_plan(&spec, wish.workload, bootstrap);
+    code = jobs_plan(&spec, wish.workload, json_get(bootstrap, "services"), json_get(bootstrap, "shipment"));
     if (!code && balancer_is_wanted(&spec))
         code = balancing_plan(&spec, bootstrap, !wish.workload);
     if (code)
@@ -317,6 +270,6 @@ int32_t standalone_plan(struct memories_call *call, const char *request)
     copy(&wish, wish.workload, spec.document, "backup"); /* operations/backup/hooks.c runs them */
     warn_of_level(&spec);
     json_each(json_get(bootstrap, "services"), service)
-        warn_of_gunicorn(&spec, service);
+        workload_warn_of_gunicorn(&spec, service);
     return spec_finish(&spec);
 }

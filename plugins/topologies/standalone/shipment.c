@@ -4,10 +4,7 @@
 #include <string.h>
 
 #include "common/base/json.h"
-#include "common/base/json_walk.h"
 #include "plugins/common/server.h"
-
-#define RELEASE_TIMEOUT_S 600
 
 bool shipment_is_wanted(json_object *workload)
 {
@@ -33,59 +30,6 @@ int32_t shipment_check(struct spec *spec, json_object *workload, const int *port
     return MEMORIES_OK;
 }
 
-static int names_directory(json_object *text, void *unused)
-{
-    const char *at = strchr(json_object_get_string(text), '%');
-    while (at && at[1] && at[1] != 'p')
-        at = strchr(at + 2, '%');
-    return at && at[1];
-}
-
-struct walk {
-    struct memories_call *call;
-    bool has_directory;
-    struct buffer path;
-};
-
-static int refuse_unknown(json_object *text, void *user_data)
-{
-    const struct walk *walk = user_data;
-    const char *at = strchr(json_object_get_string(text), '%'), *known = walk->has_directory ? "acdlnpr%" : "acdlnr%";
-    while (at && at[1] && (strchr(known, at[1]) || text_after(at, "%{secret") || text_after(at, "%{" NODE "}")))
-        at = strchr(at + 2, '%');
-    if (!at || text_after(walk->path.data, "config.workload.backup.") ||
-        text_after(walk->path.data, "config.workload.health."))
-        return MEMORIES_OK;
-    if (at[1] == 'p')
-        return plugin_fail(walk->call, MEMORIES_INVALID, walk->path.data,
-                           "name one with workload.directory, or write %% for a per cent sign",
-                           "%%p stands for a directory that is brought to the node, and there is none");
-    return plugin_fail(walk->call, MEMORIES_INVALID, walk->path.data,
-                       "write %% for a per cent sign; known are %a %c %d %l %n %p %r and %{secret:NAME}",
-                       "the specifier %%%.*s is not known", at[1] > ' ' && at[1] <= '~', at + 1);
-}
-
-int32_t shipment_check_specifiers(struct spec *spec, json_object *workload)
-{
-    struct walk walk = { spec->call, json_get(workload, "directory"), plugin_buffer(spec->call) };
-    buffer_add(&walk.path, "config.workload");
-    int32_t code = json_each_text(workload, &walk.path, refuse_unknown, &walk);
-    return walk.path.failed ? plugin_no_memory(spec->call) : code;
-}
-
-/* The release command belongs to the application: the first service that uses the workload's image or directory, or
- * else a container named web, or the first one. An image of another service may only have files from that directory. */
-static json_object *find_application(json_object *services)
-{
-    json_each(services, service)
-        if (json_get_bool(json_get(service, CONTAINER), "is_workloads",
-                          json_each_text(service, NULL, names_directory, NULL)))
-            return service;
-
-    json_object *web = json_find(services, "name", WEB);
-    return json_get(web, CONTAINER) ? web : json_at(services, 0);
-}
-
 static int add_release(json_object *shipment, json_object *workload, json_object *service)
 {
     json_object *release = json_set_new_object(shipment, "release"), *variables = json_get(service, "environment");
@@ -104,8 +48,8 @@ void shipment_add(struct spec *spec, json_object *workload, json_object *bootstr
     spec->failed |= json_set_int(shipment, "port", spec_use_inner_port(spec, RECEIVER_PORT));
     spec->failed |= json_set_optional_ref(shipment, "directory", directory);
     if (json_get(workload, "release"))
-        spec->failed |= add_release(shipment, workload, find_application(services));
-    if (directory && !json_get(workload, "jobs") && !json_each_text(bootstrap, NULL, names_directory, NULL))
+        spec->failed |= add_release(shipment, workload, workload_find_application(services));
+    if (directory && !json_get(workload, "jobs") && !workload_has_specifier(bootstrap, 'p'))
         spec_warn(spec, "workload.directory is brought to the node, but nothing uses it: %%p stands for its place "
                         "there, as in command: [\"%%p/server\"]");
     spec_limit_certificate(spec);

@@ -1,35 +1,26 @@
 standalone_json = plugins/topologies/standalone/standalone.json
-static_site_conf = plugins/topologies/standalone/static_site.conf
 plugins_topologies_standalone_libstandalone_la_SOURCES = \
 	plugins/topologies/standalone/backup.c \
 	plugins/topologies/standalone/balancing.c \
-	plugins/topologies/standalone/build.c \
 	plugins/topologies/standalone/cache.c \
 	plugins/topologies/standalone/database.c \
 	plugins/topologies/standalone/database_health.c plugins/topologies/standalone/database_health.h \
 	plugins/topologies/standalone/finding.c plugins/topologies/standalone/finding.h \
-	plugins/topologies/standalone/forms.c \
-	plugins/topologies/standalone/shell_line.c \
 	plugins/topologies/standalone/overlap.c \
 	plugins/topologies/standalone/plan.c plugins/topologies/standalone/shipment.c \
-	plugins/topologies/standalone/cron.c \
-	plugins/topologies/standalone/images.c plugins/topologies/standalone/jobs.c \
+	plugins/topologies/standalone/containers.c \
 	plugins/topologies/standalone/standalone.c \
 	plugins/topologies/standalone/standalone.h \
-	plugins/topologies/standalone/static_site.c \
 	plugins/topologies/standalone/status.c
-nodist_plugins_topologies_standalone_libstandalone_la_SOURCES = $(standalone_json:.json=.description.c) node/postgresql_single.py.c \
-	$(static_site_conf:.conf=_conf.c)
-$(static_site_conf:.conf=_conf.c): $(static_site_conf)
-	$(call embed,static_site_conf)
+nodist_plugins_topologies_standalone_libstandalone_la_SOURCES = $(standalone_json:.json=.description.c) node/postgresql_single.py.c
 plugins_topologies_standalone_libstandalone_la_CFLAGS = $(plugin_cflags)
 
 plugins_topologies_standalone_topology_standalone_la_SOURCES =
 plugins_topologies_standalone_topology_standalone_la_LDFLAGS = $(plugin_ldflags)
 plugins_topologies_standalone_topology_standalone_la_LIBADD = plugins/topologies/standalone/libstandalone.la \
 	plugins/common/libpostgresql.la $(plugin_libs)
-CLEANFILES += $(standalone_json:.json=.description.c) $(static_site_conf:.conf=_conf.c)
-EXTRA_DIST += $(standalone_json) $(static_site_conf) docs/topologies/standalone.md
+CLEANFILES += $(standalone_json:.json=.description.c)
+EXTRA_DIST += $(standalone_json) docs/topologies/standalone.md
 
 if WITH_STANDALONE
 noinst_LTLIBRARIES += plugins/topologies/standalone/libstandalone.la

@@ -76,8 +76,8 @@ class Tests(unittest.TestCase):
                 self.assertEqual(installer_for("node", tree).run_script, manager + " run")
 
     def test_schema_names_the_table(self):
-        plugin = json.loads(Path(os.environ["srcdir"], "plugins/topologies/standalone/standalone.json").read_text())
-        build = plugin["schema"]["properties"]["workload"]["properties"]["build"]["properties"]
+        schema = json.loads(Path(os.environ["srcdir"], "operations/schemas/config.json").read_text())
+        build = schema["$defs"]["memories_workload"]["properties"]["build"]["properties"]
         self.assertEqual(set(build["language"]["enum"]), set(LANGUAGES))
         self.assertEqual({*build["tools"]["propertyNames"]["enum"], "micromamba"}, set(TOOLS))
 

@@ -1,5 +1,5 @@
-/* static_site.c - workload.static: nginx as the service `web`, see standalone.h */
-#include "plugins/topologies/standalone/standalone.h"
+/* static_site.c - workload.static: nginx as the service `web`, see workload.h */
+#include "plugins/common/workload/workload.h"
 
 #include "common/base/json.h"
 #include "common/product/packages.h"

@@ -1,5 +1,5 @@
-/* jobs.c - the commands that a workload's node runs at set times, see standalone.h */
-#include "plugins/topologies/standalone/standalone.h"
+/* jobs.c - the commands that a workload's node runs at set times, see workload.h */
+#include "plugins/common/workload/workload.h"
 
 #include <limits.h>
 #include <sys/stat.h>
@@ -45,9 +45,9 @@ static int32_t read_job(struct spec *spec, const char *name, json_object *asked,
     return cron_read(spec->call, json_get_string(asked, "at"), key_of(spec, name, "at"), schedule);
 }
 
-int32_t jobs_plan(struct spec *spec, json_object *workload, json_object *bootstrap)
+int32_t jobs_plan(struct spec *spec, json_object *workload, json_object *services, json_object *shipment)
 {
-    json_object *all = json_get_object(workload, "jobs"), *shipment = json_get(bootstrap, "shipment");
+    json_object *all = json_get_object(workload, "jobs");
     if (!all)
         return MEMORIES_OK;
     json_object *jobs = json_set_new_array(shipment, "jobs"), *health = json_get(workload, "health");
@@ -55,7 +55,7 @@ int32_t jobs_plan(struct spec *spec, json_object *workload, json_object *bootstr
     json_each_member(all, name, asked) {
         json_object *job = json_add_new_object(jobs);
         spec->failed |= json_set_bool(job, "paused", json_get_bool(workload, "jobs_paused", false));
-        int32_t code = read_job(spec, name, asked, json_get(bootstrap, "services"), job);
+        int32_t code = read_job(spec, name, asked, services, job);
         if (code)
             return code;
     }

@@ -1,5 +1,5 @@
-/* images.c - plans the services that run in containers, see standalone.h */
-#include "plugins/topologies/standalone/standalone.h"
+/* images.c - plans the services that run in containers, see workload.h */
+#include "plugins/common/workload/workload.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -7,11 +7,9 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
-#include "common/product/packages.h"
 #include "common/product/rules.h"
 
 #define LOOPBACK "127.0.0.1"
-#define STOP_TIMEOUT_MS 10000
 
 /* Each key of a service with its name in `container`. The workload may have them too, for its own image. */
 static const struct {
@@ -53,15 +51,8 @@ bool images_are_named(json_object *workload)
 
 bool images_have_containers(const struct spec *spec, json_object *workload)
 {
-    return images_are_named(workload) ||
-           (build_dockerfile(workload) && later_rule_applies(spec->request, RULE_CONTAINERS));
-}
-
-static const char *key_of(struct spec *spec, json_object *program, const char *key)
-{
-    const char *name = json_get_string(program, "name");
-    return name ? plugin_format(spec->call, "config.workload.services.%s.%s", name, key)
-                : plugin_format(spec->call, "config.workload.%s", key);
+    bool is_usual = json_get(workload, ON_CLUSTER) || later_rule_applies(spec->request, RULE_CONTAINERS);
+    return images_are_named(workload) || (build_dockerfile(workload) && is_usual);
 }
 
 /* ---- Checks ---- */
@@ -69,18 +60,18 @@ static const char *key_of(struct spec *spec, json_object *program, const char *k
 static int32_t check_keys(struct spec *spec, json_object *holder, bool has_image)
 {
     if (json_get(holder, "image") && json_get(holder, "image_archive"))
-        return plugin_fail(spec->call, MEMORIES_INVALID, key_of(spec, holder, "image"),
+        return plugin_fail(spec->call, MEMORIES_INVALID, workload_key(spec, holder, "image"),
                            "leave image out: the archive has to hold a single image",
                            "expected either image or image_archive, found both");
     if (!has_image && first_key(holder))
-        return plugin_fail(spec->call, MEMORIES_INVALID, key_of(spec, holder, first_key(holder)),
+        return plugin_fail(spec->call, MEMORIES_INVALID, workload_key(spec, holder, first_key(holder)),
                            "leave it out, or add image or build: dockerfile",
                            "this key is for a program in an image, and there is none");
 
     json_each_string(json_get(holder, "volumes"), volume) {
         if (strstr(volume, "/.."))
-            return plugin_fail(spec->call, MEMORIES_INVALID, key_of(spec, holder, "volumes"), "write the path itself",
-                               "expected a path without \"..\", found \"%s\"", volume);
+            return plugin_fail(spec->call, MEMORIES_INVALID, workload_key(spec, holder, "volumes"),
+                               "write the path itself", "expected a path without \"..\", found \"%s\"", volume);
     }
     return MEMORIES_OK;
 }
@@ -108,7 +99,7 @@ static bool waits_for_itself(struct spec *spec, json_object *services, json_obje
 
 static int32_t check_dependencies(struct spec *spec, json_object *services, json_object *service)
 {
-    const char *where = key_of(spec, service, "depends_on");
+    const char *where = workload_key(spec, service, "depends_on");
     json_each_string(json_get(service, "depends_on"), name) {
         if (!json_get(json_find(services, "name", name), CONTAINER))
             return plugin_fail(spec->call, MEMORIES_INVALID, where, "name a service that runs an image",
@@ -187,10 +178,10 @@ static int32_t publish(struct spec *spec, json_object *workload, json_object *pr
         char *end;
         long port = strtol(rest ? rest : text, &end, 10), target = strtol(end + 1, NULL, 10);
         if (port > UINT16_MAX || target > UINT16_MAX)
-            return plugin_fail(spec->call, MEMORIES_INVALID, key_of(spec, program, "publish"), NULL,
+            return plugin_fail(spec->call, MEMORIES_INVALID, workload_key(spec, program, "publish"), NULL,
                                "expected ports from 1 to 65535, found \"%s\"", text);
         if (has_port(taken, port))
-            return plugin_fail(spec->call, MEMORIES_INVALID, key_of(spec, program, "publish"),
+            return plugin_fail(spec->call, MEMORIES_INVALID, workload_key(spec, program, "publish"),
                                "choose another one; the first of workload.ports belongs to web",
                                "the node's port %ld leads to a container already", port);
 
@@ -213,7 +204,7 @@ static int32_t take_web_port(struct spec *spec, json_object *workload, json_obje
     }
 
     if (container && json_get(program, "port"))
-        return plugin_fail(spec->call, MEMORIES_INVALID, key_of(spec, program, "port"),
+        return plugin_fail(spec->call, MEMORIES_INVALID, workload_key(spec, program, "port"),
                            "name the service web, or use publish; other images reach all its ports without either",
                            "only the service web has this key");
     return MEMORIES_OK;
@@ -253,62 +244,4 @@ int32_t images_publish(struct spec *spec, json_object *workload)
     if (!code)
         publish_rest(spec, workload, programs, taken);
     return code;
-}
-
-/* ---- The bootstrap ---- */
-
-void images_add_service(struct spec *spec, json_object *workload, json_object *program, json_object *service)
-{
-    json_object *container = json_get(program, CONTAINER);
-    if (!container && !build_dockerfile(workload))
-        return;
-
-    /* On this machine the default would be the deploying user, who may be root. */
-    bool is_root = container && json_says(service, "user", "root");
-    bool may_be_root = !json_get(service, "user") && json_get_bool(spec->request, "on_this_machine", false);
-    spec->failed |= json_set_bool(service, "starts_as_root", true) ||
-                    ((is_root || may_be_root) && json_set_string(service, "user", "own"));
-    if (!container)
-        return;
-
-    spec->failed |=
-        json_set_bool(service, "is_container", true) || json_set(service, CONTAINER, json_ref(container)) ||
-        json_set_int(service, "stop_timeout_ms", json_get_int(service, "stop_timeout_ms", STOP_TIMEOUT_MS)) ||
-        json_set_optional_ref(service, "stops_before", json_at(json_get(container, "depends_on"), 0));
-}
-
-static void warn_of_live_copies(struct spec *spec, json_object *workload, json_object *service)
-{
-    json_object *container = json_get(service, CONTAINER);
-    bool is_live = json_get(workload, "backup") || json_get(json_get(spec->config, "backup"), "archive");
-    bool is_other = !json_get_bool(container, "is_workloads", true) && !json_get(container, "serves_web");
-    if (is_live && is_other && json_count(json_get(container, "volumes")))
-        spec_warn(spec,
-                  "the volumes of %s are backed up while it runs; if they hold a database, let a job write a dump",
-                  json_get_string(service, "name"));
-}
-
-void images_plan(struct spec *spec, json_object *workload, json_object *bootstrap)
-{
-    static const char *const packages[][2] = {
-        { "podman", "podman" }, { "uidmap", "newuidmap" }, { "slirp4netns", "slirp4netns" }, { "iproute2", "ip" }
-    };
-    json_object *shipment = json_get(bootstrap, "shipment"), *services = json_get(bootstrap, "services");
-    bool has_containers = json_find_having(services, CONTAINER);
-    if (!has_containers && !build_dockerfile(workload)) {
-        if (json_get(spec->config, "registries"))
-            spec_warn(spec, "config.registries counts only with an image");
-        return;
-    }
-
-    spec->failed |= json_set_optional_ref(shipment, "registries", json_get(spec->config, "registries"));
-    for (size_t i = 0; has_containers && i < ARRAY_COUNT(packages); i++)
-        spec->failed |= packages_require(bootstrap, packages[i][0], packages[i][1]);
-
-    json_each(services, service) {
-        json_object *archive = json_get(json_get(service, CONTAINER), "archive");
-        if (archive)
-            spec->failed |= json_add(json_ensure_array(shipment, "trees"), json_ref(archive));
-        warn_of_live_copies(spec, workload, service);
-    }
 }

@@ -1,5 +1,5 @@
-/* build.c - plans workload.build, see standalone.h */
-#include "plugins/topologies/standalone/standalone.h"
+/* build.c - plans workload.build, see workload.h */
+#include "plugins/common/workload/workload.h"
 
 #include <string.h>
 

@@ -1,5 +1,5 @@
-/* forms.c - the short forms of a workload, see standalone.h */
-#include "plugins/topologies/standalone/standalone.h"
+/* forms.c - the short forms of a workload, see workload.h */
+#include "plugins/common/workload/workload.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -126,9 +126,12 @@ static int32_t serve_web(struct spec *spec, json_object *workload, json_object *
         port = serve_from_container(spec, workload, program, port, typed_port);
     else if (!typed && (!port || mentions_port(spec, program)))
         spec->failed |= json_set_bool(program, "takes_port", true);
-    if (!port)
+    if (!port && json_get(workload, ON_CLUSTER))
+        port = WEB_PORT;
+    else if (!port)
         port = forms_choose_port(spec, WEB_PORT, LOCAL_PORT_FIRST, LOCAL_PORT_COUNT);
 
+    spec->failed |= json_set_bool(program, "serves_web", true);
     spec->failed |= !ports || json_object_array_put_idx(ports, 0, json_object_new_int(port));
     const char *number = typed && !has_container ? typed : plugin_format(spec->call, "%d", port);
     spec->failed |= !number || json_set_string(json_ensure_object(program, "environment"), "PORT", number);

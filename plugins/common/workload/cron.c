@@ -1,5 +1,5 @@
-/* cron.c - reads the five fields of a time in a crontab(5), see standalone.h */
-#include "plugins/topologies/standalone/standalone.h"
+/* cron.c - reads the five fields of a time in a crontab(5), see workload.h */
+#include "plugins/common/workload/workload.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -1,10 +1,12 @@
-/* shell_line.c - lets sh become the program that a line ends with, see standalone.h */
-#include "plugins/topologies/standalone/standalone.h"
+/* shell_line.c - reads a line for sh far enough to do without the shell, see workload.h */
+#include "plugins/common/workload/workload.h"
 
 #include <stdbool.h>
 #include <string.h>
 
 #include "common/base/cleanup.h"
+#include "common/base/json.h"
+#include "common/base/text.h"
 
 #define BLANKS " \t\n"
 #define NAME_CHARACTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_"
@@ -72,4 +74,43 @@ const char *shell_line_exec_place(const char *line)
     const char *command = find_last_command(line);
     const char *word = command ? skip_assignments(command) : NULL;
     return word && names_program(word) ? word : NULL;
+}
+
+/* ---- A line without shell syntax ---- */
+
+/* Adds the text of the word at `at`. Returns its end, or NULL if only a shell can read it. */
+static const char *read_word(const char *at, struct buffer *word)
+{
+    while (*at && *at != ' ') {
+        bool is_quoted = *at == '\'' || *at == '"';
+        size_t length = strspn(at, NAME_CHARACTERS "@%+=:,./-");
+        if (is_quoted)
+            length = strcspn(at + 1, *at == '"' ? "\"$`\\" : "'");
+        if (is_quoted ? at[length + 1] != *at : !length)
+            return NULL;
+
+        buffer_add_bytes(word, at + is_quoted, length);
+        at += is_quoted ? length + 2 : length;
+    }
+    return at;
+}
+
+static bool needs_shell(const char *first_word)
+{
+    static const char *const builtins[] = { ".", ":", "cd", "exit", "export", "set", "ulimit", "umask", NULL };
+    size_t name_length = strspn(first_word, NAME_CHARACTERS);
+    return text_is_listed(first_word, builtins) || (name_length && first_word[name_length] == '=');
+}
+
+bool shell_line_split(struct spec *spec, const char *line, json_object *words)
+{
+    const char *at = text_begins_with(line, "exec ") ? line + strlen("exec ") : line;
+    while (*(at += strspn(at, " "))) {
+        struct buffer word = plugin_buffer(spec->call);
+        at = read_word(at, &word);
+        if (!at)
+            return false;
+        spec->failed |= !buffer_text(&word) || json_add_string(words, buffer_text(&word));
+    }
+    return json_string_at(words, 0) && !needs_shell(json_string_at(words, 0));
 }
