@@ -31,6 +31,11 @@ bool shipment_has_only_files(json_object *shipment)
     return json_get_bool(shipment, "only_files", false);
 }
 
+bool shipment_has_engine(json_object *shipment)
+{
+    return json_get(shipment, "engine");
+}
+
 bool shipment_has_containers(json_object *shipment)
 {
     return json_find_having(json_get_array(shipment, "services"), "container");
@@ -38,7 +43,8 @@ bool shipment_has_containers(json_object *shipment)
 
 bool shipment_builds(json_object *shipment)
 {
-    return json_get(shipment, "build") || shipment_has_containers(shipment);
+    return json_get(shipment, "build") || json_get(json_get(shipment, "engine"), "image") ||
+           shipment_has_containers(shipment);
 }
 
 bool shipment_prepares_versions(json_object *shipment)
@@ -150,7 +156,7 @@ static int split(json_object *node)
 {
     json_object *bootstrap = json_get_object(node, "bootstrap"), *shipment = shipment_of(node);
     json_object *services = json_ensure_array(bootstrap, "services"), *moved = json_set_new_array(shipment, "services");
-    if (shipment_has_only_files(shipment))
+    if (shipment_has_only_files(shipment) || shipment_has_engine(shipment))
         return !moved || bring_receiver(node);
     int failed = !services || !moved || move_files(bootstrap, shipment) || move_commands(bootstrap, shipment);
     json_each_while(services, service, !failed)

@@ -29,6 +29,8 @@ json_object *shipment_of(json_object *node);
 json_object *shipment_stand_in(json_object *shipment);
 /* Whether the topology ships just the `files` that it lists there, and the services of the bootstrap wait for these. */
 bool shipment_has_only_files(json_object *shipment);
+/* Whether the node only builds and runs jobs, for programs that a container engine runs. Its own services stay. */
+bool shipment_has_engine(json_object *shipment);
 /* Whether one of its services runs in a container. */
 bool shipment_has_containers(json_object *shipment);
 /* Whether the node builds the version, or fetches images for it. */

@@ -119,7 +119,7 @@ static int pass_gate(struct session *session, json_object *nodes, size_t index, 
 /* Such a shipment restarts none of the topology's programs. */
 static bool leaves_programs_alone(json_object *shipment)
 {
-    return shipment_has_only_files(shipment) ||
+    return shipment_has_only_files(shipment) || shipment_has_engine(shipment) ||
            (shipment_has_gateway(shipment) && json_count(json_get_array(shipment, "services")) == 1);
 }
 

@@ -88,6 +88,10 @@ enum {
 #define GATEWAY_VOLUME "memories-certificates"
 #define GATEWAY_STATE "/certificates"
 
+/* The volume with a workload's %d and kept paths, and where its containers have that. */
+#define WORKLOAD_VOLUME "memories-workload"
+#define WORKLOAD_DATA "/memories/data"
+
 /* Where containers have Docker's secrets. */
 #define SECRETS_DIRECTORY "/run/secrets/"
 
@@ -309,5 +313,7 @@ const char *server_database_node(json_object *spec);
 
 /* encode.c: 32 digits that stand for the text in this deployment. NULL for NULL, and without memory. */
 const char *encode_fingerprint(const struct swarm *swarm, const char *text);
+/* The same in every deployment. */
+const char *encode_digest(struct memories_call *call, const char *text);
 
 #endif

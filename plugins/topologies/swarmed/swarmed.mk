@@ -26,6 +26,7 @@ plugins_topologies_swarmed_libswarmed_la_SOURCES = \
 	plugins/topologies/swarmed/nodes/release.c \
 	plugins/topologies/swarmed/nodes/release_check.c \
 	plugins/topologies/swarmed/plan/plan.h \
+	plugins/topologies/swarmed/plan/builder.c \
 	plugins/topologies/swarmed/plan/pin.c \
 	plugins/topologies/swarmed/plan/plan.c \
 	plugins/topologies/swarmed/plan/plan_engine.c \
@@ -34,6 +35,12 @@ plugins_topologies_swarmed_libswarmed_la_SOURCES = \
 	plugins/topologies/swarmed/plan/plan_server.c \
 	plugins/topologies/swarmed/plan/plan_services.c \
 	plugins/topologies/swarmed/plan/plan_worker.c \
+	plugins/topologies/swarmed/plan/workload.h \
+	plugins/topologies/swarmed/plan/workload.c \
+	plugins/topologies/swarmed/plan/workload_ports.c \
+	plugins/topologies/swarmed/plan/workload_refusals.c \
+	plugins/topologies/swarmed/plan/workload_storage.c \
+	plugins/topologies/swarmed/plan/workload_texts.c \
 	plugins/topologies/swarmed/server/server.h \
 	plugins/topologies/swarmed/server/hung_tasks.c \
 	plugins/topologies/swarmed/server/server_api.c \

@@ -5,6 +5,7 @@
 #include "common/base/json.h"
 #include "common/product/packages.h"
 #include "plugins/topologies/swarmed/plan/plan.h"
+#include "plugins/topologies/swarmed/plan/workload.h"
 #include "plugins/topologies/swarmed/services/services.h"
 #include "plugins/topologies/swarmed/volumes/volumes.h"
 #include "sdk/kit/block.h"
@@ -234,19 +235,22 @@ static void add_scaling(struct wish *wish)
 int32_t swarmed_plan(struct memories_call *call, const char *request)
 {
     AUTO_SPEC struct spec spec;
+    AUTO_WORKLOAD struct workload workload = { 0 };
     struct wish wish;
     int32_t code = spec_begin(&spec, call, request, "swarmed");
     if (code)
         return code;
     read_wish(&wish, &spec);
-    code = FIRST_FAILURE(check_bounds(&wish), check_address_pool(&wish),
+    code = FIRST_FAILURE(check_bounds(&wish), check_address_pool(&wish), plan_workload(&workload, &spec, wish.managers + wish.workers),
                          plan_services(&spec, wish.managers, wish.workers, wish.engine_port), registry_plan(&spec),
                          add_network(&wish));
     if (code)
         return code;
     spec_require_isolation(&spec);
     add_nodes(&wish);
-    if ((code = plan_gateway(&spec, wish.managers, wish.engine_port)) || (code = plan_route(&spec, wish.managers)))
+    code = FIRST_FAILURE(builder_plan(&workload), plan_gateway(&spec, wish.managers, wish.engine_port),
+                         plan_route(&spec, wish.managers));
+    if (code)
         return code;
     add_swarm(&wish);
     add_scaling(&wish);

@@ -9,6 +9,9 @@
  * slot returns. */
 int32_t plan_services(struct spec *spec, int managers, int workers, int engine_port);
 int32_t plan_published_ports(struct spec *spec, const char *protocol, const int **ports, size_t *count);
+/* For messages: the path of a key of config.services[index]. service: that entry, or the spec's. A
+ * program of the workload is named as a whole, since its keys differ. */
+const char *plan_service_key(struct memories_call *call, json_object *service, size_t index, const char *key);
 
 /* plan_server.c: adds the server's services to spec.services, which has the configuration's own, if it wants them. */
 int32_t plan_server(struct spec *spec, int managers, int workers);

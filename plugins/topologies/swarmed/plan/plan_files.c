@@ -69,7 +69,7 @@ static int32_t add_all(struct files *files, json_object *service, const char *ke
         json_object *asked = json_at(list, i);
         const char *name = json_get_string(asked, "name");
         const char *path = name ? plugin_format(call, SECRETS_DIRECTORY "%s", name) : json_get_string(asked, "path");
-        const char *where = plugin_format(call, "config.services[%zu].%s[%zu]", files->index, key, i);
+        const char *where = plan_service_key(call, service, files->index, plugin_format(call, "%s[%zu]", key, i));
         if (!path || !where)
             return plugin_no_memory(call);
         int32_t code = FIRST_FAILURE(check_path(files, where, path), check_content(files, asked, where, path));

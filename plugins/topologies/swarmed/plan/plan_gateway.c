@@ -33,7 +33,14 @@ static struct balancer_offer offer_of(struct spec *spec, json_object *service, j
         return server_offer(spec, name);
     const char *target = plugin_format(spec->call, "%s:%d", name, (int)json_get_int(port, "target", 0));
     spec->failed |= !target;
-    return (struct balancer_offer){ .port = (int)json_get_int(port, "published", 0), .target = target };
+    struct balancer_offer offer = { .port = (int)json_get_int(port, "published", 0), .target = target };
+
+    json_object *http = json_get(service, "http");
+    if (json_get_int(http, "port", 0) == offer.port) {
+        offer.check = json_get_string(http, "check");
+        offer.check_host = json_get_string(http, "check_host");
+    }
+    return offer;
 }
 
 static int32_t list_offers(struct spec *spec, json_object *services, struct balancer_options *wish)
@@ -60,25 +67,32 @@ static void move_ports(struct spec *spec, json_object *service)
     }
 }
 
+/* A workload's web service speaks HTTP even if the gateways only connect to it. */
+static void name_scheme(struct spec *spec, json_object *service)
+{
+    json_object *entry = balancer_port_to(spec->document, (int)json_get_int(json_get(service, "http"), "port", -1));
+    if (entry && !json_get_string(entry, "scheme"))
+        spec->failed |= json_set_string(entry, "scheme", "http");
+}
+
 /* ---- What is in the gateways' way ---- */
 
 static int32_t check_service(struct spec *spec, json_object *service, size_t index)
 {
     if (service_is_gateway(service))
-        return plugin_fail(spec->call, MEMORIES_INVALID, plugin_format(spec->call, "config.services[%zu].name", index),
+        return plugin_fail(spec->call, MEMORIES_INVALID, plan_service_key(spec->call, service, index, "name"),
                            "give the service another name",
                            "the name " GATEWAY_SERVICE " belongs to the gateways of %s",
                            sites_are_wanted(spec) ? sites_where(spec) : "config.network.load_balancer");
     if (sites_are_wanted(spec) && json_find(json_get(service, "volumes"), "name", GATEWAY_VOLUME))
-        return plugin_fail(spec->call, MEMORIES_INVALID,
-                           plugin_format(spec->call, "config.services[%zu].volumes", index),
+        return plugin_fail(spec->call, MEMORIES_INVALID, plan_service_key(spec->call, service, index, "volumes"),
                            "give the volume another name",
                            "the volume " GATEWAY_VOLUME " belongs to the gateways of %s", sites_where(spec));
     json_each(json_get_array(service, "ports"), port)
         if (json_get_int(port, "published", 0) == GATEWAY_CHECK_PORT && json_says(port, "protocol", "tcp"))
-            return plugin_fail(spec->call, MEMORIES_INVALID,
-                               plugin_format(spec->call, "config.services[%zu].ports", index), "publish another port",
-                               "port %d/tcp is where the load balancer checks the nodes", GATEWAY_CHECK_PORT);
+            return plugin_fail(spec->call, MEMORIES_INVALID, plan_service_key(spec->call, service, index, "ports"),
+                               "publish another port", "port %d/tcp is where the load balancer checks the nodes",
+                               GATEWAY_CHECK_PORT);
     return MEMORIES_OK;
 }
 
@@ -173,8 +187,10 @@ int32_t plan_gateway(struct spec *spec, int managers, int engine_port)
     json_object *ports = json_get_array(json_get(spec->document, "load_balancer"), "ports");
     if (code || (code = check_ports(spec, ports, engine_port)))
         return code;
-    json_each(services, service)
+    json_each(services, service) {
         move_ports(spec, service);
+        name_scheme(spec, service);
+    }
     add_gateway(spec, &plan, ports);
     add_members(spec, managers);
     return MEMORIES_OK;

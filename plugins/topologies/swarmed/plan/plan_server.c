@@ -34,8 +34,9 @@ bool server_has_service(const char *name)
 
 static int32_t refuse_clash(struct spec *spec, size_t index, const char *key, const char *hint, const char *what)
 {
-    return plugin_fail(spec->call, MEMORIES_INVALID, plugin_format(spec->call, "config.services[%zu].%s", index, key),
-                       hint, "%s belongs to the Memories Server, which config.server asks for", what);
+    json_object *service = json_at(json_get(spec->document, "services"), index);
+    return plugin_fail(spec->call, MEMORIES_INVALID, plan_service_key(spec->call, service, index, key), hint,
+                       "%s belongs to the Memories Server, which config.server asks for", what);
 }
 
 static int32_t check_neighbour(struct spec *spec, json_object *service, size_t index)

@@ -23,10 +23,21 @@ struct services {
     int engine_port;
 };
 
+const char *plan_service_key(struct memories_call *call, json_object *service, size_t index, const char *key)
+{
+    if (json_get(service, "of_workload"))
+        return plugin_format(call, "config.workload.services.%s", json_get_string(service, "name"));
+    return key ? plugin_format(call, "config.services[%zu].%s", index, key) : NULL;
+}
+
+static const char *key_of(const struct services *services, size_t index, const char *key)
+{
+    return plan_service_key(services->call, json_at(json_get(services->spec->config, "services"), index), index, key);
+}
+
 /* Fails over a key of config.services[index], with a hint and a message. */
-#define REFUSE(services, index, key, ...)           \
-    plugin_fail((services)->call, MEMORIES_INVALID, \
-                plugin_format((services)->call, "config.services[%zu]." key, index), __VA_ARGS__)
+#define REFUSE(services, index, key, ...) \
+    plugin_fail((services)->call, MEMORIES_INVALID, key_of(services, index, key), __VA_ARGS__)
 
 static int32_t check_name(struct services *services, json_object *asked, size_t index, json_object *names)
 {
@@ -146,7 +157,7 @@ static int32_t check_ports(struct services *services, json_object *asked, size_t
         const char *protocol = json_get_string_or(json_at(ports, i), "protocol", "tcp");
         int64_t port = json_get_int(json_at(ports, i), "published", 0);
         const char *key = plugin_format(services->call, "%lld/%s", (long long)port, protocol);
-        const char *place = plugin_format(services->call, "config.services[%zu].ports[%zu].published", index, i);
+        const char *place = key_of(services, index, plugin_format(services->call, "ports[%zu].published", i));
         if (!key || !place)
             return plugin_no_memory(services->call);
         if (is_the_engines_own(services, port, protocol))
@@ -201,6 +212,7 @@ static int32_t add_asked(struct services *services, json_object *asked, size_t i
 {
     static const char *const keys[] = { "name", "image", "image_archive", "command", "env", "user", NULL };
     static const char *const more[] = { "placement", "resources", "volumes", "arguments", "working_dir", "stop_signal", "stop_timeout_ms", NULL };
+    static const char *const of_workload[] = { "of_workload", "built_on", "host_usr", "node_env", "http", NULL };
     const char *mode = json_get_string(asked, "mode");
     json_object *service = json_add_new_object(services->list);
     services->spec->failed |= json_take_members(service, asked, keys);
@@ -209,7 +221,7 @@ static int32_t add_asked(struct services *services, json_object *asked, size_t i
     if (!mode || strcmp(mode, "global"))
         services->spec->failed |= json_set_int(service, "replicas", json_get_int(asked, "replicas", 1));
     add_ports(services, service, asked);
-    services->spec->failed |= json_take_members(service, asked, more);
+    services->spec->failed |= json_take_members(service, asked, more) || json_take_members(service, asked, of_workload);
     int32_t code = add_environment(services, service, asked, index);
     return code ? code : plan_files(services->spec, asked, index, service);
 }

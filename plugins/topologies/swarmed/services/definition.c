@@ -8,17 +8,33 @@
 #include "sdk/kit/quote.h"
 
 #define RESTART_DELAY_NS 500000000
+#define NODE_NAME_TEMPLATE "{{.Node.Hostname}}"
+
+/* parts: the texts between which the name of the task's node stands. */
+static int add_variable_with_node(struct swarm *swarm, json_object *list, const char *name, json_object *parts)
+{
+    struct buffer line = plugin_buffer(swarm->call);
+    buffer_printf(&line, "%s=", name);
+    for (size_t i = 0; i < json_count(parts); i++) {
+        buffer_add(&line, i ? NODE_NAME_TEMPLATE : "");
+        quote_go_template(&line, json_string_at(parts, i));
+    }
+    return json_add_string(list, buffer_text(&line));
+}
 
 static int add_environment(struct swarm *swarm, json_object *container, json_object *service)
 {
     json_object *list = json_set_new_array(container, "Env"), *asked = json_get_object(service, "env");
-    int failed = json_add_string(list, "MEMORIES_NODE_NAME={{.Node.Hostname}}");
+    int failed = json_add_string(list, "MEMORIES_NODE_NAME=" NODE_NAME_TEMPLATE);
     json_each_member(asked, name, value) {
         struct buffer line = plugin_buffer(swarm->call);
         buffer_printf(&line, "%s=", name);
         quote_go_template(&line, json_object_get_string(value));
         failed |= json_add_string(list, buffer_text(&line));
     }
+
+    json_each_member(json_get(service, "node_env"), variable, parts)
+        failed |= add_variable_with_node(swarm, list, variable, parts);
     return failed;
 }
 
@@ -36,8 +52,12 @@ static int add_mounts(struct swarm *swarm, json_object *container, json_object *
     json_each(json_get_array(service, "volumes"), volume) {
         struct buffer path = plugin_buffer(swarm->call);
         quote_go_template(&path, json_get_string(volume, "path"));
-        failed |= !container_add_mount(container, "volume", json_get_string(volume, "name"), buffer_text(&path));
+        json_object *mount =
+            container_add_mount(container, "volume", json_get_string(volume, "name"), buffer_text(&path));
+        failed |= !mount || json_set_optional_ref(mount, "ReadOnly", json_get(volume, "read_only"));
     }
+    if (json_get(service, "host_usr"))
+        failed |= json_set_bool(container_add_mount(container, "bind", "/usr", "/usr"), "ReadOnly", true);
     if (service_orders_certificates(service))
         failed |= !container_add_mount(container, "volume", GATEWAY_VOLUME, GATEWAY_STATE);
     return failed;

@@ -1,0 +1,133 @@
+/* workload_ports.c - the ports and the health check of a workload's programs, see workload.h */
+#include "plugins/topologies/swarmed/plan/workload.h"
+
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
+#include "sdk/kit/sites.h"
+
+#define HEALTH_KEY "config.workload.health"
+
+static int first_port(const struct workload *workload)
+{
+    return json_object_get_int(json_at(json_get(workload->asked, "ports"), 0));
+}
+
+/* A gateway checks the port that it leads to. */
+static int32_t check_health(const struct workload *workload)
+{
+    json_object *health = json_get(workload->asked, "health");
+    const char *path = json_get_string(health, "path");
+    struct memories_call *call = workload->spec->call;
+    int port = first_port(workload);
+    if (path && !port)
+        return plugin_fail(call, MEMORIES_INVALID, HEALTH_KEY, "list the workload's ports in config.workload.ports",
+                           "expected a port to check, found none");
+    if (json_get_int(health, "port", port) != port)
+        return plugin_fail(call, MEMORIES_INVALID, HEALTH_KEY ".port", "leave it out",
+                           "the gateways of a swarm check the first of workload.ports, which is %d", port);
+    if (path && !gateway_can_check(path))
+        return plugin_fail(call, MEMORIES_INVALID, HEALTH_KEY ".path", "choose a short and plain path, such as /up",
+                           "the gateways can't request this path, which is too long or has unusual characters");
+    return MEMORIES_OK;
+}
+
+int32_t ports_choose(struct workload *workload)
+{
+    struct spec *spec = workload->spec;
+    workload->server = json_find_having(workload->programs, "serves_web");
+    if (!workload->server)
+        workload->server = json_find(workload->programs, "name", WEB);
+    if (!workload->server)
+        workload->server = workload->application;
+
+    json_object *checked = json_get(json_get(workload->asked, "health"), "port");
+    if (checked && !first_port(workload))
+        spec->failed |= json_add(json_ensure_array(workload->asked, "ports"), json_ref(checked));
+    int32_t code = check_health(workload);
+    if (code)
+        return code;
+
+    /* Through gateways, a new task serves before the previous one stops. */
+    bool is_checked = json_get(json_get(workload->asked, "health"), "path");
+    if (is_checked)
+        sites_prefer_port(spec, first_port(workload));
+    if (is_checked && !balancer_is_wanted(spec))
+        balancer_front_port(spec, first_port(workload));
+    return MEMORIES_OK;
+}
+
+static void add_port(struct spec *spec, json_object *entry, int64_t published, int64_t target)
+{
+    spec->failed |= json_add_object(json_ensure_array(entry, "ports"), JSON_INT("published", published),
+                                    JSON_INT("target", target));
+}
+
+static int32_t add_published(struct spec *spec, json_object *program, json_object *entry)
+{
+    json_each(json_get(json_get(program, CONTAINER), "published"), port) {
+        if (json_get(port, "address"))
+            return plugin_fail(spec->call, MEMORIES_INVALID, workload_key(spec, program, "publish"),
+                               "leave it out: the other services reach every port by this service's name",
+                               "a swarm can't publish a port at 127.0.0.1 alone");
+        add_port(spec, entry, json_get_int(port, "port", 0), json_get_int(port, "target", 0));
+    }
+    return MEMORIES_OK;
+}
+
+static bool is_published(const struct workload *workload, int port)
+{
+    json_each(workload->programs, program)
+        if (json_find_int(json_get(json_get(program, CONTAINER), "published"), "port", port))
+            return true;
+    return false;
+}
+
+/* The gateways are planned before the image is built or pulled, so its EXPOSE can't count. */
+static void add_web_port(const struct workload *workload, json_object *program, json_object *entry)
+{
+    json_object *container = json_get(program, CONTAINER);
+    struct spec *spec = workload->spec;
+    int64_t named = json_get_int(container, "port", 0), usual = json_get_int(container, "usual_port", 0);
+    int64_t target = named ? named : usual;
+    if (!target)
+        target = first_port(workload);
+
+    add_port(spec, entry, first_port(workload), target);
+    spec->failed |= json_set_format(json_get(entry, "env"), "PORT", "%lld", (long long)target);
+    if (!named && !usual && !json_get(entry, "built_on"))
+        spec_warn(spec,
+                  "service %s has to listen on port %lld, which it gets as PORT; if its image uses another one, "
+                  "name that with `port`",
+                  program_name(program), (long long)target);
+}
+
+/* The default check of a standalone accepts every status below 500, which a gateway's check can't. */
+static int32_t add_check(const struct workload *workload, json_object *entry)
+{
+    json_object *health = json_get(workload->asked, "health");
+    const char *host;
+    int32_t code = workload_read_health_host(workload->spec, workload->asked, &host);
+    if (code || !json_get(health, "path"))
+        return code;
+
+    const char *path = json_get(health, "status_below") ? NULL : json_get_string(health, "path");
+    workload->spec->failed |= json_fill(json_set_new_object(entry, "http"), JSON_INT("port", first_port(workload)),
+                                        JSON_OPTIONAL_TEXT("check", path), JSON_OPTIONAL_TEXT("check_host", host));
+    return MEMORIES_OK;
+}
+
+int32_t ports_plan(const struct workload *workload, json_object *program, json_object *entry)
+{
+    if (json_get(program, "serves_web"))
+        add_web_port(workload, program, entry);
+    int32_t code = add_published(workload->spec, program, entry);
+    if (code || program != workload->server)
+        return code;
+
+    json_each(json_get(workload->asked, "ports"), listed) {
+        int port = json_object_get_int(listed);
+        if (!json_find_int(json_get(entry, "ports"), "published", port) && !is_published(workload, port))
+            add_port(workload->spec, entry, port, port);
+    }
+    return add_check(workload, entry);
+}

@@ -1,0 +1,94 @@
+/* workload_refusals.c - the keys of a workload that a swarm can't honour, see workload.h */
+#include "plugins/topologies/swarmed/plan/workload.h"
+
+#include <string.h>
+
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
+
+#define DNS_LABEL_CHARACTERS "abcdefghijklmnopqrstuvwxyz0123456789-"
+
+struct refusal {
+    const char *key, *reason, *hint;
+};
+
+static const struct refusal of_workload[] = {
+    { "database", "a swarm does not run a database for its workload",
+      "deploy one with topology: postgres, and replace this key with uses: [NAME] beside workload. To move the data "
+      "of a standalone there, make the same change in its file first, and run: memories update ID FILE" },
+    { "database_url", "a swarm reaches the database of `uses` only by TCP", "leave it out" },
+    { "cache", "a swarm does not run a cache for its workload",
+      "add the service cache: {image: \"redis:7\", volumes: [\"cache:/data\"]}, and the variable "
+      "REDIS_URL: redis://cache:6379" },
+    { "commands", "the programs of a swarm run in containers, which these commands would not change",
+      "move them to the Dockerfile, build.command or release" },
+    { "backup", "a swarm runs no commands around a backup: it stops the services that have volumes",
+      "leave it out, or let a job write a dump" },
+};
+
+static const struct refusal of_program[] = {
+    { "user", "the programs of a swarm run as their image's user, not under an account of the node",
+      "leave it out; image_user replaces the USER of an image" },
+    { "start_delay_ms", "Docker starts a task at once", "leave it out, or let the program wait" },
+    { "depends_on", "Docker starts the services of a swarm in no order",
+      "leave it out, and let the program retry its connections" },
+};
+
+static int32_t refuse_any(struct spec *spec, json_object *holder, const struct refusal *refusals, size_t count)
+{
+    array_each(refusals, count, refusal)
+        if (json_get(holder, refusal->key))
+            return plugin_fail(spec->call, MEMORIES_INVALID, workload_key(spec, holder, refusal->key), refusal->hint,
+                               "%s", refusal->reason);
+    return MEMORIES_OK;
+}
+
+static int32_t refuse_shared_keys(struct spec *spec, json_object *holder)
+{
+    if (json_get(holder, "restart") && !json_says(holder, "restart", "always"))
+        return plugin_fail(spec->call, MEMORIES_INVALID, workload_key(spec, holder, "restart"),
+                           "leave it out; put a command that ends into release or jobs",
+                           "a swarm always restarts a program that has ended");
+    return refuse_any(spec, holder, of_program, ARRAY_COUNT(of_program));
+}
+
+int32_t refuse_workload_keys(struct spec *spec, json_object *asked)
+{
+    int32_t code =
+        FIRST_FAILURE(refuse_any(spec, asked, of_workload, ARRAY_COUNT(of_workload)), refuse_shared_keys(spec, asked));
+    if (code)
+        return code;
+
+    if (!json_get_bool(json_get(spec->config, "update"), "overlap", true))
+        return plugin_fail(spec->call, MEMORIES_INVALID, "config.update.overlap", "leave it out",
+                           "a swarm replaces tasks one at a time, so two versions run at once");
+
+    bool is_recipe = json_get(asked, "directory") && !images_has_own(asked);
+    if (json_count(json_get(asked, "packages")) && !is_recipe)
+        return plugin_fail(spec->call, MEMORIES_INVALID, "config.workload.packages", "install them in the image",
+                           "the programs run in images, which do not see the packages of their node");
+    if (json_count(json_get(asked, "keep")) && !is_recipe && !build_dockerfile(asked))
+        return plugin_fail(spec->call, MEMORIES_INVALID, "config.workload.keep",
+                           "write each path as in volumes: [\"uploads:/app/uploads\"]",
+                           "a swarm can keep paths only in an image that it builds");
+    return MEMORIES_OK;
+}
+
+int32_t refuse_program_keys(const struct workload *workload, json_object *program)
+{
+    struct spec *spec = workload->spec;
+    const char *name = program_name(program);
+    if (name[strspn(name, DNS_LABEL_CHARACTERS)] || name[strlen(name) - 1] == '-')
+        return plugin_fail(spec->call, MEMORIES_INVALID, "config.workload.services",
+                           "use lower-case letters, digits and inner hyphens",
+                           "\"%s\" is not a DNS label, as the name of a swarm's service has to be", name);
+    if (json_find(json_get(spec->config, "services"), "name", name))
+        return plugin_fail(spec->call, MEMORIES_INVALID, "config.workload.services", "rename one of them",
+                           "config.services has a service \"%s\" too", name);
+
+    if (!workload->image && !json_get(program, CONTAINER))
+        return plugin_fail(spec->call, MEMORIES_INVALID, workload_key(spec, program, "command"),
+                           "add workload.directory, or an image",
+                           "a swarm runs each program in an image, and service %s has nothing to make one from", name);
+    return refuse_shared_keys(spec, program);
+}
