@@ -3,6 +3,7 @@
 #
 #     image.sh build BASES NAMES DOCKERFILE OPTION...   builds the working directory from these images, of which the
 #                                                       directory BASES may have archives
+#     image.sh archive BASES NAMES DOCKERFILE OPTION... likewise, but leaves only .image/image.tar, for a Docker Engine
 #     image.sh pull REFERENCE
 #     image.sh load                                     from the file `archive`
 #
@@ -63,6 +64,20 @@ build() {
     podman build --file "$XDG_RUNTIME_DIR/Dockerfile" --format docker --layers --force-rm --network host --tag $image "$@" .
 }
 
+remove_old_layers() {
+    podman image prune --force --filter until=168h >/dev/null
+}
+
+archive() {
+    build "$@"
+
+    rm -rf .image
+    mkdir .image
+    podman save --quiet --format docker-archive --output .image/image.tar "$image"
+    remove_old_layers
+    exit
+}
+
 pull() {
     image=$(podman pull --quiet "$1")
 }
@@ -98,4 +113,4 @@ podman unshare bash -ec "$(declare -f podman pack); pack" | tar -x -C .image/roo
 podman unshare bash -ec "$(declare -f podman); podman image unmount --all" >/dev/null
 
 [ "$verb" = build ] || podman rmi --force "$image" >/dev/null
-podman image prune --force --filter until=168h >/dev/null
+remove_old_layers

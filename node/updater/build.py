@@ -131,7 +131,7 @@ def run_build(node: Node, settings: Settings, tree: str, may_share: bool, system
     if build.dockerfile and is_due:
         lend_bases(node, build, tree)
     run_steps(node, with_logins(build, settings) if build.dockerfile else build, steps, tree)
-    if build.dockerfile:
+    if build.dockerfile and not build.for_engine:
         seal_image(node, keys[0], build.for_containers, running.builds if running and is_due else [])
     add_outputs(node, steps, tree, True, may_share)
     link_tools(node, tree, toolbox.keys)

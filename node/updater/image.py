@@ -103,9 +103,9 @@ def image_step(node: Node, build: Build, tree: str) -> Step:
     options += [f"--target={build.target}"] if build.target else []
 
     name = ["image", build.dockerfile or "", *["container"] * build.for_containers, *filter(None, [build.target])]
-    step = script_step("build", node.layout.builds + BASES, " ".join(base_names(build, tree)), build.dockerfile or "",
-                       *options)
-    return replace(step, inputs=[EVERYTHING], name=name)
+    step = script_step("archive" if build.for_engine else "build", node.layout.builds + BASES,
+                       " ".join(base_names(build, tree)), build.dockerfile or "", *options)
+    return replace(step, inputs=[EVERYTHING], name=name + ["archive"] * build.for_engine)
 
 
 def explain_late_syntax(build: Build, tree: str) -> str:

@@ -14,6 +14,8 @@ DATABASE = "memories-database"
 CACHE = "memories-cache"
 BUILDER = 65533  # Neither Debian nor systemd gives out this id, while `nobody` may be a service's.
 DATABASE_SOCKETS = "/.database/live"  # below the data directory
+IMAGE_TREE = "/app"  # %p in a swarm's containers
+IMAGE_DATA = "/memories/data"  # %d there
 SYSTEM_DIRECTORIES = "/", "/etc", "/opt", "/srv", "/usr", "/usr/local", "/var", "/var/lib", "/var/tmp"
 
 

@@ -11,6 +11,7 @@ from dataclasses import dataclass, replace
 from .base import digest_of, members_of, parse, require
 from .database import relay_port
 from .entering import entry_for, key_of, text_of, with_contents
+from .entry import USUAL_PATH
 from .languages import LANGUAGES, TOOLS, tools_in
 from .layout import CACHE, DATABASE, GATEWAY
 from .manifest import entries
@@ -40,6 +41,8 @@ def build_variables(build: Build, top: str, own: dict[str, str], builds: bool = 
         for variable, value in {**TOOLS[name].environment, **(TOOLS[name].build_environment if builds else {})}.items():
             variables[variable] = value.replace("%p", top).replace("%t", directory)
     path = [*(f"{top}/{place}" for place in places), *(f"{tools[name]}/{TOOLS[name].place}" for name in tools)]
+    if build.for_engine and "PATH" not in own:  # Of the node's programs, containers get only those of /usr.
+        path.append(USUAL_PATH)
     return {**variables, **own, "PATH": ":".join([*path, {"PATH": os.defpath, **os.environ, **own}["PATH"]])}
 
 

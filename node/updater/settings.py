@@ -79,6 +79,7 @@ class Build:
     withheld: list[str] | None = None  # the names of the rest
     target: str | None = None  # a stage of the Dockerfile
     for_containers: bool = False  # the image keeps its owners
+    for_engine: bool = False  # the result goes to a swarm's engine
     rebuilt: str = ""  # as in Settings
 
     @property
@@ -118,6 +119,20 @@ class Job:
 
 
 @dataclass(frozen=True)
+class Builder:
+    """The member `engine`: this node builds for a swarm, and runs its jobs as containers."""
+    socket: str
+    image: str = ""  # the name of what is built
+    volume: str = ""  # has the data directory
+    services: list[Document] = field(default_factory=list)  # the workload's, with their secret files
+    keep: list[str] = field(default_factory=list)  # that of the settings, which on such a node have none
+
+    @property
+    def service_names(self) -> list[str]:
+        return [service["name"] for service in self.services]
+
+
+@dataclass(frozen=True)
 class Occasion:
     """What holds for one update only, and is not stored."""
     release: int | None = None
@@ -144,6 +159,7 @@ class Settings:
     release: Release | None
     build: Build | None
     overlap: Overlap | None
+    engine: Builder | None = None
     static: str = ""
     keep: list[str] | None = None
     registries: list[Document] = field(default_factory=list)
@@ -179,6 +195,9 @@ class Settings:
     @property
     def runs_code(self) -> bool:
         """A static site alone needs nothing of what has built it. `commands` get no tools."""
+        if self.engine:  # The image's name covers neither jobs nor services.
+            return True
+
         own = [name for name in self.services if not name.startswith("memories-")]
         return bool(not self.static or own[1:] or self.jobs or self.release)
 
@@ -212,7 +231,10 @@ def expand_all(value: object, layout: Layout, tree: str, passwords: Passwords | 
 
 
 def parse_settings(document: Document, layout: Layout, passwords: Passwords | None = None) -> Settings:
-    build = parse(Build, document["build"], rebuilt=document.get("rebuilt", "")) if "build" in document else None
+    build = None
+    if "build" in document:
+        build = parse(Build, document["build"], rebuilt=document.get("rebuilt", ""), for_engine="engine" in document)
+
     trees = {digest: digest for digest in map(digest_in, document.get("trees", []))}
     name = bundle = digest_in(document["directory"]) if document.get("directory") else ""
     if build:  # Another build of the same files gets another tree.
@@ -227,6 +249,7 @@ def parse_settings(document: Document, layout: Layout, passwords: Passwords | No
         trees[name] = bundle
     expanded = expand_all(document, layout, layout.trees + name, passwords)
     overlap = expanded.get("overlap")
+    engine = parse(Builder, expanded["engine"], keep=document.get("keep") or []) if "engine" in document else None
     return parse(Settings, document, document=document, tree_name=name, tree=layout.trees + name, trees=trees,
                  files=[parse(File, file) for file in expanded.get("files", [])],
                  commands=expanded.get("commands", []),
@@ -236,4 +259,5 @@ def parse_settings(document: Document, layout: Layout, passwords: Passwords | No
                  jobs={job["name"]: parse(Job, job, schedule=parse(Schedule, job["schedule"]))
                        for job in expanded.get("jobs", [])},
                  release=parse(Release, expanded["release"]) if document.get("release") else None,
+                 engine=engine, keep=None if engine else document.get("keep"),
                  build=build, overlap=overlap and parse(Overlap, overlap, health=parse(Check, overlap)))

@@ -13,6 +13,7 @@ from .base import Refusal, Tell, remove, try_to_write
 from .commands import run
 from .container_data import warn_of_container_data
 from .database import relay_port
+from .engine_image import provide_image
 from .entering import check_volumes, keys_of
 from .executables import check_programs, check_start
 from .files import put_files
@@ -114,6 +115,9 @@ class Update:
         prepare_control(self.node)
 
     def build(self) -> None:
+        if self.settings.engine:
+            return provide_image(self.node, self.settings, self.system, self.occasion, self.begin("the build"))
+
         if self.settings.build:
             self.begin("the build")
         refuse_to_leave_behind(self.node, self.settings, self.occasion)
@@ -293,7 +297,30 @@ class Update:
             if node.processes.programs[DATABASE].stamp != programs[DATABASE].stamp:
                 start_database(node, programs)
 
+    def report(self) -> dict[str, object]:
+        """The members of an answer that are there only if they have content."""
+        node = self.node
+        members = {"tools": node.state.tools, "notes": list(node.notes), "warnings": list(node.warnings)}
+        return {name: value for name, value in members.items() if value}
+
+    def apply_to_builder(self) -> dict[str, object]:
+        """The swarm starts the services and runs the release command. This node only has the image and the jobs."""
+        node, settings = self.node, self.settings
+        node.warnings, node.notes = [], []
+        self.await_bootstrap()
+        check_jobs(settings)
+        self.build()
+
+        with node.recording_done() as state:
+            state.settings = settings
+            state.prepared = []
+        node.store.pending.update(dict.fromkeys(settings.bundles, 0))
+        return {"done": True, "restarted": [], "needs_restart": [], **self.report()}
+
     def apply(self) -> dict[str, object]:
+        if self.settings.engine:
+            return self.apply_to_builder()
+
         self.passwords = choose_passwords(self.occasion.revoked_passwords)
         self.settings = parse_settings(self.settings.document, self.node.layout, self.passwords)
         with self.until_switched:
@@ -329,10 +356,7 @@ class Update:
         finish_switch(node, former)
         refresh_list(node)
         return {"done": True, "restarted": sorted({*started, *restarted}), "needs_restart": left,
-                **({"tools": node.state.tools} if node.state.tools else {}),
-                **({"overlapped": True} if overlaps else {}),
-                **({"notes": list(node.notes)} if node.notes else {}),
-                **({"warnings": list(node.warnings)} if node.warnings else {})}
+                **({"overlapped": True} if overlaps else {}), **self.report()}
 
     def build_ahead(self) -> dict[str, object]:
         """Before the node restarts for these settings. `apply` then finds their bundles and their build's results."""

@@ -59,7 +59,8 @@ class Bundle:
         if entries is None:
             entries = [["program" if content.startswith((b"#!", b"\x7fELF", b"MZ")) else "file", path, len(content),
                         sha256(content)] for path, content in files.items()]
-            entries += [["directory", path] for path in {os.path.dirname(path) for path in files} - {""}]
+            parents = {str(parent) for path in files for parent in Path(path).parents}
+            entries += [["directory", path] for path in parents - {"."}]
             entries.sort(key=lambda entry: entry[1])
         self.manifest = "".join(json.dumps(line) + "\n" for line in [{"bundle": 1}, *entries]).encode()
         self.digest = sha256(self.manifest)
