@@ -1,6 +1,6 @@
 """The updater as the one text that receivers of all releases take. node/pack.py adds the zip of node/updater.
 
-The receiver executes it, and then calls `handle` and `pause`. With `run` or `enter` it is a program.
+The receiver executes it, and then calls `handle` and `pause`. With `run`, `enter` or `attach` it is a program.
 """
 import binascii
 import os
@@ -28,6 +28,9 @@ if sys.argv[1] == "run":
 elif sys.argv[1] == "enter":
     from updater.container import enter
     enter(*sys.argv[2:])
+elif sys.argv[1] == "attach":
+    from updater.engine_attach import run_attached
+    os._exit(run_attached(*sys.argv[2:]))  # The input may still be open.
 else:
     from typing import IO
 

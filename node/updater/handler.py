@@ -16,6 +16,7 @@ from .base import Answer, Document, Refusal, digest_of, empty_directory, load, p
 from .build_report import BuildReport
 from .container_data import report_layers
 from .database import keep_postgresql
+from .engine_jobs import adopt_containers
 from .entry import LAYERS, make_closed_directory
 from .files import put_files
 from .gateway import DrainLease, end_drain, hold, limit_log, prepare_certificates, prepare_control, report_requests
@@ -342,6 +343,8 @@ class Handler:
         if data_lack_release(node) and node.update_lock.acquire():
             self.task = Task("", Update(node, self.versions, node.state.settings, Occasion()))
             spawn(self.catch_up, self.task.update)
+        if node.state.settings.engine:
+            spawn(adopt_containers, node.state.settings.engine)
         spawn(self.timetable.run)
         spawn(undo_interrupted_rotation, node)
         spawn(self.versions.finish_interrupted)

@@ -5,27 +5,42 @@ import fcntl
 import json
 import os
 import socket
+import sys
 import threading
 import time
 from contextlib import ExitStack, suppress
 from dataclasses import replace
 
-from .base import Refusal, listen_at, members_of, parse, peer_of, require, spawn
+from .base import Refusal, listen_at, members_of, parse, peer_of, require, spawn, write_fully
 from .commands import in_place_of
+from .engine_jobs import create_container, find_obstacle
 from .layout import GATEWAY
 from .node import Node
 from .processes import Process, identity
 from .programs import as_command, programs_of
 from .release import data_lack_release
-from .runner import RUN_SOCKET, JobRecord, JobResult, Order, Request, read_job_record, write_job_record
+from .runner import RUN_REFUSED, RUN_SOCKET, Contained, Credentials, JobRecord, JobResult, Order, Request
+from .runner import read_job_record, write_job_record
 
 RESTORE_MARK = "/.memories-restore/kept"  # among the data, until the restored ones are known to work
 UPDATE_WAIT_S = 20
+MESSAGE_CHARACTERS = 300  # fit into a job's record
 
 
 def is_being_restored(node: Node) -> bool:
     """Data that were put back by other means wait for their migration too."""
     return os.path.exists(node.layout.data + RESTORE_MARK) or data_lack_release(node)
+
+
+def obstacle_for(node: Node, name: str) -> str:
+    """On a swarm's builder: what the job has to wait for. Otherwise empty."""
+    settings = node.state.settings
+    job = settings.jobs.get(name)
+    return find_obstacle(settings.engine, job.service) if settings.engine and job else ""
+
+
+def log_for_job(name: str, text: str) -> None:
+    write_fully(1, f"job {name}: {text}\n".encode())
 
 
 # ---- Records ----
@@ -99,6 +114,49 @@ def order_for(node: Node, request: Request) -> Order:
                    unit=f"/etc/systemd/system/{layout.unit('memories-receiver')}")
 
 
+def order_for_container(node: Node, request: Request, runner: int) -> Order:
+    settings = node.state.settings
+    assert settings.engine
+    job, path = settings.jobs.get(request.job), settings.engine.socket
+    container, service = create_container(settings, request, runner)
+    return Order(request.job, [sys.executable, "-I", "-S", "updater.py", "attach", path, container],
+                 job.timeout_s if job else 0, request.terminal, Credentials(), {}, os.getcwd(), "", "",
+                 contained=Contained(path, container, service))
+
+
+def await_swarm(node: Node, request: Request) -> None:
+    """A run that is due waits for as long as it may be late. The caller holds update_lock, which is free meanwhile."""
+    began = time.monotonic()
+    while obstacle := obstacle_for(node, request.job):
+        limit_s = node.state.settings.jobs[request.job].catch_up_s if request.is_due else 0
+        require(time.monotonic() < began + limit_s, f"no job starts now: {obstacle}")
+        node.update_lock.release()
+        time.sleep(1)
+        node.update_lock.acquire()
+
+
+def take_order(node: Node, records: JobRecords, request: Request, runner: int,
+               stack: ExitStack) -> tuple[Order, list[int]]:
+    """Also returns the descriptors of a job's log and record."""
+    if not node.state.settings.engine:
+        order = order_for(node, request)
+        return order, [1, records.claim(order.job, stack)] if order.job else []
+    if not request.job:
+        return order_for_container(node, request, runner), []
+
+    await_swarm(node, request)
+    require(request.job in node.state.settings.jobs, f"the node has no job {request.job} yet")
+    record = records.claim(request.job, stack)  # First, since the container takes the name of the job's last one.
+    try:
+        return order_for_container(node, request, runner), [1, record]
+    except Refusal as refusal:
+        problem = f"could not be started: {ascii(refusal.message)[1:-1]}"[:MESSAGE_CHARACTERS]
+        log_for_job(request.job, problem)
+        last = JobResult("failed", read_job_record(record).started_ms, RUN_REFUSED, message=problem)
+        write_job_record(record, JobRecord(last=last))
+        raise
+
+
 def note_runner(node: Node, pid: int, order: Order) -> None:
     """The runner's version stays on the node while it lives."""
     table = node.processes
@@ -124,9 +182,9 @@ def serve_runner(node: Node, records: JobRecords, connection: socket.socket) -> 
             try:
                 if request.job:
                     exclude_updates(node, request, stack)
-                answer = order = order_for(node, request)
-                descriptors = [1, records.claim(order.job, stack)] if order.job else []
-                note_runner(node, peer_of(connection)[0], order)
+                runner = peer_of(connection)[0]
+                answer, descriptors = take_order(node, records, request, runner, stack)
+                note_runner(node, runner, answer)
             except (Refusal, OSError) as error:
                 answer, descriptors = {"message": error.message if isinstance(error, Refusal) else str(error)}, []
             socket.send_fds(connection, [b"\n"], descriptors)

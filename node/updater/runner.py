@@ -21,6 +21,7 @@ from dataclasses import dataclass, field
 from typing import Any, Callable
 
 from .base import Refusal, has_hung_up, members_of, parse, write_fully
+from .engine import Engine, EngineError
 from .memory import describe_shortage, starting_command
 from .memory_guard import count_kills
 from .restrictions import explain_failed_start, restrict_like
@@ -34,6 +35,7 @@ RECEIVER_START_S = 20
 RECEIVER_AWAY_S = 60  # After that the node counts as stopped.
 JOB_RECORD_BYTES = 512
 JOB_LINE_BYTES = 4000  # A pipe does not mix writes of this size.
+SERVICE_CHECK_S = 1
 
 
 @dataclass(frozen=True)
@@ -45,6 +47,7 @@ class Request:
     service: str = ""
     terminal: bool = False
     in_data: bool = False  # it starts in %d, not in the tree
+    terminal_type: str = ""  # TERM, if the runner has the terminal that the request asks for
 
 
 @dataclass(frozen=True)
@@ -54,6 +57,14 @@ class Credentials:
     group: int | None = None
     extra_groups: list[int] | None = None
     umask: int = -1
+
+
+@dataclass(frozen=True)
+class Contained:
+    """On a swarm's builder: the container for which the command stands, see engine_attach.py."""
+    socket: str
+    container: str
+    service: str = ""  # whose volume it has
 
 
 @dataclass(frozen=True)
@@ -72,6 +83,7 @@ class Order:
     unit: str = ""
     service_unit: str = ""
     is_confined: bool = True
+    contained: Contained | None = None
 
 
 @dataclass(frozen=True)
@@ -266,6 +278,35 @@ class Runner:
         return code
 
 
+class ContainerRunner(Runner):
+    """A container is no child of this process, and survives the command that stands for it."""
+    checked_at = 0.0
+
+    def has_lost_service(self, contained: Contained) -> bool:
+        """A backup or a restore removes the services with volumes, and then waits for the containers that have one."""
+        if not contained.service or time.monotonic() < self.checked_at + SERVICE_CHECK_S:
+            return False
+
+        self.checked_at = time.monotonic()
+        with suppress(EngineError):
+            return not Engine(contained.socket, SERVICE_CHECK_S).find("GET /services/" + contained.service)
+        return False
+
+    def reason_to_end(self, elapsed_s: float) -> str:
+        assert self.order.contained
+        reason = super().reason_to_end(elapsed_s)
+        if not reason and self.has_lost_service(self.order.contained):
+            return "was ended because its service was stopped, as for a backup or a restore"
+        return reason
+
+    def execute(self) -> tuple[int, str]:
+        assert self.order.contained
+        outcome = super().execute()
+        with suppress(EngineError):  # The receiver tries again.
+            Engine(self.order.contained.socket).remove_container(self.order.contained.container)
+        return outcome
+
+
 def ask_for_order(receiver: socket.socket, request: object) -> tuple[Order, list[int]]:
     deadline = time.monotonic() + RECEIVER_START_S
     while receiver.connect_ex(RUN_SOCKET) and time.monotonic() < deadline:
@@ -279,20 +320,26 @@ def ask_for_order(receiver: socket.socket, request: object) -> tuple[Order, list
         raise Refusal(503, "the node's receiver does not answer; a backup or a restore may have stopped it")
     if "message" in answer:
         raise Refusal(422, answer["message"])
-    return parse(Order, answer, account=parse(Credentials, answer["account"])), descriptors
+
+    contained = answer.get("contained") and parse(Contained, answer["contained"])
+    return parse(Order, answer, account=parse(Credentials, answer["account"]), contained=contained), descriptors
 
 
 def run_as_requested(request: str, *command: str) -> int:
     os.umask(0o22)
     receiver = socket.socket(socket.AF_UNIX)
+    asked: dict[str, object] = {"command": command, **json.loads(request)}
+    if asked.get("terminal") and os.isatty(0):
+        asked["terminal_type"] = os.environ.get("TERM") or "dumb"
+
     try:
-        order, descriptors = ask_for_order(receiver, {"command": command, **json.loads(request)})
+        order, descriptors = ask_for_order(receiver, asked)
     except Refusal as refusal:
         write_fully(2, f"memories: {refusal.message}\n".encode(errors="replace"))
         return RUN_REFUSED
     with suppress(OSError):  # A backup or a restore waits for this lock before it touches the data.
         fcntl.flock(os.open(order.unit, os.O_RDONLY), fcntl.LOCK_SH | fcntl.LOCK_NB)
-    runner = Runner(order, receiver, *descriptors)
+    runner = (ContainerRunner if order.contained else Runner)(order, receiver, *descriptors)
     code = runner.execute_job() if order.job else runner.execute()[0]
     if runner.ending:
         write_fully(2, f"memories: the {'job' if order.job else 'command'} {runner.ending}\n".encode())

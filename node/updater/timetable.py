@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from .base import Refusal, digest_of, load, members_of, parse, save, spawn, write_fully
 from .cron import is_clock_reset, next_moment, time_zone_of
 from .database import await_database
-from .jobs import JobRecords, is_being_restored
+from .jobs import JobRecords, is_being_restored, log_for_job, obstacle_for
 from .node import Node
 from .settings import Job, Settings
 
@@ -40,10 +40,6 @@ def next_due(job: Job, settled: float, now: float) -> float:
     return next_moment(job.schedule, max(settled, now - job.catch_up_s))
 
 
-def log_for_job(name: str, text: str) -> None:
-    write_fully(1, f"job {name}: {text}\n".encode())
-
-
 def settle(rows: dict[str, Row], job: Job, now: float, may_start: bool) -> bool:
     """Brings the job's row up to date. Returns whether the job has to start."""
     row, fresh = rows.get(job.name), Row(digest_of([vars(job.schedule), job.paused]), now)
@@ -62,11 +58,14 @@ class Timetable:
         self.node, self.records = node, records
         self.rows = {name: parse(Row, row) for name, row in load("timetable.json").items()}
         self.has_news = threading.Event()  # the settings may have changed
+        self.is_held_up = False  # a job is due, and waits for the swarm
 
-    def report_on(self, job: Job, now: float) -> dict[str, object]:
+    def report_on(self, job: Job, now: float, obstacle: str) -> dict[str, object]:
         record, is_running = self.records.look_at(job.name)
         report = members_of(record)
         report["state"] = "running" if is_running else "paused" if job.paused else "scheduled"
+        if obstacle and report["state"] == "scheduled":
+            report.update(state="waiting", waits_for=obstacle)
         if record.last:
             report["last"] = members_of(record.last)
         if not job.paused:
@@ -75,7 +74,16 @@ class Timetable:
         return report
 
     def report(self) -> dict[str, object]:
-        return {name: self.report_on(job, time.time()) for name, job in self.node.state.settings.jobs.items()}
+        jobs = self.node.state.settings.jobs
+        examples = {job.service: name for name, job in jobs.items()}
+        obstacles = {service: obstacle_for(self.node, name) for service, name in examples.items()}
+        return {name: self.report_on(job, time.time(), obstacles[job.service]) for name, job in jobs.items()}
+
+    def has_to_wait(self, job: Job, now: float) -> bool:
+        """The swarm is asked only for a job that is due."""
+        row = self.rows.get(job.name)
+        is_due = row and not job.paused and next_moment(job.schedule, row.settled) <= now
+        return bool(is_due and obstacle_for(self.node, job.name))
 
     def start_job(self, name: str) -> None:
         try:
@@ -94,7 +102,9 @@ class Timetable:
         for name in before.keys() - wanted.keys():
             if self.records.forget(name):
                 del self.rows[name]
-        due = [name for name, job in wanted.items() if settle(self.rows, job, now, may_start)]
+        waiting = [name for name, job in wanted.items() if may_start and self.has_to_wait(job, now)]
+        self.is_held_up = bool(waiting)
+        due = [name for name, job in wanted.items() if settle(self.rows, job, now, may_start and name not in waiting)]
         if self.rows != before:
             with suppress(OSError):  # A job may be what frees the disk.
                 save("timetable.json", self.rows)
@@ -114,4 +124,5 @@ class Timetable:
                 self.start_due_jobs(now, may_start)
             except Exception as error:  # The next minute may be better.
                 write_fully(1, f"jobs can't be started: {error!r}\n".encode())
-            self.has_news.wait(None if not self.rows else 60 - now % 60 if may_start else 1)
+            pause_s = 60 - now % 60 if may_start and not self.is_held_up else 1
+            self.has_news.wait(pause_s if self.rows else None)

@@ -135,13 +135,16 @@ static int set_receiver_command(json_object *receiver, json_object *shipment, co
                        (const char *const[]){ SCRIPT, "serve", "%c", "%d", "%l", address, port, advertised, NULL });
 }
 
-/* It comes last, because the first service's account owns the data. */
+/* It comes last, because the first service's account owns the data. A node with an engine has no launcher, so
+ * `memories run` finds the updater by the receiver's variables. */
 static int add_receiver(json_object *services, json_object *shipment)
 {
     json_object *receiver = json_object_new_object();
     return json_add(services, receiver) || json_set_string(receiver, "name", RECEIVER_SERVICE) ||
            set_receiver_command(receiver, shipment, "%a", "%r") || json_set_string(receiver, "restart", "always") ||
-           json_set_string(receiver, "user", "root");
+           json_set_string(receiver, "user", "root") ||
+           (shipment_has_engine(shipment) &&
+            json_fill(receiver, JSON_OBJECT("environment", JSON_TEXT("MEMORIES_CONFIGURATION", "%c"))));
 }
 
 static int bring_receiver(json_object *node)

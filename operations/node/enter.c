@@ -152,8 +152,9 @@ static int choose_host(struct execution *execution, memories_error **error)
 
 static int choose_for_service(struct execution *execution, memories_error **error)
 {
-    bool has_containers = json_get_array(record_spec(execution->session->record), "services");
-    return has_containers ? choose_container(execution, error) : choose_host(execution, error);
+    bool is_container = execution->variables == EXEC_PROGRAM_VARIABLES &&
+                        json_get_array(record_spec(execution->session->record), "services");
+    return is_container ? choose_container(execution, error) : choose_host(execution, error);
 }
 
 /* The node that the caller has named, or else the first one that is ready. */

@@ -39,8 +39,26 @@ static int add_job(json_object *status, json_object *planned, json_object *told)
     return json_take_members(job, planned, (const char *const[]){ "name", "at", NULL }) ||
            json_set_string(job, "time_zone", json_get_string(json_get(planned, "schedule"), "time_zone")) ||
            json_set_string(job, "state", state ? state : "unknown") ||
+           json_take_members(job, told, (const char *const[]){ "waits_for", NULL }) ||
            set_time(job, "running_since", json_get_int(told, "started_ms", 0)) ||
            set_time(job, "next", json_get_int(told, "next_ms", 0)) || (last && add_last(status, job, last));
+}
+
+/* The rest of a swarm goes on without its builder, so the status has to say that the jobs don't. */
+static int warn_of_builder(json_object *status, json_object *node, json_object *told)
+{
+    if (!told) {
+        AUTO_FREE char *warning = text_format("the jobs run only on %s, and wait while it is down; runs that are "
+                                              "later than their catch_up_s are skipped",
+                                              json_get_string(node, "name"));
+        return verdict_warn(status, warning);
+    }
+
+    json_object *waiting = json_find_having(json_get_array(status, "jobs"), "waits_for");
+    if (!waiting)
+        return 0;
+    AUTO_FREE char *warning = text_format("jobs are waiting: %.300s", json_get_string(waiting, "waits_for"));
+    return verdict_warn(status, warning);
 }
 
 int jobs_report(struct session *session, json_object *resources, json_object *status, memories_error **error)
@@ -57,5 +75,7 @@ int jobs_report(struct session *session, json_object *resources, json_object *st
     int failed = problem && verdict_warn(status, warning);
     json_each_while(jobs, job, !failed)
         failed = add_job(status, job, json_get(told, json_get_string(job, "name")));
+    if (!failed && shipment_has_engine(shipment_of(node)) && !json_says(status, "status", "stopped"))
+        failed = warn_of_builder(status, node, told);
     return failed ? error_no_memory(error) : 0;
 }

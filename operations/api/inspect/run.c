@@ -43,7 +43,8 @@ static int check(const struct session *session, json_object *shipment, const cha
         error_hint(error, "`memories exec %s` runs a program on a node", session->id);
         return MEMORIES_UNSUPPORTED;
     }
-    int failed = require_named(session, json_get(shipment, "services"), "service", service, error);
+    json_object *owner = shipment_has_engine(shipment) ? json_get(shipment, "engine") : shipment;
+    int failed = require_named(session, json_get(owner, "services"), "service", service, error);
     return failed ? failed : require_named(session, json_get(shipment, "jobs"), "job", job, error);
 }
 
@@ -83,6 +84,14 @@ static int read_options(struct memories_exec_options *options, const struct memo
            argument_flags(options->flags, MEMORIES_EXEC_INPUT | MEMORIES_EXEC_TERMINAL, error);
 }
 
+/* A service with the variables that start_runner needs: any launcher, or on a swarm's builder the receiver. */
+static const char *choose_launcher(json_object *shipment)
+{
+    if (shipment_has_engine(shipment))
+        return RECEIVER_SERVICE;
+    return json_get_string(json_at(json_get(shipment, "services"), 0), "name");
+}
+
 /* Adds the time limit for a caller that runs the words itself. */
 static char *result_text(const struct session *session, json_object *result, memories_error **error)
 {
@@ -113,8 +122,8 @@ static char *describe(memories_context *context, const char *id, const struct me
     if (!request)
         return error_null(error);
     options.command = (const char *const[]){ "sh", "-c", start_runner, "sh", request, NULL };
-    if (!is_exec) /* any launcher will do */
-        options.service = json_get_string(json_at(json_get(shipment, "services"), 0), "name");
+    if (!is_exec)
+        options.service = choose_launcher(shipment);
     AUTO_JSON json_object *result = exec_describe(session, &options, EXEC_LAUNCHER_VARIABLES, error);
     if (result && !is_exec)
         json_object_object_del(result, "service");

@@ -1,18 +1,26 @@
 """A swarm's builder, as docs/shipping.md describes it; builder.sh runs this."""
+import base64
+import fcntl
 import io
+import json
 import os
 import re
+import select
+import struct
 import subprocess
 import sys
+import termios
+import time
 import unittest
 import zipfile
 from pathlib import Path
 from unittest import mock
 
-from receiver_node import TEST_DIR, Bundle, Node
+from receiver_node import PYTHON, TEST_DIR, Bundle, Node, wait_until
+from test_jobs import job, schedule
 
 with mock.patch.object(sys, "path", [str(Path(__file__).parents[3] / "node"), *sys.path]):
-    from updater.engine import Engine
+    from updater.engine import Engine, label_filter
 
 SOCKET = str(TEST_DIR / "docker.sock")
 USR = {"Type": "bind", "Source": "/usr", "Target": "/usr", "ReadOnly": True}
@@ -146,6 +154,165 @@ class Images(BuilderCase):
         self.assertEqual(output_of(self.image("one"), "echo uploads/* /memories/data/.kept/var/lib/shop/*", data),
                          "uploads/logo uploads/new /memories/data/.kept/var/lib/shop/state")
         self.assertEqual(engine.find_image(self.image("one"))["Config"]["Cmd"], ["serve"])
+
+
+class Runs(BuilderCase):
+    """The test does what converge would: it defines the service. No task of it is needed."""
+    SECRETS = [{"name": "web", "secrets": [{"path": "/memories/config/key", "content": "100%% hush"}]}]
+
+    @classmethod
+    def setUpClass(cls):
+        engine.ask("POST /swarm/init", {"ListenAddr": "192.0.2.1:2377", "AdvertiseAddr": "192.0.2.1"})
+        engine.ask("POST /networks/create", {"Name": "services", "Driver": "overlay", "Attachable": True})
+        cls.secret = engine.ask("POST /secrets/create", {"Name": "key", "Data": "eA=="})["ID"]
+        cls.config = engine.ask("POST /configs/create", {"Name": "ca", "Data": base64.b64encode(b"ca ").decode()})["ID"]
+
+    def define(self, tag, *mounts):
+        def file(path):
+            return {"Name": path, "UID": "65532", "GID": "0", "Mode": 0o400}
+
+        program = {"Image": engine.find_image(self.image(tag))["Id"], "Mounts": [USR, *mounts],
+                   "Env": ["NODE={{.Node.Hostname}}", 'TOKEN=sesame{{"{{"}}'],
+                   "Secrets": [{"SecretID": self.secret, "SecretName": "key", "File": file("/memories/config/key")}],
+                   "Configs": [{"ConfigID": self.config, "ConfigName": "ca", "File": file("/var/run/uses/ca")}]}
+        self.create_service("web", {"ContainerSpec": program, "Networks": [{"Target": "services"}]}, 0)
+
+    def create_service(self, name, task, replicas, **labels):
+        engine.find("DELETE /services/" + name)
+        engine.ask("POST /services/create", {"Name": name, "TaskTemplate": task, "Labels": labels,
+                                             "Mode": {"Replicated": {"Replicas": replicas}},
+                                             "EndpointSpec": {"Mode": "dnsrr"}})
+        self.addCleanup(engine.find, "DELETE /services/" + name)
+
+    def ship_version(self, tag, *jobs):
+        self.ship(tag, {"version": tag.encode()}, services=self.SECRETS, jobs=jobs)
+
+    def begin(self, ends=subprocess.PIPE, **request):
+        runner = subprocess.Popen([PYTHON, "-I", "-S", "updater.py", "run", json.dumps(request)],
+                                  cwd=self.node.private, stdin=ends, stdout=ends, stderr=ends)
+        self.addCleanup(runner.__exit__, None, None, None)
+        self.addCleanup(runner.kill)
+        return runner
+
+    def begin_until_ready(self, **request):
+        runner = self.begin(**request)
+        self.assertEqual(runner.stdout.readline(), b"ready\n")
+        return runner
+
+    def outcome(self, runner, given=b""):
+        output, errors = runner.communicate(given, timeout=60)
+        return runner.returncode, output, errors
+
+    def report(self):
+        return self.node.ask("PUT", "jobs", b"{}")[1]["clean"]
+
+    def containers(self, label="memories.runner"):
+        return engine.ask("GET /containers/json?all=1&" + label_filter(label))
+
+    def test_a_command_gets_what_its_service_has(self):
+        self.ship_version("one")
+        self.define("one")
+        self.ship_version("two")
+        script = 'cat version /run/uses/ca /memories/config/key; echo " $NODE $TOKEN"; echo aside >&2; exit 7'
+        self.assertEqual(self.outcome(self.begin(command=["sh", "-c", script])),
+                         (7, f"oneca 100% hush {os.uname().nodename} sesame{{{{\n".encode(), b"aside\n"))
+
+        data = os.urandom(1 << 20)
+        self.assertEqual(self.outcome(self.begin(command=["cat"]), data), (0, data, b""))
+        self.assertEqual(self.outcome(self.begin(command=["no-such-program"]))[0], 127)
+        self.assertIn(b"which has: web", self.outcome(self.begin(command=["true"], service="other"))[2])
+        self.assertEqual(self.containers(), [])
+
+    def test_a_terminal(self):
+        self.ship_version("one")
+        self.define("one")
+        master, slave = os.openpty()
+        self.addCleanup(os.close, master)
+        fcntl.ioctl(master, termios.TIOCSWINSZ, struct.pack("4H", 33, 111, 0, 0))
+        runner = self.begin(slave, command=["sh", "-c", "read line; echo got $line $(stty size); sleep 600"],
+                            terminal=True)
+        os.close(slave)
+
+        os.write(master, b"typed\n")
+        shown = b""
+        while b"got typed 33 111" not in shown:
+            self.assertTrue(select.select([master], [], [], 60)[0], shown)
+            shown += os.read(master, 4096)
+        os.write(master, b"\x03")
+        self.assertEqual(runner.wait(60), 130)
+
+    def test_no_container_outlives_its_runner(self):
+        waits = {"command": ["sh", "-c", "trap 'exit 9' TERM; echo ready; sleep 600 & wait"]}
+        self.ship_version("one")
+        self.define("one", {"Type": "volume", "Source": "files", "Target": "/files"})
+        runner = self.begin_until_ready(**waits)
+        self.assertFalse([path for path in Path("/proc").glob("[0-9]*/cmdline") if b"sesame" in path.read_bytes()])
+        runner.terminate()
+        self.assertEqual(runner.wait(60), 9)
+
+        runner = self.begin_until_ready(**waits)
+        runner.stdout.close()
+        runner.stderr.close()
+        self.assertEqual((runner.wait(60), self.containers()), (143, []))
+
+        self.begin_until_ready(**waits).kill()
+        wait_until(lambda: not self.containers())
+
+        survivor, victim = self.begin_until_ready(**waits), self.begin_until_ready(**waits)
+        self.node.kill_receiver()
+        victim.kill()
+        wait_until(lambda: len(self.containers()) == 1)
+        self.assertIsNone(survivor.poll())
+
+        engine.ask("DELETE /services/web")
+        self.assertIn(b"as for a backup", self.outcome(survivor)[2])
+        self.assertEqual(self.containers(), [])
+
+    def test_a_job_runs_alone_and_ends_in_time(self):
+        self.ship_version("one", job("trap '' TERM; echo ready; sleep 600", timeout_s=3))
+        self.define("one")
+        runner = self.begin_until_ready(job="clean")
+        self.assertEqual([each["Names"] for each in self.containers("memories.job")], [["/memories-job-clean"]])
+        self.assertIn(b"is still running", self.outcome(self.begin(job="clean"))[2])
+        self.assertEqual(self.report()["state"], "running")
+
+        self.assertEqual((runner.wait(60), self.containers()), (124, []))
+        self.assertEqual(self.report()["last"]["message"], "did not end within 3 s")
+
+    def miss_runs(self, seconds):
+        """As if the node had been down for this long."""
+        self.node.halt()
+        rows = json.loads((self.node.private / "timetable.json").read_text())
+        rows["clean"]["settled"] -= seconds
+        (self.node.private / "timetable.json").write_text(json.dumps(rows))
+        self.node.boot()
+
+    def test_a_missed_job_waits_for_the_update_and_the_release(self):
+        earlier = time.gmtime(time.time() - 600)
+        clean = job("grep -q two version", schedule=schedule(minutes=[earlier.tm_min], hours=[earlier.tm_hour]))
+        self.ship_version("one", clean)
+        self.assertIn("no service web", self.report()["waits_for"])
+        self.define("one")
+        self.assertEqual(self.report()["state"], "scheduled")
+
+        self.ship_version("two", clean)
+        self.miss_runs(1200)
+        self.assertIn(b"an update has not reached", self.outcome(self.begin(job="clean"))[2])
+        program = {"Image": engine.find_image(self.image("two"))["Id"], "Mounts": [USR], "Args": ["sleep", "600"]}
+        self.create_service("release", {"ContainerSpec": {**program, "StopSignal": "SIGKILL"}}, 1,
+                            **{"memories.release": "key"})
+        self.define("two")
+        self.assertEqual([self.report().get(key) for key in ("state", "waits_for", "last")],
+                         ["waiting", "the release command is running", None])
+
+        engine.ask("DELETE /services/release")
+        self.assertEqual(wait_until(lambda: self.report().get("last"))["result"], "succeeded")
+
+    def test_a_job_without_a_container_has_failed(self):
+        self.ship("one", {"version": b"one"}, services=[{"name": "web"}], jobs=[job("true")])
+        self.define("one")
+        self.assertEqual(self.outcome(self.begin(job="clean"))[0], 125)
+        self.assertIn("could not be started: the secret file", self.report()["last"]["message"])
 
 
 if __name__ == "__main__":
