@@ -160,6 +160,12 @@ static const char *only_site(json_object *spec)
     return text_begins_with(name, "*") ? NULL : name;
 }
 
+void server_hide_management(json_object *request, json_object *document)
+{
+    if (json_get(request, "user"))
+        json_object_object_del(document, "environment");
+}
+
 int server_add_environment(struct memories_call *call, json_object *spec, const char *authority, json_object *document)
 {
     json_object *environment = json_ensure_object(document, "environment");

@@ -153,6 +153,48 @@ static int32_t check_name(const struct postgres *cluster, json_object *user, enu
                        "an earlier release has set %s up, with one database for all users", cluster->deployment);
 }
 
+/* Whether the cluster has, or has had, a user of another database. */
+static bool knows_other_databases(const struct postgres *cluster, const char *name)
+{
+    int previous = cluster->serials ? json_object_object_length(cluster->serials) : 0;
+    if (previous > (json_get(cluster->serials, name) ? 1 : 0))
+        return true;
+    return cluster->accounts && json_object_object_length(cluster->accounts) &&
+           !postgres_find_user(cluster, name, NULL);
+}
+
+/* Only the primary knows which databases were dropped. New reference; NULL if it can't be asked. */
+static json_object *list_databases(const struct postgres *cluster)
+{
+    const struct memories_command command = postgresql_command(POSTGRES_ON(cluster, cluster->primary), "databases", 0);
+    const struct memories_command_result *result;
+    if (!cluster->primary || plugin_run(cluster->call, &command, 1, &result) || result->exit_code)
+        return NULL;
+    return json_tokener_parse(result->output);
+}
+
+/* An application that was deployed under a new name may be meant to go on with the data of another one. */
+static const char *describe_new_database(const struct postgres *cluster, const char *name)
+{
+    AUTO_JSON json_object *answer = knows_other_databases(cluster, name) ? list_databases(cluster) : NULL;
+    json_object *databases = json_get_array(answer, "databases");
+    const char *others = "";
+    for (size_t i = 0; i < json_count(databases); i++) {
+        const char *other = json_get_string(json_at(databases, i), "name");
+        if (text_equals(other, name))
+            return NULL;
+        if (others && (!text_equals(other, COMMON_DATABASE) || postgres_find_user(cluster, other, NULL)))
+            others = plugin_format(cluster->call, "%s%s%s", others, *others ? ", " : "", other);
+    }
+    if (!others || !*others)
+        return NULL;
+
+    return plugin_format(cluster->call,
+                         "its database is %s, which is new and empty; the cluster also has: %s. To use one of these, "
+                         "write uses: [{name: …, database: NAME}]",
+                         name, others);
+}
+
 /* NULL if there is nothing to note. */
 static const char *write_note(const struct postgres *cluster, json_object *user, enum database database,
                               const char *name)
@@ -160,8 +202,12 @@ static const char *write_note(const struct postgres *cluster, json_object *user,
     if (database == DATABASE_COMMON && postgres_has_rule(user, RULE))
         return "it shares the database " COMMON_DATABASE ", as with defaults: \"1.0\"; to make that explicit, write "
                "uses: [{name: …, database: " COMMON_DATABASE "}]";
-    if (database != DATABASE_OWN || json_says(present_account(cluster, user), "name", name))
+    if (database == DATABASE_COMMON || json_says(present_account(cluster, user), "name", name))
         return NULL;
+
+    const char *note = describe_new_database(cluster, name);
+    if (note || database != DATABASE_OWN)
+        return note;
     return plugin_format(cluster->call,
                          "its database is %s, not " COMMON_DATABASE ", to which `memories env` leads (with defaults: "
                          "\"1.0\" an application with a new name uses " COMMON_DATABASE ")",

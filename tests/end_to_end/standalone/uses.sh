@@ -102,3 +102,12 @@ memories status app 2>&1 | finds "uses as notes is stopped"
 expect 0 memories status app --exit-code
 expect 0 memories update app --set defaults=1.2 --json
 equal "$(echo "$out" | jq -r .status)" degraded
+
+echo "a server in a cluster gives the same, and nothing that manages the cluster"
+command -v etcd >/dev/null || skip_rest "etcd is not installed"
+expect 0 memories delete notes
+echo '{name: notes, topology: consensus, config: {server: {}}}' >notes.yaml
+expect 0 memories deploy notes.yaml
+expect 0 memories update app
+reaches app
+memories run app -- env | lacks ETCDCTL
