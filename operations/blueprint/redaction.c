@@ -65,7 +65,9 @@ int blueprint_show(const struct plugin *topology, const struct plugin *provider,
     }
 
     /* The topology may have decided that by a command that is now hidden. */
-    if (!reveals && json_get(blueprint->spec, "overlap") && json_set_bool(shown->request, "overlaps", true))
+    bool overlaps =
+        json_get(blueprint->spec, "overlap") || json_find_having(json_get(blueprint->spec, "services"), "http");
+    if (!reveals && overlaps && json_set_bool(shown->request, "overlaps", true))
         return error_no_memory(error);
 
     shown->choices = json_ref(blueprint->choices);

@@ -92,10 +92,23 @@ static int note_exposed_root(struct blueprint *blueprint)
                       "that a service can write; defaults: \"1.2\" prevents that");
 }
 
+/* Other tools run an application on each host that is listed. */
+static int note_spare_hosts(struct blueprint *blueprint)
+{
+    bool has_one_node = json_count(json_get(blueprint->spec, "nodes")) == 1 && !json_get(blueprint->spec, "scaling");
+    bool has_spares = has_one_node && json_count(json_get(blueprint->config, "hosts")) > 1;
+    if (!has_spares || !json_get(blueprint->config, "workload"))
+        return 0;
+
+    return notes_add(blueprint->notes, "config.hosts",
+                     "the workload runs on one host, and the others are only spares for `heal`; to run it on all of "
+                     "them, deploy it with topology: swarmed");
+}
+
 int warnings_of_spec(const struct plugin *provider, struct blueprint *blueprint)
 {
     return add_warnings(blueprint) || note_static_ips(provider, blueprint) || note_balancer(provider, blueprint) ||
-           note_disk_alerts(blueprint) || note_exposed_root(blueprint) ||
+           note_disk_alerts(blueprint) || note_exposed_root(blueprint) || note_spare_hosts(blueprint) ||
            firewall_warn(blueprint->topology, provider, blueprint, blueprint->notes);
 }
 

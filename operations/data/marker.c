@@ -178,7 +178,8 @@ static struct lineage find(struct session *session, json_object *resources, json
 
 bool marker_expects_kept(json_object *record)
 {
-    return json_count(json_get_array(shipment_of(find_holder(record_nodes(record))), "keep")) > 0;
+    json_object *shipment = shipment_of(find_holder(record_nodes(record)));
+    return json_count(json_get_array(shipment, "keep")) > 0 && !shipment_has_engine(shipment);
 }
 
 const char marker_lost_script[] =

@@ -22,7 +22,7 @@ static bool may_write(const struct session *session, json_object *node)
 {
     if (shipment_has_containers(shipment_of(node)))
         return true;
-    if (!json_get(shipment_of(node), "directory"))
+    if (!json_get(shipment_of(node), "directory") || shipment_has_engine(shipment_of(node)))
         return false;
 
     json_each(json_get_array(json_get(node, "bootstrap"), "services"), service) {

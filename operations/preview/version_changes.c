@@ -7,6 +7,7 @@
 #include "core/store/resource.h"
 #include "operations/blueprint/login_plan.h"
 #include "operations/blueprint/used.h"
+#include "operations/bootstrap/shipment.h"
 #include "operations/bundle/bundle.h"
 #include "operations/record/defaults.h"
 #include "operations/record/software.h"
@@ -30,19 +31,21 @@ static bool has_gpus(json_object *choices)
 static bool is_in_scope(const struct session *session, const struct blueprint *blueprint, enum rule_scope scope)
 {
     json_object *workload = json_get(blueprint->config, "workload"), *provider = session->provider->description;
+    bool runs_on_node = !shipment_has_engine(shipment_of(json_at(json_get(blueprint->spec, "nodes"), 0)));
     switch (scope) {
     case SCOPE_CALLER:
         return true;
     case SCOPE_DIRECTORY:
         return ships_files(blueprint->config);
     case SCOPE_WORKLOAD:
-        return workload;
+        return workload && runs_on_node;
     case SCOPE_COMMANDS:
-        return workload_exposes_root(workload) && !ships_files(blueprint->config);
+        return runs_on_node && workload_exposes_root(workload) && !ships_files(blueprint->config);
     case SCOPE_BUILD:
         return json_get(workload, "build");
     case SCOPE_DOCKERFILE:
-        return json_says(workload, "build", "dockerfile") || json_get(json_get(workload, "build"), "dockerfile");
+        return runs_on_node &&
+               (json_says(workload, "build", "dockerfile") || json_get(json_get(workload, "build"), "dockerfile"));
     case SCOPE_RELEASE:
         return json_get(workload, "release");
     case SCOPE_SHARED_HOST:

@@ -31,6 +31,10 @@ static int no_such_group(memories_context *context, json_object *record, const c
     else if (can_update_nodes(context, record))
         error_hint(error, "the nodes stand in the configuration: change them there, then run: memories update %s FILE",
                    id);
+    else if (json_get(record_config(record), "workload"))
+        error_hint(error,
+                   "topology %s has a fixed set of nodes; the same workload runs on several with topology: swarmed",
+                   topology);
     else
         error_hint(error, "topology %s has a fixed set of nodes", topology);
     return MEMORIES_INVALID;

@@ -63,7 +63,9 @@ int64_t pace_patience_ms(const struct swarm *swarm, json_object *service)
     int64_t part_ms = json_get_int(json_get(swarm->spec, "load_balancer"), "hold_s", 0) * 1000 / HOLD_DIVISOR;
     if (server_is_planned(swarm->spec) && text_equals(json_get_string(service, "name"), SERVER_API))
         return NOTES_MS;
-    return part_ms > PATIENCE_MIN_MS ? part_ms : PATIENCE_MIN_MS;
+
+    int64_t asked_ms = json_get_int(json_get(service, "http"), "start_period_s", 0) * 1000;
+    return MAX(MAX(part_ms, asked_ms), PATIENCE_MIN_MS);
 }
 
 /* ---- Looking at the tasks ---- */

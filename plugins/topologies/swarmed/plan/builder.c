@@ -190,6 +190,8 @@ static int32_t add_release(const struct workload *workload)
     int64_t timeout_s = json_get_int(workload->asked, "release_timeout_s", RELEASE_TIMEOUT_S);
     spec->failed |= !key || json_fill(release, JSON_TEXT("service", program_name(workload->application)),
                                       JSON_INT("timeout_s", timeout_s), JSON_TEXT("key", key));
+    spec->failed |= json_set_optional_ref(release, "start_period_s",
+                                          json_get(json_get(workload->asked, "health"), "start_period_s"));
     return texts_set_command(workload, workload->application, command, "config.workload.release", release, "command");
 }
 

@@ -111,8 +111,10 @@ static int32_t add_check(const struct workload *workload, json_object *entry)
         return code;
 
     const char *path = json_get(health, "status_below") ? NULL : json_get_string(health, "path");
-    workload->spec->failed |= json_fill(json_set_new_object(entry, "http"), JSON_INT("port", first_port(workload)),
-                                        JSON_OPTIONAL_TEXT("check", path), JSON_OPTIONAL_TEXT("check_host", host));
+    json_object *http = json_set_new_object(entry, "http");
+    workload->spec->failed |= json_set_optional_ref(http, "start_period_s", json_get(health, "start_period_s")) ||
+                              json_fill(http, JSON_INT("port", first_port(workload)), JSON_OPTIONAL_TEXT("check", path),
+                                        JSON_OPTIONAL_TEXT("check_host", host));
     return MEMORIES_OK;
 }
 

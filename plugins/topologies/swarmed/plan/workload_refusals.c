@@ -5,6 +5,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
+#include "common/base/text.h"
 
 #define DNS_LABEL_CHARACTERS "abcdefghijklmnopqrstuvwxyz0123456789-"
 
@@ -14,8 +15,9 @@ struct refusal {
 
 static const struct refusal of_workload[] = {
     { "database", "a swarm does not run a database for its workload",
-      "deploy one with topology: postgres, and replace this key with uses: [NAME] beside workload. To move the data "
-      "of a standalone there, make the same change in its file first, and run: memories update ID FILE" },
+      "deploy one with topology: postgres, and replace this key with uses: [db] beside workload. To move the data of "
+      "the standalone shop there, make that change in its file and run: memories update shop FILE. A swarm with "
+      "another name reaches them with uses: [{name: db, database: shop}]" },
     { "database_url", "a swarm reaches the database of `uses` only by TCP", "leave it out" },
     { "cache", "a swarm does not run a cache for its workload",
       "add the service cache: {image: \"redis:7\", volumes: [\"cache:/data\"]}, and the variable "
@@ -82,6 +84,9 @@ int32_t refuse_program_keys(const struct workload *workload, json_object *progra
         return plugin_fail(spec->call, MEMORIES_INVALID, "config.workload.services",
                            "use lower-case letters, digits and inner hyphens",
                            "\"%s\" is not a DNS label, as the name of a swarm's service has to be", name);
+    if (text_begins_with(name, "memories-"))
+        return plugin_fail(spec->call, MEMORIES_INVALID, "config.workload.services", "give the service another name",
+                           "\"%s\" begins with memories-, like the swarm's own services", name);
     if (json_find(json_get(spec->config, "services"), "name", name))
         return plugin_fail(spec->call, MEMORIES_INVALID, "config.workload.services", "rename one of them",
                            "config.services has a service \"%s\" too", name);

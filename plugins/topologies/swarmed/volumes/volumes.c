@@ -5,6 +5,7 @@
 #include "common/base/json.h"
 #include "common/product/rules.h"
 #include "plugins/topologies/swarmed/nodes/nodes.h"
+#include "plugins/topologies/swarmed/plan/plan.h"
 #include "plugins/topologies/swarmed/server/server.h"
 #include "plugins/topologies/swarmed/services/services.h"
 #include "plugins/topologies/swarmed/volumes/volumes.h"
@@ -16,6 +17,8 @@
 /* By then an engine has removed the containers of the tasks that it knows. */
 #define REMOVAL_MS 3000
 #define UNBOUND "service %s has a volume, and any new task of it may start on another node, with an empty one"
+#define SPLIT \
+    "each node has different files in the volumes of service %s: a task does not see what those on other nodes write"
 
 /* ---- Where they are ---- */
 
@@ -87,10 +90,14 @@ int32_t volumes_check_placement(struct spec *spec)
         AUTO_JSON json_object *nodes = placement_nodes(spec->document, service, NULL);
         if (!nodes)
             return plugin_no_memory(spec->call);
+
+        const char *name = json_get_string(service, "name");
+        bool has_many_tasks = service_is_global(service) || json_get_int(service, "replicas", 1) > 1;
+        if (has_many_tasks && json_object_object_length(nodes) > 1 && !server_has_service(name))
+            spec_warn(spec, SPLIT, name);
         if (!placement_is_loose(service, nodes))
             continue;
 
-        const char *name = json_get_string(service, "name");
         if (later_rule_applies(spec->request, RULE_BIND_VOLUMES))
             return plugin_fail(spec->call, MEMORIES_INVALID, "config.services",
                                "bind it with placement: {node: NAME}, or give it mode: global", UNBOUND, name);

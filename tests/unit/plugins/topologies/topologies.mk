@@ -16,6 +16,10 @@ if !PARTIAL_BUILD
 check_PROGRAMS += %D%/test_sites
 endif
 %C%_test_sites_LDADD = $(topology_test_libs) $(unit_libs)
+if !PARTIAL_BUILD
+check_PROGRAMS += %D%/test_workload
+endif
+%C%_test_workload_LDADD = $(topology_test_libs) $(unit_libs)
 dist_noinst_DATA += %D%/wrong_topology_configs.h
 
 consensus_parts_libs = plugins/topologies/consensus/libconsensus.la $(common_test_libs) $(OPENSSL_LIBS)
