@@ -19,6 +19,8 @@ from .settings import Build, Settings
 from .steps import add_outputs, link_tools, run_step_in_space, system_name
 from .tools import Toolbox
 
+NO_NETWORK = r"(?i)network is unreachable|name resolution|resolv(e|ing) |dial (tcp|udp)|EAI_AGAIN|ENOTFOUND|ENETUNREACH"
+
 
 def describe_system() -> str:
     """Such as "debian 12, Python 3.11". node/scripts/host_changes.sh compares it with the same words of its own."""
@@ -83,6 +85,17 @@ def explain_withheld(build: Build, output: str) -> str:
             "if it needs a value, write one that is no secret in workload.build.environment")
 
 
+def explain_isolation(node: Node, build: Build, output: str) -> str:
+    """For a build that has failed. Empty unless it has tried to leave a node that can't reach the internet."""
+    if not (build.for_engine and node.layout.is_local and re.search(NO_NETWORK, output)):
+        return ""
+
+    remedy = "ship the packages in workload.directory, or name a mirror on this machine"
+    if build.dockerfile:
+        remedy = "get the base images with `podman pull` on this machine, and " + remedy
+    return f"on `local` the nodes of a swarm have no internet: {remedy}"
+
+
 def drop_outdated_caches(node: Node, build: Build) -> None:
     """They have the base images and packages that `update --rebuild` is to renew."""
     if build.rebuilt != node.state.rebuilt:
@@ -99,7 +112,7 @@ def run_steps(node: Node, build: Build, steps: list[Step], tree: str) -> None:
                 run_step_in_space(node, build, step, steps[:index])
                 node.note_built(step.key)
     except Refusal as failure:
-        causes = [explain_withheld(build, failure.output or ""),
+        causes = [explain_withheld(build, failure.output or ""), explain_isolation(node, build, failure.output or ""),
                   explain_late_syntax(build, tree) if build.dockerfile else ""]
         failure.message = "; ".join([failure.message, *filter(None, causes), *caveats])
         raise
