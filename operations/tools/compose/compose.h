@@ -195,6 +195,7 @@ void container_carry(struct import_service *service); /* command, user, working 
 
 void ports_carry(struct import_service *service);  /* ports.c */
 void mounts_carry(struct import_service *service); /* mounts.c: volumes, configs, secrets */
+void stop_carry(struct import_service *service);   /* stop.c */
 
 /* leftovers.c: a note for each key that is left in a mapping, whose own key is `key`; "" for the file. */
 void leftovers_note(struct import *import, json_object *mapping, const char *key);

@@ -21,6 +21,7 @@ operations_sources += \
 	%D%/standalone_ports.c \
 	%D%/standalone_references.c \
 	%D%/standalone_texts.c \
+	%D%/stop.c \
 	%D%/swarm.c \
 	%D%/swarm.h \
 	%D%/swarm_health.c \

@@ -20,8 +20,8 @@ static const struct advice advices[] = {
     { "ulimits shm_size tmpfs pids pids_limit memswap_limit mem_swappiness cpu_shares cpuset oom_score_adj",
       "only CPUs and memory can be limited; a container has 65536 open files, and 64 MB in /dev/shm",
       "see whether the program works with that" },
-    { "stop_grace_period stop_signal init", "a task gets the image's stop signal, and 10 seconds to end",
-      "set STOPSIGNAL in the image, and begin its entry point with an init program if it needs one" },
+    { "init", "a task's first process is the image's own",
+      "begin the image's entry point with an init program if it needs one" },
     { "update_config rollback_config", "tasks are replaced one at a time, and a failed update is rolled back",
       "set for how long each is watched with update.watch_s" },
     { "mode endpoint_mode", "a service runs all the time, and only nodes with one of its tasks publish its ports",
@@ -88,6 +88,7 @@ static void carry_service(struct import_service *service)
     ports_carry(service);
     mounts_carry(service);
     swarm_carry_scheduling(service);
+    stop_carry(service);
     leftovers_note(service->import, service->from, service->key);
 
     if (service->runs_once && !json_get(service->to, "mode"))

@@ -136,6 +136,7 @@ static const struct translation cases[] = {
       "healthcheck.start_interval" },
     { WEB("healthcheck: {test: [CMD, a], start_period: 1h}"),
       AS("health: {command: [a], interval_s: 30, timeout_s: 30, start_period_s: 3600}"), "" },
+    { WEB("stop_signal: QUIT, stop_grace_period: 20s"), AS("stop_signal: SIGQUIT, stop_timeout_ms: 20000"), "" },
     { WEB("healthcheck: {test: [NONE]}"), AS(""), "healthcheck" },
     { WEB("ports: ['1:1'], mem_reservation: 1k, deploy: {replicas: 2, labels: [a], placement: {constraints:"
           " ['node.role == manager', node.platform.os==linux, node.labels.a==b], preferences: [a]},"
