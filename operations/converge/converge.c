@@ -84,18 +84,33 @@ static int add_goal(json_object *request, struct session *session, const struct 
         json_set_optional_ref(request, "unchanged", goal->unchanged));
 }
 
+/* `resume` learns it from the record. */
+static bool is_rollback(const struct session *session)
+{
+    return session->options.reason == FOR_ROLL_BACK ||
+           json_says(pending_get(session->record, PENDING_ORIGIN), "reason", "rollback") ||
+           json_get_string(pending_get(session->record, PENDING_UNTRIED), "failure");
+}
+
+static int add_restored(json_object *request, json_object *record)
+{
+    if (!pending_is_restoring(record, "check"))
+        return 0;
+    json_object *bundles = json_get_array(pending_get(record, PENDING_RESTORING), "bundles");
+    return json_set_bool(request, "restored", true) || json_set_optional_ref(request, "restored_bundles", bundles);
+}
+
 static int add_history(json_object *request, struct session *session, json_object *resources)
 {
     AUTO_JSON json_object *disks = session->command.has_successors ? data_disks_sound(session, resources) : NULL;
     int64_t watch_ms = watch_ms_of(session->record);
 
     int failed = FIRST_FAILURE(add_flag(request, "never_worked", !record_has_worked(session->record)),
+                               add_flag(request, "is_rollback", is_rollback(session)),
                                add_flag(request, "booting", json_first_entry(disks) != NULL));
     if (!failed && watch_ms)
         failed = json_set_int(request, "watch_ms", watch_ms);
-    if (!failed)
-        failed = add_flag(request, "restored", pending_is_restoring(session->record, "check"));
-    return failed;
+    return failed ? failed : add_restored(request, session->record);
 }
 
 /* What the callbacks of one wait share. */

@@ -93,6 +93,8 @@ static json_object *ask_gateways(struct session *session, json_object *names, me
 static int receiver_port(const struct session *session)
 {
     json_object *first = json_object_array_get_idx(record_nodes(session->record), 0);
+    if (shipment_has_engine(shipment_of(first))) /* a builder's receiver has no gateway */
+        return 0;
     return (int)json_get_int(shipment_of(first), "port", 0);
 }
 
@@ -300,9 +302,19 @@ int traffic_hand_over(struct session *session, json_object *nodes, memories_erro
     if (!session_can_go_on(session, problem))
         return error_move(error, STEAL(problem));
     AUTO_FREE char *reason = error_reason(problem);
-    session_printf(session, MEMORIES_EVENT_WARNING, "balance", "the restart may cost requests: %s",
-                   reason ? reason : "");
+    session_printf(session, MEMORIES_EVENT_WARNING, "balance", "the %s may cost requests: %s",
+                   session->options.reason == FOR_STOP ? "stop" : "restart", reason ? reason : "");
     return 0;
+}
+
+int traffic_wind_down(struct session *session, memories_error **error)
+{
+    json_object *services = json_get_array(record_spec(session->record), "services");
+    if (!json_find_having(services, "stop_timeout_ms"))
+        return 0;
+
+    AUTO_JSON json_object *nodes = json_name_set(record_nodes(session->record), "name");
+    return nodes ? traffic_hand_over(session, nodes, error) : error_no_memory(error);
 }
 
 int traffic_rest(struct session *session, json_object *nodes, struct drain_renewer **renewer, memories_error **error)

@@ -18,6 +18,8 @@ int traffic_drain(struct session *session, json_object *nodes, struct drain_rene
  */
 bool traffic_can_hand_over(const struct session *session);
 int traffic_hand_over(struct session *session, json_object *nodes, memories_error **error);
+/* Before all nodes are switched off: lets the topology end its services that have a time to stop. */
+int traffic_wind_down(struct session *session, memories_error **error);
 /* Before they restart: both. It may be called while the engine runs. */
 int traffic_rest(struct session *session, json_object *nodes, struct drain_renewer **renewer, memories_error **error);
 

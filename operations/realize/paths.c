@@ -137,7 +137,8 @@ const struct step path_to_stopped[] = {
     { uses_warn_of_users, ALWAYS, .after = { NULL } },
     { warn_of_omissions, ALWAYS, .after = { NULL } },
     { drain_archive, IF_WAITING, .after = { NULL } },
-    { switch_off_all, ALWAYS, .after = { action_drop_if_moot, uses_warn_of_users, warn_of_omissions, drain_archive } },
+    { traffic_wind_down, IF_WAITING, .after = { action_drop_if_moot, uses_warn_of_users, warn_of_omissions } },
+    { switch_off_all, ALWAYS, .after = { traffic_wind_down, drain_archive } },
 
     /* A cloud reassigns the addresses of stopped nodes, so they lose their access. Replaced machines stop too. */
     { uses_enter, ALWAYS, .after = { switch_off_all } },

@@ -13,6 +13,7 @@
 #include "plugins/topologies/swarmed/nodes/nodes.h"
 #include "plugins/topologies/swarmed/plan/plan.h"
 #include "plugins/topologies/swarmed/server/server.h"
+#include "plugins/topologies/swarmed/services/release_command.h"
 #include "plugins/topologies/swarmed/services/services.h"
 #include "plugins/topologies/swarmed/volumes/volumes.h"
 
@@ -73,14 +74,17 @@ static int add_peers(const struct swarm *swarm, json_object *document)
 
 static int32_t answer(struct swarm *swarm)
 {
+    tasks_note_ending(swarm);
+
     AUTO_JSON json_object *document = json_object_new_object();
     int failed = swarm->out_of_memory ? MEMORIES_NO_MEMORY : 0;
     failed |= json_set_bool(document, "done", !swarm->waiting);
     if (swarm->waiting) {
         failed |= json_set_string(document, "message", swarm->waiting);
         failed |= json_set_int(document, "poll_after_ms", poll_after_ms(swarm)) | add_peers(swarm, document);
+        failed |= json_set_optional_ref(document, "progress", swarm->progress);
         if (swarm->former_tasks) /* each task has the usual time */
-            failed |= json_set_int(json_set_new_object(document, "progress"), "former_tasks", swarm->former_tasks);
+            failed |= json_set_int(json_ensure_object(document, "progress"), "former_tasks", swarm->former_tasks);
         if (swarm->stopped)
             failed |= json_set(json_ensure_object(document, "progress"), "stopped", json_ref(swarm->stopped));
         return plugin_result(swarm->call, failed ? NULL : STEAL(document));
@@ -100,11 +104,17 @@ static int32_t answer(struct swarm *swarm)
 
 /* ---- Services ---- */
 
+static int32_t release_data(struct swarm *swarm)
+{
+    int32_t code = release_command_free_volumes(swarm);
+    return code || swarm->waiting ? code : volumes_release(swarm);
+}
+
 /* Starts and updates the services, or removes those with volumes if a backup or a restore needs their data. */
 static int32_t set_services(struct swarm *swarm)
 {
     if (json_get_bool(swarm->request, "release_data", false))
-        return volumes_release(swarm);
+        return release_data(swarm);
     int32_t code = hung_tasks_end(swarm);
     if (code || swarm->waiting)
         return code;
@@ -174,13 +184,14 @@ typedef int32_t converge_step(struct swarm *swarm);
 static converge_step *const *choose_steps(json_object *request)
 {
     static converge_step *const before_backup[] = {
-        swarm_ask, await_holders, need_manager, form_read_lists, volumes_release, NULL,
+        swarm_ask, await_holders, need_manager, form_read_lists, release_data, NULL,
     };
     static converge_step *const after_backup[] = {
         swarm_ask, need_manager, form_read_lists, start_stopped, backup_sweep, NULL,
     };
     static converge_step *const all[] = {
         swarm_ask,
+        release_command_follow,
         form_await_engines,
         form_swarm,
         form_join,

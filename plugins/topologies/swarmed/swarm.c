@@ -45,6 +45,14 @@ void swarm_wait_steadily(struct swarm *swarm, const char *what, const char *prob
         swarm_wait(swarm, "%s%s%s", what, problem ? ": " : "", problem ? problem : "");
 }
 
+void swarm_note_progress(struct swarm *swarm, const char *key, int64_t value)
+{
+    json_object *earlier = json_get_object(swarm->request, "progress");
+    if (!swarm->progress)
+        swarm->progress = earlier ? json_copy(earlier) : json_object_new_object();
+    swarm->out_of_memory |= json_set_int(swarm->progress, key, value) != 0;
+}
+
 int64_t swarm_waits_for_ms(const struct swarm *swarm)
 {
     bool is_same = json_says(swarm->request, "waiting_for", swarm->waiting);
@@ -246,6 +254,7 @@ void swarm_close(struct swarm *swarm)
     json_object_put(swarm->nodes_listed);
     json_object_put(swarm->positions);
     json_object_put(swarm->stopped);
+    json_object_put(swarm->progress);
     json_object_put(swarm->services_listed);
     json_object_put(swarm->tasks_listed);
     json_object_put(swarm->networks_listed);

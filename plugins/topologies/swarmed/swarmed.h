@@ -172,6 +172,7 @@ struct swarm {
     size_t gateway_count;
     json_object *put_off;      /* {service: true} whose change has to wait for others; owned, or NULL */
     json_object *stopped;      /* {service: true} that were removed for a backup; owned, or NULL */
+    json_object *progress;     /* for the answer, see swarm_note_progress; owned, or NULL */
     int64_t former_tasks;      /* that paced updates have yet to replace */
     const char *builtin_image; /* the id that image_of has chosen for it; NULL: none yet */
     const char *gateway_image; /* the same for the gateways */
@@ -249,6 +250,9 @@ void swarm_wait(struct swarm *swarm, const char *format, ...) PRINTF_LIKE(2, 3);
 /* Waits for `what`, because of `problem` (NULL: none is known now). The message keeps the problem's first wording: it
  * may differ from try to try, or be missing between two tries, and another message would begin another wait. */
 void swarm_wait_steadily(struct swarm *swarm, const char *what, const char *problem);
+/* Sets a member of the answer's "progress", which later calls find in their request. Each change begins the core's time
+ * limit again. */
+void swarm_note_progress(struct swarm *swarm, const char *key, int64_t value);
 /* For how long all calls so far have waited for the same. */
 int64_t swarm_waits_for_ms(const struct swarm *swarm);
 

@@ -25,6 +25,7 @@ plugins_topologies_swarmed_libswarmed_la_SOURCES = \
 	plugins/topologies/swarmed/nodes/form.c \
 	plugins/topologies/swarmed/nodes/release.c \
 	plugins/topologies/swarmed/nodes/release_check.c \
+	plugins/topologies/swarmed/nodes/wind_down.c \
 	plugins/topologies/swarmed/plan/plan.h \
 	plugins/topologies/swarmed/plan/builder.c \
 	plugins/topologies/swarmed/plan/pin.c \
@@ -56,6 +57,10 @@ plugins_topologies_swarmed_libswarmed_la_SOURCES = \
 	plugins/topologies/swarmed/services/logs.c \
 	plugins/topologies/swarmed/services/placement.c \
 	plugins/topologies/swarmed/services/registry.c \
+	plugins/topologies/swarmed/services/release_command.h \
+	plugins/topologies/swarmed/services/release_command.c \
+	plugins/topologies/swarmed/services/release_history.c \
+	plugins/topologies/swarmed/services/release_job.c \
 	plugins/topologies/swarmed/services/service.c \
 	plugins/topologies/swarmed/services/task.c \
 	plugins/topologies/swarmed/services/tasks.c \

@@ -19,6 +19,11 @@ int32_t form_set_heartbeat(struct swarm *swarm);
  * the data that go with them; to be put. */
 int32_t release_check(struct swarm *swarm, const bool *leaving, json_object **losses);
 
+/* wind_down.c: whether a service of the spec needs longer to end than an engine that stops would give it. */
+bool wind_down_is_needed(const struct swarm *swarm);
+/* Before all engines stop: ends the tasks of such services, or the slot waits. The next converge starts them again. */
+int32_t wind_down(struct swarm *swarm);
+
 /* credentials.c: replaces both join tokens. If *rotated stays false, swarm->waiting says why. */
 int32_t credentials_rotate_tokens(struct swarm *swarm, bool *rotated);
 /* A step of converge: replaces the swarm's own certificate authority when the deployment has got a new one. */

@@ -439,6 +439,8 @@ static int32_t answer(struct release *release)
     failed |= json_fill(document, JSON_BOOL("done", !left), JSON_TEXT("message", left ? swarm->waiting : NULL),
                         JSON_INT("poll_after_ms", POLL_MS));
     if (left) {
+        tasks_note_ending(swarm);
+        failed |= json_set_optional_ref(document, "progress", swarm->progress);
         json_object *waiting_on = json_set_new_array(document, "waiting_on");
         if (release->waiting_on)
             failed |= json_add_string(waiting_on, release->waiting_on);
@@ -474,6 +476,20 @@ static int32_t go_on(struct release *release)
                          release->is_resting ? rest_nodes(release) : release_nodes(release));
 }
 
+/* No node is left to take over. Without managers the nodes stop as they are. */
+static int32_t rest_all(struct release *release)
+{
+    struct swarm *swarm = &release->swarm;
+    swarm->timeout_ms = LIST_TIMEOUT_MS;
+    int32_t code = swarm->manager ? swarm_read(swarm) : MEMORIES_OK;
+    if (!code && swarm->manager && !swarm->problem)
+        code = wind_down(swarm);
+
+    if (!swarm->waiting)
+        memcpy(release->released, release->leaving, swarm->count);
+    return code;
+}
+
 static bool waits_in_vain(const struct swarm *swarm)
 {
     return (!swarm->manager || swarm->problem) && swarm_waits_for_ms(swarm) > UNLED_MS;
@@ -489,9 +505,12 @@ int32_t swarmed_release(struct memories_call *call, const char *request)
         return code;
     choose_manager(&release);
     bool any_stays = memchr(release.leaving, false, release.swarm.count);
+    bool needs_time = release.is_resting && wind_down_is_needed(&release.swarm);
     /* Without a balancer the requests of a node that restarts are lost anyway. */
-    bool is_in_vain = release.is_resting && !json_get(release.swarm.spec, "load_balancer");
-    if (swarm_is_absent(&release.swarm) || !any_stays || is_in_vain)
+    bool is_in_vain = release.is_resting && !needs_time && !json_get(release.swarm.spec, "load_balancer");
+    if (needs_time && !any_stays)
+        code = rest_all(&release);
+    else if (swarm_is_absent(&release.swarm) || !any_stays || is_in_vain)
         memcpy(release.released, release.leaving, release.swarm.count);
     else
         code = go_on(&release);

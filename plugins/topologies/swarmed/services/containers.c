@@ -13,15 +13,11 @@
 #include "sdk/kit/plugin.h"
 
 #define FRAME_HEAD_BYTES 8
+#define STANDARD_OUTPUT 1
 #define STANDARD_ERROR 2
 #define OUTPUT_BYTES_MAX (64u << 10)
 
 /* ---- Which there are ---- */
-
-static const char *container_of(json_object *task)
-{
-    return json_get_string(json_get_object(json_get_object(task, "Status"), "ContainerStatus"), "ContainerID");
-}
 
 static int by_node(const void *one, const void *two)
 {
@@ -38,25 +34,58 @@ int32_t containers_find(struct swarm *swarm, const char *service, struct contain
         return plugin_no_memory(swarm->call);
     json_each_while(swarm->tasks_listed, task, listed) {
         const struct swarm_node *node = swarm_node_of(swarm, task);
-        bool runs = task_runs(task) && container_of(task);
+        bool runs = task_runs(task) && task_container(task);
         if (runs && node && node->info && json_object_equal(json_get(task, "ServiceID"), json_get(listed, "ID")))
-            (*list)[(*count)++] =
-                (struct container){ node, container_of(task), task_is_former(listed, task), task_age_ms(swarm, task) };
+            (*list)[(*count)++] = (struct container){ node, task_container(task), task_is_former(listed, task),
+                                                      task_age_ms(swarm, task) };
     }
     qsort(*list, *count, sizeof **list, by_node);
     return MEMORIES_OK;
 }
 
+void container_add_stop(struct batch *batch, const struct container *container, uint32_t timeout_ms)
+{
+    const char *path = swarm_format(batch->swarm, "/containers/%s/stop?t=%u", container->id, timeout_ms / 1000);
+    struct memories_http_request request = swarm_request(batch->swarm, container->node, "POST", path, "{}");
+    request.timeout_ms += timeout_ms;
+    batch_add(batch, container->node, request);
+}
+
 int32_t containers_stop(struct swarm *swarm, const struct container *containers, size_t count, uint32_t timeout_ms)
 {
     struct batch batch = { .swarm = swarm };
-    for (size_t i = 0; i < count; i++) {
-        const char *path = swarm_format(swarm, "/containers/%s/stop?t=%u", containers[i].id, timeout_ms / 1000);
-        struct memories_http_request request = swarm_request(swarm, containers[i].node, "POST", path, "{}");
-        request.timeout_ms += timeout_ms;
-        batch_add(&batch, containers[i].node, request);
-    }
+    for (size_t i = 0; i < count; i++)
+        container_add_stop(&batch, &containers[i], timeout_ms);
     return batch_send(&batch);
+}
+
+/* ---- Their output ---- */
+
+/* Joins the frames of the chosen outputs, which are STANDARD_OUTPUT, STANDARD_ERROR or both. */
+static const char *join_frames(struct swarm *swarm, const struct memories_http_response *response, unsigned outputs)
+{
+    struct buffer text = plugin_buffer(swarm->call);
+    const unsigned char *at = (const unsigned char *)response->body;
+    for (size_t left = response->body_bytes; left >= FRAME_HEAD_BYTES;) {
+        size_t length = (size_t)at[4] << 24 | (size_t)at[5] << 16 | (size_t)at[6] << 8 | at[7];
+        if (length > left - FRAME_HEAD_BYTES)
+            break;
+        if (at[0] & outputs)
+            buffer_printf(&text, "%.*s", (int)length, (const char *)at + FRAME_HEAD_BYTES);
+        at += FRAME_HEAD_BYTES + length;
+        left -= FRAME_HEAD_BYTES + length;
+    }
+    return swarm_keep(swarm, buffer_text(&text));
+}
+
+int32_t container_read_tail(struct swarm *swarm, const struct container *container, int lines, const char **text)
+{
+    const char *path = swarm_format(swarm, "/containers/%s/logs?stdout=1&stderr=1&tail=%d", container->id, lines);
+    const struct memories_http_response *response;
+    int32_t code = swarm_send(swarm, swarm_request(swarm, container->node, "GET", path, NULL), &response);
+
+    *text = !code && response->status == 200 ? join_frames(swarm, response, STANDARD_OUTPUT | STANDARD_ERROR) : "";
+    return code;
 }
 
 /* ---- Running a program ---- */
@@ -108,18 +137,7 @@ static void take_id(const struct execution *execution, size_t i, const struct me
 /* The first line of what the frames of one of the two outputs have. */
 static const char *first_line(struct swarm *swarm, const struct memories_http_response *response, bool of_errors)
 {
-    struct buffer text = plugin_buffer(swarm->call);
-    const unsigned char *at = (const unsigned char *)response->body;
-    for (size_t left = response->body_bytes; left >= FRAME_HEAD_BYTES;) {
-        size_t length = (size_t)at[4] << 24 | (size_t)at[5] << 16 | (size_t)at[6] << 8 | at[7];
-        if (length > left - FRAME_HEAD_BYTES)
-            break;
-        if ((at[0] == STANDARD_ERROR) == of_errors)
-            buffer_printf(&text, "%.*s", (int)length, (const char *)at + FRAME_HEAD_BYTES);
-        at += FRAME_HEAD_BYTES + length;
-        left -= FRAME_HEAD_BYTES + length;
-    }
-    const char *all = swarm_keep(swarm, buffer_text(&text));
+    const char *all = join_frames(swarm, response, of_errors ? STANDARD_ERROR : STANDARD_OUTPUT);
     return swarm_format(swarm, "%.*s", (int)strcspn(all, "\r\n"), all);
 }
 

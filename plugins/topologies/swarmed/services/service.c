@@ -7,6 +7,7 @@
 #include "plugins/topologies/swarmed/gateways/gateways.h"
 #include "plugins/topologies/swarmed/images/images.h"
 #include "plugins/topologies/swarmed/server/server.h"
+#include "plugins/topologies/swarmed/services/release_command.h"
 #include "plugins/topologies/swarmed/services/services.h"
 #include "plugins/topologies/swarmed/volumes/volumes.h"
 #include "sdk/kit/http.h"
@@ -43,6 +44,17 @@ json_object *service_listed(const struct swarm *swarm, const char *name)
 int64_t service_replicas(json_object *spec)
 {
     return json_get_int(json_get_object(json_get_object(spec, "Mode"), "Replicated"), "Replicas", -1);
+}
+
+int64_t service_age_ms(struct swarm *swarm, json_object *listed)
+{
+    return plugin_host->now_ms(swarm->call) - swarm_time_ms(json_get_string(listed, "CreatedAt"));
+}
+
+bool service_is_job(json_object *listed)
+{
+    json_object *spec = service_listed_spec(listed), *mode = json_get_object(spec, "Mode");
+    return json_get(mode, "ReplicatedJob") || json_get(mode, "GlobalJob") || label_in(spec, LABEL_RELEASE);
 }
 
 int service_set_replicas(json_object *spec, int64_t replicas)
@@ -303,6 +315,26 @@ static int32_t provide(struct swarm *swarm, const struct change *changes, size_t
     return code;
 }
 
+/* What the tasks of the changed services need on the nodes and in the swarm, apart from volumes. */
+static int32_t supply(struct swarm *swarm, const struct change *changes, size_t count)
+{
+    int32_t code = load_everywhere(swarm);
+    if (!code && !swarm->waiting)
+        code = provide(swarm, changes, count);
+    if (!code && !swarm->waiting)
+        code = ensure_network(swarm, services_network(swarm));
+    if (!code && !swarm->waiting && is_network_wanted(swarm, MODEL_NETWORK))
+        code = ensure_network(swarm, MODEL_NETWORK);
+    return code;
+}
+
+int32_t service_prepare(struct swarm *swarm, json_object *definition)
+{
+    const struct change change = { .spec = definition };
+    int32_t code = supply(swarm, &change, 1);
+    return code || swarm->waiting ? code : free_volumes(swarm, &change, 1);
+}
+
 static int32_t make_changes(struct swarm *swarm, const struct change *changes, size_t count)
 {
     int32_t code = MEMORIES_OK;
@@ -310,13 +342,7 @@ static int32_t make_changes(struct swarm *swarm, const struct change *changes, s
         if (changes[i].listed && changes[i].spec && !goes_first(&changes[i]))
             code = pace_begin(swarm, changes[i].listed, changes[i].spec);
     if (!code && !swarm->waiting)
-        code = load_everywhere(swarm);
-    if (!code && !swarm->waiting)
-        code = provide(swarm, changes, count);
-    if (!code && !swarm->waiting)
-        code = ensure_network(swarm, services_network(swarm));
-    if (!code && !swarm->waiting && is_network_wanted(swarm, MODEL_NETWORK))
-        code = ensure_network(swarm, MODEL_NETWORK);
+        code = supply(swarm, changes, count);
     if (!code && !swarm->waiting)
         code = make_way(swarm, changes, count);
     if (!code && !swarm->waiting)
@@ -368,6 +394,31 @@ static int32_t put_route_first(struct swarm *swarm, struct change *changes, size
     return MEMORIES_OK;
 }
 
+static bool precedes_release(const struct swarm *swarm, const struct change *change)
+{
+    json_object *service = change->spec ? service_of_spec(swarm, json_get_string(change->spec, "Name")) : NULL;
+    return service_is_route(service) || (!change->listed && release_command_may_need(swarm, service));
+}
+
+/* While the release command is due, the only changes are those that it may need. It starts when they are made. */
+static int32_t put_release_first(struct swarm *swarm, struct change *changes, size_t *count)
+{
+    bool is_due;
+    int32_t code = release_command_settle(swarm, &is_due);
+    if (code || !is_due)
+        return code;
+
+    for (size_t i = *count; i-- > 0;)
+        if (!precedes_release(swarm, &changes[i]))
+            drop_change(changes, count, &changes[i]);
+    if (*count)
+        return MEMORIES_OK;
+
+    if (service_is_route(service_of_spec(swarm, GATEWAY_ROUTE_HOST)))
+        code = service_await(swarm, GATEWAY_ROUTE_HOST);
+    return code || swarm->waiting ? code : release_command_start(swarm);
+}
+
 /* After a backup only those come back that it has removed. */
 static void keep_stopped(const struct swarm *swarm, struct change *changes, size_t *count)
 {
@@ -415,6 +466,8 @@ static int32_t apply(struct swarm *swarm, bool is_gateways_turn)
     if (!code)
         code = put_off(swarm, changes, &count, is_gateways_turn);
     if (!code && !json_get(swarm->request, "stopped"))
+        code = put_release_first(swarm, changes, &count);
+    if (!code && !swarm->waiting && !json_get(swarm->request, "stopped"))
         code = put_route_first(swarm, changes, &count);
     if (!code && !swarm->waiting)
         code = put_database_first(swarm, changes, &count);

@@ -56,6 +56,8 @@ int64_t definition_delay_ms(const struct swarm *swarm, json_object *service);
 
 /* service.c: what is to run. It puts off a change of the gateways, and of services that need a port of theirs. */
 int32_t services_apply(struct swarm *swarm);
+/* Gives the swarm the images, files, network and volumes for a service that is yet to be created; or the slot waits. */
+int32_t service_prepare(struct swarm *swarm, json_object *definition);
 bool service_is_put_off(const struct swarm *swarm, const char *name);
 /* When the other services run: changes the gateways, and waits for them. */
 int32_t services_apply_gateways(struct swarm *swarm);
@@ -76,6 +78,10 @@ bool service_is_global(json_object *service);
 json_object *service_listed_spec(json_object *listed);
 const char *service_name(json_object *listed);
 int64_t service_replicas(json_object *spec);
+/* Since it was created. */
+int64_t service_age_ms(struct swarm *swarm, json_object *listed);
+/* Whether its tasks are meant to end: one of Docker's jobs, or the release command. */
+bool service_is_job(json_object *listed);
 int service_set_replicas(json_object *spec, int64_t replicas);
 json_object *service_container(json_object *spec);
 /* The mounts of a ContainerSpec that may have data: none of a gateway. Borrowed; may be NULL. */
@@ -103,6 +109,11 @@ bool task_is_former(json_object *listed, json_object *task);
 bool task_is_lost(const struct swarm *swarm, json_object *task);
 /* For how long it has been in its state; INT64_MAX if its node's clock is wrong, so that nothing is waited for. */
 int64_t task_age_ms(struct swarm *swarm, json_object *task);
+/* The id of its container; NULL: it has none. */
+const char *task_container(json_object *task);
+/* Whether tasks with more than ENGINE_GRACE_MS to end are still using that time. It then counts as progress. */
+#define ENGINE_GRACE_MS 10000
+bool tasks_note_ending(struct swarm *swarm);
 /* Why it has failed, or waits; NULL: it tells nothing. */
 const char *task_problem(json_object *task);
 /* "2026-02-25T12:34:56.123456789Z" in milliseconds since 1970; 0 for anything else. */
@@ -141,6 +152,10 @@ struct container {
 int32_t containers_find(struct swarm *swarm, const char *service, struct container **list, size_t *count);
 /* Returns when they have ended, or their engines have refused. A program that takes longer is killed. */
 int32_t containers_stop(struct swarm *swarm, const struct container *containers, size_t count, uint32_t timeout_ms);
+/* Adds the request for one of them to a batch. */
+void container_add_stop(struct batch *batch, const struct container *container, uint32_t timeout_ms);
+/* *text: its last lines of both outputs; "" if its engine does not give them. */
+int32_t container_read_tail(struct swarm *swarm, const struct container *container, int lines, const char **text);
 /* What has become of a program: either `output` or `problem` is NULL. */
 struct container_run {
     const char *output; /* its first line */

@@ -1,5 +1,6 @@
 /* task.c - what Docker's list tells of one task */
 #include <string.h>
+#include <sys/param.h>
 
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
@@ -39,6 +40,12 @@ const char *task_problem(json_object *task)
     return text_or_null(json_get_string(json_get_object(task, "Status"), "Err"));
 }
 
+const char *task_container(json_object *task)
+{
+    json_object *status = json_get_object(json_get_object(task, "Status"), "ContainerStatus");
+    return text_or_null(json_get_string(status, "ContainerID"));
+}
+
 bool task_is_ending(json_object *task)
 {
     return !task_has_ended(task) && !task_is_wanted(task) && !json_says(task, "DesiredState", "ready");
@@ -66,4 +73,20 @@ int64_t task_age_ms(struct swarm *swarm, json_object *task)
     int64_t since_ms = swarm_time_ms(json_get_string(json_get_object(task, "Status"), "Timestamp"));
     int64_t now_ms = plugin_host->now_ms(swarm->call);
     return since_ms && since_ms <= now_ms ? now_ms - since_ms : INT64_MAX;
+}
+
+bool tasks_note_ending(struct swarm *swarm)
+{
+    int64_t now_ms = plugin_host->now_ms(swarm->call), left_ms = 0;
+    json_each(swarm->tasks_listed, task) {
+        json_object *container = json_get_object(json_get_object(task, "Spec"), "ContainerSpec");
+        int64_t grace_ms = json_get_int(container, "StopGracePeriod", 0) / 1000000;
+        int64_t deadline_ms = swarm_time_ms(json_get_string(task, "UpdatedAt")) + grace_ms;
+        if (grace_ms > ENGINE_GRACE_MS && task_is_ending(task) && !task_is_lost(swarm, task))
+            left_ms = MAX(left_ms, MIN(deadline_ms - now_ms, grace_ms));
+    }
+
+    if (left_ms)
+        swarm_note_progress(swarm, "ending", left_ms / ENGINE_GRACE_MS);
+    return left_ms;
 }

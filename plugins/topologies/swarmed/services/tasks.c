@@ -28,6 +28,7 @@ struct tally {
     json_object *service; /* of the spec; NULL: somebody else's */
     int64_t wanted;
     int64_t running;
+    int64_t unfinished;  /* of a job: the tasks that run or are yet to run */
     int64_t steady_ms;   /* for how long a task has only just started */
     bool troubled;       /* a task has failed, or was lost */
     bool is_pending;     /* a task waits for a node that can take it */
@@ -68,8 +69,7 @@ static int add_addresses(struct swarm *swarm, struct tally *tally, const struct 
 
 static int add_container(const struct tally *tally, json_object *task, const struct swarm_node *node)
 {
-    json_object *status = json_get_object(json_get_object(task, "Status"), "ContainerStatus");
-    const char *container = json_get_string(status, "ContainerID");
+    const char *container = task_container(task);
     json_object *entry = node && container ? json_add_new_object(tally->containers) : NULL;
     return !entry ? 0 : json_set_string(entry, "node", node->name) | json_set_string(entry, "container", container);
 }
@@ -115,8 +115,37 @@ static int64_t count_steady(const struct tally *tally)
     return steady;
 }
 
+/* A job lacks no task. Those of its earlier executions don't count. */
+static int count_job_task(struct tally *tally, json_object *task, const struct swarm_node *node)
+{
+    json_object *execution = json_get(json_get(tally->listed, "JobStatus"), "JobIteration");
+    if (execution && !json_object_equal(execution, json_get(task, "JobIteration")))
+        return 0;
+
+    const char *state = task_state(task);
+    bool is_dropped = json_says(task, "DesiredState", "shutdown") || json_says(task, "DesiredState", "remove");
+    if (!strcmp(state, "complete")) {
+        tally->has_completed = true;
+        return 0;
+    }
+    if (task_has_ended(task) || is_dropped) {
+        tally->troubled = true;
+        note_problem(tally, task, NULL);
+        return 0;
+    }
+
+    tally->unfinished++;
+    if (strcmp(state, "running") != 0)
+        return 0;
+    tally->wanted = ++tally->running;
+    return add_container(tally, task, node);
+}
+
 static int count_task(struct swarm *swarm, struct tally *tally, json_object *task, const struct swarm_node *node)
 {
+    if (service_is_job(tally->listed))
+        return count_job_task(tally, task, node);
+
     const char *state = task_state(task);
     if (is_trouble(state)) {
         tally->troubled = true;
@@ -156,6 +185,8 @@ static int64_t eligible_nodes(const struct swarm *swarm, json_object *service, j
 static int64_t wanted_tasks(const struct swarm *swarm, const struct tally *tally)
 {
     json_object *status = json_get_object(tally->listed, "ServiceStatus");
+    if (service_is_job(tally->listed))
+        return 0;
     if (tally->service && service_is_global(tally->service))
         return eligible_nodes(swarm, tally->service, status);
     if (!tally->listed)
@@ -353,6 +384,13 @@ static int64_t complete_for_ms(struct swarm *swarm)
     return now_ms - since_ms;
 }
 
+/* A workload's service may be created long after that, behind its build and its release command. */
+static int64_t trying_for_ms(struct swarm *swarm, const struct tally *tally)
+{
+    int64_t complete_ms = complete_for_ms(swarm), age_ms = service_age_ms(swarm, tally->listed);
+    return json_get_bool(tally->service, "of_workload", false) ? MIN(complete_ms, age_ms) : complete_ms;
+}
+
 /* An engine that is restarted loses containers and networks of its tasks. That is not the service's fault. */
 static bool lost_its_engine(const struct tally *tally)
 {
@@ -403,7 +441,7 @@ static int32_t await_service(struct swarm *swarm, const struct tally *tally)
     if (code)
         return code;
     const char *problem = is_problem_outdated(swarm, tally) ? NULL : failure_of(tally);
-    if (problem && complete_for_ms(swarm) > patience_ms(swarm, tally))
+    if (problem && trying_for_ms(swarm, tally) > patience_ms(swarm, tally))
         return plugin_fail(swarm->call, MEMORIES_FAILED, name,
                            advice(swarm, tally, "look at its image, command and placement"),
                            "%lld of %lld tasks of service %s run: %s", (long long)tally->running,
@@ -446,9 +484,22 @@ static const char *problem_of(const struct tally *tally)
     return !tally->problem && is_paused ? "its update has stopped at its first failure" : tally->problem;
 }
 
-/* running, starting, "degraded (k of n)", stopped */
+static const char *judge_job(const struct tally *tally)
+{
+    if (tally->running)
+        return "running";
+    if (tally->unfinished)
+        return "starting";
+    if (tally->has_completed)
+        return "completed";
+    return tally->troubled ? "failed" : "stopped";
+}
+
+/* running, starting, "degraded (k of n)", stopped; for a job also completed and failed */
 static const char *judge(struct swarm *swarm, const struct tally *tally)
 {
+    if (service_is_job(tally->listed))
+        return judge_job(tally);
     if (!tally->wanted)
         return "stopped";
     if (count_steady(tally) >= tally->wanted)
@@ -472,9 +523,10 @@ json_object *services_report(struct swarm *swarm)
     for (size_t i = 0; tallies && i < count; i++) {
         json_object *entry = json_add_new_object(list);
         int64_t steady = count_steady(&tallies[i]);
-        bool is_well = steady >= tallies[i].wanted;
+        const char *status = judge(swarm, &tallies[i]);
+        bool is_well = steady >= tallies[i].wanted && strcmp(status, "failed") != 0;
         failed |= json_fill(entry, JSON_TEXT("name", name_of(&tallies[i])), JSON_INT("replicas", tallies[i].wanted),
-                            JSON_INT("running", steady), JSON_TEXT("status", judge(swarm, &tallies[i])),
+                            JSON_INT("running", steady), JSON_TEXT("status", status),
                             JSON_TEXT("message", is_well ? NULL : problem_of(&tallies[i])));
         if (!is_well && tallies[i].at && tallies[i].problem_ms)
             failed |= json_set_int(entry, "failed_ms", tallies[i].problem_ms);
