@@ -17,6 +17,7 @@ struct job {
     const struct memories_command *command;
     struct login login;
     struct buffer output;
+    bool has_streamed;     /* some output has gone to on_output */
     memories_error *error; /* why it has no exit code */
 };
 
@@ -75,6 +76,18 @@ static int find_way(struct memories_call *call, struct job *job)
                                job->command, &job->login, &job->error);
 }
 
+static bool streams(const struct memories_command *command)
+{
+    return MEMORIES_HAS(command, memories_command, user_data) && command->on_output;
+}
+
+static int pass_output(const char *bytes, size_t count, void *user_data)
+{
+    struct job *job = user_data;
+    job->has_streamed = true;
+    return job->command->on_output(job->command->user_data, bytes, count);
+}
+
 static struct child prepare(struct memories_call *call, const struct memories_command *command, struct job *job)
 {
     *job = (struct job){ .command = command, .output = { .allocate = call_allocate, .pool = call } };
@@ -85,7 +98,9 @@ static struct child prepare(struct memories_call *call, const struct memories_co
     return (struct child){ .arguments = command->node ? job->login.arguments : command->words,
                            .given = command->input,
                            .given_bytes = command->input_bytes,
-                           .output = &job->output,
+                           .on_output = streams(command) ? pass_output : NULL,
+                           .user_data = job,
+                           .output = streams(command) ? NULL : &job->output,
                            .output_bytes_max = command->max_output_bytes ? command->max_output_bytes : OUTPUT_MAX,
                            .cancel = call->environment->cancel,
                            .timeout_ms = command->timeout_ms ? command->timeout_ms : TIMEOUT_MS,
@@ -104,6 +119,8 @@ static void judge(struct job *job, const struct child_result *end)
                   login->arguments ? login->arguments[0] : program, strerrordesc_np(end->start_error));
     else if (end->end == CHILD_LATE)
         error_set(&job->error, MEMORIES_TIMEOUT, "%s has not ended within its time limit", program);
+    else if (end->end == CHILD_STOPPED && job->has_streamed)
+        error_set(&job->error, MEMORIES_FAILED, "the output of %s was not wanted to its end", program);
     else if (end->end == CHILD_STOPPED)
         error_set(&job->error, MEMORIES_FAILED, "%s has written more than %zu bytes", program, job->output.length);
     else if (login_has_failed(login, end))
@@ -124,7 +141,7 @@ static struct memories_command_result *result_of(struct memories_call *call, str
         .size = sizeof result,
         .exit_code = job->error ? -1 : end->code,
         .error_code = memories_error_code(job->error),
-        .reached = job->command->node ? !job->error || job->output.length : end->has_started,
+        .reached = job->command->node ? !job->error || job->output.length || job->has_streamed : end->has_started,
         .output_bytes = (uint32_t)job->output.length,
         .output = buffer_text(&job->output),
         .messages = buffer_text(&messages),

@@ -200,6 +200,11 @@ struct memories_command {
     const char *const *words;
     const char *input;   /* its standard input, which is in no trace and on no disk; NULL: it is empty */
     const char *service; /* with `node`: the service of its bootstrap whose variables it gets; or NULL */
+    /* Since 1.5: gets its standard output piece by piece, whatever its length is; the result then has no output. If it
+     * returns non-zero, the command is ended. It is called during the call of memories_host.run. An isolated plugin
+     * gets the output in one piece of up to max_output_bytes. An older core ignores it. NULL: not used. */
+    int32_t (*on_output)(void *user_data, const char *bytes, size_t count);
+    void *user_data; /* passed to on_output */
 };
 
 /* Since 1.3. How a command has ended. It has succeeded if exit_code is 0. */

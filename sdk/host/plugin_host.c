@@ -206,6 +206,20 @@ static int32_t forward_http(struct memories_call *call, const struct memories_ht
     return code;
 }
 
+/* The output comes as one piece too, and goes to the command's on_output here. */
+static void hand_over_output(const struct memories_command *command, struct memories_command_result *result)
+{
+    if (!command || !MEMORIES_HAS(command, memories_command, user_data) || !command->on_output || !result->output_bytes)
+        return;
+    if (command->on_output(command->user_data, result->output, result->output_bytes)) {
+        result->exit_code = -1;
+        result->error_code = MEMORIES_FAILED;
+        result->error = "the output was not wanted to its end";
+    }
+    result->output = "";
+    result->output_bytes = 0;
+}
+
 /* The commands are children of the core, which ends them in time even if this process crashes. */
 static int32_t forward_run(struct memories_call *call, const struct memories_command *const *commands, size_t count,
                            const struct memories_command_result **results)
@@ -213,7 +227,10 @@ static int32_t forward_run(struct memories_call *call, const struct memories_com
     AUTO_MESSAGE struct message question = { 0 };
     message_put_number(&question, SERVICE_RUN);
     wire_put_all(&question, &wire_command, commands, count);
-    return ask_batch(call, &question, &wire_result, results, count);
+    int32_t code = ask_batch(call, &question, &wire_result, results, count);
+    for (size_t i = 0; !code && i < count; i++)
+        hand_over_output(commands[i], (struct memories_command_result *)results[i]);
+    return code;
 }
 
 static int32_t forward_result(struct memories_call *call, const char *json)

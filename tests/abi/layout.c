@@ -80,7 +80,9 @@ FIELD(memories_command, node, 16, 16);
 FIELD(memories_command, words, 24, 20);
 FIELD(memories_command, input, 32, 24);
 FIELD(memories_command, service, 40, 28);
-SIZE(memories_command, 48, 32);
+FIELD(memories_command, on_output, 48, 32);
+FIELD(memories_command, user_data, 56, 36);
+SIZE(memories_command, 64, 40);
 
 FIELD(memories_command_result, size, 0, 0);
 FIELD(memories_command_result, exit_code, 4, 4);

@@ -82,6 +82,30 @@ static void assert_defect(const struct memories_command *command, const char *pa
     memories_error_free(STEAL(call.defect));
 }
 
+static int32_t count_down(void *user_data, const char *bytes, size_t count)
+{
+    int64_t *left = user_data;
+    *left -= (int64_t)count;
+    return *left < 0;
+}
+
+START_TEST(streamed_output_has_no_limit)
+{
+    int64_t left = 3000000;
+    struct memories_command *command =
+        COMMAND(SCRIPT("head -c 3000000 /dev/zero"), .on_output = count_down, .user_data = &left);
+    const struct memories_command_result *result = run(command);
+    ck_assert_int_eq(result->exit_code, 0);
+    ck_assert_uint_eq(result->output_bytes, 0);
+    ck_assert_int_eq(left, 0);
+
+    assert_error(command, MEMORIES_FAILED, 1, "the output of sh was not wanted to its end");
+
+    command->size = offsetof(struct memories_command, on_output);
+    assert_error(command, MEMORIES_FAILED, 1, "sh has written more than 1048576 bytes");
+}
+END_TEST
+
 START_TEST(bytes_go_in_and_come_out)
 {
     static char input[1 << 20];
@@ -251,6 +275,7 @@ int main(void)
     tcase_set_timeout(tests, 120);
     tcase_add_checked_fixture(tests, setup, teardown);
     tcase_add_test(tests, bytes_go_in_and_come_out);
+    tcase_add_test(tests, streamed_output_has_no_limit);
     tcase_add_test(tests, only_the_last_messages_are_kept);
     tcase_add_test(tests, ends_without_an_exit_code);
     tcase_add_test(tests, a_daemon_survives_and_is_not_waited_for);
