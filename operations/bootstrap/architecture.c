@@ -96,8 +96,17 @@ static bool is_unset_or_same(json_object *executable, const char *key, json_obje
     return !json_get(executable, key) || json_equal(json_get(executable, key), value);
 }
 
+/* NULL: it is built on a node whose architecture is not known. */
+static const char *architecture_needed(const struct knowledge *known, json_object *nodes, json_object *executable)
+{
+    const char *builder = json_get_string(executable, "built_on");
+    json_object *node = builder ? json_find(nodes, "name", builder) : NULL;
+    return node ? architecture_of(known, node) : json_get_string(executable, "architecture");
+}
+
 /* A node that is meant to run it, and can't; NULL: all is well. */
-static json_object *find_misfit(const struct knowledge *known, json_object *nodes, json_object *executable)
+static json_object *find_misfit(const struct knowledge *known, json_object *nodes, json_object *executable,
+                                const char *needs)
 {
     json_object *misfit = NULL;
     json_each(nodes, node) {
@@ -105,7 +114,7 @@ static json_object *find_misfit(const struct knowledge *known, json_object *node
             !is_unset_or_same(executable, "node", json_get(node, "name")))
             continue;
         const char *architecture = architecture_of(known, node);
-        if (architecture && strcmp(architecture, json_get_string(executable, "architecture")))
+        if (architecture && strcmp(architecture, needs))
             misfit = misfit ? misfit : node;
         else if (json_get_bool(executable, "one_is_enough", false))
             return NULL;
@@ -113,9 +122,10 @@ static json_object *find_misfit(const struct knowledge *known, json_object *node
     return misfit;
 }
 
-static int refuse(const struct knowledge *known, json_object *node, json_object *executable, memories_error **error)
+static int refuse(const struct knowledge *known, json_object *node, json_object *executable, const char *needs,
+                  memories_error **error)
 {
-    const char *has = architecture_of(known, node), *needs = json_get_string(executable, "architecture");
+    const char *has = architecture_of(known, node);
     const char *given = json_get_string(executable, "hint");
     AUTO_FREE char *machine = describe_machine(known, node), *usual = text_format("use one that was built for %s", has);
     AUTO_FREE char *hint = offer_types(known, given && !known->own ? given : usual, needs);
@@ -130,10 +140,12 @@ static int refuse(const struct knowledge *known, json_object *node, json_object 
 
 static int check_executables(const struct knowledge *known, json_object *spec, memories_error **error)
 {
+    json_object *nodes = json_get_array(spec, "nodes");
     json_each(json_get_array(spec, "executables"), executable) {
-        json_object *misfit = find_misfit(known, json_get_array(spec, "nodes"), executable);
+        const char *needs = architecture_needed(known, nodes, executable);
+        json_object *misfit = needs ? find_misfit(known, nodes, executable, needs) : NULL;
         if (misfit)
-            return refuse(known, misfit, executable, error);
+            return refuse(known, misfit, executable, needs, error);
     }
     return 0;
 }

@@ -114,6 +114,31 @@ static int32_t add_settings(struct check *check)
     return failed ? plugin_no_memory(call) : MEMORIES_OK;
 }
 
+/* A rollback goes further back than the nodes keep images. The new build may differ from the one that has worked. */
+static int32_t add_new_build(struct check *check)
+{
+    struct swarm *swarm = check->swarm;
+    json_object *service = workload_image_service(check->wanted);
+    const char *before = json_get_string(workload_image_service(swarm->spec), "image");
+    const char *after = json_get_string(service, "image");
+    if (!after || text_equals(before, after))
+        return MEMORIES_OK;
+
+    int32_t code = ask(check);
+    if (code || !old_images_had_build(swarm, after))
+        return code;
+    bool is_held;
+    code = workload_image_is_held(swarm, service, &is_held);
+    if (code || is_held)
+        return code;
+
+    const char *text = swarm_format(swarm, "workload: no node has this version's image any more, so %s builds it again",
+                                    json_get_string(service, "built_on"));
+    int failed = json_add_object(json_ensure_array(check->result, "settings"), JSON_TEXT("input", "workload"),
+                                 JSON_TEXT("before", before), JSON_TEXT("after", after), JSON_TEXT("text", text));
+    return failed ? plugin_no_memory(swarm->call) : MEMORIES_OK;
+}
+
 static int32_t add_losses(struct check *check)
 {
     if (!volumes_are_affected(check->proven, check->wanted))
@@ -146,7 +171,7 @@ static int32_t add_pinned(struct check *check)
 int32_t swarm_check_update(struct swarm *swarm)
 {
     static int32_t (*const steps[])(struct check * check) = {
-        check_engine_port, check_address_pool, check_archives, add_settings, add_losses, add_pinned,
+        check_engine_port, check_address_pool, check_archives, add_settings, add_new_build, add_losses, add_pinned,
     };
     AUTO_JSON json_object *result = json_object_new_object();
     struct check check = { .swarm = swarm,

@@ -80,7 +80,7 @@ plugins_topologies_swarmed_libswarmed_la_SOURCES = \
 	plugins/topologies/swarmed/volumes/volume_lineage.c \
 	plugins/topologies/swarmed/volumes/volume_losses.c \
 	plugins/topologies/swarmed/volumes/volumes.c
-nodist_plugins_topologies_swarmed_libswarmed_la_SOURCES = $(swarmed_json:.json=.description.c) %D%/volumes/recreate.py.c
+nodist_plugins_topologies_swarmed_libswarmed_la_SOURCES = $(swarmed_json:.json=.description.c) %D%/images/export.py.c %D%/volumes/recreate.py.c
 plugins_topologies_swarmed_libswarmed_la_LIBADD = common/product/libinstallation.la
 plugins_topologies_swarmed_libswarmed_la_CFLAGS = $(plugin_cflags) $(OPENSSL_CFLAGS)
 
@@ -88,8 +88,8 @@ plugins_topologies_swarmed_topology_swarmed_la_SOURCES =
 plugins_topologies_swarmed_topology_swarmed_la_LDFLAGS = $(plugin_ldflags)
 plugins_topologies_swarmed_topology_swarmed_la_LIBADD = plugins/topologies/swarmed/libswarmed.la $(plugin_libs) \
 	$(OPENSSL_LIBS)
-CLEANFILES += $(swarmed_json:.json=.description.c) %D%/volumes/recreate.py.c
-EXTRA_DIST += $(swarmed_json) %D%/volumes/recreate.py docs/topologies/swarmed.md
+CLEANFILES += $(swarmed_json:.json=.description.c) %D%/images/export.py.c %D%/volumes/recreate.py.c
+EXTRA_DIST += $(swarmed_json) %D%/images/export.py %D%/volumes/recreate.py docs/topologies/swarmed.md
 
 if WITH_SWARMED
 noinst_LTLIBRARIES += plugins/topologies/swarmed/libswarmed.la

@@ -40,6 +40,22 @@ int32_t image_of(struct swarm *swarm, json_object *service, const char **image);
 /* transfer.c: loads an open archive of `docker save` into the nodes. image: its name in messages. */
 int32_t transfer_archive(struct swarm *swarm, int file, const char *image, const struct swarm_node *const *nodes,
                          size_t count);
+/* The steps of that, for a caller that gets its archive later. */
+struct transfer {
+    struct swarm *swarm;
+    const char *image;
+    const struct swarm_node **nodes; /* that have yet to get it */
+    size_t count;
+    json_object *held; /* owned: of held_layers_find; NULL: no layer is to be omitted */
+};
+/* transfer_close has to follow, also after a failure. */
+int32_t transfer_open(struct transfer *transfer, struct swarm *swarm, const char *image,
+                      const struct swarm_node *const *nodes, size_t count);
+void transfer_close(struct transfer *transfer);
+#define AUTO_TRANSFER __attribute__((cleanup(transfer_close)))
+/* The first call omits the layers that a node has. Nodes that refuse this stay in the transfer, for a second call with
+ * a complete archive, which omits nothing. */
+int32_t transfer_send(struct transfer *transfer, int file);
 /* The request that gives a node an archive, without its body; and whether it has worked. */
 struct memories_http_request image_load_request(struct swarm *swarm, const struct swarm_node *node);
 int32_t image_judge_load(struct swarm *swarm, const struct swarm_node *node,
@@ -62,6 +78,8 @@ bool image_is_workload(json_object *service);
 json_object *workload_image_service(json_object *spec);
 /* The build that such a service is to run. */
 int32_t workload_image_id(struct swarm *swarm, json_object *service, const char **id);
+/* *is_held: a node that answers has the image of such a service, which may be of another spec. */
+int32_t workload_image_is_held(struct swarm *swarm, json_object *service, bool *is_held);
 /* A step of converge: gives that build to the builder, and to each node that answers and may run it. */
 int32_t workload_image_spread(struct swarm *swarm);
 
@@ -112,5 +130,7 @@ int32_t base_image_drop(struct swarm *swarm, json_object *service, const struct 
 int32_t old_images_tidy(struct swarm *swarm);
 /* Notes the images that are about to be built, so that they go too if the change fails before a service has them. */
 int32_t old_images_note_built(struct swarm *swarm);
+/* Whether a workload's image of this name has worked lately. It may have been removed since. */
+bool old_images_had_build(const struct swarm *swarm, const char *name);
 
 #endif

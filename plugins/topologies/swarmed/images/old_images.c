@@ -6,9 +6,10 @@
  *     {"used": {image: whether memories brought it}, "now": {service: image}, "before": {service: image}}
  *
  * "used" are the images that the deployment's services have had, and that nodes may still have; "now" those with which
- * all services last worked. A workload's images are known by their repository, also those that never got to a service;
- * "workload": true says that nodes may have some. Nothing depends on a removal: what an engine refuses is tried again
- * after the next change.
+ * all services last worked. Nothing depends on a removal: what an engine refuses is tried again after the next change.
+ *
+ * A workload's images are found by their repository instead, also those that never got to a service. "builds" has the
+ * names of the latest ones that have worked, as long as nodes may have any.
  */
 
 #include "common/base/cleanup.h"
@@ -16,6 +17,9 @@
 #include "common/base/text.h"
 #include "plugins/topologies/swarmed/images/images.h"
 #include "plugins/topologies/swarmed/services/services.h"
+
+/* At least as many as there are releases to roll back to. */
+#define BUILDS_MAX 32
 
 static const char *image_in(json_object *definition)
 {
@@ -36,12 +40,26 @@ static int note_present(const struct swarm *swarm, json_object *ledger, json_obj
         if (!service || !image)
             continue;
         failed = json_set_string(present, name, image);
-        if (image_is_workload(service))
-            failed |= json_set_bool(ledger, "workload", true);
-        else if (!json_get(used, image))
+        if (!image_is_workload(service) && !json_get(used, image))
             failed |= json_set_bool(used, image, image_is_archive(service) || image_is_built(service));
     }
     return failed;
+}
+
+/* Begins the list if the spec has a workload's image, and puts that last if it works. */
+static int note_build(const struct swarm *swarm, json_object *ledger)
+{
+    json_object *name = json_get(workload_image_service(swarm->spec), "image");
+    if (!name)
+        return 0;
+    json_object *builds = json_ensure_array(ledger, "builds");
+    if (!builds || swarm->waiting)
+        return builds ? 0 : MEMORIES_NO_MEMORY;
+
+    for (size_t i = json_count(builds); i-- > 0;)
+        if (json_equal(json_at(builds, i), name) || (i == 0 && json_count(builds) >= BUILDS_MAX))
+            json_object_array_del_idx(builds, i, 1);
+    return json_add(builds, json_ref(name));
 }
 
 /* A service that has changed or gone gets its last image as the one before. Those that went earlier lose theirs. */
@@ -149,7 +167,7 @@ static int32_t remove_builds(struct swarm *swarm, json_object *ledger, json_obje
                 add_removals(&removals, lists.nodes[i], image);
     }
     if (are_gone)
-        json_object_object_del(ledger, "workload");
+        json_object_object_del(ledger, "builds");
     return batch_send(&removals);
 }
 
@@ -169,7 +187,7 @@ static int32_t remove_unneeded(struct swarm *swarm, json_object *ledger)
         if (is_gone)
             json_object_object_del(used, image);
     }
-    return json_get(ledger, "workload") ? remove_builds(swarm, ledger, needed) : MEMORIES_OK;
+    return json_get(ledger, "builds") ? remove_builds(swarm, ledger, needed) : MEMORIES_OK;
 }
 
 /* ---- The steps ---- */
@@ -211,13 +229,20 @@ int32_t old_images_note_built(struct swarm *swarm)
     return ledger ? write_ledger(swarm, ledger) : MEMORIES_OK;
 }
 
+bool old_images_had_build(const struct swarm *swarm, const char *name)
+{
+    AUTO_JSON json_object *ledger = read_ledger(swarm);
+    return json_has_string(json_get_array(ledger, "builds"), name);
+}
+
 int32_t old_images_tidy(struct swarm *swarm)
 {
     if (!labels_of(swarm))
         return MEMORIES_OK;
     AUTO_JSON json_object *ledger = read_ledger(swarm);
     AUTO_JSON json_object *present = json_object_new_object();
-    if (note_present(swarm, ledger, present) || (!swarm->waiting && advance(ledger, present)))
+    if (note_present(swarm, ledger, present) || note_build(swarm, ledger) ||
+        (!swarm->waiting && advance(ledger, present)))
         return plugin_no_memory(swarm->call);
     int32_t code = swarm->waiting ? MEMORIES_OK : remove_unneeded(swarm, ledger);
     return code ? code : write_ledger(swarm, ledger);

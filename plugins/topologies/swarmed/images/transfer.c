@@ -139,7 +139,11 @@ static int32_t omit_held_layers(struct memories_call *call, struct excerpt *exce
             return plugin_no_memory(call);
         **last = (struct gap){ .at = member.at, .end = member.end };
         last = &(*last)->next;
-        excerpt->is_partial = true;
+    }
+
+    /* Also if the archive lacks these files already. */
+    json_each_member(files, name, is_needed) {
+        excerpt->is_partial |= !json_object_get_boolean(is_needed);
     }
     return MEMORIES_OK;
 }
@@ -190,43 +194,60 @@ static int32_t judge_load(const struct batch *batch, size_t index, const char *i
     return code;
 }
 
+int32_t transfer_open(struct transfer *transfer, struct swarm *swarm, const char *image,
+                      const struct swarm_node *const *nodes, size_t count)
+{
+    *transfer = (struct transfer){ .swarm = swarm, .image = image, .count = count };
+    transfer->nodes = plugin_allocate(swarm->call, count * sizeof *nodes);
+    if (!transfer->nodes)
+        return plugin_no_memory(swarm->call);
+    memcpy(transfer->nodes, nodes, count * sizeof *nodes);
+    return held_layers_find(swarm, nodes, count, &transfer->held);
+}
+
+void transfer_close(struct transfer *transfer)
+{
+    json_object_put(transfer->held);
+}
+
 /* An image whose layers were counted on may have been removed meanwhile. */
 static bool may_lack_layers(const struct excerpt *excerpt, const struct memories_http_response *response)
 {
     return excerpt->is_partial && response->status && !is_loaded(response);
 }
 
+int32_t transfer_send(struct transfer *transfer, int file)
+{
+    struct memories_call *call = transfer->swarm->call;
+    struct excerpt *excerpts = plugin_allocate(call, transfer->count * sizeof *excerpts);
+    if (!excerpts)
+        return plugin_no_memory(call);
+    AUTO_ARCHIVE struct archive archive = { 0 };
+    int32_t code = archive_open(&archive, call, file, transfer->image);
+
+    struct batch batch = { .swarm = transfer->swarm };
+    for (size_t i = 0; !code && i < transfer->count; i++) {
+        excerpts[i].archive = &archive;
+        add_load(&batch, transfer->nodes[i], &excerpts[i]);
+        code = omit_held_layers(call, &excerpts[i], transfer->held, transfer->nodes[i]);
+    }
+    code = FIRST_FAILURE(code, batch_send(&batch));
+
+    json_replace(&transfer->held, NULL);
+    transfer->count = 0;
+    for (size_t i = 0; !code && i < batch.count; i++) {
+        if (may_lack_layers(&excerpts[i], batch.responses[i]))
+            transfer->nodes[transfer->count++] = batch.nodes[i];
+        else
+            code = judge_load(&batch, i, transfer->image);
+    }
+    return code;
+}
+
 int32_t transfer_archive(struct swarm *swarm, int file, const char *image, const struct swarm_node *const *nodes,
                          size_t count)
 {
-    AUTO_ARCHIVE struct archive archive = { 0 };
-    AUTO_JSON json_object *held = NULL;
-    struct excerpt *excerpts = plugin_allocate(swarm->call, count * sizeof *excerpts);
-    if (!excerpts)
-        return plugin_no_memory(swarm->call);
-    int32_t code =
-        FIRST_FAILURE(archive_open(&archive, swarm->call, file, image), held_layers_find(swarm, nodes, count, &held));
-
-    struct batch parts = { .swarm = swarm };
-    for (size_t i = 0; !code && i < count; i++) {
-        excerpts[i] = (struct excerpt){ .archive = &archive };
-        add_load(&parts, nodes[i], &excerpts[i]);
-        code = omit_held_layers(swarm->call, &excerpts[i], held, nodes[i]);
-    }
-    code = FIRST_FAILURE(code, batch_send(&parts));
-
-    struct batch wholes = { .swarm = swarm };
-    for (size_t i = 0; !code && i < count; i++) {
-        if (may_lack_layers(&excerpts[i], parts.responses[i])) {
-            excerpts[i] = (struct excerpt){ .archive = &archive };
-            add_load(&wholes, nodes[i], &excerpts[i]);
-        } else {
-            code = judge_load(&parts, i, image);
-        }
-    }
-    code = FIRST_FAILURE(code, batch_send(&wholes));
-
-    for (size_t i = 0; !code && i < wholes.count; i++)
-        code = judge_load(&wholes, i, image);
-    return code;
+    AUTO_TRANSFER struct transfer transfer;
+    int32_t code = FIRST_FAILURE(transfer_open(&transfer, swarm, image, nodes, count), transfer_send(&transfer, file));
+    return code || !transfer.count ? code : transfer_send(&transfer, file);
 }

@@ -43,6 +43,16 @@ json_object *workload_image_service(json_object *spec)
 
 /* ---- Who has it ---- */
 
+static int32_t ask_for_name(struct batch *batch, const char *name)
+{
+    struct swarm *swarm = batch->swarm;
+    const char *path = swarm_format(swarm, "/images/%s/json", name);
+    array_each(swarm->nodes, swarm->count, node)
+        if (node->swarm_state)
+            batch_ask(batch, node, "GET", path);
+    return batch_send(batch);
+}
+
 static int32_t read_holding(const struct survey *survey, const struct swarm_node *node,
                             const struct memories_http_response *response, struct holding *holding)
 {
@@ -69,17 +79,22 @@ static int32_t survey_take(struct survey *survey, struct swarm *swarm, json_obje
     if (!survey->holdings)
         return plugin_no_memory(swarm->call);
 
-    const char *path = swarm_format(swarm, "/images/%s/json", survey->name);
     struct batch batch = { .swarm = swarm };
-    array_each(swarm->nodes, swarm->count, node)
-        if (node->swarm_state)
-            batch_ask(&batch, node, "GET", path);
-    int32_t code = batch_send(&batch);
-
+    int32_t code = ask_for_name(&batch, survey->name);
     for (; !code && survey->count < batch.count; survey->count++) {
         size_t i = survey->count;
         code = read_holding(survey, batch.nodes[i], batch.responses[i], &survey->holdings[i]);
     }
+    return code;
+}
+
+int32_t workload_image_is_held(struct swarm *swarm, json_object *service, bool *is_held)
+{
+    struct batch batch = { .swarm = swarm };
+    int32_t code = ask_for_name(&batch, json_get_string(service, "image"));
+    *is_held = false;
+    for (size_t i = 0; !code && i < batch.count; i++)
+        *is_held |= batch.responses[i]->status == 200;
     return code;
 }
 
@@ -264,12 +279,8 @@ static int32_t bring(const struct survey *survey, const struct swarm_node **node
                          verify(survey, nodes, count));
 }
 
-int32_t workload_image_spread(struct swarm *swarm)
+static int32_t spread(struct swarm *swarm, json_object *service)
 {
-    json_object *service = workload_image_service(swarm->spec);
-    if (!service)
-        return MEMORIES_OK;
-
     struct survey survey;
     const struct swarm_node **lacking = plugin_allocate(swarm->call, swarm->count * sizeof *lacking);
     if (!lacking)
@@ -286,4 +297,16 @@ int32_t workload_image_spread(struct swarm *swarm)
             code = rename_other_build(&survey, holding);
     }
     return code || !count ? code : bring(&survey, lacking, count);
+}
+
+int32_t workload_image_spread(struct swarm *swarm)
+{
+    json_object *service = workload_image_service(swarm->spec);
+    if (!service)
+        return MEMORIES_OK;
+
+    /* A restore fills the volumes before the builder gets its shipment. */
+    bool is_due = !json_get_bool(swarm->request, "release_data", false);
+    int32_t code = is_due ? MEMORIES_OK : workload_image_is_held(swarm, service, &is_due);
+    return code || !is_due ? code : spread(swarm, service);
 }

@@ -51,6 +51,17 @@ static int add_executable(struct memories_call *call, json_object *result, json_
            add_placement(executable, json_get_object(service, "placement"));
 }
 
+static int add_built_executable(struct memories_call *call, json_object *service, json_object *result)
+{
+    const char *builder = json_get_string(service, "built_on");
+    const char *what = plugin_format(call, "the workload's image, which %s builds for all nodes,", builder);
+    json_object *executable = json_add_new_object(json_ensure_array(result, "executables"));
+    return !what ||
+           json_fill(executable, JSON_TEXT("built_on", builder), JSON_TEXT("what", what),
+                     JSON_TEXT("where", "config.workload"), JSON_TEXT("hint", "give all nodes one architecture")) ||
+           add_placement(executable, json_get_object(service, "placement"));
+}
+
 static int pin_worker(struct memories_call *call, json_object *request, json_object *service, size_t index,
                       json_object *result)
 {
@@ -75,6 +86,9 @@ static int warn_if_missing(struct memories_call *call, json_object *request, jso
 static int pin_archive(struct memories_call *call, json_object *request, json_object *service, size_t index,
                        json_object *result)
 {
+    if (image_is_workload(service))
+        return add_built_executable(call, service, result);
+
     AUTO_JSON json_object *configuration = NULL;
     if (image_pin_archive(call, request, service, result) ||
         image_read_configuration(call, request, service, &configuration))

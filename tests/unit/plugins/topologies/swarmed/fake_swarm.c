@@ -1193,7 +1193,7 @@ static struct fake_engine *engine_at(const char *connect)
 
 /* Every request goes to the node's own address, has the name of its certificate in the URL, which TLS checks: a
  * manager's own, or the one that all workers share; and it must end some time. */
-static struct fake_response answer(const struct memories_http_request *request, void *user_data)
+struct fake_response fake_swarm_answer(const struct memories_http_request *request, void *user_data)
 {
     char name[24];
     int port = 0, length = 0;
@@ -1252,7 +1252,7 @@ void fake_swarm_open(size_t managers, size_t workers)
     }
     fake_gateway = (struct fake_gateway){ 0 };
     fake_server = (struct fake_server){ .state = "ready" };
-    fake_host_set_http(answer, NULL);
+    fake_host_set_http(fake_swarm_answer, NULL);
 }
 
 void fake_swarm_close(void)

@@ -67,6 +67,8 @@ extern struct fake_swarm fake_swarm;
 
 /* Sets the host's HTTP to this swarm's; fake_host_reset before it. */
 void fake_swarm_open(size_t managers, size_t workers);
+/* That function, for a test that answers some requests itself. */
+fake_http_fn fake_swarm_answer;
 void fake_swarm_close(void);
 void fake_swarm_pass(void);
 

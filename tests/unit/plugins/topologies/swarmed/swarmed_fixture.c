@@ -191,6 +191,11 @@ json_object *swarmed_spec(void)
     return spec;
 }
 
+json_object *swarmed_wanted(void)
+{
+    return json_get(members, "wanted");
+}
+
 static json_object *roles_by_name(void)
 {
     json_object *roles = json_object_new_object(), *nodes = json_get_array(spec, "nodes");

@@ -29,6 +29,8 @@ void swarmed_set_request(const char *members);
 void swarmed_set_check(size_t managers, size_t workers, const char *config);
 /* The present spec; borrowed. */
 json_object *swarmed_spec(void);
+/* The one that swarmed_set_check has planned; borrowed. */
+json_object *swarmed_wanted(void);
 extern int swarmed_elapsed_ms, swarmed_waiting_ms;
 extern const char *swarmed_reason;
 /* The value of secret:gateway/pem; NULL: this machine lacks it. */
