@@ -16,7 +16,8 @@ static json_object *describe_inputs(const struct workload *workload)
 {
     static const char *const of_shipment[] = { "directory", "build", "static", "keep", NULL };
     AUTO_JSON json_object *inputs =
-        json_build(JSON_OPTIONAL_TEXT("rebuilt", json_get_string(workload->spec->config, "rebuilt_at")));
+        json_build(JSON_OPTIONAL_TEXT("rebuilt", json_get_string(workload->spec->config, "rebuilt_at")),
+                   JSON_BOOL("has_data", storage_has_data(workload)));
     if (json_take_members(inputs, json_get(workload->builder, "shipment"), of_shipment) ||
         json_set_optional_ref(inputs, "packages", json_get(workload->asked, "packages")))
         return NULL;
@@ -116,9 +117,9 @@ static void add_engine_service(const struct workload *workload, json_object *ser
 static void add_engine(const struct workload *workload, json_object *shipment)
 {
     json_object *engine = json_set_new_object(shipment, "engine");
-    workload->spec->failed |= json_fill(engine, JSON_TEXT("socket", text_after(ENGINE_SOCKET, "unix://")),
-                                        JSON_OPTIONAL_TEXT("image", workload->image),
-                                        JSON_OPTIONAL_TEXT("volume", workload->has_data ? WORKLOAD_VOLUME : NULL));
+    workload->spec->failed |= json_fill(
+        engine, JSON_TEXT("socket", text_after(ENGINE_SOCKET, "unix://")), JSON_OPTIONAL_TEXT("image", workload->image),
+        JSON_OPTIONAL_TEXT("volume", storage_has_data(workload) ? WORKLOAD_VOLUME : NULL));
 
     json_object *services = json_set_new_array(engine, "services");
     add_engine_service(workload, services, workload->application);
@@ -209,7 +210,7 @@ static int32_t check_receiver_port(struct spec *spec)
                        "port %d is the one by which " BUILDER " gets the workload", SPEC_RECEIVER_PORT);
 }
 
-int32_t builder_plan(struct workload *workload)
+int32_t builder_plan(const struct workload *workload)
 {
     if (!workload->asked)
         return MEMORIES_OK;

@@ -112,7 +112,7 @@ static void warn_of_gunicorn(struct spec *spec, json_object *entry)
     workload_warn_of_gunicorn(spec, service);
 }
 
-static int32_t add_program(struct workload *workload, json_object *program)
+static int32_t add_program(const struct workload *workload, json_object *program)
 {
     struct spec *spec = workload->spec;
     int32_t code = refuse_program_keys(workload, program);

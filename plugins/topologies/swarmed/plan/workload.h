@@ -22,7 +22,6 @@ struct workload {
     json_object *builder;     /* the shipment and the packages that the builder needs; owned */
     const char *image;        /* the name of the image that is built; NULL: none is */
     bool is_recipe;           /* that image has no Dockerfile, and uses the /usr of its node */
-    bool has_data;            /* a service mounts WORKLOAD_VOLUME */
 };
 
 /* ---- workload.c ---- */
@@ -58,7 +57,9 @@ int texts_escape(struct spec *spec, json_object *value);
 /* ---- workload_storage.c: files, volumes and kept paths ---- */
 
 /* Gives the program's entry its files and volumes, and binds it to the builder if it has a volume. */
-int32_t storage_plan(struct workload *workload, json_object *program, json_object *entry);
+int32_t storage_plan(const struct workload *workload, json_object *program, json_object *entry);
+/* Whether a program mounts WORKLOAD_VOLUME. */
+bool storage_has_data(const struct workload *workload);
 
 /* ---- workload_ports.c ---- */
 
@@ -72,6 +73,6 @@ int32_t ports_plan(const struct workload *workload, json_object *program, json_o
 /* Plans the build, and names the image. */
 int32_t builder_plan_image(struct workload *workload);
 /* After plan_services and the nodes. */
-int32_t builder_plan(struct workload *workload);
+int32_t builder_plan(const struct workload *workload);
 
 #endif

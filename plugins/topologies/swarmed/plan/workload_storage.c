@@ -171,7 +171,15 @@ static void bind_to_builder(struct spec *spec, json_object *entry, const char *r
               json_get_string(entry, "name"), reason);
 }
 
-int32_t storage_plan(struct workload *workload, json_object *program, json_object *entry)
+bool storage_has_data(const struct workload *workload)
+{
+    json_each(workload->programs, program)
+        if (find_need_of_data(workload, program))
+            return true;
+    return false;
+}
+
+int32_t storage_plan(const struct workload *workload, json_object *program, json_object *entry)
 {
     struct spec *spec = workload->spec;
     int32_t code = add_files(workload, program, entry);
@@ -182,11 +190,14 @@ int32_t storage_plan(struct workload *workload, json_object *program, json_objec
 
     const char *need = find_need_of_data(workload, program);
     if (need) {
-        workload->has_data = true;
         spec->failed |= json_add_object(json_ensure_array(entry, "volumes"), JSON_TEXT("name", WORKLOAD_VOLUME),
                                         JSON_TEXT("path", WORKLOAD_DATA));
     }
     if (json_get(entry, "volumes"))
         bind_to_builder(spec, entry, need ? need : "its volumes");
+    else if (!json_get(entry, "built_on"))
+        spec_warn(spec,
+                  "service %s has no `volumes`: what a task writes is lost with it, also in a VOLUME of its image",
+                  program_name(program));
     return MEMORIES_OK;
 }

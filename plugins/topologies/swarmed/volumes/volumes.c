@@ -5,7 +5,6 @@
 #include "common/base/json.h"
 #include "common/product/rules.h"
 #include "plugins/topologies/swarmed/nodes/nodes.h"
-#include "plugins/topologies/swarmed/plan/plan.h"
 #include "plugins/topologies/swarmed/server/server.h"
 #include "plugins/topologies/swarmed/services/services.h"
 #include "plugins/topologies/swarmed/volumes/volumes.h"
@@ -92,16 +91,17 @@ int32_t volumes_check_placement(struct spec *spec)
             return plugin_no_memory(spec->call);
 
         const char *name = json_get_string(service, "name");
-        bool has_many_tasks = service_is_global(service) || json_get_int(service, "replicas", 1) > 1;
-        if (has_many_tasks && json_object_object_length(nodes) > 1 && !server_has_service(name))
-            spec_warn(spec, SPLIT, name);
         if (!placement_is_loose(service, nodes))
             continue;
 
         if (later_rule_applies(spec->request, RULE_BIND_VOLUMES))
-            return plugin_fail(spec->call, MEMORIES_INVALID, "config.services",
-                               "bind it with placement: {node: NAME}, or give it mode: global", UNBOUND, name);
+            return plugin_fail(
+                spec->call, MEMORIES_INVALID, "config.services",
+                "bind it with placement: {node: NAME}, or give it mode: global, with different files on each node",
+                UNBOUND, name);
         spec_warn(spec, UNBOUND "; bind it with placement: {node: NAME}", name);
+        if (json_get_int(service, "replicas", 1) > 1)
+            spec_warn(spec, SPLIT, name);
     }
     return MEMORIES_OK;
 }

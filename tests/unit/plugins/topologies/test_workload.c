@@ -127,6 +127,10 @@ static const struct {
     { DOCKERFILE ", jobs: {j: {at: '0 3 * * *', command: 'date +%%s'}}", SHIPMENT "/jobs/0/command", "[date, '+%%s']" },
     { DOCKERFILE ", jobs: {j: {at: '0 3 * * *', command: a}}, jobs_paused: true", SHIPMENT "/jobs/0/paused", "true" },
     /* Beside other services */
+    { DOCKERFILE BESIDE "services: [{name: up, image: a, replicas: 2, volumes: [{name: up, path: /up}]}]",
+      "/warnings/2",
+      "'each node has different files in the volumes of service up: a task does not see what those on other nodes "
+      "write'" },
     { DOCKERFILE BESIDE "services: [{name: db, image: redis}]", "/services/1/name", "web" },
     { DOCKERFILE BESIDE "server: {}", "/services/1/name", "memories-api" },
 };
@@ -148,6 +152,7 @@ static const struct {
     { "directory: 'bundle:2', build: dockerfile, release: a", true, true },
     { "directory: 'bundle:1', build: {dockerfile: Dockerfile, target: b}, release: a", true, true },
     { DOCKERFILE ", release: a" BESIDE "rebuilt_at: today", true, true },
+    { DOCKERFILE ", release: a, command: [b, '%d']", true, true },
     { DOCKERFILE ", release: b", false, true },
     { DOCKERFILE ", release: a, replicas: 9, environment: {A: 'secret:a'}", false, false },
     { "directory: 'bundle:1', build: {dockerfile: Dockerfile, secrets: {A: 'secret:a'}}, release: a", false, false },
