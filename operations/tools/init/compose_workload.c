@@ -313,7 +313,15 @@ static void carry_store(const struct carrier *carrier, const char *name, json_ob
         project_state(project, "database_service", label);
         project_state(project, "database_secret", secret);
     }
-    if (!json_count(references))
+    if (json_get(from, "env_file") && !carrier->compose->example)
+        project_ask(project, file, "`env_file` of %s is not read; add the variables of %s to that service", name,
+                    composition_env_file(project, carrier->compose, from) ?: "that file");
+    if (json_count(references))
+        return;
+
+    if (rules_match(project, image, "{database_image}") && json_get(project->names, "DB_HOST"))
+        settle(carrier, "DB_HOST", label);
+    else
         project_ask(project, file, "no variable leads to %s; see that the application looks for it at the host %s",
                     name, label);
 }
@@ -481,6 +489,14 @@ static void carry_process(const struct carrier *carrier, const char *name, json_
     image_add_process(project, is_main ? "web" : label_of(project, name), to);
 }
 
+/* A variable can have the same example as a store's password, and yet be sent to another party. */
+static bool is_for_other_party(struct project *project, const char *name)
+{
+    if (rules_match(project, name, "{bucket_name}"))
+        return !rules_hold(project, "$compose_images ~ minio");
+    return rules_match(project, name, "{outside_name}");
+}
+
 void carry_compose(struct project *project, const struct declared *declared)
 {
     const struct composition *compose = &declared->compose;
@@ -499,7 +515,7 @@ void carry_compose(struct project *project, const struct declared *declared)
         const char *secret = json_get_string(carrier.secrets, identity_of(project, key, variable));
         bool is_own = variables_is_own_key(project, key) ||
                       (rules_match(project, key, "{own_password}") && !rules_match(project, key, "{foreign_name}"));
-        if (secret && variables_sounds_secret(project, key) && !is_own)
+        if (secret && variables_sounds_secret(project, key) && !is_own && !is_for_other_party(project, key))
             project_set(project, "environment", key, project_format(project, "secret:%s", secret));
         else
             variables_note_declared(project, key, variable);

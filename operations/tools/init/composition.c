@@ -192,8 +192,14 @@ static void read_example(struct project *project, struct composition *compose, c
     compose->example = find_example(project, file);
     json_each(compose->example ? syntax_assignments(project, compose->example) : NULL, one) {
         const char *value = syntax_substitute(project, json_get_string(one, "value"), compose->values, NULL);
-        if (!json_get_bool(one, "is_comment", false) && !rules_match(project, value, "development$"))
-            project->no_memory |= json_set_string(compose->values, json_get_string(one, "name"), value) != 0;
+        const char *name = json_get_string(one, "name");
+        if (json_get_bool(one, "is_comment", false) || rules_match(project, value, "development$"))
+            continue;
+
+        /* The application and its database only have to agree on these names. */
+        if (!*value || !strcmp(value, "null"))
+            value = rules_match(project, name, "{database_part}") ? "app" : "";
+        project->no_memory |= json_set_string(compose->values, name, value) != 0;
     }
 }
 

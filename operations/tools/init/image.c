@@ -141,6 +141,13 @@ static void add_documented(struct project *project, const struct declared *decla
             image_keep(project, json_get_string(volume, "file"), path);
     }
 
+    /* Such a volume stays empty unless the application is told of it. */
+    json_each(rules_find_all(project, "{documented_variable}(?<value>/{path})"), variable) {
+        const char *value = json_get_string(variable, "value");
+        if (lies_in(value, json_get(project->workload, "keep")))
+            project_set(project, "environment", json_get_string(variable, "name"), value);
+    }
+
     json_each(rules_hold(project, "$compose_main") ? NULL : rules_find_all(project, "{documented_variable}"),
               variable) {
         const char *name = json_get_string(variable, "name");

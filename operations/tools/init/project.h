@@ -104,7 +104,7 @@ const char *image_exceptions(struct project *project, const char *lines);
 /* ---- variables.c: first all are noted and collected, and then guessed ---- */
 
 /* how: "is_required"; "is_demanded", which means the same unless another place "is_guarded"; "is_asserted", which also
- * yields to an example that leaves it empty; "is_documented"; or "is_read". */
+ * yields to an example that leaves it empty; "is_documented"; "has_public_default"; or "is_read". */
 void variables_note_read(struct project *project, const char *file, const char *name, const char *how);
 void variables_note_image(struct project *project, const char *file, const char *name, const char *value);
 /* variable: {"value", "file", "missing", "is_required", "is_example"} */

@@ -54,8 +54,8 @@ static bool is_read(const struct source *source, const char *word, const char *e
         return true;
     if (source->is_schema && *end == ':' && memchr(before, '\n', (size_t)(word - before)))
         return true;
-    if (ends_with(text, word, "env:\""))
-        return true; /* the tag of a field in Go */
+    if (ends_with(text, word, "env:\"") || ends_with(text, word, "env: '"))
+        return true; /* the tag of a field in Go, or a setting of convict */
     if (word == text || !strchr("\"'", word[-1]) || *end != word[-1])
         return false;
 
@@ -101,6 +101,9 @@ static void note_variable(const struct source *source, const char *word, const c
         variables_note_read(project, source->file, name, "is_asserted");
     else
         variables_note_read(project, source->file, name, is_required ? "is_demanded" : "is_read");
+
+    if (rules_match(project, both, "{literal_fallback}"))
+        variables_note_read(project, source->file, name, "has_public_default");
 
     const char *address = strstr(line, "http://localhost");
     if (address)

@@ -39,9 +39,10 @@ struct variable {
     bool is_declared;   /* Compose sets it */
     bool is_from_env_file;
     bool is_required;
-    bool is_documented; /* `docker run` gets it in the manual */
-    bool is_open;       /* Compose takes it from a variable that has no value */
-    bool is_in_image;   /* by ENV */
+    bool is_documented;      /* `docker run` gets it in the manual */
+    bool is_open;            /* Compose takes it from a variable that has no value */
+    bool is_in_image;        /* by ENV */
+    bool has_public_default; /* the code falls back on a value that is written in it */
 };
 
 /* ---- Collecting ---- */
@@ -262,7 +263,7 @@ static void decide_secret(const struct variable *variable)
             variable->is_required || variable->is_documented ||
             (variable->is_listed && *variable->value && !rules_match(project, variable->value, "^(null|none|false)$"));
         comment(variable, as_secret(variable));
-        if (!is_foreign && rules_match(project, name, "{possible_signing_key}"))
+        if (!is_foreign && (variable->has_public_default || rules_match(project, name, "{possible_signing_key}")))
             ask(variable, ASKS_OWNER);
         else if (is_expected)
             ask(variable, ASKS_KEY);
@@ -506,6 +507,7 @@ void guess_variables(struct project *project)
             .is_required = is_required(entry),
             .is_documented = json_get_bool(entry, "is_documented", false),
             .is_open = json_get(entry, "missing"),
+            .has_public_default = json_get(entry, "has_public_default"),
             .is_in_image = json_get_bool(entry, "is_in_image", false),
         });
     }
