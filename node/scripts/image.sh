@@ -10,7 +10,10 @@
 # It leaves in .image: the files in root, their owners and modes in owners, what starts them in config.json, and digest.
 # MEMORIES_LOGINS may have logins for registries.
 set -eo pipefail
-[ "$(id -u)" != 0 ] || { echo "root handles no image where it can't become another user"; exit 1; }
+# In the namespaces of a user, root is only that user.
+read -r _ outer_root _ </proc/self/uid_map
+[ "$(id -u)" != 0 ] || { [ "$1" = archive ] && [ "$outer_root" != 0 ]; } ||
+    { echo "root handles no image where it can't become another user"; exit 1; }
 export XDG_RUNTIME_DIR BUILDAH_ISOLATION=chroot
 # podman remembers this path, and needs a short one.
 XDG_RUNTIME_DIR=/dev/shm/memories-$(cksum <<<"$HOME" | cut -d ' ' -f 1)
@@ -23,7 +26,7 @@ podman() {
 }
 # Only root could delete the layers later, since they belong to subordinate ids.
 finish() {
-    if [ "$(id -u)" != 65533 ]; then
+    if [ "$(id -u)" != 65533 ] && [ "$(id -u)" != 0 ]; then
         podman unshare sh -c 'umount "$0"/overlay 2>/dev/null; rm -rf "$0"' "$HOME/podman-$driver" || :
         kill "$(find "$XDG_RUNTIME_DIR" -name pause.pid -exec cat {} +)" || :
     fi

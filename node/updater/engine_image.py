@@ -9,7 +9,7 @@ from functools import partial
 
 from .base import Document, Refusal, Tell, remove
 from .engine import Engine, EngineError
-from .engine_kept import add_links, add_missing_places, without_kept_volumes
+from .engine_kept import add_links, add_missing_places, unkept_volumes, without_kept_volumes
 from .entry import IMAGE
 from .host_image import DIGESTS_FILE, make_host_image
 from .layers import Layer, load_image, read_file
@@ -71,7 +71,12 @@ def build_and_load(node: Node, settings: Settings, engine: Engine, system: str, 
         return load(engine, settings.engine, *make_host_image(node, settings))
 
     archive = node.layout.builds + tree_of(node, settings).builds[0]
-    load(engine, settings.engine, *read_saved_image(f"{archive}/{IMAGE}/image.tar"))
+    config, layers = read_saved_image(f"{archive}/{IMAGE}/image.tar")
+    load(engine, settings.engine, config, layers)
+    for path in unkept_volumes(settings.engine, config.get("config") or {}):
+        node.warn(f"the image has a VOLUME at {path}, whose files each task of a swarm loses when it ends; "
+                  "if they have to last, name the path in workload.keep or workload.volumes")
+
     remove(settings.tree)
     remove(archive)  # The engine and podman's cache have its layers.
 

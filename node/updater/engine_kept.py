@@ -18,6 +18,7 @@ from .entry import KEPT, is_kept_file
 from .layers import directory, finish_archive, link, read_exactly, write_member, write_members
 from .layout import IMAGE_DATA
 from .settings import Builder
+from .volumes import TEMPORARY
 
 WORKBENCH = "memories-workbench"  # the name of the container
 VOLUME_PARENT = "/.memories-volume"  # in it
@@ -111,6 +112,12 @@ def without_kept_volumes(builder: Builder, config: Document) -> Document:
     volumes = {path: options for path, options in (config.get("Volumes") or {}).items()
                if not any(PurePath(path).is_relative_to(each) or PurePath(each).is_relative_to(path) for each in kept)}
     return {**config, "Volumes": volumes or None}
+
+
+def unkept_volumes(builder: Builder, config: Document) -> list[str]:
+    """Each VOLUME whose files would last on a standalone, but belong to one task here."""
+    harmless = [*TEMPORARY, IMAGE_DATA, *kept_paths(builder, config)]
+    return [path for path in config.get("Volumes") or {} if not any(map(PurePath(path).is_relative_to, harmless))]
 
 
 def write_first_content(engine: Engine, container: str, path: str, typed: str,

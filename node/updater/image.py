@@ -11,7 +11,7 @@ import stat
 import subprocess
 from dataclasses import replace
 
-from .base import Refusal, remove, require
+from .base import Refusal, read, remove, require
 from .commands import run_tool
 from .entering import key_of, pin_name
 from .entry import CLOSED_ID, FIRST_ID, ID_COUNT, IMAGE, Container, has_container_ids, make_closed_directory
@@ -21,6 +21,7 @@ from .layout import BUILDER
 from .manifest import entries
 from .node import Node
 from .recipes import EVERYTHING, Step
+from .sandbox import ROOTS_CACHE
 from .settings import Build, Settings, digest_in
 from .steps import is_kind, run_step_in_space, share_unchanged
 from .tools import DIGEST, read_choices
@@ -125,21 +126,48 @@ def explain_late_syntax(build: Build, tree: str) -> str:
             "node with a newer system, or build the image elsewhere and name it in workload.image or image_archive")
 
 
+def own_storage(build: Build) -> tuple[str, str]:
+    """The home and the images of the node's own podman. On `local`, a swarm's root may be the deploying user."""
+    uid = int(read("/proc/self/uid_map").split()[1]) if build.for_engine else os.getuid()
+    try:
+        home = pwd.getpwuid(uid).pw_dir
+    except KeyError:  # The node is a container with ids of its own.
+        uid, home = 0, "/root"
+    return home, home + "/.local/share/containers/storage" if uid else "/var/lib/containers/storage"
+
+
+def reader_of(storage: str) -> list[str]:
+    """A podman that only reads the storage, and has its own state and locks in memory.
+
+    In a node with its own /run, podman would assume that the machine had restarted, and forget its running containers.
+    """
+    driver = "overlay" if os.path.isdir(storage + "/overlay-images") else "vfs"
+    line = f'mount -n -t tmpfs none /dev/shm && mount -n -t tmpfs none {ROOTS_CACHE} && exec "$@"'
+    return ["unshare", "--mount", "sh", "-c", line, "sh",
+            "podman", "--root=/dev/shm/root", "--runroot=/dev/shm/run", "--tmpdir=/dev/shm/tmp",
+            f"--storage-driver={driver}", f"--storage-opt={driver}.imagestore={storage}", "--cgroup-manager=cgroupfs",
+            "--events-backend=none"]
+
+
 def lend_bases(node: Node, build: Build, tree: str) -> None:
     """The images that the node's own podman has, as from `podman pull` with a login, or from `podman load`."""
-    home, directory = pwd.getpwuid(os.getuid()).pw_dir, node.layout.builds + BASES
+    (home, storage), directory = own_storage(build), node.layout.builds + BASES
     remove(directory)
     os.makedirs(directory)
-    if os.path.isdir(home + "/.local/share/containers/storage" if os.getuid() else "/var/lib/containers/storage"):
-        for number, name in enumerate(base_names(build, tree)):
-            archive = f"{directory}/{number}"
-            if subprocess.run(["podman", "save", "--output", archive, name], env=dict(os.environ, HOME=home),
-                              capture_output=True).returncode:
-                remove(archive)
-            else:
-                os.chmod(archive, 0o644)
-                if build.rebuilt:
-                    node.warn(f"{name} comes from the node's own podman, where only `podman pull` renews it")
+    if not os.path.isdir(storage):
+        return
+
+    podman = reader_of(storage) if build.for_engine and node.layout.is_local else ["podman"]
+    for number, name in enumerate(base_names(build, tree)):
+        archive = f"{directory}/{number}"
+        if subprocess.run([*podman, "save", "--output", archive, name], env=dict(os.environ, HOME=home),
+                          capture_output=True).returncode:
+            remove(archive)
+            continue
+
+        os.chmod(archive, 0o644)
+        if build.rebuilt:
+            node.warn(f"{name} comes from the node's own podman, where only `podman pull` renews it")
 
 
 # ---- Owners ----

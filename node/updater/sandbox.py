@@ -10,6 +10,7 @@ from pathlib import Path
 
 from .base import Refusal, read, remove
 from .commands import run, run_tool
+from .entry import has_container_ids
 from .layout import BUILDER, Layout
 from .node import Node
 from .space import size_of, spare_bytes
@@ -19,6 +20,7 @@ BUILD_HOME_MAX_BYTES = 1 << 30
 PODMAN_HOME_MAX_BYTES = 8 << 30
 SUBORDINATE_IDS = f"{BUILDER}:2000000000:65536\n"  # for the users of an image
 SECRET_BYTES_MIN = 8  # Shorter texts turn up by chance.
+ROOTS_CACHE = "/var/cache"  # Root's podman finds no short name unless it can write there.
 SYSTEM_AUTHORITIES = "/etc/ssl/certs/ca-certificates.crt"
 # sh -c COVER BUILDS DIRECTORY… -- COMMAND…: empties the directories, but for BUILDS, which is the working directory.
 COVER = ('while [ "$1" != -- ]; do [ ! -d "$1" ] || mount -n -t tmpfs -o mode=755 none "$1" || exit; shift; done; '
@@ -38,7 +40,7 @@ class Confinement:
     warning: str = ""
 
 
-def confinements(layout: Layout, is_podman: bool) -> list[Confinement]:
+def confinements(layout: Layout, is_podman: bool, for_engine: bool) -> list[Confinement]:
     """The best one first. podman maps the ids of an image by newuidmap, which is set-uid."""
     above = Path(layout.builds).parents
     hidden = [layout.configuration, layout.data, layout.log, layout.database_sockets]
@@ -51,6 +53,12 @@ def confinements(layout: Layout, is_podman: bool) -> list[Confinement]:
     if os.getuid():
         return [Confinement(["unshare", "--map-root-user", *cover, *hidden, "--",
                              "unshare", f"--map-user={os.getuid()}", f"--map-group={os.getgid()}"], False), none]
+
+    # Without root, `local` gives a swarm's node too few ids for a podman of BUILDER. Its root is the deploying user.
+    if is_podman and for_engine and layout.is_local and not has_container_ids():
+        hidden.append(ROOTS_CACHE)
+        return [Confinement(["unshare", *cover, *hidden, "--", "sh", "-c", PLAIN_MOUNTS, layout.builds], False)]
+
     hidden += [str(parent) for parent in above if not parent.stat().st_mode & 1]
     drop = ["setpriv", f"--reuid={BUILDER}", f"--regid={BUILDER}", "--clear-groups"]
     drop += ["--no-new-privs"] * (not is_podman)
@@ -61,9 +69,9 @@ def confinements(layout: Layout, is_podman: bool) -> list[Confinement]:
     return [*ways, none] if layout.is_local else ways
 
 
-def choose_confinement(node: Node, is_podman: bool) -> Confinement:
+def choose_confinement(node: Node, is_podman: bool, for_engine: bool) -> Confinement:
     builds, problems = node.layout.builds, ""
-    for way in confinements(node.layout, is_podman):
+    for way in confinements(node.layout, is_podman, for_engine):
         probe = subprocess.run(["env", *way.words, "test", "-x", builds], cwd=builds, stderr=subprocess.PIPE)
         if not probe.returncode:
             if way.warning:
@@ -108,7 +116,8 @@ def open_home(node: Node, home: str) -> None:
 
 
 def run_confined(node: Node, command: list[str], directory: str, environment: dict[str, str], timeout_s: int,
-                 what: str = "the build", secrets: dict[str, str] | None = None, is_podman: bool = False) -> None:
+                 what: str = "the build", secrets: dict[str, str] | None = None, is_podman: bool = False,
+                 for_engine: bool = False) -> None:
     """The directory is the command's while it runs. Afterwards all can read it, and only the receiver can write."""
     builds = node.layout.builds
     home, reserve = builds + BUILD_HOME, spare_bytes(0) // 2  # It may take half of what is free, however little.
@@ -118,7 +127,7 @@ def run_confined(node: Node, command: list[str], directory: str, environment: di
         Path(builds, "passwd").write_text(account + read("/etc/passwd"))
         for name in "subuid", "subgid":
             Path(builds, name).write_text(SUBORDINATE_IDS * is_podman)
-    way = choose_confinement(node, is_podman)
+    way = choose_confinement(node, is_podman, for_engine)
     variables = {"HOME": home, "LANG": "C.UTF-8", "PATH": os.defpath, "NPM_CONFIG_UPDATE_NOTIFIER": "false"}
     variables["TMPDIR"] = "/tmp" if node.layout.is_local else home  # /tmp may be small; sockets need short paths.
     if os.path.exists(SYSTEM_AUTHORITIES):

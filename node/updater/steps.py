@@ -113,7 +113,7 @@ def run_step(node: Node, build: Build, step: Step, earlier: list[Step]) -> None:
     try:
         run_confined(node, [layout.expand(word, directory) for word in step.command], directory,
                      build_variables(build, directory, variables, builds=True), build.timeout_s, step.what, secrets,
-                     is_podman=step.outputs == [IMAGE])
+                     is_podman=step.outputs == [IMAGE], for_engine=build.for_engine)
     finally:
         if files_with(secrets, layout.builds + BUILD_HOME):  # Later steps could read it there.
             remove(layout.builds + BUILD_HOME)

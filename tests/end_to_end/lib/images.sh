@@ -39,6 +39,15 @@ make_image() {
     own_podman save --quiet --output "$1.tar" "$1"
 }
 
+# shell_image FILE - writes the files of an image with sh, cat and sleep, for `podman import`
+shell_image() {
+    programs=$(realpath /bin/cat /bin/sleep)
+    mkdir shell-image
+    # shellcheck disable=SC2046,SC2086 # a word for each file
+    cp -L --parents /bin/sh $programs $(ldd /bin/sh $programs | sed -n 's,.*[[:space:]]\(/[^ ]*\) (.*,\1,p' | sort -u) shell-image
+    tar -cf "$1" -C shell-image .
+}
+
 # start_registry - sets $registry. It demands the user "me" with the password "right".
 start_registry() {
     command -v docker-registry >/dev/null || skip "docker-registry is not installed"

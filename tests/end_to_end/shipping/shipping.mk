@@ -8,5 +8,5 @@ EXTRA_DIST += %D%/test_images.py %D%/test_jobs.py %D%/test_ranges.py %D%/test_to
 check_DATA += node/receiver.py node/updater.py
 EXTRA_DIST += %D%/receiver_node.py %D%/test_receiver.py %D%/versions.py
 plain_tests += %D%/written.sh
-system_tests += %D%/builder.sh
+system_tests += %D%/builder.sh %D%/swarm_jobs.sh %D%/swarm_rootless.sh
 EXTRA_DIST += %D%/test_builder.py tests/end_to_end/lib/receiver.sh

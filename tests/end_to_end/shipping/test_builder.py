@@ -9,6 +9,7 @@ import select
 import struct
 import subprocess
 import sys
+import tarfile
 import termios
 import time
 import unittest
@@ -125,6 +126,24 @@ class Images(BuilderCase):
         last = Path(engine.find_image(self.image("two"))["GraphDriver"]["Data"]["UpperDir"])
         self.assertLess(sum(path.lstat().st_size for path in last.rglob("*") if not path.is_dir()), 1 << 14)
 
+    def test_node_modules_are_a_layer_of_their_own(self):
+        if not Path("/usr/bin/npm").exists():
+            self.skipTest("npm is not installed")
+        archive, manifest = io.BytesIO(), b'{"name": "greet", "version": "1.0.0", "main": "package.json"}'
+        with tarfile.open(fileobj=archive, mode="w:gz") as writer:
+            header = tarfile.TarInfo("package/package.json")
+            header.size = len(manifest)
+            writer.addfile(header, io.BytesIO(manifest))
+        package = {"dependencies": {"greet": "file:greet.tgz"}, "scripts": {"build": "cp version node_modules/built"}}
+        files = {"package.json": json.dumps(package).encode(), "greet.tgz": archive.getvalue()}
+
+        for tag in "one", "two":
+            self.ship(tag, {**files, "version": tag.encode()}, build={"language": "node", "timeout_s": 300})
+        script = """node -p 'require("greet").name'; cat node_modules/built"""
+        self.assertEqual(output_of(self.image("two"), script, USR), "greet\ntwo")
+        self.assertEqual(layers_of(self.image("one"))[:-1], layers_of(self.image("two"))[:-1])
+        self.assertEqual(len(layers_of(self.image("two"))), 3)
+
     def test_a_static_site_keeps_the_previous_hashed_files(self):
         self.ship("one", {"dist/index.html": b"one", "dist/a.1234abcd.js": b"a"}, static="dist")
         self.ship("two", {"dist/index.html": b"two", "dist/b.5678abcd.js": b"b"}, static="dist")
@@ -144,10 +163,11 @@ class Images(BuilderCase):
 
     def test_an_image_keeps_paths_for_its_user_in_place_of_its_volumes(self):
         dockerfile = (b"FROM scratch\nCOPY base /\nCOPY passwd /etc/\nCOPY --chown=1234 logo /shop/uploads/\n"
-                      b'WORKDIR /shop\nVOLUME /shop/uploads\nUSER shop\nENTRYPOINT []\nCMD ["serve"]\n')
+                      b'WORKDIR /shop\nVOLUME /shop/uploads /tmp /index\nUSER shop\nCMD ["serve"]\n')
         files = {**shell_files(), "Dockerfile": dockerfile, "logo": b"logo\n", "passwd": b"shop:x:1234:55::/:/bin/sh\n"}
-        self.ship("one", files, volume="shop", keep=["uploads", "/var/lib/shop"],
-                  build={"dockerfile": "Dockerfile", "timeout_s": 300})
+        answer = self.ship("one", files, volume="shop", keep=["uploads", "/var/lib/shop"],
+                           build={"dockerfile": "Dockerfile", "timeout_s": 300})
+        self.assertEqual(re.findall(r"VOLUME at (\S+),", str(answer["warnings"])), ["/index"])
 
         data = {"Type": "volume", "Source": "shop", "Target": "/memories/data"}
         self.assertEqual(output_of(self.image("one"), ": >uploads/new; : >/var/lib/shop/state", data), "")
