@@ -13,7 +13,8 @@ bool bulk_is_import(const struct request *request, enum bulk_format *format);
 /* Checks the whole body, and then stores its notes in as many transactions as it takes. */
 int bulk_import(struct request *request, enum bulk_format format);
 
-/* export.c: streams all notes that pass the listing's filter, from its `after` on, and at most `count`. */
+/* export.c: streams all notes that pass the listing's filter, from its `after` on, and at most `count`. For
+ * space=* it takes one space after the other, in JSON Lines. */
 int bulk_export(struct request *request, enum bulk_format format, const struct listing *listing, int64_t count);
 
 #endif

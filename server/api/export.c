@@ -6,6 +6,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
+#include "common/service/http/tokens.h"
 #include "server/api/bulk.h"
 #include "server/notes/feature.h"
 
@@ -24,9 +25,10 @@ struct stream {
     struct listing listing;
     struct tag_columns columns; /* of CSV */
     int64_t sent, wanted;
-    bool is_over;
+    bool is_of_all_spaces, is_over;
     struct buffer *part;
     char last_id[NOTE_ID_BYTES_MAX + 1], after[NOTE_ID_BYTES_MAX + 1];
+    char space[SPACE_BYTES_MAX + 1]; /* the present one of all */
 };
 
 static int add_note(const struct note *note, void *context, struct problem *problem)
@@ -40,6 +42,10 @@ static int add_note(const struct note *note, void *context, struct problem *prob
         table_write_row(stream->part, &stream->columns, note);
     } else {
         buffer_add(stream->part, "{");
+        if (stream->is_of_all_spaces) {
+            buffer_add_member(stream->part, "\"space\":", stream->space);
+            buffer_add(stream->part, ",");
+        }
         note_write_members(stream->part, note, VECTOR_AS_NUMBERS);
         buffer_printf(stream->part, ",\"revision\":%" PRId64 "}\n", note->revision);
     }
@@ -48,11 +54,24 @@ static int add_note(const struct note *note, void *context, struct problem *prob
     return stream->part->failed ? problem_no_memory(problem) : 0;
 }
 
-static int add_page(struct buffer *part, void *context, struct problem *problem)
+/* Ends the stream if there is none. */
+static int enter_next_space(struct stream *stream, struct problem *problem)
 {
-    struct stream *stream = context;
-    if (stream->is_over)
-        return 0;
+    AUTO_ARENA struct arena arena = { 0 };
+    struct space_listing next = { .after = stream->space, .limit = 1 };
+    if (store_spaces(stream->store, &next, &arena, problem))
+        return problem->status;
+
+    stream->is_over = !next.count;
+    if (next.count)
+        snprintf(stream->space, sizeof stream->space, "%s", next.spaces->name);
+    stream->listing.filter.space = stream->space;
+    stream->listing.after = NULL;
+    return 0;
+}
+
+static int add_page(struct buffer *part, struct stream *stream, struct problem *problem)
+{
     int64_t left = stream->wanted - stream->sent;
     stream->part = part;
     stream->listing.limit = left < PAGE_NOTES ? (size_t)left : PAGE_NOTES;
@@ -63,7 +82,38 @@ static int add_page(struct buffer *part, void *context, struct problem *problem)
     stream->is_over = !stream->listing.has_more || stream->sent == stream->wanted;
     if (stream->is_over && stream->format == BULK_GEOJSON)
         buffer_add(part, "\n]}\n");
-    return part->failed ? problem_no_memory(problem) : 0;
+    if (part->failed)
+        return problem_no_memory(problem);
+
+    bool has_next = stream->is_over && stream->is_of_all_spaces && stream->sent < stream->wanted;
+    return has_next ? enter_next_space(stream, problem) : 0;
+}
+
+/* An empty part would end the answer, and a filter may leave nothing of a space. */
+static int add_part(struct buffer *part, void *context, struct problem *problem)
+{
+    struct stream *stream = context;
+    for (int64_t sent = stream->sent; !stream->is_over && stream->sent == sent;)
+        if (add_page(part, stream, problem))
+            return problem->status;
+    return 0;
+}
+
+/* Only a token of all spaces may learn of others. */
+static int describe_spaces(struct request *request, struct store *store)
+{
+    request_add_header(request, "Memories-Spaces", "%s", request->is_for_all_spaces ? "*" : request->space);
+    if (!request->has_all_spaces || request->is_for_all_spaces)
+        return 0;
+
+    struct space_listing first_two = { .limit = 2 };
+    if (store_spaces(store, &first_two, &request->arena, &request->problem))
+        return request->problem.status;
+
+    if (first_two.count > 1 || (first_two.count && strcmp(first_two.spaces->name, request->space)))
+        request_add_header(request, "Memories-Warning",
+                           "this export lacks the notes of other spaces; export all with space=*&f=jsonl");
+    return 0;
 }
 
 static int begin_table(struct request *request, struct stream *stream)
@@ -83,15 +133,20 @@ int bulk_export(struct request *request, enum bulk_format format, const struct l
         return problem_no_memory(&request->problem);
     *stream = (struct stream){ .store = api->store, .format = format, .listing = *listing, .wanted = count };
     stream->listing.with_vectors = format != BULK_CSV;
+    stream->is_of_all_spaces = request->is_for_all_spaces;
+    if (describe_spaces(request, api->store) ||
+        (stream->is_of_all_spaces && enter_next_space(stream, &request->problem)))
+        return request->problem.status;
+
     if (format == BULK_CSV && begin_table(request, stream))
         return request->problem.status;
     if (format == BULK_GEOJSON)
         buffer_add(&request->answer, "{\"type\":\"FeatureCollection\",\"features\":[");
     /* The first page is read now, while a problem can still have its status. */
-    if (add_page(&request->answer, stream, &request->problem))
+    if (add_part(&request->answer, stream, &request->problem))
         return request->problem.status;
     request->content_type = content_types[format];
-    request->produce = stream->is_over ? NULL : add_page;
+    request->produce = stream->is_over ? NULL : add_part;
     request->produce_context = stream;
     return 0;
 }

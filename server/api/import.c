@@ -29,7 +29,7 @@ bool bulk_is_import(const struct request *request, enum bulk_format *format)
 {
     *format = BULK_JSON_LINES;
     return bulk_find_format(request_header(request, "Content-Type"), format) || request->parameter_count ||
-           json_file_is_foreign(body_of(request));
+           request->is_for_all_spaces || json_file_is_foreign(body_of(request));
 }
 
 static void tally(struct import *import, const struct record *record)
@@ -135,7 +135,6 @@ static int add_record(struct import *import, size_t index, struct problem *probl
             note->id = record->alias;
     }
 
-    note->space = import->request->space;
     if (note_ensure_id(note, &record->arena, problem))
         return problem->status;
 

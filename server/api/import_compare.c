@@ -34,9 +34,8 @@ static void replace(struct import *import, struct record *record, const struct n
         api_add_example(&import->examples, stored);
 }
 
-static void judge(const struct note *stored, size_t index, void *context)
+static void judge(struct import *import, size_t index, const struct note *stored)
 {
-    struct import *import = context;
     struct record *record = &import->records[index];
     struct note own = record->note;
     bool has_its_times =
@@ -68,9 +67,8 @@ static bool batch_has_id(const struct import *import, const char *id)
     return false;
 }
 
-static void judge_ownerless(const struct note *stored, size_t index, void *context)
+static void judge_ownerless(struct import *import, size_t index, const struct note *stored)
 {
-    struct import *import = context;
     struct record *record = &import->records[index];
     bool may_adopt = import->policy != EXISTING_BOTH && relation_lacks_only_owners(&record->note, stored);
     if (!may_adopt && !note_is_equal(&record->note, stored))
@@ -79,27 +77,54 @@ static void judge_ownerless(const struct note *stored, size_t index, void *conte
         return;
 
     record->note.id = record->ownerless_id;
-    judge(stored, index, import);
+    judge(import, index, stored);
+}
+
+/* ---- Looking up ---- */
+
+struct lookup {
+    struct import *import;
+    void (*judge)(struct import *import, size_t index, const struct note *stored);
+    size_t first; /* of the records in a row that have the same space */
+};
+
+static void take_stored(const struct note *stored, size_t index, void *context)
+{
+    const struct lookup *lookup = context;
+    lookup->judge(lookup->import, lookup->first + index, stored);
+}
+
+/* Judges the records whose `ids` are stored. */
+static int look_up(struct lookup lookup, struct problem *problem)
+{
+    struct import *import = lookup.import;
+    const struct api *api = import->request->context;
+    for (size_t end = 0; lookup.first < import->count; lookup.first = end) {
+        const char *space = import->records[lookup.first].note.space;
+        while (end < import->count && !strcmp(import->records[end].note.space, space))
+            end++;
+        if (store_get_each(api->store, space, import->ids + lookup.first, end - lookup.first, take_stored, &lookup,
+                           problem))
+            return problem->status;
+    }
+    return 0;
 }
 
 /* Release 1.0.0 stored mem0's relations without owners, and so under other ids. The first owner to import such a
  * relation again adopts the note, which keeps its id. */
 static int adopt_relations(struct import *import, struct problem *problem)
 {
-    const struct api *api = import->request->context;
     for (size_t i = 0; i < import->count; i++) {
         const struct record *record = &import->records[i];
         import->ids[i] = record->verdict == NEW ? record->ownerless_id : NULL;
     }
 
-    return store_get_each(api->store, import->request->space, import->ids, import->count, judge_ownerless, import,
-                          problem);
+    return look_up((struct lookup){ import, .judge = judge_ownerless }, problem);
 }
 
 /* Aliases are looked up first, and then the ids: a note keeps its alias after the other note with its id is gone. */
 int import_compare_batch(struct import *import, struct problem *problem)
 {
-    const struct api *api = import->request->context;
     for (int round = 0; round < 2; round++) {
         for (size_t i = 0; i < import->count; i++) {
             const struct record *record = &import->records[i];
@@ -107,7 +132,7 @@ int import_compare_batch(struct import *import, struct problem *problem)
             const char *own_id = has_own_id ? record->note.id : NULL;
             import->ids[i] = round == 0 ? record->alias : own_id;
         }
-        if (store_get_each(api->store, import->request->space, import->ids, import->count, judge, import, problem))
+        if (look_up((struct lookup){ import, .judge = judge }, problem))
             return problem->status;
     }
     if (!import->id_prefix && adopt_relations(import, problem))

@@ -7,6 +7,7 @@
 #include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "common/base/fnv.h"
+#include "common/service/http/tokens.h"
 #include "server/index/segment/bits.h"
 
 struct seen_id {
@@ -14,12 +15,29 @@ struct seen_id {
     uint32_t index, line;
 };
 
+static int settle_space(const struct import *import, const struct input *input, struct note *note,
+                        struct problem *problem)
+{
+    if (!input->options.has_spaces)
+        note->space = import->request->space;
+    if (note->space && space_is_name(note->space))
+        return 0;
+
+    problem_invalid(problem, "space",
+                    "with space=* each note names its space, by 1 to 63 letters, digits and . _ @ -; import the "
+                    "export of one space with space=NAME");
+    return input_locate(input, problem);
+}
+
 int import_read_note(const struct import *import, struct bulk *bulk, struct arena *arena, struct note *note,
                      struct problem *problem)
 {
     int status = bulk_next(bulk, arena, note, problem);
+    if (!status && note->text)
+        status = settle_space(import, &bulk->input, note, problem);
     if (status || !note->id || !import->id_prefix)
         return status;
+
     AUTO_FREE char *id = text_format("%s%s", import->id_prefix, note->id);
     if (!id || !arena_keep(arena, id, &note->id))
         return problem_no_memory(problem);
@@ -97,7 +115,8 @@ int import_check_file(struct import *import, struct problem *problem)
         if (!note.text)
             break;
         if (note.id && import->total < COMPARED_IDS_MAX) {
-            struct seen_id id = { fnv1a_64(FNV1A_64_START, note.id, strlen(note.id)),
+            uint64_t of_space = fnv1a_64(FNV1A_64_START, note.space, strlen(note.space) + 1);
+            struct seen_id id = { fnv1a_64(of_space, note.id, strlen(note.id)),
                                   import_alias_hash(import, &bulk.input, &note), (uint32_t)import->total,
                                   (uint32_t)bulk.input.line };
             buffer_add_bytes(&ids, &id, sizeof id);

@@ -40,7 +40,12 @@ int import_read_options(struct import *import)
         return request->problem.status;
 
     options->gives_no_advice = !gives_advice;
+    options->has_spaces = request->is_for_all_spaces;
     options->text_name = request_parameter(request, "text");
+    if (options->has_spaces && (import->bulk.format != BULK_JSON_LINES || options->text_name))
+        return problem_invalid(&request->problem, "space",
+                               "* takes only an export of all spaces, as application/x-ndjson and without text=");
+
     options->date_name = request_parameter(request, "date_column");
     options->time_name = request_parameter(request, "time_column");
     if ((options->date_name || options->time_name) && import->bulk.format != BULK_CSV)

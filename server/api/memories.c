@@ -188,6 +188,9 @@ static int list_notes(struct request *request)
                               : text_equals(name, "csv")   ? BULK_CSV
                                                            : BULK_JSON_LINES;
     bool is_bulk = name ? strcmp(name, "json") : bulk_find_format(request_header(request, "Accept"), &format);
+    if (request->is_for_all_spaces && (!is_bulk || format != BULK_JSON_LINES || listing.after))
+        return problem_invalid(&request->problem, "space", "* is for an export with f=jsonl, and takes no after");
+
     return is_bulk ? bulk_export(request, format, &listing, count)
                    : answer_page(request, &listing, request_parameter(request, "limit") && count > LIMIT_MAX);
 }
@@ -368,8 +371,13 @@ static int search_notes(struct request *request)
 }
 
 const struct route memories_routes[] = {
-    { .method = "GET", .path = "/v1/memories", .right = RIGHT_READ, .answer = list_notes },
-    { .method = "POST", .path = "/v1/memories", .right = RIGHT_WRITE, .answer = post_notes, .is_bulk = true },
+    { .method = "GET", .path = "/v1/memories", .right = RIGHT_READ, .answer = list_notes, .takes_all_spaces = true },
+    { .method = "POST",
+      .path = "/v1/memories",
+      .right = RIGHT_WRITE,
+      .answer = post_notes,
+      .is_bulk = true,
+      .takes_all_spaces = true },
     { .method = "DELETE", .path = "/v1/memories", .right = RIGHT_WRITE, .answer = delete_notes },
     { .method = "GET", .path = "/v1/memories/*", .right = RIGHT_READ, .answer = get_note },
     { .method = "PUT", .path = "/v1/memories/*", .right = RIGHT_WRITE, .answer = put_note },

@@ -10,6 +10,7 @@ struct input_options {
     const char *date_name, *time_name; /* likewise, of a table's columns */
     const char *charset;               /* in small letters; or NULL */
     struct date_style dates;
+    bool has_spaces;      /* each note names its space */
     bool gives_no_advice; /* messages do not say how an option is put into the URL: the client has fields for them */
 };
 

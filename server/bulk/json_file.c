@@ -217,6 +217,9 @@ static int read_feature(struct json_reader *reader, struct input *input, struct 
 static int read_note(struct json_reader *reader, struct input *input, struct arena *arena, struct note *note,
                      struct problem *problem)
 {
+    if (input->options.has_spaces)
+        return note_read_with_space(reader, arena, note, problem);
+
     struct json_reader again = *reader;
     struct json_span record;
     int status = note_read(reader, arena, note, problem);

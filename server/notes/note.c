@@ -16,11 +16,12 @@
 
 /* ---- Reading ---- */
 
-/* Those from REVISION on are what the server adds to a note. They are ignored, so that an answer can be sent again. */
-enum { ID, TEXT, PLACE, TIME, TAGS, VECTOR, MODEL, CREATED, UPDATED, REVISION, SCORE, FOUND_BY, MEMBER_COUNT };
-static const char *const member_names[MEMBER_COUNT] = {
-    "id", "text", "place", "time", "tags", "vector", "model", "created", "updated", "revision", "score", "found_by"
-};
+/* Those from REVISION to FOUND_BY are what the server adds to a note. They are ignored, so that an answer can be sent
+ * again. Only note_read_with_space knows the last one. */
+enum { ID, TEXT, PLACE, TIME, TAGS, VECTOR, MODEL, CREATED, UPDATED, REVISION, SCORE, FOUND_BY, SPACE, MEMBER_COUNT };
+static const char *const member_names[MEMBER_COUNT] = { "id",     "text",     "place",   "time",    "tags",
+                                                        "vector", "model",    "created", "updated", "revision",
+                                                        "score",  "found_by", "space" };
 
 static int read_member(size_t member, struct json_reader *reader, struct arena *arena, struct note *note,
                        struct problem *problem)
@@ -46,6 +47,8 @@ static int read_member(size_t member, struct json_reader *reader, struct arena *
         return member_read_writing_time(reader, arena, &note->created_us, problem);
     case UPDATED:
         return member_read_writing_time(reader, arena, &note->updated_us, problem);
+    case SPACE:
+        return member_read_text(reader, arena, &note->space, problem);
     default:
         json_reader_skip(reader, NULL);
         return 0;
@@ -54,14 +57,20 @@ static int read_member(size_t member, struct json_reader *reader, struct arena *
 
 static int unknown_member(struct json_span name, struct problem *problem)
 {
-    bool is_geojson = json_span_is(name, "type") || json_span_is(name, "geometry") || json_span_is(name, "features");
-    return problem_invalid(
-        problem, NULL, "a note has no member \"%.*s\"; it has id, text, place, time, tags, vector and model. %s",
-        SPAN_SHOWN(name),
-        is_geojson ? "Send GeoJSON to POST /v1/memories as application/geo+json" : "Put values of your own into tags");
+    const char *advice = "Put values of your own into tags";
+    if (json_span_is(name, "type") || json_span_is(name, "geometry") || json_span_is(name, "features"))
+        advice = "Send GeoJSON to POST /v1/memories as application/geo+json";
+    else if (json_span_is(name, "space"))
+        advice = "Import an export of all spaces with space=*";
+
+    return problem_invalid(problem, NULL,
+                           "a note has no member \"%.*s\"; it has id, text, place, time, tags, vector and model. %s",
+                           SPAN_SHOWN(name), advice);
 }
 
-int note_read(struct json_reader *reader, struct arena *arena, struct note *note, struct problem *problem)
+/* known: how many of the members it may have. */
+static int read_note(struct json_reader *reader, size_t known, struct arena *arena, struct note *note,
+                     struct problem *problem)
 {
     uint32_t seen = 0;
     size_t member;
@@ -69,9 +78,8 @@ int note_read(struct json_reader *reader, struct arena *arena, struct note *note
     if (!json_reader_enter(reader, JSON_KIND_OBJECT))
         return member_mismatch(reader, "a note, such as {\"text\": \"Hail\"},", problem);
     for (struct json_span name; json_reader_member(reader, &name);)
-        if (member_find(name, member_names, MEMBER_COUNT, &seen, &member, problem) ||
-            (member == MEMBER_COUNT ? unknown_member(name, problem)
-                                    : read_member(member, reader, arena, note, problem)))
+        if (member_find(name, member_names, known, &seen, &member, problem) ||
+            (member == known ? unknown_member(name, problem) : read_member(member, reader, arena, note, problem)))
             return problem_within(problem, "%.*s", SPAN_SHOWN(name));
     if (reader->error)
         return json_reader_finish(reader, 0, problem);
@@ -80,6 +88,16 @@ int note_read(struct json_reader *reader, struct arena *arena, struct note *note
     if (!note->vector)
         note->model = "";
     return note_check_size(note, problem);
+}
+
+int note_read(struct json_reader *reader, struct arena *arena, struct note *note, struct problem *problem)
+{
+    return read_note(reader, SPACE, arena, note, problem);
+}
+
+int note_read_with_space(struct json_reader *reader, struct arena *arena, struct note *note, struct problem *problem)
+{
+    return read_note(reader, MEMBER_COUNT, arena, note, problem);
 }
 
 int note_parse(const char *json, size_t length, struct arena *arena, struct note *note, struct problem *problem)

@@ -63,6 +63,8 @@ int note_parse(const char *json, size_t length, struct arena *arena, struct note
 
 /* The same for the next value of a longer text. An error of syntax is left to json_reader_finish. */
 int note_read(struct json_reader *reader, struct arena *arena, struct note *note, struct problem *problem);
+/* The same for a note that may name its space, as in an export of all spaces. */
+int note_read_with_space(struct json_reader *reader, struct arena *arena, struct note *note, struct problem *problem);
 
 /* For notes that are put together otherwise. An id is 1 to NOTE_ID_BYTES_MAX of UTF-8 without control characters. */
 int note_check_id(const char *id, struct problem *problem);

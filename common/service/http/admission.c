@@ -253,9 +253,11 @@ static int read_query(struct exchange *exchange, const char **space)
     return reader.status;
 }
 
-static int choose_space(struct request *request, const struct token *token, const char *asked)
+static int choose_space(struct exchange *exchange, const struct token *token, const char *asked)
 {
-    if (asked && !space_is_name(asked))
+    struct request *request = &exchange->request;
+    bool asks_for_all = text_equals(asked, "*") && exchange->route->takes_all_spaces;
+    if (asked && !asks_for_all && !space_is_name(asked))
         return problem_invalid(&request->problem, "space", "a space's name has 1 to 63 letters, digits and . _ @ -");
     if (token && *token->space) {
         request->space = token->space;
@@ -263,7 +265,8 @@ static int choose_space(struct request *request, const struct token *token, cons
             return problem_set(&request->problem, 403, "foreign_space", "this token is for another space");
         return 0;
     }
-    request->space = asked ? asked : DEFAULT_SPACE;
+    request->space = asked && !asks_for_all ? asked : DEFAULT_SPACE;
+    request->is_for_all_spaces = asks_for_all;
     request->has_all_spaces = true;
     request->is_space_parameter = asked;
     return 0;
@@ -286,5 +289,5 @@ int admission_check(struct exchange *exchange, const char *method, const char *t
         return request->problem.status;
     if (!is_text)
         return problem_invalid(&request->problem, NULL, "the path has to be UTF-8 without NUL");
-    return choose_space(request, token, space);
+    return choose_space(exchange, token, space);
 }

@@ -53,6 +53,7 @@ struct request {
     enum right right;
     const char *space;       /* the token's; for a token of all spaces the parameter `space`, or DEFAULT_SPACE */
     bool has_all_spaces;     /* the token is not bound to one */
+    bool is_for_all_spaces;  /* such a token has asked for space=*, which the route takes */
     bool is_space_parameter; /* links have to repeat it */
     const char *body;        /* with a NUL behind it; NULL if it lies in the file */
     int body_fd;             /* -1, or a file without a name, for a bulk route's body beyond BODY_BYTES_MAX */
@@ -87,8 +88,9 @@ struct route {
     const char *path; /* may end in "*", which stands for one or more further characters */
     enum right right;
     int (*answer)(struct request *request);
-    bool is_bulk;      /* a body of a bulk format may have up to BULK_BYTES_MAX */
-    bool is_abortable; /* it runs for long, so a gateway tells it when its client closes the connection */
+    bool is_bulk;          /* a body of a bulk format may have up to BULK_BYTES_MAX */
+    bool takes_all_spaces; /* space=* */
+    bool is_abortable;     /* it runs for long, so a gateway tells it when its client closes the connection */
 };
 
 /* ---- A problem as the body of an answer, in the shape of OpenAI's API ---- */

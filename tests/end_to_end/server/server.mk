@@ -6,8 +6,8 @@ plain_tests += %D%/siege.sh
 EXTRA_DIST += %D%/admission.py %D%/balanced.py %D%/gateway.py %D%/program.py %D%/siege.py %D%/wire.py
 
 # Notes
-sanitized_tests += %D%/filters.sh %D%/imports.sh %D%/notes.sh
-EXTRA_DIST += %D%/filters.py %D%/imports.py %D%/notes.py
+sanitized_tests += %D%/all_spaces.sh %D%/filters.sh %D%/imports.sh %D%/notes.sh
+EXTRA_DIST += %D%/all_spaces.py %D%/filters.py %D%/imports.py %D%/notes.py
 
 # Durability
 sanitized_tests += %D%/durability.sh
