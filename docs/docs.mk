@@ -16,7 +16,7 @@ dist_man_MANS += docs/man/memories.1 docs/man/memories.3 docs/man/memories.yaml.
 # The pages for users, in the same folders as here, so that their links hold. tests/installed.sh follows them.
 dist_doc_DATA += docs/concepts.md docs/glossary.md docs/install.md docs/troubleshooting.md
 dist_doc_DATA += docs/building.md docs/cmake-meson.md docs/domains.md docs/network.md docs/plugin-tarballs.md
-dist_doc_DATA += docs/agent.md docs/archive.md docs/archive-by-hand.md docs/outside-interfaces.md docs/backup.md docs/compose.md docs/defaults.md docs/known-problems.md docs/disk-space.md docs/memory.md docs/gateway.md docs/gateway-certificates.md docs/load-balancer.md docs/performance.md docs/server.md docs/shipping.md docs/status.md docs/store.md docs/upgrading.md
+dist_doc_DATA += docs/agent.md docs/archive.md docs/archive-by-hand.md docs/outside-interfaces.md docs/backup.md docs/compose.md docs/defaults.md docs/known-problems.md docs/disk-space.md docs/memory.md docs/gateway.md docs/gateway-certificates.md docs/load-balancer.md docs/performance.md docs/server.md docs/shipping.md docs/status.md docs/store.md docs/transfer.md docs/upgrading.md
 dist_doc_DATA += docs/agent-page.md docs/cloud.md docs/data-loss.md docs/formats.md docs/inventory.md docs/team.md docs/trial-report.md
 guide_docdir = $(docdir)/guide
 dist_guide_doc_DATA = docs/guide/README.md docs/guide/install.md docs/guide/first-site.md docs/guide/new-versions.md \

@@ -37,6 +37,7 @@ include operations/tools/compose/compose.mk
 include operations/tools/decorators/decorators.mk
 include operations/tools/init/init.mk
 include operations/tools/trial/trial.mk
+include operations/transfer/transfer.mk
 include operations/tunnel/tunnel.mk
 include operations/uses/uses.mk
 

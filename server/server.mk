@@ -26,6 +26,7 @@ server_memories_server_CFLAGS = $(server_cflags)
 server_memories_server_LDADD = $(server_libs)
 dist_man_MANS += docs/man/memories-server.1
 include server/bridge/bridge.mk
+include server/transfer/transfer.mk
 
 # The same server as one static program, which needs nothing on a node.
 # Debian's libmicrohttpd.a can do HTTPS too and refers to gnutls, of which there is no static library. This server speaks

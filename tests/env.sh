@@ -71,6 +71,7 @@ link_program "$srcdir/sdk/host/memories_plugin.py" "$libexec/memories_plugin.py"
 link_program "$builddir/sdk/memories-plugin-host" "$libexec/memories-plugin-host"
 link_program "$builddir/plugins/providers/local/rootless/memories-rootless" "$libexec/memories-rootless"
 link_program "$builddir/server/memories-server" "$libexec/memories-server"
+link_program "$builddir/server/memories-transfer" "$libexec/memories-transfer"
 # Where GDAL links OpenBLAS, that would start threads in the worker, of which LeakSanitizer complains after a fork.
 export OPENBLAS_NUM_THREADS=1
 export MEMORIES_SERVER_PROGRAM="$builddir/server/memories-server"

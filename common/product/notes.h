@@ -8,6 +8,9 @@
 #define SERVER_LINEAGE_DETACHED "detached"   /* a replica: its log is another one, or has gone back */
 #define SERVER_LINEAGE_DISPLACED "displaced" /* a primary: its files were removed or replaced while it ran */
 
+/* The token that a deployment's server has unless its configuration says otherwise. It writes in all spaces. */
+#define SERVER_FIRST_TOKEN "first"
+
 /* A primary that has no notes begins a store after a POST to this, with the right `replicate`. */
 #define SERVER_BEGIN_PATH "/v1/begin"
 

@@ -348,7 +348,9 @@ MEMORIES_API char *memories_plan_update(memories_context *context, const char *i
 #define MEMORIES_NO_WAIT 2u
 /* Update, scale, heal, start, resume: nodes that hold data may be replaced, and their data are lost. Without this flag
  * such a change is refused, and the error names the nodes. The flag is valid for this change only, also if it is
- * interrupted and resumed. Since 1.2. */
+ * interrupted and resumed. Since 1.2.
+ * Deploy, restore: a backup of another topology is used even if some of its data have no place. Releases up to 1.1.0
+ * take no such backup. */
 #define MEMORIES_ALLOW_DATA_LOSS 4u
 /* update: if the deployment does not work afterwards, go back to the last configuration with which it did, with its
  * secrets. The call still fails with the error of the update, which has the last lines of the programs that caused it.

@@ -5,6 +5,7 @@ operations_sources += \
 	%D%/backup_output.c %D%/backup_output.h \
 	%D%/backup_room.c \
 	%D%/backup_secrets.c %D%/backup_secrets.h \
+	%D%/backup_tokens.c %D%/backup_tokens.h \
 	%D%/hooks.c %D%/hooks.h \
 	%D%/node_data.c %D%/node_data.h \
 	%D%/offsite.h \

@@ -12,6 +12,7 @@
 #include "core/store/resource.h"
 #include "operations/archive/bundles.h"
 #include "operations/backup/backup_secrets.h"
+#include "operations/backup/backup_tokens.h"
 #include "operations/bootstrap/shipment.h"
 #include "operations/data/coverage.h"
 #include "operations/data/data_check.h"
@@ -38,8 +39,13 @@ static json_object *make_header(const struct backup_output *output, bool is_seal
         json_build(JSON_TEXT("memories", PACKAGE_VERSION), JSON_TEXT("created_at", CLOCK_TEXT(clock_now_ms(), false)));
     if (!header || backup_lineage_put(&output->lineage, header))
         return error_null(error);
-    if (backup_output_put_header(output->session, header, error) ||
-        (!is_sealed && backup_secrets_seal(output->session, header, error)))
+
+    struct session *session = output->session;
+    bool has_server = record_own_program(session->record);
+    if (backup_output_put_header(session, header, error) ||
+        (has_server &&
+         backup_tokens_put(session->context, session->id, record_config(session->record), header, error)) ||
+        (!is_sealed && backup_secrets_seal(session, header, error)))
         return NULL;
     return STEAL(header);
 }

@@ -6,6 +6,7 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/archive/source.h"
+#include "operations/backup/backup_tokens.h"
 #include "operations/backup/offsite.h"
 #include "operations/blueprint/secret_values.h"
 #include "operations/blueprint/used.h"
@@ -42,9 +43,11 @@ int backup_secrets_put(struct session *session, json_object *header, memories_er
 
 int backup_secrets_seal_here(memories_context *context, json_object *header, memories_error **error)
 {
+    int failed = backup_tokens_seal(context, header, error);
     json_object *whole = json_get_object(header, "whole");
-    if (!whole)
-        return 0;
+    if (failed || !whole)
+        return failed;
+
     struct store *store = context_store(context, error);
     if (!store)
         return MEMORIES_FAILED;

@@ -194,7 +194,7 @@ int restore_check_provider(const struct plugin *provider, memories_error **error
                            "the data of nodes of provider %s can't be reached from here", provider->name);
 }
 
-static int refuse_unable(const struct plugin *topology, const struct plugin *provider, memories_error **error)
+int restore_check_able(const struct plugin *topology, const struct plugin *provider, memories_error **error)
 {
     if (restore_is_live(topology))
         return 0;
@@ -207,7 +207,7 @@ static int refuse_unable(const struct plugin *topology, const struct plugin *pro
 int restore_open(const struct plugin *topology, const struct plugin *provider, const memories_backup_file *source,
                  struct backup_file *file, memories_error **error)
 {
-    int failed = FIRST_FAILURE(refuse_unable(topology, provider, error), backup_source_read(source, file, error));
+    int failed = FIRST_FAILURE(restore_check_able(topology, provider, error), backup_source_read(source, file, error));
     const char *made_of = json_get_string(file->header, "topology");
     if (failed || (made_of && !strcmp(made_of, topology->name)))
         return failed;

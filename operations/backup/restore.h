@@ -42,6 +42,8 @@ const struct restore_method *restore_method_of(const struct session *session);
 /* Opens the backup, if it is one for this topology on this provider. The caller closes *file in any case. */
 int restore_open(const struct plugin *topology, const struct plugin *provider, const memories_backup_file *source,
                  struct backup_file *file, memories_error **error);
+/* MEMORIES_UNSUPPORTED if this topology can't restore backups on this provider. */
+int restore_check_able(const struct plugin *topology, const struct plugin *provider, memories_error **error);
 /* MEMORIES_UNSUPPORTED if memories has no access to the data on the provider's nodes. */
 int restore_check_provider(const struct plugin *provider, memories_error **error);
 

@@ -56,6 +56,13 @@ static int note_versions(json_object *state, const memories_backup_file *source)
     return failed;
 }
 
+/* The counts of a backup that was converted (operations/transfer). */
+static int note_transfer(json_object *state, const memories_backup_file *source)
+{
+    AUTO_JSON json_object *description = json_parse(source->description, "the backup's description", NULL);
+    return json_set_optional_ref(state, "transfer", json_get(description, "transfer"));
+}
+
 /* The files of a restore stay on this machine. */
 static int note_machine(json_object *state, const memories_context *context)
 {
@@ -68,10 +75,11 @@ json_object *restore_new_state(const struct session *session, const char *phase,
 {
     char token[16 + 1];
     AUTO_JSON json_object *state = json_object_new_object();
-    int failed = random_hex(token, sizeof token, NULL) || json_set_string(state, "phase", phase) ||
-                 json_set_string(state, "token", token) || (file && json_set_string(state, "file", file)) ||
-                 (shared_is_configured(session->context) && note_machine(state, session->context)) ||
-                 (source && (note_origin(state, source) || note_versions(state, source)));
+    int failed =
+        random_hex(token, sizeof token, NULL) || json_set_string(state, "phase", phase) ||
+        json_set_string(state, "token", token) || (file && json_set_string(state, "file", file)) ||
+        (shared_is_configured(session->context) && note_machine(state, session->context)) ||
+        (source && (note_origin(state, source) || note_versions(state, source) || note_transfer(state, source)));
     return failed ? NULL : STEAL(state);
 }
 

@@ -63,6 +63,12 @@ static int write_digests(const char *path, json_object *digests, memories_error 
     return content ? file_write(path, content, strlen(content), 0600, true, error) : error_no_memory(error);
 }
 
+json_object *tokens_read_digests(const char *directory, memories_error **error)
+{
+    AUTO_FREE char *path = text_format("%s/" DIGESTS_FILE, directory);
+    return read_digests(path, error);
+}
+
 /* ---- The tokens ---- */
 
 /* One that exists stays: `recover` has found it on a node. */
@@ -97,6 +103,28 @@ int tokens_make(struct secrets *secrets, json_object *names, memories_error **er
         is_changed = true;
     }
     return failed || !is_changed ? failed : write_digests(path, digests, error);
+}
+
+int tokens_adopt(struct secrets *secrets, const char *name, const char *value, const char *digest,
+                 memories_error **error)
+{
+    char digits[DIGEST_DIGITS + 1];
+    bool is_digest = strlen(digest) == DIGEST_DIGITS && strspn(digest, "0123456789abcdef") == DIGEST_DIGITS;
+    bool fits = !value || (sha256_hex(value, strlen(value), digits, sizeof digits) && !strcmp(digits, digest));
+    if (!is_digest || !fits)
+        return error_set(error, MEMORIES_INVALID, "the token %s that is to be taken over is damaged", name);
+
+    AUTO_FREE char *path = text_format("%s/" DIGESTS_FILE, secrets_directory(secrets));
+    AUTO_JSON json_object *digests = read_digests(path, error);
+    if (!digests || json_get(digests, name))
+        return digests ? 0 : MEMORIES_FAILED;
+
+    AUTO_FREE char *reference = text_format(SECRET_TOKEN "%s", name);
+    if (!reference || json_set_string(digests, name, digest))
+        return error_no_memory(error);
+    return FIRST_FAILURE(directory_make(secrets_directory(secrets), 0700, error),
+                         value ? secrets_put(secrets, reference, value, error) : 0,
+                         write_digests(path, digests, error));
 }
 
 int tokens_derive(char *token, const char *label)

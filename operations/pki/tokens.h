@@ -23,6 +23,13 @@ json_object *tokens_of(json_object *spec);
  * its value is unknown: clients have it. */
 int tokens_make(struct secrets *secrets, json_object *names, memories_error **error);
 
+/* {name: SHA-256} of the tokens below a directory of secrets, which may be missing. New reference. */
+json_object *tokens_read_digests(const char *directory, memories_error **error);
+/* Takes over a token of another deployment, unless there is one of this name. value: NULL if only its clients have it.
+ */
+int tokens_adopt(struct secrets *secrets, const char *name, const char *value, const char *digest,
+                 memories_error **error);
+
 /* Gives the tokens in a spec's `rotation` the values of the round that it has reached (operations/change/passwords.h).
  * It can be repeated, wherever it was cut off. */
 int tokens_follow_rotation(struct secrets *secrets, json_object *spec, memories_error **error);

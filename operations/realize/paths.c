@@ -30,6 +30,7 @@
 #include "operations/session/secrets.h"
 #include "operations/session/versions.h"
 #include "operations/shared/shared.h"
+#include "operations/transfer/transfer.h"
 #include "operations/uses/uses.h"
 
 static int fetch_bundles(struct session *session, memories_error **error)
@@ -104,10 +105,11 @@ const struct step path_to_running[] = {
     { ship_late, IF_WAITING, .after = { session_converge } },
     { traffic_await, IF_WAITING, .after = { ship_late, session_revive_others } },
     { hooks_catch_up, IF_WAITING, .after = { session_converge } },
+    { transfer_recount, IF_WAITING, .after = { traffic_await } },
     { archiver_supply, IF_WAITING, .after = { archiver_note_release, session_converge } },
 
     /* Discard what a rollback would need: previous data, keys, tokens and access. */
-    { restore_end, ALWAYS, .after = { traffic_await, hooks_catch_up, archiver_supply } },
+    { restore_end, ALWAYS, .after = { traffic_await, hooks_catch_up, transfer_recount, archiver_supply } },
     { renew_finish_rotation, IF_WAITING, .after = { ship_late } },
     { session_drop_revoked_tokens, IF_WAITING, .after = { ship_late } },
     { settle_note_working, IF_WAITING, .after = { restore_end, renew_finish_rotation } },

@@ -20,6 +20,7 @@
 #include "operations/session/recording.h"
 #include "operations/session/secrets.h"
 #include "operations/status/programs.h"
+#include "operations/transfer/transfer.h"
 
 /* The flags that a step may have in order to be taken. */
 static unsigned conditions_of(const struct session *session, bool wait)
@@ -56,7 +57,7 @@ static int try_running(struct session *session, json_object *previous, bool wait
 {
     int failed = 0;
     if (pending_get(session->record, PENDING_RESTORING))
-        failed = session_prepare_secrets(session, error);
+        failed = FIRST_FAILURE(transfer_adopt_tokens(session, error), session_prepare_secrets(session, error));
     if (!failed)
         failed = restore_begin(session, error);
     if (!failed && previous)

@@ -13,7 +13,6 @@
 #define SERVICE "memories-server"
 #define TITLE "the Memories Server"
 #define PLACE "%c/server/"
-#define FIRST_TOKEN "first"
 #define REPLICA_TOKEN "replica"
 
 static json_object *gateway_of(const struct spec *spec)
@@ -48,7 +47,7 @@ static int32_t check_token(struct memories_call *call, json_object *tokens, size
     if (!name && !sha256)
         return plugin_fail(call, MEMORIES_INVALID, where, "give it a name, and memories makes the token",
                            "expected name or sha256, found neither");
-    if (name && (!strcmp(name, FIRST_TOKEN) || server_token_is_internal(name)))
+    if (name && (!strcmp(name, SERVER_FIRST_TOKEN) || server_token_is_internal(name)))
         return plugin_fail(call, MEMORIES_INVALID, where, "choose another name",
                            "\"%s\" is the name of a token that memories makes itself", name);
     for (size_t i = 0; i < index; i++) {
@@ -106,7 +105,7 @@ int32_t server_plan_read(struct server_plan *plan, struct spec *spec, bool has_r
             "without the first token nobody could use the server");
     describe_program(spec);
     if (has_first)
-        grant(plan, FIRST_TOKEN, "write", "*", NULL);
+        grant(plan, SERVER_FIRST_TOKEN, "write", "*", NULL);
     if (has_replicas)
         grant(plan, REPLICA_TOKEN, "replicate", "*", NULL);
     return FIRST_FAILURE(read_tokens(plan, tokens), worker_plan_read(spec));

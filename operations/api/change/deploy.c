@@ -31,6 +31,7 @@
 #include "operations/shared/shared.h"
 #include "operations/status/report.h"
 #include "operations/team/sharing.h"
+#include "operations/transfer/transfer.h"
 #include "operations/uses/uses.h"
 
 /* Deployments of the same second get a counter at the end of their ids, up to this number. */
@@ -159,10 +160,27 @@ static memories_config *complete(memories_context *context, const memories_confi
     return !config->backup_file || keep_rebuild_of_backup(config, error) ? NULL : STEAL(config);
 }
 
-/* How the nodes will be entered follows from the record, which is not written yet. */
-static int check_restore(struct session *session, const memories_config *config, const struct blueprint *blueprint,
-                         memories_error **error)
+/* A backup of another topology is replaced by one of the deployment's own. */
+static int convert_backup(struct session *session, memories_config *config, const struct blueprint *blueprint,
+                          uint32_t flags, memories_error **error)
 {
+    const struct transfer_target target = { config->config, blueprint->spec, .is_new = true };
+    memories_backup_file *converted = transfer_convert(session, &target, config->backup_file, flags, error);
+    if (!converted)
+        return MEMORIES_FAILED;
+
+    memories_backup_file_free(config->backup_file);
+    config->backup_file = converted;
+    return 0;
+}
+
+/* How the nodes will be entered follows from the record, which is not written yet. */
+static int check_restore(struct session *session, memories_config *config, const struct blueprint *blueprint,
+                         uint32_t flags, memories_error **error)
+{
+    if (convert_backup(session, config, blueprint, flags, error))
+        return MEMORIES_FAILED;
+
     session->record = blueprint_new_record(blueprint, session->id, config, "deploying");
     int failed = session->record
                      ? restore_method_of(session)->check(session, blueprint->spec, config->backup_file, error)
@@ -189,12 +207,11 @@ static int plan_new(memories_context *context, const char *id, const struct plug
 
 /* Designs a new deployment: a session and a blueprint, under an id that is free, which the provider checks too. The
  * configuration is checked before the provider is opened, because opening it may need credentials. */
-static struct session *design(memories_context *context, memories_config *config, struct blueprint *blueprint,
-                              memories_error **error)
+static struct session *design(memories_context *context, memories_config *config, uint32_t flags, struct blueprint *blueprint, memories_error **error)
 {
     const struct plugin *topology, *provider;
     if (load_pair(context, config, &topology, &provider, error) ||
-        (config->backup && restore_check(topology, provider, config->backup_file, error)))
+        (config->backup && transfer_check(topology, provider, config->config, config->backup_file, error)))
         return NULL;
     AUTO_FREE char *id = make_free_id(context, config, error);
     struct session *session = NULL;
@@ -204,7 +221,7 @@ static struct session *design(memories_context *context, memories_config *config
         session_set_reason(session, FOR_DEPLOY);
         if (!sharing_put_machine(session, blueprint, error) &&
             !blueprint_lower(provider, session->instance, &session->environment, NULL, blueprint, error) &&
-            !(config->backup && check_restore(session, config, blueprint, error)))
+            !(config->backup && check_restore(session, config, blueprint, flags, error)))
             return session;
     }
     blueprint_clear(blueprint);
@@ -220,7 +237,7 @@ char *memories_plan(memories_context *context, const memories_config *given, mem
     if (!config)
         return NULL;
     AUTO_BLUEPRINT struct blueprint blueprint = { 0 };
-    AUTO_SESSION struct session *session = design(context, config, &blueprint, error);
+    AUTO_SESSION struct session *session = design(context, config, MEMORIES_ALLOW_DATA_LOSS, &blueprint, error);
     return session ? session_plan_text(session, &blueprint, NULL, error) : NULL;
 }
 
@@ -229,7 +246,7 @@ static struct session *design_and_record(memories_context *context, memories_con
                                          struct blueprint *blueprint, memories_error **error)
 {
     for (;;) {
-        struct session *session = design(context, config, blueprint, error);
+        struct session *session = design(context, config, flags, blueprint, error);
         if (!session)
             return NULL;
         AUTO_JSON json_object *record = blueprint_new_record(blueprint, session->id, config, "deploying");
@@ -297,7 +314,7 @@ memories_deployment *memories_deploy(memories_context *context, const memories_c
 {
     PACKING(context, PACK_TO_KEEP);
     packing_remember_secrets(context, given);
-    const uint32_t used = MEMORIES_KEEP_ON_FAILURE | MEMORIES_TAKE_OVER_ARCHIVE | MEMORIES_LEAVE_ARCHIVE;
+    const uint32_t used = MEMORIES_KEEP_ON_FAILURE | MEMORIES_TAKE_OVER_ARCHIVE | MEMORIES_LEAVE_ARCHIVE | MEMORIES_ALLOW_DATA_LOSS;
     AUTO_CONFIG memories_config *config =
         context_begin_change(context, flags, used, error) ? NULL : complete(context, given, error);
     if (!config)

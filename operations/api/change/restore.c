@@ -28,6 +28,7 @@
 #include "operations/session/protection.h"
 #include "operations/session/recording.h"
 #include "operations/session/resources.h"
+#include "operations/transfer/transfer.h"
 #include "operations/uses/uses.h"
 
 /* Refuses if a node is lost: it would get no data, and the other nodes might go on without it, or not work at all. */
@@ -196,14 +197,18 @@ static memories_deployment *restore(memories_context *context, const char *id, c
     PACKING(context, PACK_TO_KEEP);
     if ((!given && argument_given(path, "file", error)) ||
         ARGUMENT_OPTIONS(memories_restore_options, flags, &known, options, error) ||
-        argument_flags(known.flags, MEMORIES_NO_WAIT, error))
+        argument_flags(known.flags, MEMORIES_NO_WAIT | MEMORIES_ALLOW_DATA_LOSS, error))
         return NULL;
     AUTO_SESSION struct session *session = session_find(context, id, error);
     if (!session)
         return NULL;
     AUTO_BACKUP_SOURCE memories_backup_file *source =
         given ? backup_source_ref(given) : memories_backup_file_open(context, path, error);
-    return source && !carry_out(session, source, known.flags, error) ? outcome_of(session->record, error) : NULL;
+    const struct transfer_target target = { record_config(session->record), record_spec(session->record),
+                                            .is_new = pending_is_restoring(session->record, "wanted") };
+    AUTO_BACKUP_SOURCE memories_backup_file *fitting =
+        source ? transfer_convert(session, &target, source, known.flags, error) : NULL;
+    return fitting && !carry_out(session, fitting, known.flags, error) ? outcome_of(session->record, error) : NULL;
 }
 
 memories_deployment *memories_restore(memories_context *context, const char *id, const char *file,

@@ -20,9 +20,6 @@ plugins_topologies_consensus_libconsensus_la_SOURCES = \
 	plugins/topologies/consensus/restore.c \
 	plugins/topologies/consensus/revision.c \
 	plugins/topologies/consensus/servers.c \
-	plugins/topologies/consensus/snapshot/bolt.h \
-	plugins/topologies/consensus/snapshot/bolt_read.c \
-	plugins/topologies/consensus/snapshot/bolt_write.c \
 	plugins/topologies/consensus/snapshot/compact.c \
 	plugins/topologies/consensus/snapshot/download.c \
 	plugins/topologies/consensus/snapshot/download.h \

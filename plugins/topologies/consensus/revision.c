@@ -8,7 +8,7 @@
  * this number is raised in the database: to the present time in microseconds. No cluster reaches that by writing,
  * and it is higher than after each earlier restore.
  *
- * Only this one number is written, so that nothing moves. snapshot/bolt.h describes the file; its walk would read
+ * Only this one number is written, so that nothing moves. common/base/bolt.h describes the file; its walk would read
  * all keys, where one path down each tree is enough.
  */
 #include <endian.h>

@@ -5,7 +5,7 @@
 #include <openssl/evp.h>
 #include <stdint.h>
 
-#include "plugins/topologies/consensus/snapshot/bolt.h"
+#include "common/base/bolt.h"
 #include "sdk/kit/etcd/cluster.h"
 
 /* As etcd gives it: with old revisions and free pages. */

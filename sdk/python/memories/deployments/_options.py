@@ -42,6 +42,7 @@ COMMON_FLAGS = {
     },
     "deploy": {
         "keep_on_failure": KEEP_ON_FAILURE,
+        "allow_data_loss": ALLOW_DATA_LOSS,
         "take_over_archive": TAKE_OVER_ARCHIVE,
         "leave_archive": LEAVE_ARCHIVE,
     },
@@ -54,6 +55,9 @@ COMMON_FLAGS = {
     },
     "restart": {
         "from_cache": FROM_CACHE,
+    },
+    "restore": {
+        "allow_data_loss": ALLOW_DATA_LOSS,
     },
     "resume": {
         "allow_data_loss": ALLOW_DATA_LOSS,

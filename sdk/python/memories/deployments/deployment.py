@@ -169,10 +169,12 @@ class Deployment:
         wait: bool = True,
         take_over_archive: bool = False,
         leave_archive: bool = False,
+        allow_data_loss: bool = False,
     ) -> Document:
         """Deploys the configuration. Called again, it makes another deployment.
         take_over_archive: write the archive in place of the deployment that has it.
-        leave_archive: for a rehearsal: leave the archive to the original."""
+        leave_archive: for a rehearsal: leave the archive to the original.
+        allow_data_loss: go on although data are lost, as of nodes that are replaced."""
         if self._is_in_with:
             raise RuntimeError(f"`with` has deployed {self._id} already")
         design, former = self._design(changes, secrets), self._id
@@ -180,7 +182,8 @@ class Deployment:
         try:
             result = self.manager.deploy(**design, keep_on_failure=keep_on_failure, wait=wait,
                                          **if_set(take_over_archive=take_over_archive),
-                                         **if_set(leave_archive=leave_archive))
+                                         **if_set(leave_archive=leave_archive),
+                                         **if_set(allow_data_loss=allow_data_loss))
         except BaseException as problem:  # what is left of it can be resumed or deleted
             self._id = getattr(problem, "deployment_id", None) or former
             raise

@@ -581,18 +581,21 @@ class DeploymentManager:
         wait: bool = True,
         take_over_archive: bool = False,
         leave_archive: bool = False,
+        allow_data_loss: bool = False,
     ) -> Document:
         """Deploys a configuration, on "local" if nobody names a provider. When that fails, what was made is removed
         again, unless keep_on_failure.
         take_over_archive: write the archive in place of the deployment that has it.
-        leave_archive: for a rehearsal: leave the archive to the original."""
+        leave_archive: for a rehearsal: leave the archive to the original.
+        allow_data_loss: go on although data are lost, as of nodes that are replaced."""
 
         def work(call: Call, flags: int) -> int:
             with new_config(call, config, Overrides(topology, provider, name, changes, secrets, env)) as made:
                 return self._deploy(call, made, flags)
 
         flags = common_flags("deploy", keep_on_failure=keep_on_failure, take_over_archive=take_over_archive,
-                             leave_archive=leave_archive)
+                             leave_archive=leave_archive,
+                             allow_data_loss=allow_data_loss)
         return self._change("deploy", work, wait, flags)
 
     def deploy_backup(
@@ -612,13 +615,15 @@ class DeploymentManager:
         wait: bool = True,
         take_over_archive: bool = False,
         leave_archive: bool = False,
+        allow_data_loss: bool = False,
     ) -> Document:
         """A new deployment with the data, the configuration and the secrets of a backup, or of an archive `at` a time.
 
         name, provider: others than it had. passphrase: that of a sealed file. config, secrets: in place of the
         backup's, which can't be read with another state directory's key. partial: as in restore_deployment.
         take_over_archive: write the archive in place of the deployment that has it.
-        leave_archive: for a rehearsal: leave the archive to the original."""
+        leave_archive: for a rehearsal: leave the archive to the original.
+        allow_data_loss: go on although data are lost, as of nodes that are replaced."""
         overrides = Overrides(None, provider, name, changes, secrets, env)
 
         def work(call: Call, flags: int) -> int:
@@ -627,7 +632,8 @@ class DeploymentManager:
                     return self._deploy(call, made, flags)
 
         flags = common_flags("deploy", keep_on_failure=keep_on_failure, take_over_archive=take_over_archive,
-                             leave_archive=leave_archive)
+                             leave_archive=leave_archive,
+                             allow_data_loss=allow_data_loss)
         return self._change("deploy", work, wait, flags)
 
     def recover_deployment(
@@ -839,18 +845,21 @@ class DeploymentManager:
 
     def restore_deployment(self, deployment: str, file: Optional[Path] = None, *, at: Optional[Time] = None,
                            passphrase: Optional[str] = None, secrets: Optional[Secrets] = None,
-                           partial: bool = False, wait: bool = True) -> Document:
+                           partial: bool = False, wait: bool = True,
+                           allow_data_loss: bool = False) -> Document:
         """Gives the deployment the data of a backup or an archive in place of its own. at: a moment of that archive,
         or of its own. passphrase: that of an archive or a sealed file. secrets: archive-keys, archive-passphrase.
         partial: if the archive is damaged, restore the rest. The result's "restored" has the real times of an archive's
-        data, and what is missing."""
+        data, and what is missing.
+        allow_data_loss: go on although data are lost, as of nodes that are replaced."""
         check_archive_secrets(secrets)
 
         def work(call: Call, flags: int) -> int:
             with open_backup(call, file, _time(at, "microseconds"), passphrase, secrets, deployment, partial) as backup:
                 return call.get("restore_file", encode(deployment), backup, options_of(RestoreOptions, flags))
 
-        flags = common_flags("restore")
+        flags = common_flags("restore",
+                             allow_data_loss=allow_data_loss)
         return self._change("restore", work, wait, flags, after=deployment)
 
     def rotate_deployment(self, deployment: str, *, ca: bool = False, passwords: bool = False, cut_off: bool = False,

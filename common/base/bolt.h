@@ -5,8 +5,8 @@
  * pages: a head, elements, and the keys that these point to, each with its value behind it. Numbers have the machine's
  * byte order.
  */
-#ifndef PLUGINS_TOPOLOGIES_CONSENSUS_SNAPSHOT_BOLT_H
-#define PLUGINS_TOPOLOGIES_CONSENSUS_SNAPSHOT_BOLT_H
+#ifndef COMMON_BASE_BOLT_H
+#define COMMON_BASE_BOLT_H
 
 #include <stdint.h>
 

@@ -2,9 +2,9 @@
 #include <errno.h>
 #include <string.h>
 
+#include "common/base/bolt.h"
 #include "common/base/cleanup.h"
 #include "common/base/fnv.h"
-#include "plugins/topologies/consensus/snapshot/bolt.h"
 
 /* Leaves end as in etcd's defragmentation (bbolt's node.splitIndex). A tighter file would grow by that, maybe beyond
  * the quota. */

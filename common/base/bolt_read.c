@@ -2,9 +2,9 @@
 #include <errno.h>
 #include <string.h>
 
+#include "common/base/bolt.h"
 #include "common/base/cleanup.h"
 #include "common/base/fnv.h"
-#include "plugins/topologies/consensus/snapshot/bolt.h"
 
 /* bbolt splits a node of more than four entries, and etcd's values end at 1.5 MiB. */
 #define NODE_BYTES_MAX (16u << 20)

@@ -1,0 +1,16 @@
+/* converter.h - runs memories-transfer (server/transfer), which alone knows the formats of the data */
+#ifndef OPERATIONS_TRANSFER_CONVERTER_H
+#define OPERATIONS_TRANSFER_CONVERTER_H
+
+#include "operations/archive/writer.h"
+#include "operations/transfer/transfer.h"
+
+/* The options that say what the target takes. New reference; NULL without memory. */
+json_object *converter_options(enum transfer_content content, const struct transfer_target *target);
+
+/* Counts the data of a backup, and returns the report. With a writer, that gets them for the session's topology. New
+ * reference. */
+json_object *converter_run(struct session *session, const memories_backup_file *source, json_object *options,
+                           struct backup_writer *writer, memories_error **error);
+
+#endif

@@ -1,0 +1,63 @@
+/*
+ * transfer.h - takes a backup into another topology
+ *
+ * The backup is converted into a private one of the target's topology, before anything changes. That is restored like
+ * any other, so the restore can be resumed and rolled back. Its description, and the restore's state, have "transfer":
+ * the counts that the target has to end with.
+ */
+#ifndef OPERATIONS_TRANSFER_TRANSFER_H
+#define OPERATIONS_TRANSFER_TRANSFER_H
+
+#include "operations/archive/backup_file.h"
+#include "operations/session/session.h"
+
+struct transfer_side {
+    const char *topology;
+    json_object *config;
+};
+
+struct transfer_target {
+    json_object *config, *spec;
+    bool is_new; /* it gets the backup's tokens */
+};
+
+/* ---- compatibility.c: what two configurations tell ---- */
+
+enum transfer_content { TRANSFER_NOTHING, TRANSFER_NOTES, TRANSFER_FILES };
+
+/* What both sides have: the Memories Server, or a workload. */
+enum transfer_content transfer_content_of(struct transfer_side from, struct transfer_side to);
+bool transfer_is_possible(struct transfer_side from, struct transfer_side to);
+/* Texts that name what would stay behind. The data may show more, or less: a volume may be empty. New reference; NULL
+ * without memory. */
+json_object *transfer_foresee_losses(struct transfer_side from, struct transfer_side to);
+
+/* Add two parts of these to an array. 0 or MEMORIES_NO_MEMORY. */
+int transfer_add_lost_stores(struct transfer_side from, json_object *losses);
+int transfer_add_lost_tokens(struct transfer_side from, struct transfer_side to, json_object *losses);
+/* The names of the volumes of a workload and its services, sorted. New reference; NULL without memory. */
+json_object *transfer_workload_volumes(json_object *config);
+
+/* ---- convert.c ---- */
+
+/* As restore_check, but a backup of another topology passes if it has something for this configuration. */
+int transfer_check(const struct plugin *topology, const struct plugin *provider, json_object *config,
+                   const memories_backup_file *source, memories_error **error);
+/* A backup with the data of `source` for the session's topology; that itself if it is one. It changes nothing.
+ * MEMORIES_CONFLICT if something would stay behind, unless `flags` has MEMORIES_ALLOW_DATA_LOSS. New reference. */
+memories_backup_file *transfer_convert(struct session *session, const struct transfer_target *target,
+                                       memories_backup_file *source, uint32_t flags, memories_error **error);
+
+/* ---- tokens.c ---- */
+
+/* Leaves in the header of a converted backup all that this machine knows of the tokens, and warns of the rest. */
+int transfer_gather_tokens(struct session *session, json_object *config, json_object *header, memories_error **error);
+/* Before a new deployment's secrets are made: it gets these tokens, in place of random ones. */
+int transfer_adopt_tokens(struct session *session, memories_error **error);
+
+/* ---- recount.c ---- */
+
+/* A step: compares the notes of each space on the running server with those of the backup. */
+int transfer_recount(struct session *session, memories_error **error);
+
+#endif

@@ -1,0 +1,121 @@
+/* main.c - memories-transfer: converts the data of a backup for another topology, see transfer.h */
+#include <errno.h>
+#include <fcntl.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#include "common/base/array.h"
+#include "common/base/cleanup.h"
+#include "common/base/fs.h"
+#include "common/base/json.h"
+#include "common/product/transfer.h"
+#include "server/transfer/transfer.h"
+
+static const char usage[] =
+    "Usage: " TRANSFER_PROGRAM " --file FILE --from TOPOLOGY --scratch DIRECTORY [OPTION]…\n"
+    "Count the notes in the data of a backup, and convert them. memories runs this program by itself.\n"
+    "\n"
+    "  --file FILE          has the data\n"
+    "  --offset N           where they begin (default: 0)\n"
+    "  --from TOPOLOGY      whose data they are: standalone, consensus or swarmed\n"
+    "  --to TOPOLOGY        write them to standard output as the data of this one\n"
+    "  --scratch DIRECTORY  an empty directory, which also gets " TRANSFER_REPORT "\n"
+    "\n"
+    "A workload's files, in place of notes:\n"
+    "  --files              take these\n"
+    "  --data-directory     the target has a place for %d\n"
+    "  --volume NAME        the target has this volume; may be repeated\n"
+    "  --in-container       the workload is an image, and not built by a recipe\n"
+    "  --help               print this text\n"
+    "  --version            print the version\n";
+
+struct options {
+    const char *file;
+    long offset;
+    bool takes_files;
+};
+
+static enum topology read_topology(const char *option, const char *name)
+{
+    static const char *const names[] = {
+        [STANDALONE] = "standalone", [CONSENSUS] = "consensus", [SWARMED] = "swarmed"
+    };
+    if (!name)
+        return NO_TOPOLOGY;
+
+    for (enum topology topology = STANDALONE; topology < ARRAY_COUNT(names); topology++)
+        if (!strcmp(name, names[topology]))
+            return topology;
+    wrong_usage("%s: expected standalone, consensus or swarmed, found: %s", option, name);
+}
+
+static void read_options(int count, char **arguments, struct options *options, struct transfer *transfer)
+{
+    const char *from = NULL, *to = NULL;
+    const struct option_rule rules[] = {
+        { "file", .text = &options->file },
+        { "offset", .number = &options->offset, .least = 0, .most = LONG_MAX },
+        { "from", .text = &from },
+        { "to", .text = &to },
+        { "scratch", .text = &transfer->scratch },
+        { "files", .flag = &options->takes_files },
+        { "data-directory", .flag = &transfer->has_data_directory },
+        { "volume", .values = &transfer->volumes },
+        { "in-container", .flag = &transfer->is_in_container },
+    };
+    const struct command_line line = { TRANSFER_PROGRAM, usage, rules, ARRAY_COUNT(rules), PACKAGE_VERSION, NULL };
+    command_line_read(&line, count, arguments);
+
+    if (!options->file || !from || !transfer->scratch)
+        wrong_usage("--file, --from and --scratch are needed");
+    transfer->from = read_topology("--from", from);
+    transfer->to = read_topology("--to", to);
+    if (options->takes_files && (transfer->from == CONSENSUS || transfer->to == CONSENSUS))
+        wrong_usage("--files: a consensus has no workload");
+}
+
+static int write_report(const struct transfer *transfer, struct problem *problem)
+{
+    char path[PATH_MAX];
+    if (transfer_path(transfer, TRANSFER_REPORT, path, problem))
+        return problem->status;
+
+    AUTO_FREE char *text = json_text(transfer->report);
+    errno = text ? fs_replace(path, text, strlen(text), FS_OWNER_ONLY, FS_SOLE_WRITER, NULL) : ENOMEM;
+    return errno ? FAIL(problem, "can't write %s: %m", path) : 0;
+}
+
+static int run(const struct options *options, struct transfer *transfer, struct problem *problem)
+{
+    struct stat info;
+    AUTO_FD int file = open(options->file, O_RDONLY | O_CLOEXEC);
+    if (file < 0 || fstat(file, &info))
+        return FAIL(problem, "can't open %s: %m", options->file);
+    if (options->offset > info.st_size)
+        return FAIL(problem, "--offset: %s is shorter", options->file);
+    transfer->source = (struct source){ file, (uint64_t)options->offset, (uint64_t)(info.st_size - options->offset) };
+
+    AUTO_JSON json_object *report = transfer->report = json_object_new_object();
+    if (!report)
+        return problem_no_memory(problem);
+
+    if (options->takes_files ? transfer_files(transfer, problem) : transfer_notes(transfer, problem))
+        return problem->status;
+    if (fflush(transfer->output))
+        return FAIL(problem, "can't write the converted data: %m");
+    return write_report(transfer, problem);
+}
+
+int main(int count, char **arguments)
+{
+    struct options options = { 0 };
+    struct transfer transfer = { .output = stdout };
+    struct problem problem;
+    read_options(count, arguments, &options, &transfer);
+
+    if (!run(&options, &transfer, &problem))
+        return EXIT_SUCCESS;
+    fprintf(stderr, "%s\n", problem.message);
+    return EXIT_FAILURE;
+}

@@ -1,0 +1,80 @@
+#!/bin/sh
+# transfer_swarmed.sh - notes, and a workload's files and secrets, go from a standalone to a swarm and back
+. "${srcdir:-.}/tests/env.sh"
+. "$srcdir/tests/end_to_end/lib/machine.sh"
+. "$srcdir/tests/end_to_end/lib/swarm.sh"
+. "$srcdir/tests/end_to_end/lib/server.sh"
+. "$srcdir/tests/end_to_end/lib/transfer.sh"
+need_swarm
+
+chmod 755 "$test_dir"
+cd "$test_dir" || exit 1
+one_node='swarm: {manager_nodes: 1, worker_nodes: 0}'
+
+# move FROM TO FILE - by a backup; FROM is deleted first
+move() {
+    expect 0 memories backup "$1" "$1.backup"
+    expect 0 memories delete "$1"
+    expect 0 memories deploy "$3" --from "$1.backup" --name "$2"
+}
+
+# ---- Notes ----
+
+server_file standalone >standalone.yaml
+server_file swarmed "$one_node" >swarmed.yaml
+expect 0 memories deploy standalone.yaml --name small
+connect small
+of_ann=$MEMORIES_SERVER_TOKEN_ANN
+write_notes
+last=$(revision) notes=$(all_notes)
+
+move small wide swarmed.yaml
+contains "$err" "the server has the backup's 6 notes"
+connect wide
+equal "$(all_notes)" "$notes"
+equal "$(token=$of_ann call PUT /v1/memories/new '{"text": "Sun"}')" 201
+[ "$(revision)" -gt "$last" ] || fail "revision $(revision) follows $last"
+notes=$(all_notes)
+
+move wide again standalone.yaml
+connect again
+equal "$MEMORIES_SERVER_TOKEN_ANN" "$of_ann"
+equal "$(all_notes)" "$notes"
+expect 0 memories delete again
+
+# ---- A workload ----
+
+mkdir app
+cat >app/serve.py <<'END'
+"""Each request adds a line to a kept file and to one in %d, and gets both with the secret."""
+import http.server, os
+
+class Handler(http.server.BaseHTTPRequestHandler):
+    def do_GET(self):
+        self.send_response(200)
+        self.end_headers()
+        for path in "uploads/list", os.environ["DATA"] + "/list":
+            with open(path, "a+") as file:
+                file.write(self.path[1:])
+                file.seek(0)
+                self.wfile.write(file.read().encode() + b" ")
+        self.wfile.write(os.environ["KEY"].encode())
+
+http.server.HTTPServer(("0.0.0.0", int(os.environ["PORT"])), Handler).serve_forever()
+END
+workload='workload: {directory: ./app, command: python3 serve.py, ports: [18471], keep: [uploads], health: {path: /},
+                     environment: {DATA: "%d", KEY: "secret:key"}}'
+echo "{topology: standalone, provider: local, config: {update: {watch_s: 0}, $workload}}" >standalone.yaml
+echo "{topology: swarmed, provider: local, config: {update: {watch_s: 0}, $one_node, $workload}}" >swarmed.yaml
+visit() { connect "$1" && curl -fsS --noproxy '*' -m 30 "$MEMORIES_ENDPOINT/$2"; }
+
+printf 'a long secret' >key
+expect 0 memories deploy standalone.yaml --name shop --secret key=key
+equal "$(visit shop a)" "a a a long secret"
+
+move shop chain swarmed.yaml
+contains "$err" "2 files with 2 bytes"
+equal "$(visit chain b)" "ab ab a long secret"
+
+move chain stall standalone.yaml
+equal "$(visit stall c)" "abc abc a long secret"
