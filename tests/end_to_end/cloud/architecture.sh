@@ -47,6 +47,14 @@ swarm 0 validate aws "$mixed, $(web arm 'placement: {role: worker}')"
 swarm 3 validate aws "$mixed, $(web arm 'placement: {node: manager-1}')"
 swarm 0 validate aws "$mixed, $(web arm 'placement: {constraints: [node.platform.arch==aarch64]}')"
 
+echo "a workload is built once, so all nodes need the builder's"
+mkdir "$test_dir/app"
+echo 'FROM scratch' >"$test_dir/app/Dockerfile"
+workload='workload: {directory: app, build: dockerfile, services: {mail: mail}}'
+swarm 0 validate aws "$arm, $workload"
+swarm 3 validate aws "$mixed, $workload"
+contains "$err" "the workload's image, which manager-1 builds for all nodes, is for x86_64 CPUs, and worker-1 is arm64"
+
 echo "nodes on this machine have its processor, whatever is asked for"
 if [ "$(uname -m)" = x86_64 ]; then
     swarm 0 validate local "$arm"
