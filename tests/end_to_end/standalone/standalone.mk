@@ -16,3 +16,4 @@ sanitized_tests += %D%/foreign_listener.sh %D%/overlap.sh
 plain_tests += %D%/change_keys.sh %D%/change_order.sh %D%/overlap_faults.sh %D%/overlap_sites.sh
 system_tests += %D%/overlap_booted.sh
 EXTRA_DIST += %D%/change_keys.txt %D%/overlap_app.py tests/end_to_end/lib/overlap.sh
+sanitized_tests += %D%/one_node.sh

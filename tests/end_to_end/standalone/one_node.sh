@@ -1,0 +1,21 @@
+#!/bin/sh
+# one_node.sh - whoever asks a standalone for more nodes is told of the swarm
+. "${srcdir:-.}/tests/env.sh"
+
+on_hosts() {
+    echo "{topology: standalone, provider: ssh, config: {hosts: [$1], workload: {command: sleep 600}}}" >"$test_dir/a.yaml"
+    expect 0 memories validate "$test_dir/a.yaml"
+}
+
+on_hosts "one.invalid, two.invalid"
+contains "$err" "the others are only spares for \`heal\`; to run it on all of them, deploy it with topology: swarmed"
+on_hosts one.invalid
+echo "$err" | lacks spares
+
+echo '{topology: standalone, provider: local, config: {workload: {command: sleep 600}}}' >"$test_dir/a.yaml"
+expect 0 memories deploy "$test_dir/a.yaml" --name a
+expect 3 memories scale a --worker-nodes 2
+contains "$err" "the same workload runs on several with topology: swarmed"
+expect 3 memories update a --set workload.replicas=2
+contains "$err" "deploy this workload with topology: swarmed"
+expect 0 memories delete a
