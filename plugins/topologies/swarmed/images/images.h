@@ -80,6 +80,9 @@ json_object *workload_image_service(json_object *spec);
 int32_t workload_image_id(struct swarm *swarm, json_object *service, const char **id);
 /* *is_held: a node that answers has the image of such a service, which may be of another spec. */
 int32_t workload_image_is_held(struct swarm *swarm, json_object *service, bool *is_held);
+/* *is_awaited: no node has the spec's image, and the builder has yet to get its shipment. That is so between the
+ * batches of a rolling restart. */
+int32_t workload_image_is_awaited(struct swarm *swarm, bool *is_awaited);
 /* A step of converge: gives that build to the builder, and to each node that answers and may run it. */
 int32_t workload_image_spread(struct swarm *swarm);
 

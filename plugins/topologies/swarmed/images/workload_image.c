@@ -299,6 +299,19 @@ static int32_t spread(struct swarm *swarm, json_object *service)
     return code || !count ? code : bring(&survey, lacking, count);
 }
 
+int32_t workload_image_is_awaited(struct swarm *swarm, bool *is_awaited)
+{
+    json_object *service = workload_image_service(swarm->spec);
+    *is_awaited = false;
+    if (!service || json_get(json_get(swarm->request, "shipped"), json_get_string(service, "built_on")))
+        return MEMORIES_OK;
+
+    bool is_held;
+    int32_t code = workload_image_is_held(swarm, service, &is_held);
+    *is_awaited = !is_held;
+    return code;
+}
+
 int32_t workload_image_spread(struct swarm *swarm)
 {
     json_object *service = workload_image_service(swarm->spec);
@@ -306,7 +319,8 @@ int32_t workload_image_spread(struct swarm *swarm)
         return MEMORIES_OK;
 
     /* A restore fills the volumes before the builder gets its shipment. */
-    bool is_due = !json_get_bool(swarm->request, "release_data", false);
-    int32_t code = is_due ? MEMORIES_OK : workload_image_is_held(swarm, service, &is_due);
-    return code || !is_due ? code : spread(swarm, service);
+    bool is_restoring = json_get_bool(swarm->request, "release_data", false), is_held = true, is_awaited = false;
+    int32_t code =
+        is_restoring ? workload_image_is_held(swarm, service, &is_held) : workload_image_is_awaited(swarm, &is_awaited);
+    return code || !is_held || is_awaited ? code : spread(swarm, service);
 }

@@ -123,7 +123,9 @@ int64_t swarm_time_ms(const char *text);
 /* Sets swarm->waiting while a service has not all its tasks; fails when one can't run at all. It leaves out the
  * gateways, and what is put off. */
 int32_t services_await(struct swarm *swarm);
-/* The same for one of them. */
+/* For services that stay as they are, whatever the spec says: waits a limited time for their tasks that start. */
+void services_await_present(struct swarm *swarm);
+/* Like services_await, for one service. */
 int32_t service_await(struct swarm *swarm, const char *name);
 /* For how long new tasks have to keep running: longer if they are of a new version. */
 int64_t services_watch_ms(const struct swarm *swarm);

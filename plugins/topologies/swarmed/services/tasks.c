@@ -472,6 +472,20 @@ int32_t service_await(struct swarm *swarm, const char *name)
     return code;
 }
 
+/* Nothing fails here: the version that runs may be the broken one that this update replaces. */
+void services_await_present(struct swarm *swarm)
+{
+    json_each(swarm->tasks_listed, task) {
+        json_object *listed = json_find(swarm->services_listed, "ID", json_get_string_or(task, "ServiceID", ""));
+        bool is_starting = task_is_wanted(task) && !task_runs(task) && !task_is_lost(swarm, task);
+        if (is_starting && service_is_ours(swarm, listed))
+            swarm_wait(swarm, "waiting for the tasks of the present version");
+    }
+
+    if (swarm_waits_for_ms(swarm) > FAILING_MS)
+        swarm->waiting = NULL;
+}
+
 int32_t services_await(struct swarm *swarm)
 {
     return service_await(swarm, NULL);
