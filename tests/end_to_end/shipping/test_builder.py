@@ -6,6 +6,7 @@ import json
 import os
 import re
 import select
+import shutil
 import struct
 import subprocess
 import sys
@@ -24,6 +25,7 @@ with mock.patch.object(sys, "path", [str(Path(__file__).parents[3] / "node"), *s
     from updater.engine import Engine, label_filter
 
 SOCKET = str(TEST_DIR / "docker.sock")
+REGISTRY = "127.0.0.1:5000"  # in the test's own network
 USR = {"Type": "bind", "Source": "/usr", "Target": "/usr", "ReadOnly": True}
 engine = Engine(SOCKET)
 
@@ -242,6 +244,39 @@ class Runs(BuilderCase):
         self.assertEqual(self.outcome(self.begin(command=["no-such-program"]))[0], 127)
         self.assertIn(b"which has: web", self.outcome(self.begin(command=["true"], service="other"))[2])
         self.assertEqual(self.containers(), [])
+
+    def start_registry(self):
+        """It demands the user "me" with the password "right"."""
+        if not shutil.which("docker-registry"):
+            self.skipTest("docker-registry is not installed")
+        (TEST_DIR / "htpasswd").write_text("me:$2b$04$kcu7jm1W6ndYI13xeC/FyOFqnBQSXhb3Vyqh1HLTECtozQjyAt.ru\n")
+        (TEST_DIR / "registry.yaml").write_text(json.dumps({
+            "version": "0.1", "storage": {"filesystem": {"rootdirectory": f"{TEST_DIR}/registry"}},
+            "http": {"addr": REGISTRY}, "auth": {"htpasswd": {"realm": "test", "path": f"{TEST_DIR}/htpasswd"}}}))
+
+        registry = subprocess.Popen(["docker-registry", "serve", TEST_DIR / "registry.yaml"],
+                                    stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+        self.addCleanup(registry.wait)
+        self.addCleanup(registry.kill)
+        wait_until(lambda: "0100007F:1388" in Path("/proc/net/tcp").read_text())
+
+    def test_a_ready_image_is_pulled_and_keeps_its_entrypoint(self):
+        self.start_registry()
+        login, name = {"server": REGISTRY, "username": "me", "password": "right"}, REGISTRY + "/shop"
+        dockerfile = b'FROM scratch\nCOPY base /\nENTRYPOINT ["/bin/sh", "-c", "echo got $1 $2", "sh"]\n'
+        self.ship("one", {**shell_files(), "Dockerfile": dockerfile},
+                  build={"dockerfile": "Dockerfile", "timeout_s": 300})
+        engine.ask(f"POST /images/{self.image('one')}/tag?repo={name}")
+        header = {"X-Registry-Auth": base64.urlsafe_b64encode(json.dumps(login).encode()).decode()}
+        engine.follow(f"POST /images/{name}/push", None, header)
+        engine.ask("DELETE /images/" + name)
+
+        self.create_service("web", {"ContainerSpec": {"Image": name}}, 0)
+        settings = {"services": [], "engine": {"socket": SOCKET, "services": [{"name": "web"}]}}
+        self.assertEqual(self.node.settle(settings)[0], 200)
+        self.assertIn(b"auth", self.outcome(self.begin(command=["a", "b"]))[2])
+        self.assertEqual(self.node.settle({**settings, "registries": [login]})[0], 200)
+        self.assertEqual(self.outcome(self.begin(command=["a", "b"])), (0, b"got a b\n", b""))
 
     def test_a_terminal(self):
         self.ship_version("one")
