@@ -54,7 +54,8 @@ static int refuse_lost(struct session *session, memories_error **error)
 static int refuse_foreign(struct session *session, const struct backup_file *file, memories_error **error)
 {
     const char *title = json_get_string(record_own_program(session->record), "title");
-    if (!title || !json_get(json_get(file->header, "config"), "workload"))
+    bool has_application = json_get(record_config(session->record), "workload"); /* a swarm may run both */
+    if (!title || has_application || !json_get(json_get(file->header, "config"), "workload"))
         return 0;
     return error_with_hint(error, MEMORIES_INVALID,
                            "deploy the backup beside it: memories deploy --from FILE --name NEW",
