@@ -164,6 +164,17 @@ static int32_t need_manager(struct swarm *swarm)
     return MEMORIES_OK;
 }
 
+static int32_t stop_for_backup(struct swarm *swarm)
+{
+    if (!release_command_bars_backup(swarm))
+        return release_data(swarm);
+    if (!swarm_find_cluster(swarm))
+        return MEMORIES_OK;
+
+    swarm->stopped = json_object_new_object();
+    return swarm->stopped ? MEMORIES_OK : plugin_no_memory(swarm->call);
+}
+
 static int32_t start_stopped(struct swarm *swarm)
 {
     json_object *stopped = json_get_object(swarm->request, "stopped");
@@ -184,7 +195,7 @@ typedef int32_t converge_step(struct swarm *swarm);
 static converge_step *const *choose_steps(json_object *request)
 {
     static converge_step *const before_backup[] = {
-        swarm_ask, await_holders, need_manager, form_read_lists, release_data, NULL,
+        swarm_ask, await_holders, need_manager, form_read_lists, stop_for_backup, NULL,
     };
     static converge_step *const after_backup[] = {
         swarm_ask, need_manager, form_read_lists, start_stopped, backup_sweep, NULL,

@@ -16,7 +16,6 @@
 #include "plugins/topologies/swarmed/services/services.h"
 #include "sdk/kit/http.h"
 
-#define RUNS "the release command runs"
 #define JOBS_WAIT_S 240
 #define START_PERIOD_S 10
 /* A service that is older has had its time to start, even if its image had to be pulled. */
@@ -122,10 +121,13 @@ static int32_t await_jobs(struct swarm *swarm)
 }
 
 /* The core's time limit begins again with each change of the progress; the command's own timeout ends the wait. */
-static void wait_for_job(struct swarm *swarm, int64_t running_ms)
+static void wait_for_job(struct swarm *swarm, const struct release_job *job)
 {
-    swarm_wait(swarm, RUNS);
-    swarm_note_progress(swarm, "release", running_ms / 1000);
+    if (task_runs(job->task))
+        swarm_wait(swarm, "the release command runs");
+    else
+        swarm_wait_steadily(swarm, "the release command starts", task_problem(job->task));
+    swarm_note_progress(swarm, "release", job->running_ms / 1000);
 }
 
 int32_t release_command_start(struct swarm *swarm)
@@ -140,7 +142,7 @@ int32_t release_command_start(struct swarm *swarm)
         return MEMORIES_OK;
     code = release_job_create(swarm, application_of(swarm), node, release_run_of(swarm));
     if (!code && !swarm->waiting)
-        wait_for_job(swarm, 0);
+        wait_for_job(swarm, &(struct release_job){ .outcome = RELEASE_RUNNING });
     return code;
 }
 
@@ -224,7 +226,7 @@ static bool may_repeat(const struct swarm *swarm, const struct release_job *job)
 static int32_t settle_job(struct swarm *swarm, json_object *history, const struct release_job *job, bool is_needed)
 {
     if (job->outcome == RELEASE_RUNNING) {
-        wait_for_job(swarm, job->running_ms);
+        wait_for_job(swarm, job);
         return MEMORIES_OK;
     }
     if (job->outcome == RELEASE_SUCCEEDED)
@@ -306,6 +308,37 @@ int32_t release_command_follow(struct swarm *swarm)
     swarm_wait(swarm, "the release command has ended");
     swarm_note_progress(swarm, "release", -1);
     return MEMORIES_OK;
+}
+
+/* ---- Backups and restores ---- */
+
+static bool workload_has_volumes(const struct swarm *swarm)
+{
+    json_each(json_get_array(swarm->spec, "services"), service)
+        if (json_get_bool(service, "of_workload", false) && json_get(service, "volumes"))
+            return true;
+    return false;
+}
+
+bool release_command_bars_backup(struct swarm *swarm)
+{
+    if (!release_of(swarm) || !workload_has_volumes(swarm))
+        return false;
+
+    const char *text = label_in(json_get_object(swarm_cluster(swarm), "Spec"), LABEL_RELEASED);
+    AUTO_JSON json_object *history = text ? json_tokener_parse(text) : NULL;
+    return !json_says(history, "current", release_run_of(swarm));
+}
+
+int32_t release_command_check_backup(struct swarm *swarm)
+{
+    if (!release_command_bars_backup(swarm))
+        return MEMORIES_OK;
+
+    const char *hint = swarm_format(swarm, "finish the update with `memories resume %s`, or run `memories rollback %s`",
+                                    swarm->deployment, swarm->deployment);
+    return plugin_fail(swarm->call, MEMORIES_CONFLICT, NULL, hint,
+                       "a backup would start the new version, whose release command is not known to have succeeded");
 }
 
 int32_t release_command_free_volumes(struct swarm *swarm)

@@ -24,8 +24,13 @@ bool release_command_may_need(const struct swarm *swarm, json_object *service);
 /* Creates the job, unless something has to be awaited first. The slot waits in any case. */
 int32_t release_command_start(struct swarm *swarm);
 
-/* Steps of converge. The first one watches the job of an earlier call even while nodes are missing. */
+/* A step of converge: watches the job of an earlier call even while nodes are missing. */
 int32_t release_command_follow(struct swarm *swarm);
+
+/* A backup removes the services with volumes, and creates them again as the spec has them. It must not while the
+ * command is due: then converge stops nothing, and the slot `backup` fails by the second function. */
+bool release_command_bars_backup(struct swarm *swarm);
+int32_t release_command_check_backup(struct swarm *swarm);
 /* Before a backup or a restore: removes a job that holds volumes. A restore makes the command due again. */
 int32_t release_command_free_volumes(struct swarm *swarm);
 

@@ -11,6 +11,7 @@
 #include "common/base/text.h"
 #include "plugins/topologies/swarmed/images/images.h"
 #include "plugins/topologies/swarmed/server/server.h"
+#include "plugins/topologies/swarmed/services/release_command.h"
 #include "plugins/topologies/swarmed/services/services.h"
 #include "plugins/topologies/swarmed/volumes/volumes.h"
 #include "sdk/kit/http.h"
@@ -298,7 +299,8 @@ int32_t swarmed_backup(struct memories_call *call, const char *request)
     AUTO_SWARM struct swarm swarm;
     size_t volumes = 0;
     struct notes notes = { .count = -1 };
-    int32_t code = FIRST_FAILURE(swarm_open(&swarm, call, request), save_all(&swarm, &volumes, &notes));
+    int32_t code = FIRST_FAILURE(swarm_open(&swarm, call, request), release_command_check_backup(&swarm),
+                                 save_all(&swarm, &volumes, &notes));
     if (code)
         return code;
     if (plugin_host->stream(call, NULL, end, sizeof end))
