@@ -9,7 +9,7 @@
 #include "common/base/fnv.h"
 
 #define TRANSFER_PROGRAM "memories-transfer"
-/* The JSON file that it leaves in its scratch directory. docs/formats.md has its members. */
+/* The JSON file that it leaves in its scratch directory. */
 #define TRANSFER_REPORT "report.json"
 
 /* The swarm's volume that is a workload's %d, and its node. */

@@ -175,8 +175,9 @@ class Notes(Case):
     def test_embeddings_stay(self) -> None:
         def embeddings(path: Path) -> list[Any]:
             with closing(sqlite3.connect(path)) as store:
-                return store.execute("SELECT id, embedding.revision, name, floats FROM embedding JOIN note USING (number)"
-                                     " JOIN vector USING (number) JOIN model ON model.number = embedding.model").fetchall()
+                return store.execute("SELECT id, embedding.revision, name, floats FROM embedding"
+                                     " JOIN note USING (number) JOIN vector USING (number)"
+                                     " JOIN model ON model.number = embedding.model").fetchall()
 
         with Server(data=str(self.data)) as server:
             server.ask("PUT", "/v1/memories/a", {"text": "Hail"})
@@ -186,7 +187,8 @@ class Notes(Case):
                                 "INSERT INTO vector SELECT number, x'0000803f' FROM note")
 
         standalone, _ = self.convert(self.convert(self.pack(), "consensus")[0], "standalone")
-        self.assertEqual(embeddings(self.unpack(standalone) / "notes.snapshot/notes.db"), [("a", 2, "small", b"\0\0\x80?")])
+        self.assertEqual(embeddings(self.unpack(standalone) / "notes.snapshot/notes.db"),
+                         [("a", 2, "small", b"\0\0\x80?")])
 
     def test_a_store_of_format_1(self) -> None:
         (self.data / "notes.snapshot").mkdir()

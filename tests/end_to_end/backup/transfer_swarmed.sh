@@ -60,7 +60,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
                 self.wfile.write(file.read().encode() + b" ")
         self.wfile.write(os.environ["KEY"].encode())
 
-http.server.HTTPServer(("0.0.0.0", int(os.environ["PORT"])), Handler).serve_forever()
+http.server.HTTPServer(("0.0.0.0", 18471), Handler).serve_forever()
 END
 workload='workload: {directory: ./app, command: python3 serve.py, ports: [18471], keep: [uploads], health: {path: /},
                      environment: {DATA: "%d", KEY: "secret:key"}}'

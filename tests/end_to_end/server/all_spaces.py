@@ -35,7 +35,8 @@ class AllSpaces(unittest.TestCase):
             first = target.ask("POST", "/v1/memories?space=*", file, headers=LINES).json
             self.assertEqual((first["new"], first.get("warnings")), (653, None))
             self.assertEqual(export(target), export(source))
-            self.assertEqual(target.ask("GET", "/v1/spaces").json["spaces"], source.ask("GET", "/v1/spaces").json["spaces"])
+            self.assertEqual(target.ask("GET", "/v1/spaces").json["spaces"],
+                             source.ask("GET", "/v1/spaces").json["spaces"])
 
             target.ask("PUT", "/v1/memories/n0?space=zoe", {"text": "changed"})
             again = target.ask("POST", "/v1/memories?space=*&existing=keep", file, headers=LINES).json
