@@ -18,4 +18,5 @@ EXTRA_DIST += %D%/cloud_django.sh %D%/django.sh %D%/django_site.sh %D%/next_rele
 EXTRA_DIST += %D%/packages.sh
 EXTRA_DIST += %D%/other_release.sh %D%/team_walk.py
 EXTRA_DIST += %D%/redis.sh
+EXTRA_DIST += %D%/growing_shop.py %D%/growing_shop.sh
 EXTRA_DIST += %D%/cloud_cases.py %D%/cloud_cases.sh %D%/cloud_console.py %D%/cloud_drift.py %D%/cloud_replacements.py
