@@ -102,7 +102,7 @@ update() {
 }
 
 grep -v watch_s bench.yaml >default.yaml
-our_ms= default_ms= their_ms=
+our_ms='' default_ms='' their_ms=''
 for run in $(seq "$runs"); do
     update "$run" bench.yaml
     our_ms=$(least "$our_ms" "$ms")
