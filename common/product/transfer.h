@@ -13,7 +13,7 @@
 #define TRANSFER_REPORT "report.json"
 
 /* The swarm's volume that is a workload's %d, and its node. */
-#define TRANSFER_DATA_VOLUME "memories-data"
+#define TRANSFER_DATA_VOLUME "memories-workload"
 #define TRANSFER_DATA_NODE "manager-1"
 
 #define CENSUS_DIGEST_BYTES 17

@@ -73,7 +73,8 @@ int backup_tokens_unseal(memories_context *context, json_object *header, memorie
 {
     const char *sealed = json_get_string(header, "sealed_tokens");
     char *text = sealed ? store_unseal(context->store, sealed, NULL) : NULL;
-    int failed = text && json_set_new(header, "tokens", json_parse(text, "the encrypted tokens", NULL));
+    AUTO_JSON json_object *tokens = text ? json_parse(text, "the encrypted tokens", NULL) : NULL;
+    int failed = json_set_optional_ref(header, "tokens", tokens);
 
     text_wipe(&text);
     json_object_object_del(header, "sealed_tokens");

@@ -2,7 +2,7 @@
  * files.c - takes a workload's files between the backups of a standalone and a swarm, see transfer.h
  *
  *     place          standalone         swarmed
- *     %d             ./                 manager-1/memories-data/
+ *     %d             ./                 manager-1/memories-workload/
  *     volume NAME    ./.volumes/NAME/   manager-1/NAME/
  *
  * A swarm's archive has each volume in one piece, so the source is read once for each place.

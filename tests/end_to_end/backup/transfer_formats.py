@@ -82,7 +82,7 @@ class Files(Case):
         self.assertEqual(there["left_out"], {"files in the volume other": 1,
                                              "files in the VOLUMEs of the image of service db": 1})
         with tarfile.open(swarmed) as archive:
-            self.assertEqual(archive.getnames()[0], "manager-1/memories-data")
+            self.assertEqual(archive.getnames()[0], "manager-1/memories-workload")
             self.assertEqual(archive.getnames()[-2:], ["manager-1/media", "manager-1/media/film"])
             self.assertFalse(any(member.issparse() for member in archive))
 
@@ -104,10 +104,10 @@ class Files(Case):
                 return archive.getmember(name).uid
 
         swarmed, _ = self.convert(self.pack("--owner=998"), "swarmed", *self.WANTED)
-        self.assertEqual(owner(swarmed, "manager-1/memories-data/own"), RECIPE_USER)
+        self.assertEqual(owner(swarmed, "manager-1/memories-workload/own"), RECIPE_USER)
 
         swarmed, _ = self.convert(self.pack(f"--owner={FIRST_ID + 33}"), "swarmed", *self.WANTED)
-        self.assertEqual(owner(swarmed, "manager-1/memories-data/.kept/holes"), 33)
+        self.assertEqual(owner(swarmed, "manager-1/memories-workload/.kept/holes"), 33)
         for options, of_kept in ((), 33), (("--in-container",), FIRST_ID + 33):
             standalone, _ = self.convert(swarmed, "standalone", *self.WANTED, *options)
             self.assertEqual(owner(standalone, "./.kept/holes"), of_kept)
