@@ -60,8 +60,8 @@ upward_includes() {
     rule "the kernel uses only common/" "$(foreign_includes core "core|$base")"
     rule "the kernel knows no topology, provider or server by name" \
         "$(grep -rniE --include='*.[ch]' --include='*.json' "\\b($names)\\b|[\"-]local[\".]|memories.server" core)"
-    rule "of the operations only legacy.c and the trial know the Memories Server and its worker by name" \
-        "$(grep -rniE --include='*.[ch]' 'memories.(server|worker)|WORKER_NAME' operations | grep -vE '^operations/(bootstrap/legacy|tools/trial/)|\.(json|py)\.c:')"
+    rule "of the operations only legacy.c, the trial and the transfer of backups know the Memories Server and its worker by name" \
+        "$(grep -rniE --include='*.[ch]' 'memories.(server|worker)|WORKER_NAME' operations | grep -vE '^operations/(bootstrap/legacy|tools/trial/|transfer/|backup/backup_tokens)|\.(json|py)\.c:')"
     rule "the kernel has at most 18,000 lines" "$(find core -name '*.[ch]' ! -name '*.json.c' -exec cat {} + | awk 'END { if (NR > 18000) print NR }')"
     rule "the operations use no program and no plugin" \
         "$(foreign_includes operations "operations|core|$base|node/memories_server\.py\.c")"
