@@ -45,7 +45,7 @@ static bool is_nodes_own(const char *path)
 {
     size_t length = strcspn(path, "/");
     const char *first = SHORT_TEXT(32, "%.*s", (int)length, path);
-    return text_begins_with(first, ".memories-") || text_begins_with(first, ".database") || !strcmp(first, ".redis");
+    return text_begins_with(first, ".memories-") || !strcmp(first, ".database") || !strcmp(first, ".redis");
 }
 
 /* name: "PLACE" or "PLACE/PATH" */

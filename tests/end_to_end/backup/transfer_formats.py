@@ -98,6 +98,12 @@ class Files(Case):
         for field in "st_mode", "st_mtime_ns":
             self.assertEqual(getattr((restored / "own").stat(), field), getattr((self.data / "own").stat(), field))
 
+    def test_a_name_like_the_nodes_own(self) -> None:
+        (self.data / ".database.sqlite").write_text("rows")
+        swarmed, _ = self.convert(self.pack(), "swarmed", *self.WANTED)
+        with tarfile.open(swarmed) as archive:
+            self.assertIn("manager-1/memories-workload/.database.sqlite", archive.getnames())
+
     def test_owners(self) -> None:
         def owner(path: Path, name: str) -> int:
             with tarfile.open(path) as archive:
