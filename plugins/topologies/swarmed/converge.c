@@ -115,7 +115,16 @@ static int32_t set_services(struct swarm *swarm)
 {
     if (json_get_bool(swarm->request, "release_data", false))
         return release_data(swarm);
-    int32_t code = hung_tasks_end(swarm);
+
+    /* Until the new image exists, the present version stays. */
+    bool is_awaited;
+    int32_t code = workload_image_is_awaited(swarm, &is_awaited);
+    if (!code && is_awaited)
+        services_await_present(swarm);
+    if (code || is_awaited)
+        return code;
+
+    code = hung_tasks_end(swarm);
     if (code || swarm->waiting)
         return code;
     code = FIRST_FAILURE(server_secrets_settle(swarm), gateways_settle(swarm), services_apply(swarm),
