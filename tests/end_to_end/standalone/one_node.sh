@@ -14,7 +14,7 @@ echo "$err" | lacks spares
 
 echo '{topology: standalone, provider: local, config: {workload: {command: sleep 600}}}' >"$test_dir/a.yaml"
 expect 0 memories deploy "$test_dir/a.yaml" --name a
-expect 3 memories scale a --worker-nodes 2
+expect 2 memories scale a --worker-nodes 2
 contains "$err" "the same workload runs on several with topology: swarmed"
 expect 3 memories update a --set workload.replicas=2
 contains "$err" "deploy this workload with topology: swarmed"

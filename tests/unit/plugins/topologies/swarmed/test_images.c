@@ -410,6 +410,9 @@ START_TEST(without_the_image_that_ran_all_get_the_new_build)
     converge();
     array_each(fake_swarm.engines, NODES, engine)
         remove_name(engine->name, REPOSITORY ":one");
+    converge(); /* before the builder's shipment, the image may yet come */
+
+    swarmed_set_request("{'shipped':{'manager-1':true}}");
     const struct memories_error_detail *error = swarmed_fails(swarmed->converge, MEMORIES_NOT_FOUND);
     ck_assert_ptr_nonnull(strstr(error->hint, "--rebuild"));
 
