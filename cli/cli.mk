@@ -31,6 +31,7 @@ cli_libcli_la_SOURCES = \
 	cli/commands/logs.c \
 	cli/commands/look.c \
 	cli/commands/metrics.c \
+	cli/commands/migrate.c \
 	cli/commands/plan.c \
 	cli/commands/plugins.c \
 	cli/commands/recover.c \

@@ -148,6 +148,7 @@ uint32_t program_own_flags(const struct program *program);
 /* Each of these runs one command and returns the exit code. Errors have been printed. */
 int run_deploy(struct program *program);
 int run_update(struct program *program);
+int run_migrate(struct program *program);
 int run_releases(struct program *program);
 int run_rollback(struct program *program);
 int run_stop(struct program *program);

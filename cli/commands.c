@@ -178,6 +178,16 @@ const struct command commands[] = {
         .run = run_rollback,
     },
     {
+        .name = "migrate",
+        .arguments = "ID [FILE]",
+        .summary = "Hand a standalone over to a new deployment of another topology",
+        .details = "The new one gets its name, data, tokens, certificate authority, domain and database role. Writes "
+                   "pause meanwhile. The old one stays, stopped, with its data.",
+        .words = { WORDS_DEPLOYMENT, WORDS_FILE },
+        .reads_config = true,
+        .run = run_migrate,
+    },
+    {
         .name = "scale",
         .arguments = "ID",
         .summary = "Change how many nodes a deployment has",

@@ -5,7 +5,7 @@ EXTRA_DIST += docs/first-deployment.svg scripts/picture/draw.py scripts/picture/
 dist_man_MANS += docs/man/memories-kit-driver.3 docs/man/memories-kit-machine.3
 dist_man_MANS += docs/man/memories-backups.1
 dist_man_MANS += docs/man/memories.1 docs/man/memories.3 docs/man/memories.yaml.5 docs/man/memories-autoscale.1 docs/man/memories-backup.1 docs/man/memories-restore.1 docs/man/memories-delete.1 \
-	docs/man/memories-action.1 docs/man/memories-agent.1 docs/man/memories-defragment.1 docs/man/memories-deploy.1 docs/man/memories-doctor.1 docs/man/memories-events.1 docs/man/memories-export.1 docs/man/memories-heal.1 docs/man/memories-help.1 docs/man/memories-import.1 docs/man/memories-list.1 \
+	docs/man/memories-action.1 docs/man/memories-agent.1 docs/man/memories-defragment.1 docs/man/memories-migrate.1 docs/man/memories-deploy.1 docs/man/memories-doctor.1 docs/man/memories-events.1 docs/man/memories-export.1 docs/man/memories-heal.1 docs/man/memories-help.1 docs/man/memories-import.1 docs/man/memories-list.1 \
 	docs/man/memories-logs.1 docs/man/memories-metrics.1 docs/man/memories-plan.1 docs/man/memories-plugins.1 docs/man/memories-recover.1 \
 	docs/man/memories-env.1 docs/man/memories-exec.1 docs/man/memories-run.1 docs/man/memories-resume.1 docs/man/memories-rotate.1 \
 	docs/man/memories-init.1 docs/man/memories-releases.1 docs/man/memories-rollback.1 \
@@ -20,7 +20,7 @@ dist_doc_DATA += docs/agent.md docs/archive.md docs/archive-by-hand.md docs/outs
 dist_doc_DATA += docs/agent-page.md docs/cloud.md docs/data-loss.md docs/formats.md docs/inventory.md docs/team.md docs/trial-report.md
 guide_docdir = $(docdir)/guide
 dist_guide_doc_DATA = docs/guide/README.md docs/guide/install.md docs/guide/first-site.md docs/guide/new-versions.md \
-	docs/guide/database.md docs/guide/backups.md docs/guide/team.md docs/guide/cloud.md docs/guide/server.md docs/guide/trouble.md
+	docs/guide/database.md docs/guide/backups.md docs/guide/team.md docs/guide/cloud.md docs/guide/growing.md docs/guide/server.md docs/guide/trouble.md
 server_docdir = $(docdir)/server
 dist_server_doc_DATA = docs/server/api.md docs/server/deploying.md docs/server/gateway.md docs/server/maps.md docs/server/mcp.md docs/server/page.md \
 	docs/server/forgetting.md docs/server/search.md docs/server/storage.md

@@ -22,6 +22,7 @@ include operations/converge/converge.mk
 include operations/data/data.mk
 include operations/log/log.mk
 include operations/logs/logs.mk
+include operations/migration/migration.mk
 include operations/node/node.mk
 include operations/packing/packing.mk
 include operations/pki/pki.mk

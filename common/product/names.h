@@ -13,9 +13,9 @@
 #define ARCHIVE_KEYS_SECRET "archive-keys"
 
 /* The verbs that the library has a function for, each between spaces. */
-#define LIBRARY_VERBS                                                                                             \
-    " action autoscale backup backups defragment delete deploy doctor env events exec export heal import init"    \
-    " interrupt list logs metrics plan plugins recover releases restart restore resume rollback rotate run scale" \
-    " schema services show start state status stop update validate wait "
+#define LIBRARY_VERBS                                                                                           \
+    " action autoscale backup backups defragment delete deploy doctor env events exec export heal import init"  \
+    " interrupt list logs metrics migrate plan plugins recover releases restart restore resume rollback rotate" \
+    " run scale schema services show start state status stop update validate wait "
 
 #endif

@@ -12,6 +12,9 @@
 /* Formats for the `id` of an entry of the spec's load_balancer.acme.certificates. */
 #define SITES_KEY_FORMAT SITES_SECRET "%s.key"
 #define SITES_REQUEST_FORMAT SITES_SECRET "%s.csr"
+/* After a migration, the request is followed by this text, an ACME directory, a newline, and a chain of that authority.
+ */
+#define SITES_INHERITED "\nissued by "
 
 /* The keys of config.network, and of a site, that say how gateways treat requests. A topology that honours them repeats
  * them in the spec's load_balancer, and in its sites. */

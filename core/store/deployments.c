@@ -263,6 +263,15 @@ int store_deployment_update(struct store *store, const char *id, int64_t fence, 
     return TRANSACTION(store, COMMIT_NOW, update(store, id, fence, changes, error), error);
 }
 
+int store_deployment_update_both(struct store *store, const struct lease *first, json_object *first_changes,
+                                 const struct lease *second, json_object *second_changes, memories_error **error)
+{
+    return TRANSACTION(store, COMMIT_NOW,
+                       FIRST_FAILURE(update(store, first->deployment, first->fence, first_changes, error),
+                                     update(store, second->deployment, second->fence, second_changes, error)),
+                       error);
+}
+
 static int settle(struct store *store, const struct lease *lease, json_object *changes, memories_error **error)
 {
     int failed = update(store, lease->deployment, lease->fence, changes, error);

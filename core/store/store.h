@@ -19,6 +19,7 @@
 
 #include "core/store/members.h"
 
+struct lease;
 struct store;
 
 /* Opens or creates DIRECTORY/memories.db, and memories.key, the key that encrypts what may be secret (seal.h). Refuses
@@ -68,6 +69,9 @@ json_object *store_deployment_list(struct store *store, bool brief, memories_err
 /* Changes the members that are in `changes`. */
 int store_deployment_update(struct store *store, const char *id, int64_t fence, json_object *changes,
                             memories_error **error);
+/* The same for two deployments in one transaction, so that the second can take the name of the first. */
+int store_deployment_update_both(struct store *store, const struct lease *first, json_object *first_changes,
+                                 const struct lease *second, json_object *second_changes, memories_error **error);
 /* Removes the record, its resources and its journal. The audit trail stays for a while. */
 int store_deployment_delete(struct store *store, const char *id, int64_t fence, memories_error **error);
 

@@ -561,6 +561,21 @@ MEMORIES_API memories_deployment *memories_restart(memories_context *context, co
 MEMORIES_API char *memories_defragment(memories_context *context, const char *id, uint32_t flags,
                                        memories_error **error);
 
+/* migrate: only tell what would be done. Since 1.2. */
+#define MEMORIES_MIGRATE_DRY_RUN 1u
+
+/* Hands a standalone over to a new deployment of another topology, which gets its name, data, secrets, tokens,
+ * certificate authority, database role and users. The old one stays, stopped, under another name. Writes pause
+ * meanwhile. A failure is rolled back unless the new one may have taken writes; memories_resume finishes interrupted
+ * work. flags: MEMORIES_MIGRATE_DRY_RUN; MEMORIES_ALLOW_DATA_LOSS goes on although not all data can be taken along.
+ * Returns the document of memories-migrate(1), which the caller frees with memories_free. Since 1.2. */
+MEMORIES_API char *memories_migrate(memories_context *context, const char *id, const memories_config *config,
+                                    uint32_t flags, memories_error **error);
+/* Goes back to the old deployment, and returns it. id: either of the two. The new one is stopped, and keeps what was
+ * written since; if it stores data, that needs MEMORIES_ALLOW_DATA_LOSS. Since 1.2. */
+MEMORIES_API memories_deployment *memories_migrate_undo(memories_context *context, const char *id, uint32_t flags,
+                                                        memories_error **error);
+
 /* Switches all nodes off. They keep their data and their identity. This function and those below return the deployment
  * as it is after the work; with MEMORIES_NO_WAIT, before it. */
 MEMORIES_API memories_deployment *memories_stop(memories_context *context, const char *id, uint32_t flags,

@@ -5,8 +5,10 @@
 #include <string.h>
 
 #include "common/base/cleanup.h"
+#include "common/base/clock.h"
 #include "common/base/entries.h"
 #include "common/base/fs.h"
+#include "common/base/text.h"
 
 #define SUFFIX ".json"
 #define ATTEMPTS_COUNT_FOR_S (7 * 24 * 3600)
@@ -92,6 +94,15 @@ struct record *certificate_store_find(const struct certificate_store *store, con
     return record;
 }
 
+/* Begins with the chain of the deployment's predecessor, while that is valid and of the same authority. */
+static void inherit_chain(struct record *record, const char *inherited)
+{
+    const char *chain = text_after(text_after(inherited, record->directory), "\n");
+    struct validity validity;
+    if (chain && x509_read_validity(chain, &validity) && clock_now_ms() / 1000 < validity.not_after)
+        record->is_unsaved = order_state_set_chain(&record->orders, chain, record->key, validity.not_before);
+}
+
 struct record *certificate_store_ensure(struct certificate_store *store, const char *directory,
                                         const struct wanted_certificate *wanted)
 {
@@ -104,6 +115,7 @@ struct record *certificate_store_ensure(struct certificate_store *store, const c
             record->orders.failure = former->orders.failure;
             memcpy(record->orders.verdicts, former->orders.verdicts, sizeof record->orders.verdicts);
         }
+    inherit_chain(record, wanted->inherited);
     add(store, record);
     return record;
 }

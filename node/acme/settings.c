@@ -7,6 +7,7 @@
 #include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "common/base/fnv.h"
+#include "common/product/sites.h"
 #include "common/service/program/sockets.h"
 #include "common/service/program/text_file.h"
 
@@ -156,7 +157,15 @@ static int read_certificate(struct reading *reading, struct json_span object, st
         acme_read_names(&members.names, reading->arena, &wanted->names, reading->problem) ||
         read_file(reading, &members.key, &pem_form, &wanted->key))
         return reading->problem->status;
-    return read_file(reading, &members.request, &pem_form, &wanted->request);
+    if (read_file(reading, &members.request, &pem_form, &wanted->request))
+        return reading->problem->status;
+
+    const char *end = strstr(wanted->request, SITES_INHERITED);
+    if (!end)
+        return 0;
+    wanted->inherited = end + strlen(SITES_INHERITED);
+    wanted->request = arena_copy(reading->arena, wanted->request, (size_t)(end - wanted->request));
+    return wanted->request ? 0 : problem_no_memory(reading->problem);
 }
 
 static int read_certificates(struct reading *reading, const struct json_member *member, struct acme_settings *settings)

@@ -19,6 +19,7 @@ struct text_list {
 struct wanted_certificate {
     struct text_list names;
     const char *key, *request; /* PEM */
+    const char *inherited;     /* what follows SITES_INHERITED, or NULL */
     const char **pairs;        /* for each name, see acme_find_pair */
 };
 

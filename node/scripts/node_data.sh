@@ -351,6 +351,11 @@ case $step in
 await) systemctl start "${units}bootstrap.service" ;; # until the machine has become a node
 look) systemctl cat "${units}bootstrap.service" >/dev/null ;;
 pause | start | watch | allow_back | receive | fill | hold_jobs | mend | set_aside) $step "$@" ;;
+hold)
+    # A gateway would hold the open requests for programs that have stopped, until its own timeout.
+    systemctl stop "${units}memories-gateway.service" 2>/dev/null || :
+    hold </dev/null
+    ;;
 put | back)
     prepare_boot
     moves_as_one || hold

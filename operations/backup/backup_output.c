@@ -343,7 +343,7 @@ int backup_output_complete(struct backup_output *output, memories_error **error)
     if (output->lineage.loss)
         backup_output_warn(output, "this backup may lack data that %s has had: %s", output->session->id,
                            output->lineage.loss);
-    if (output->target.path && !output->offsite)
+    if (output->target.path && !output->offsite && !output->is_private)
         record(output, output->target.path);
     return 0;
 }

@@ -53,6 +53,7 @@ struct backup_output {
     bool needs_key;   /* the header has secrets that only the store's key opens */
     bool needs_team;  /* it has secrets that the team's passphrase opens */
     bool is_empty;    /* the deployment has no data */
+    bool is_private;  /* the caller sets it for a file that it removes again, which protects no data */
     bool is_complete; /* the file is on disk under its name, or ready to be sent */
 };
 
@@ -84,6 +85,8 @@ int backup_data_read_held(struct session *session, struct backup_output *output,
 
 /* ---- backup_room.c: whether the state directory can hold a backup that passes through it ---- */
 
+/* The bytes that data which are files take on their disk; 0: that is not known. */
+int64_t backup_room_of_files(struct session *session);
 /* For a new backup, before services stop for it. It passes if none will, or if the size of the data is not known. */
 int backup_room_for_data(struct session *session, memories_error **error);
 /* For a file of so many bytes at `url`, and its decrypted copy. */

@@ -54,10 +54,15 @@ static int64_t measure_files(struct session *session, const char *option)
     return kib > 0 && kib < INT64_MAX / 1024 ? kib * 1024 : 0;
 }
 
+int64_t backup_room_of_files(struct session *session)
+{
+    return measure_files(session, "--block-size=1K");
+}
+
 /* Blocks overstate small files, and lengths overstate sparse ones. Neither must cost a backup that would fit. */
 static int64_t bytes_of_files(struct session *session)
 {
-    int64_t blocks = measure_files(session, "--block-size=1K");
+    int64_t blocks = backup_room_of_files(session);
     if (blocks <= free_bytes(session->context))
         return blocks;
     int64_t lengths = measure_files(session, "--apparent-size");

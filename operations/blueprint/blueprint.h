@@ -49,6 +49,8 @@ struct blueprint {
      * if the installed versions made that design. */
     json_object *preserved;
     json_object *baseline, *planned; /* with it: the topology's answers to the recorded request, and to this one */
+    /* Borrowed. The caller sets the record of the deployment whose place a new one takes; or NULL. */
+    json_object *predecessor;
     /* What blueprint_plan was given, to plan again with other ports. */
     const memories_context *context;
     const struct plugin *topology, *provider;

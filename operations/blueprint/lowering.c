@@ -4,6 +4,7 @@
 #include "core/base/json.h"
 #include "core/engine/graph.h"
 #include "core/loader/schemas.h"
+#include "core/store/members.h"
 #include "operations/blueprint/baseline.h"
 #include "operations/blueprint/certificates.h"
 #include "operations/blueprint/checks.h"
@@ -40,6 +41,15 @@ static json_object *spec_for(const struct plugin *provider, json_object *spec)
     return copy;
 }
 
+/* Its addresses and ports mean nothing to another provider. 0 or non-zero. */
+static int add_predecessor(const struct plugin *provider, json_object *record, json_object *request)
+{
+    if (!text_equals(record_provider(record), provider->name))
+        return 0;
+    return json_fill(request, JSON_OBJECT("predecessor", JSON_TEXT("deployment", record_id(record)),
+                                          JSON_REF("choices", record_choices(record))));
+}
+
 int blueprint_prepare(const struct plugin *provider, void *instance, const struct call_environment *environment,
                       json_object *earlier_choices, struct blueprint *blueprint, memories_error **error)
 {
@@ -54,7 +64,7 @@ int blueprint_prepare(const struct plugin *provider, void *instance, const struc
         json_build(JSON_INT("version", 1), JSON_TEXT("deployment", environment->deployment),
                    JSON_NEW("spec", spec_for(provider, blueprint->spec)), JSON_REF("choices", earlier),
                    JSON_OPTIONAL_REF("proven_choices", blueprint->proven));
-    if (!request ||
+    if (!request || add_predecessor(provider, blueprint->predecessor, request) ||
         (blueprint->present_config && blueprint->present &&
          json_fill(request, JSON_REF("former_config", blueprint->present_config),
                    JSON_NEW("former_spec", spec_for(provider, blueprint->present)))) ||

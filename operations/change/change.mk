@@ -17,4 +17,5 @@ operations_sources += \
 	%D%/successors.c %D%/successors.h \
 	%D%/update.h \
 	%D%/update_check.c \
+	%D%/users.c %D%/users.h \
 	%D%/way_back.c %D%/way_back.h

@@ -9,6 +9,7 @@
 #include "operations/blueprint/certificates.h"
 #include "operations/change/change.h"
 #include "operations/change/rollback.h"
+#include "operations/change/users.h"
 #include "operations/converge/admit.h"
 #include "operations/converge/shipping.h"
 #include "operations/node/watchdog.h"
@@ -62,37 +63,11 @@ static int require_time(const struct session *used, memories_error **error)
 
 /* ---- The users ---- */
 
-/* The update of a stopped one is tried only when it starts. */
-static bool is_settled(json_object *user)
-{
-    return record_is_at_rest(user) || text_equals(record_status(user), "stopped");
-}
-
 static bool lags(json_object *user, json_object *used)
 {
     json_object *round = passwords_of(used);
     bool has_news = has_accounts(used) || json_equal(json_get(round, "generation"), json_get(round, "stand_ins"));
-    return has_news && !record_has_goal(user, "deleted") && (!is_settled(user) || !uses_has_passwords(user, used));
-}
-
-static int update_user(memories_context *context, json_object *record, memories_error **error)
-{
-    AUTO_SESSION struct session *user = session_for_record(context, record, error);
-    if (!user || session_lock(user, error) || versions_check(user, error) ||
-        (!is_settled(user->record) && uses_require_rest(user, error)))
-        return MEMORIES_FAILED;
-
-    session_keep_design(user);
-    AUTO_JSON json_object *config = json_ref(record_config(user->record));
-    const struct update update = { .reason = FOR_UPDATE, .config = config, .roll_back = MEMORIES_ROLL_BACK };
-    int64_t generation = record_generation(user->record);
-    int failed = change_carry_out(user, &update, 0, error);
-
-    const struct time_limit limit = context->limit; /* a rollback replaces it */
-    if (record_generation(user->record) != generation)
-        rollback_if_due(user, false, error);
-    context->limit = limit;
-    return failed;
+    return has_news && !record_has_goal(user, "deleted") && (!user_is_settled(user) || !uses_has_passwords(user, used));
 }
 
 static int hold_up(struct session *used, const char *user, const char *why, bool cuts_off, memories_error **error)
@@ -123,7 +98,7 @@ static int hand_over(struct session *used, bool cuts_off, memories_error **error
             return MEMORIES_TIMEOUT;
 
         session_printf(used, MEMORIES_EVENT_PHASE, "rotate", "handing %s its password", uses_name_of(user));
-        if (update_user(used->context, user, &problem) &&
+        if (user_update(used->context, user, &problem) &&
             hold_up(used, uses_name_of(user), memories_error_message(problem), cuts_off, error))
             return MEMORIES_CONFLICT;
     }

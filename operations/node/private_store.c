@@ -24,6 +24,13 @@ static const char read_script[] =
     ENTER_CONFIGURATION "printf " MARK "\n"
                         "if [ -s \"shipping/private/$1\" ]; then cat \"shipping/private/$1\"; else echo {}; fi\n";
 
+static const char certificates_script[] =
+    ENTER_CONFIGURATION "printf '" MARK "['\n"
+                        "for file in shipping/certificates/*.json; do\n"
+                        "    if [ -s \"$file\" ]; then cat \"$file\"; echo ,; fi\n"
+                        "done\n"
+                        "echo '{}]'\n";
+
 static const char write_script[] =
     ENTER_CONFIGURATION "umask 022; mkdir -p -m 700 shipping/private; cd shipping/private\n"
                         "umask 077; printf %s \"$2\" >\"$1.new\"; sync \"$1.new\"; mv \"$1.new\" \"$1\"\n";
@@ -51,15 +58,24 @@ static int run(struct session *session, json_object *node, const char *const *wo
     return resources ? node_command_run(session, &command, error) : MEMORIES_FAILED;
 }
 
-json_object *private_store_read(struct session *session, json_object *node, const char *name)
+static json_object *read_document(struct session *session, json_object *node, const char *const *words)
 {
-    const char *const words[] = { "sh", "-ec", read_script, "sh", name, NULL };
     AUTO_BUFFER struct buffer output = { 0 };
     if (run(session, node, words, &output, NULL) || !buffer_text(&output))
         return NULL;
 
     const char *mark = strstr(buffer_text(&output), MARK);
     return mark ? json_tokener_parse(mark + strlen(MARK)) : NULL;
+}
+
+json_object *private_store_read(struct session *session, json_object *node, const char *name)
+{
+    return read_document(session, node, (const char *const[]){ "sh", "-ec", read_script, "sh", name, NULL });
+}
+
+json_object *private_store_read_certificates(struct session *session, json_object *node)
+{
+    return read_document(session, node, (const char *const[]){ "sh", "-ec", certificates_script, NULL });
 }
 
 int private_store_write(struct session *session, json_object *node, const char *name, json_object *document,

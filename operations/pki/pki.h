@@ -135,6 +135,12 @@ bool secrets_have_authority(const struct secrets *secrets);
 /* Whether the CA is known by its certificate alone: its key has been lost. */
 bool secrets_lack_authority(const struct secrets *secrets);
 
+/* inheritance.c: copies the authority, the client's pair, the tokens and the sites' keys. It can be repeated. */
+int secrets_inherit(struct secrets *heir, const struct secrets *owner, memories_error **error);
+/* After that: adds a chain to the request of the certificate `id` of a spec, so that gateways begin with it. records:
+ * of the predecessor's gateway (docs/formats.md). MEMORIES_NOT_FOUND, without an error: none has one for its key. */
+int secrets_inherit_chain(struct secrets *heir, const char *id, json_object *records, memories_error **error);
+
 /* Removes the directory, without overwriting the files. */
 int secrets_remove(struct secrets *secrets, memories_error **error);
 

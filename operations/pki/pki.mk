@@ -4,6 +4,7 @@ operations_sources += \
 	%D%/dates.c %D%/dates.h \
 	%D%/gateway.c %D%/gateway.h \
 	%D%/holders.c \
+	%D%/inheritance.c \
 	%D%/login_key.c %D%/login_key.h \
 	%D%/pki.c %D%/pki.h \
 	%D%/revocation.c \

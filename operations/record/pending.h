@@ -41,6 +41,7 @@ enum pending {
     PENDING_RETIRING,    /* [names] of nodes with the files of a removed shipment (operations/realize/retire.h) */
     PENDING_PROGRAMS,    /* whether an update replaces the nodes' own programs (operations/node/own_programs.h) */
     PENDING_SOFTWARE,    /* the versions that made the design, see operations/record/software.h */
+    PENDING_MIGRATION,   /* {"phase", "from", "to", …}, see operations/record/migration.h */
     PENDING_ORIGIN, /* {"number", …}: to be kept with the configuration as a release (operations/change/releases.h) */
 };
 

@@ -4,6 +4,7 @@
 #include "common/base/clock.h"
 #include "core/base/error.h"
 #include "operations/record/find.h"
+#include "operations/record/migration.h"
 #include "operations/session/events.h"
 #include "operations/session/lease_renewer.h"
 #include "operations/session/options.h"
@@ -132,8 +133,11 @@ static int reload(struct session *session, memories_error **error)
 
     json_object *config = record_config(record);
     bool is_stale = session->plugins.follows_record && !json_object_equal(config, record_config(session->record));
-    int failed = FIRST_FAILURE(session_use_record(session, record, error), pending_refuse_moving(record, error),
-                               shared_load_secrets(session->store, error));
+    bool passes = session->options.knows_migration || session->options.reason == FOR_DELETE ||
+                  (session->options.reason == FOR_STOP && migration_has_retired(record));
+    int failed =
+        FIRST_FAILURE(session_use_record(session, record, error), pending_refuse_moving(record, error),
+                      passes ? 0 : migration_refuse_work(record, error), shared_load_secrets(session->store, error));
     if (failed)
         return failed;
 

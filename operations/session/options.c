@@ -19,6 +19,11 @@ void session_act_on_behalf(struct session *session)
     session->options.is_on_behalf = true;
 }
 
+void session_pass_migration(struct session *session)
+{
+    session->options.knows_migration = true;
+}
+
 void session_keep_design(struct session *session)
 {
     session->options.keeps_design = true;

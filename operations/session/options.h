@@ -10,6 +10,8 @@ const struct reason_traits *session_traits(const struct session *session);
 
 /* Marks the call as made for another deployment, so that the revision which the caller expects does not apply. */
 void session_act_on_behalf(struct session *session);
+/* Lets it lock a deployment that `migrate` works on, or has retired. */
+void session_pass_migration(struct session *session);
 /* Limits an update to reading `uses` again. */
 void session_keep_design(struct session *session);
 

@@ -93,6 +93,16 @@ int session_use_config(struct session *session, json_object *config, memories_er
     return open_instance(session, config, error);
 }
 
+int session_follow_name(struct session *session, memories_error **error)
+{
+    const char *name = record_name(session->record);
+    free(session->name);
+    session->name = name ? strdup(name) : NULL;
+    if (name && !session->name)
+        return error_no_memory(error);
+    return session_use_config(session, record_config(session->record), error);
+}
+
 static int open_secrets(struct session *session, memories_error **error)
 {
     AUTO_FREE char *directory = context_secrets_directory(session->context, session->id);

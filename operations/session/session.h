@@ -64,6 +64,9 @@ DEFINE_CLEANUP(session_cleanup, struct session, session_free)
 /* Reopens the provider with this configuration. */
 int session_use_config(struct session *session, json_object *config, memories_error **error);
 
+/* Reopens it with the name that the record has got. */
+int session_follow_name(struct session *session, memories_error **error);
+
 /* ---- Sessions that may lack a plugin ----
  *
  * A plugin that can't be loaded is a placeholder without name, slots and description. */

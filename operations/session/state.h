@@ -46,10 +46,11 @@ struct event_filter {
 struct change_options {
     /* Written by session/options.c */
     enum reason reason;
-    int64_t timeout_ms;  /* the time limit of the whole call; 0: none */
-    int64_t deadline_ms; /* its end on the monotonic clock; 0: none */
-    bool is_on_behalf;   /* the call was made for another deployment */
-    bool keeps_design;   /* no user has asked for this update: it only reads `uses` again */
+    int64_t timeout_ms;   /* the time limit of the whole call; 0: none */
+    int64_t deadline_ms;  /* its end on the monotonic clock; 0: none */
+    bool is_on_behalf;    /* the call was made for another deployment */
+    bool knows_migration; /* it may lock a deployment that `migrate` works on, or has retired */
+    bool keeps_design;    /* no user has asked for this update: it only reads `uses` again */
 
     /* Written by change/redesign.c */
     bool may_lose_data;

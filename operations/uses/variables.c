@@ -223,6 +223,8 @@ int uses_read(struct blueprint *blueprint, memories_context *context, const char
 {
     blueprint->others = context;
     blueprint->name = name;
+    if (uses_recall(blueprint->request, record_spec(blueprint->predecessor))) /* for its accounts */
+        return error_no_memory(error);
 
     int failed = read_all(blueprint, blueprint->provider, error);
     if (failed && error)

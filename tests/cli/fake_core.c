@@ -838,6 +838,23 @@ int memories_state_reset(memories_context *context, uint32_t flags, memories_err
     return tell_state_call("reset", NULL, NULL);
 }
 
+char *memories_migrate(memories_context *context, const char *id, const memories_config *config, uint32_t flags,
+                       memories_error **error)
+{
+    (void)config, (void)flags;
+    memories_deployment *deployment = change(context, id, "running", error);
+    char *text = deployment ? text_format("{\"previous_id\":\"%s\",\"expected_pause_s\":10}", id) : NULL;
+    memories_deployment_free(deployment);
+    return text;
+}
+
+memories_deployment *memories_migrate_undo(memories_context *context, const char *id, uint32_t flags,
+                                           memories_error **error)
+{
+    (void)flags;
+    return change(context, id, "running", error);
+}
+
 char *memories_defragment(memories_context *context, const char *id, uint32_t flags, memories_error **error)
 {
     (void)flags;

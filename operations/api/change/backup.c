@@ -20,6 +20,7 @@
 #include "operations/converge/run.h"
 #include "operations/node/watchdog.h"
 #include "operations/realize/realize.h"
+#include "operations/record/migration.h"
 #include "operations/session/events.h"
 #include "operations/session/lease.h"
 #include "operations/session/options.h"
@@ -231,6 +232,8 @@ char *memories_backup(memories_context *context, const char *id, const char *fil
     AUTO_SESSION struct session *session = session_find(context, id, error);
     if (!session || refuse_unable(session, error))
         return NULL;
+    if (migration_has_retired(session->record)) /* the backup of a stopped deployment starts nothing */
+        session_pass_migration(session);
     if (!context->purpose.remark) /* a lease would outdate its revision; such a program has asked for the status */
         session_admit_reader(session);
     return back_up(session, file, &known, error);

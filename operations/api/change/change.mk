@@ -4,9 +4,10 @@ operations_sources += \
 	%D%/backup.c \
 	%D%/backup_open.c \
 	%D%/defragment.c \
-	%D%/deploy.c \
+	%D%/deploy.c %D%/deploy.h \
 	%D%/heal.c \
 	%D%/manage.c \
+	%D%/migrate.c \
 	%D%/recover.c \
 	%D%/releases.c \
 	%D%/restart.c \

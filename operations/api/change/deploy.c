@@ -1,4 +1,6 @@
 /* deploy.c - validate, schema, plan, deploy */
+#include "operations/api/change/deploy.h"
+
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
@@ -227,6 +229,12 @@ static struct session *design(memories_context *context, memories_config *config
     blueprint_clear(blueprint);
     session_free(session);
     return NULL;
+}
+
+struct session *deploy_design(memories_context *context, memories_config *config, struct blueprint *blueprint,
+                              memories_error **error)
+{
+    return export_fill(context, config, error) ? NULL : design(context, config, 0, blueprint, error);
 }
 
 char *memories_plan(memories_context *context, const memories_config *given, memories_error **error)

@@ -12,6 +12,7 @@
 #include "operations/converge/replacement.h"
 #include "operations/data/inventory_report.h"
 #include "operations/data/written_files.h"
+#include "operations/migration/migration.h"
 #include "operations/node/watchdog.h"
 #include "operations/realize/action.h"
 #include "operations/realize/deletion.h"
@@ -216,6 +217,10 @@ static memories_deployment *change_goal(memories_context *context, const char *i
         return NULL;
     if (change->goal && !strcmp(change->goal, "deleted"))
         say_which_is_deleted(session, id);
+    if (change->reason == FOR_RESUME && migration_is_unfinished(session->record)) {
+        AUTO_JSON json_object *serving = migration_resume(session, error);
+        return serving ? outcome_of(serving, error) : NULL;
+    }
     return carry_out(session, change, flags, error) ? NULL : outcome_of(session->record, error);
 }
 

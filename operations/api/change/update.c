@@ -45,7 +45,10 @@ static int check_fixed(json_object *record, const memories_config *config, memor
         error_set(error, MEMORIES_INVALID, "the %s of %s is %s and can't become %s", fixed[i].what, id,
                   fixed[i].present, fixed[i].wanted);
         config_name_file(config, error);
-        error_hint(error, "deploy the configuration as a new deployment");
+        if (config->topology && !text_equals(config->topology, record_topology(record)))
+            error_hint(error, "hand it over to a new deployment with: memories migrate %s FILE", id);
+        else
+            error_hint(error, "deploy the configuration as a new deployment");
         return MEMORIES_INVALID;
     }
     return 0;

@@ -305,12 +305,15 @@ static bool append_block(struct chooser *chooser, struct block block)
                         (struct address_block){ .block = block, .next = LOCAL_FIRST_HOST });
 }
 
+static struct block pool_of(const struct preparation *preparation)
+{
+    return preparation->has_namespaces && !preparation->has_relays ? LOCAL_ACCESS_POOL : loopback_pool;
+}
+
 static int32_t new_block(struct chooser *chooser)
 {
-    const struct preparation *preparation = chooser->preparation;
-    struct block pool = preparation->has_namespaces && !preparation->has_relays ? LOCAL_ACCESS_POOL : loopback_pool;
     struct block block;
-    if (!block_pick(pool, LOCAL_BLOCK_PREFIX, is_taken, chooser, &block))
+    if (!block_pick(pool_of(chooser->preparation), LOCAL_BLOCK_PREFIX, is_taken, chooser, &block))
         return problem_set(chooser->problem, MEMORIES_QUOTA, "every block of local addresses is taken");
     return append_block(chooser, block) ? 0 : problem_no_memory(chooser->problem);
 }
@@ -331,9 +334,8 @@ static const char *member_name(const struct chooser *chooser)
     return chooser->preparation->has_namespaces ? "access_address" : "address";
 }
 
-static int32_t keep_address(struct chooser *chooser, const char *node)
+static int32_t keep_address(struct chooser *chooser, const char *node, const char *address)
 {
-    const char *address = json_get_string(earlier_choice(chooser, node), member_name(chooser));
     uint32_t parsed;
     if (!block_address_parse(address, &parsed))
         return 0;
@@ -345,6 +347,27 @@ static int32_t keep_address(struct chooser *chooser, const char *node)
         return json_set_string(choice, member_name(chooser), address) ? problem_no_memory(chooser->problem) : 0;
     }
     return 0;
+}
+
+/* The predecessor's first block has its balancer and its first node. No node can be created until it gives that up. */
+static int32_t inherit_addresses(struct chooser *chooser, json_object *nodes)
+{
+    const struct preparation *preparation = chooser->preparation;
+    struct block block;
+    if (!block_parse(json_string_at(json_get(preparation->predecessor, "blocks"), 0), &block) ||
+        !block_holds(pool_of(preparation), block))
+        return 0;
+
+    json_object *inherited = json_set_new_array(preparation->choices, "inherited");
+    int failed = !append_block(chooser, block);
+    json_each(nodes, node)
+        failed |= json_add_string(inherited, json_get_string(node, "name"));
+    if (failed)
+        return problem_no_memory(chooser->problem);
+
+    json_object *first = json_get(json_get(preparation->predecessor, "nodes"), "node1");
+    const char *address = json_get_string_or(first, "access_address", json_get_string(first, "address"));
+    return keep_address(chooser, json_get_string(json_at(nodes, 0), "name"), address);
 }
 
 /* Whether the node's ports are free on the address: all of them without namespaces, and the relayed ones without
@@ -427,11 +450,13 @@ static int32_t read_what_is_taken(struct chooser *chooser)
 static int32_t choose_addresses(struct chooser *chooser)
 {
     json_object *nodes = json_get_array(chooser->preparation->spec, "nodes");
-    if (read_what_is_taken(chooser) || read_earlier_blocks(chooser))
+    if (read_what_is_taken(chooser) || read_earlier_blocks(chooser) || inherit_addresses(chooser, nodes))
         return chooser->problem->code;
-    json_each(nodes, node)
-        if (keep_address(chooser, json_get_string(node, "name")))
+    json_each(nodes, node) {
+        const char *name = json_get_string(node, "name");
+        if (keep_address(chooser, name, json_get_string(earlier_choice(chooser, name), member_name(chooser))))
             return chooser->problem->code;
+    }
     json_each(nodes, node)
         if (give_address(chooser, node))
             return chooser->problem->code;

@@ -80,6 +80,8 @@ static int lower_network(const struct lowering *lowering)
     failed |= json_fill(inputs, JSON_TEXT("isolation", json_get_string(lowering->choices, "isolation")),
                         JSON_TEXT("name", json_get_string_or(network, "name", "default")),
                         JSON_REF("blocks", json_get_array(lowering->choices, "blocks")));
+    if (json_get_bool(lowering->choices, "yielded", false))
+        failed |= json_set_bool(inputs, "yielded", true);
     if (lowering->has_namespaces)
         failed |= add_namespace_inputs(lowering, inputs);
     return json_set_new_array(resource, "depends_on") ? failed : MEMORIES_NO_MEMORY;

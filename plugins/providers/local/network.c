@@ -31,9 +31,16 @@ static bool has_namespaces(json_object *network)
     return local_has_namespaces(json_get_string(network, "isolation"));
 }
 
+/* The deployment is stopped, and another one has its addresses. */
+static bool has_yielded(json_object *network)
+{
+    return json_get_bool(network, "yielded", false);
+}
+
 static bool is_whole(const struct local *local, json_object *network)
 {
-    return json_get_bool(network, "ready", false) && (!has_namespaces(network) || fabric_exists(local));
+    return json_get_bool(network, "ready", false) &&
+           (!has_namespaces(network) || has_yielded(network) || fabric_exists(local));
 }
 
 /* Whether there are nodes, or a balancer. */
@@ -173,14 +180,30 @@ static int32_t build(const struct local *local, json_object *record, bool whole,
     return problem->code;
 }
 
+static int32_t occupy(const struct local *local, const char *path, json_object *record, bool whole,
+                      struct problem *problem)
+{
+    if (take_claims(local, record, problem) || local_json_write(path, record, problem) ||
+        build(local, record, whole, problem))
+        return problem->code;
+    return has_namespaces(record) ? joins_connect(local, problem) : 0;
+}
+
+/* Leaves the nodes as a restart of the machine would. */
+static int32_t vacate(const struct local *local, struct problem *problem)
+{
+    if (fabric_may_exist(local) && fabric_remove(local, problem))
+        return problem->code;
+    return release_other_claims(local, NULL, problem);
+}
+
 static int32_t make(const struct local *local, json_object *record, bool whole, struct problem *problem)
 {
     AUTO_FREE char *directory = local_deployment_directory(local);
     AUTO_FREE char *path = record_path(local, local->deployment);
     /* The directory is created before the claims, because a claim is free when its holder has no directory. */
-    if (local_directory_make(directory, problem) || take_claims(local, record, problem) ||
-        local_json_write(path, record, problem) || build(local, record, whole, problem) ||
-        (has_namespaces(record) && joins_connect(local, problem)))
+    if (local_directory_make(directory, problem) ||
+        (has_yielded(record) ? vacate(local, problem) : occupy(local, path, record, whole, problem)))
         return problem->code;
     if (json_set_bool(record, "ready", true))
         return problem_no_memory(problem);
@@ -211,7 +234,7 @@ static int32_t update_one(const struct local *local, const struct memories_opera
                           struct problem *problem)
 {
     AUTO_JSON json_object *existing = NULL;
-    bool whole = network_state(local, &existing) == MEMORIES_STATE_READY;
+    bool whole = network_state(local, &existing) == MEMORIES_STATE_READY && !has_yielded(existing);
     *record = make_record(local, operation, problem);
     return *record ? make(local, *record, whole, problem) : problem->code;
 }

@@ -157,6 +157,8 @@ static int32_t choose_isolation(struct preparation *preparation)
         return preparation->problem.code;
     if (isolated && !is_machine)
         wanted = "namespace";
+    if (!wanted && json_says(preparation->predecessor, "isolation", "process"))
+        wanted = "process"; /* its addresses can be kept only so */
     /* Without root, auto chooses process. */
     if (!wanted && rootless())
         wanted = "process";
@@ -456,6 +458,7 @@ int32_t local_prepare(void *instance, struct memories_call *call, const char *re
         .spec = json_get_object(document, "spec"),
         .earlier = json_get_object(document, "choices"),
         .choices = json_set_new_object(result, "choices"),
+        .predecessor = json_get_object(json_get(document, "predecessor"), "choices"),
         .notes = json_set_new_array(result, "notes"),
     };
     if (!preparation.choices || !preparation.notes)

@@ -10,8 +10,9 @@
 struct preparation {
     struct local *local;
     json_object *spec;
-    json_object *earlier; /* choices, or NULL */
-    json_object *choices; /* that are being made */
+    json_object *earlier;     /* choices, or NULL */
+    json_object *choices;     /* that are being made */
+    json_object *predecessor; /* the choices of the deployment whose addresses a new one takes over, or NULL */
     json_object *notes;
     bool has_namespaces;
     bool has_relays; /* with namespaces but without root: loopback addresses lead to the nodes */

@@ -39,8 +39,19 @@ static int add_node(struct memories_call *call, json_object *resources, json_obj
            json_set(inputs, "bootstrap", json_ref(json_get(node, "bootstrap")));
 }
 
+/* A stopped deployment leaves its hosts to a successor: it reserves and filters no port, and claims no name. */
+static int yield_hosts(json_object *spec)
+{
+    json_object_object_del(spec, "load_balancer");
+    json_object_object_del(spec, "redirects");
+    return !json_set_new_array(spec, "listeners");
+}
+
 int32_t lower_to_hosts(struct memories_call *call, json_object *request, json_object *result)
 {
+    if (json_get_bool(json_get(request, "choices"), "yielded", false) && yield_hosts(json_get(request, "spec")))
+        return plugin_no_memory(call);
+
     json_object *nodes = json_get_array(json_get(request, "spec"), "nodes");
     AUTO_JSON json_object *reserved = json_object_new_array();
     int failed = json_set_int(result, "version", 1) || ports_reserve(json_get(request, "spec"), reserved);

@@ -6,6 +6,8 @@
 #include "claim.h"
 #include "sites.h"
 
+#define RECEIVER_SERVICE "memories-receiver"
+
 struct placement {
     struct memories_call *call;
     json_object *request;
@@ -140,6 +142,32 @@ static bool stays(const struct placement *placement, json_object *node)
     return !host->is_left;
 }
 
+static bool is_inherited(const struct placement *placement, const struct host *host)
+{
+    const char *layout = preflight_predecessor(placement->request);
+    return layout && host_guest(host, layout);
+}
+
+static bool has_receiver(json_object *node)
+{
+    return json_find(json_get_array(json_get(node, "bootstrap"), "services"), "name", RECEIVER_SERVICE);
+}
+
+/* Clients know the predecessor's host, so it gets an early node, which no `scale` removes. It is installed only while
+ * they wait, so it is not the one node that builds. */
+static void place_heir(const struct placement *placement, json_object *nodes, bool *is_placed)
+{
+    bool first_builds = json_count(nodes) > 1 && has_receiver(json_at(nodes, 0)) && !has_receiver(json_at(nodes, 1));
+    size_t heir = first_builds ? 1 : 0;
+    for (size_t i = 0; i < placement->hosts->count && !is_placed[heir]; i++) {
+        struct host *host = &placement->hosts->list[i];
+        if (!is_inherited(placement, host))
+            continue;
+        host->node = json_at(nodes, heir);
+        host->is_new = is_placed[heir] = true;
+    }
+}
+
 /* Nodes know each other by one address each. */
 static int32_t refuse_mixed(const struct placement *placement)
 {
@@ -166,6 +194,7 @@ int32_t placement_choose(struct memories_call *call, json_object *request, const
         return plugin_no_memory(call);
     for (size_t i = 0; i < json_count(nodes); i++)
         is_placed[i] = stays(&placement, json_at(nodes, i));
+    place_heir(&placement, nodes, is_placed);
     int32_t code = refuse_same_id(&placement);
     for (size_t i = 0; !code && i < json_count(nodes); i++)
         if (!is_placed[i])
@@ -247,6 +276,9 @@ int32_t placement_record(struct memories_call *call, json_object *request, const
     json_object *nodes = json_set_new_object(json_get(result, "choices"), "nodes");
     int32_t code = MEMORIES_OK;
     for (const struct host *host = hosts->list; !code && host < hosts->list + hosts->count; host++) {
+        if (host->node && is_inherited(&placement, host) &&
+            json_add_string(json_ensure_array(json_get(result, "choices"), "inherited"), name_of(host->node)))
+            return plugin_no_memory(call);
         if (host->node)
             code = record_node(&placement, host, nodes);
         else if (record_abandoned(&placement, host, result))

@@ -39,6 +39,17 @@ bool preflight_is_own_unit(const struct preflight *preflight, const char *unit)
     return text_begins_with(text_after(unit, "memories_"), preflight->layout);
 }
 
+const char *preflight_predecessor(json_object *request)
+{
+    return json_get_string(json_get(json_get(request, "predecessor"), "choices"), "layout");
+}
+
+static bool is_of_predecessor(const struct preflight *preflight, const char *unit)
+{
+    const char *layout = preflight_predecessor(preflight->request);
+    return layout && text_begins_with(text_after(unit, "memories_"), layout);
+}
+
 /* ---- Visiting ---- */
 
 /* Hosts that have a node are not tried: their firewall does not know a newcomer yet. */
@@ -81,7 +92,7 @@ static const char *list_listening(const struct preflight *preflight, const struc
     for (const char *cursor = host->login->result->output, *fact;
          (fact = facts_next(preflight->call, &cursor, "port"));)
         if (sscanf(fact, "%3s %5s %63s", protocol, port, unit) == 3 && !preflight_is_own_unit(preflight, unit) &&
-            !text_equals(unit, ROUTER_UNIT))
+            !is_of_predecessor(preflight, unit) && !text_equals(unit, ROUTER_UNIT))
             buffer_printf(&list, "port %s/%s,", port, protocol);
     return buffer_text(&list);
 }

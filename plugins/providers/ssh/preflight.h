@@ -42,6 +42,8 @@ int preflight_note(json_object *result, const char *where, const char *text, boo
 const struct linux_report *preflight_own_node(const struct preflight *preflight, const struct host *host);
 /* Whether the text begins with one of the deployment's units. */
 bool preflight_is_own_unit(const struct preflight *preflight, const char *unit);
+/* The layout of the deployment that gives its ports and names up before this one needs them; or NULL. */
+const char *preflight_predecessor(json_object *request);
 
 /* ---- fitness.c: whether a host can have a node: its login, its system, its clock, and the engines that it has ---- */
 

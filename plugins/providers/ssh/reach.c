@@ -48,6 +48,8 @@ static void judge_port(const struct preflight *preflight, struct host *host, con
     struct memories_call *call = preflight->call;
     const struct linux_report *guest = host_reserver(host, port->entry);
     struct claim claim;
+    if (guest && text_equals(guest->layout, preflight_predecessor(preflight->request)))
+        return;
     if (guest && text_equals(guest->layout, ROUTER_LAYOUT)) {
         const char *neighbour = port->is_shared ? NULL : sites_neighbour(preflight, host);
         if (neighbour)

@@ -122,7 +122,9 @@ struct held_name {
 static bool next_held(const struct preflight *preflight, const char **cursor, struct held_name *held)
 {
     for (const char *fact; (fact = facts_next(preflight->call, cursor, "site"));)
-        if (sscanf(fact, "%15s %255s", held->layout, held->name) == 2 && !text_equals(held->layout, preflight->layout))
+        if (sscanf(fact, "%15s %255s", held->layout, held->name) == 2 &&
+            !text_equals(held->layout, preflight->layout) &&
+            !text_equals(held->layout, preflight_predecessor(preflight->request)))
             return true;
     return false;
 }

@@ -12,6 +12,7 @@ system_tests += %D%/applications_booted.sh %D%/containers_booted.sh %D%/jobs_boo
 system_tests += %D%/kit.sh
 system_tests += %D%/life.sh
 system_tests += %D%/metrics.sh
+system_tests += %D%/migrate_notes.sh
 system_tests += %D%/outside.sh
 system_tests += %D%/dead_logins.sh %D%/returning.sh
 system_tests += %D%/root.sh %D%/secrets.sh

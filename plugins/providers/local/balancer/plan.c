@@ -80,8 +80,9 @@ int32_t balancer_choose(struct preparation *preparation)
     if (!block_parse(json_string_at(json_get_array(preparation->choices, "blocks"), 0), &block))
         return problem_set(problem, MEMORIES_INTERNAL, "the network has no block of addresses");
     const char *address = ADDRESS_TEXT(block.address + LOCAL_BALANCER_HOST);
+    bool is_inherited = json_get(preparation->choices, "inherited"); /* the predecessor's balancer still listens */
     if (balancer_check_program(problem) ||
-        (is_on_loopback(preparation) &&
+        (is_on_loopback(preparation) && !is_inherited &&
          balancer_check_ports(preparation->local, address, json_get(wanted, "ports"), problem))) {
         return problem_where(problem, WHERE);
     }

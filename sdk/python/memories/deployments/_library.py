@@ -292,6 +292,8 @@ _FUNCTIONS: Dict[str, Tuple[Any, List[Any]]] = {
     "memories_backup_file_free": _FREE,
     "memories_restore_file": (c_void_p, [c_void_p, c_char_p, c_void_p, POINTER(RestoreOptions), _ERROR]),
     "memories_trial": (c_void_p, [c_void_p, c_void_p, POINTER(TrialOptions), _ERROR]),
+    "memories_migrate": (c_void_p, [c_void_p, c_char_p, c_void_p, c_uint32, _ERROR]),
+    "memories_migrate_undo": _CHANGE,
     "memories_roll_back": _CHANGE,
     "memories_roll_back_to": (c_void_p, [c_void_p, c_char_p, c_uint32, c_uint32, _ERROR]),
     "memories_plan_roll_back": (c_void_p, [c_void_p, c_char_p, c_uint32, _ERROR]),

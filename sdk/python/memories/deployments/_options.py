@@ -24,6 +24,7 @@ ROTATE_PASSWORDS = 2
 ROTATE_CUT_OFF = 4
 RESTART_AT_ONCE = 1
 DEFRAGMENT_KEEP_REVISIONS = 1
+MIGRATE_DRY_RUN = 1
 TRIAL_DRY_RUN = 1
 EXEC_INPUT = 1
 EXEC_TERMINAL = 2
@@ -49,6 +50,9 @@ COMMON_FLAGS = {
     "heal": {
         "allow_data_loss": ALLOW_DATA_LOSS,
         "forget": FORGET,
+    },
+    "migrate": {
+        "allow_data_loss": ALLOW_DATA_LOSS,
     },
     "plan": {
         "repair": REPAIR,
@@ -102,6 +106,9 @@ OWN_FLAGS = {
         "follow": LOG_FOLLOW,
         "console": LOG_CONSOLE,
     },
+    "migrate": {
+        "dry_run": MIGRATE_DRY_RUN,
+    },
     "rotate": {
         "ca": ROTATE_AUTHORITY,
         "passwords": ROTATE_PASSWORDS,
@@ -130,6 +137,7 @@ KEYWORDS: Dict[str, Optional[str]] = {
     "end": "end_time",
     "group": "nodes",
     "rollback --dry-run": None,
+    "undo": None,
     "heal --node": "nodes",
     "disk": "disks",
     "from": "file",

@@ -39,6 +39,8 @@ METHODS = {
     "logs --since": "get_log_lines",
     "logs --until": "get_log_lines",
     "metrics": "get_metrics",
+    "migrate": "migrate_deployment",
+    "migrate --undo": "undo_migration",
     "plan": "plan",
     "plan 2": "plan_update",
     "plan --deployment": "plan_update",

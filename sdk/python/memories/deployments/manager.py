@@ -67,6 +67,7 @@ from ._options import (
     EXEC_INPUT,
     EXEC_TERMINAL,
     FROM_CACHE,
+    MIGRATE_DRY_RUN,
     NO_WAIT,
     RESTART_AT_ONCE,
     ROLL_BACK,
@@ -699,6 +700,38 @@ class DeploymentManager:
                 return call.get("update", encode(deployment), made, flags)
 
         return self._change("update", work, wait, flags, after=deployment)
+
+    def migrate_deployment(
+        self,
+        deployment: str,
+        config: Config,
+        *,
+        topology: Optional[str] = None,
+        provider: Optional[str] = None,
+        changes: Optional[Changes] = None,
+        secrets: Optional[Secrets] = None,
+        env: Optional[str] = None,
+        allow_data_loss: bool = False,
+        dry_run: bool = False,
+    ) -> Document:
+        """Hands a standalone over to a new deployment of another topology, which gets its name and its data. Returns
+        "expected_pause_s", and unless it is a dry run the new "deployment_id" and "pause_ms".
+        allow_data_loss: go on although the new one can't take all data; the old one keeps them."""
+        flags = common_flags("migrate", allow_data_loss=allow_data_loss) | (MIGRATE_DRY_RUN if dry_run else 0)
+        overrides = Overrides(topology=topology, provider=provider, changes=changes, secrets=secrets, environment=env)
+
+        def work(call: Call) -> Any:
+            with new_config(call, config, overrides) as made:
+                return call.ask("migrate", encode(deployment), made, flags)
+
+        _background.settle(self._settings, deployment)
+        return self._work(work, "migrate")
+
+    def undo_migration(self, deployment: str, *, allow_data_loss: bool = False) -> Document:
+        """Goes back to the deployment from which this one was migrated, and returns that.
+        allow_data_loss: also if the new one has data; it is stopped, and keeps what was written since."""
+        flags = common_flags("migrate", allow_data_loss=allow_data_loss)
+        return self._change("migrate", _change_of("migrate_undo", deployment), True, flags, after=deployment)
 
     def roll_back_deployment(
         self, deployment: str, *, allow_data_loss: bool = False, from_cache: bool = False, wait: bool = True

@@ -1,0 +1,67 @@
+/* backward.c - the phases that lead back to the source, see steps.h */
+#include "core/base/json.h"
+#include "operations/migration/steps.h"
+#include "operations/realize/realize.h"
+#include "operations/session/events.h"
+#include "operations/session/lease.h"
+#include "operations/session/options.h"
+#include "operations/session/recording.h"
+
+/* ---- Before the target has taken a write ---- */
+
+/* What can't be deleted must not keep the source from serving. */
+static void delete_target(struct migration *migration)
+{
+    struct session *target = STEAL(migration->target);
+    AUTO_ERROR memories_error *problem = NULL;
+    if (!target)
+        return;
+
+    session_printf(target, MEMORIES_EVENT_PHASE, "migrate", "removing the new deployment %s", target->id);
+    session_set_reason(target, FOR_DELETE);
+    if (session_realize(target, true, &problem))
+        session_printf(target, MEMORIES_EVENT_WARNING, "migrate",
+                       "%s is not deleted: %s; finish with: memories delete %s", target->id,
+                       memories_error_message(problem), target->id);
+
+    /* Without a record its lease would count as lost, and that cancels the rest of the work. */
+    session_unlock(target);
+}
+
+int backward_abort(struct migration *migration, memories_error **error)
+{
+    struct session *source = migration->source;
+    bool may_have_started = record_has_goal(source->record, "stopped");
+    if (may_have_started)
+        delete_target(migration);
+
+    int failed = json_get(migration->journal, "paused_at_ms") ? handover_restart_source(migration, error) : 0;
+    if (failed)
+        return failed;
+    delete_target(migration);
+
+    failed =
+        FIRST_FAILURE(handover_lock(migration, error), session_set_pending(source, PENDING_MIGRATION, NULL, error));
+    if (!failed)
+        json_object_object_del(migration->journal, "phase");
+    return failed;
+}
+
+/* ---- Later: the target stays, stopped, with its data ---- */
+
+int backward_leave(struct migration *migration, memories_error **error)
+{
+    return FIRST_FAILURE(migration->target ? handover_vacate(migration, migration->target, error) : 0,
+                         handover_enter(migration, MIGRATION_RETURN, error));
+}
+
+int backward_return(struct migration *migration, memories_error **error)
+{
+    int failed = handover_restart_source(migration, error);
+    if (failed)
+        return failed;
+
+    handover_update_users(migration->source, json_get_string(migration->journal, "target"));
+    handover_settle_stopped(migration->target);
+    return handover_enter(migration, MIGRATION_UNDONE, error);
+}

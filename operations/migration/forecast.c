@@ -1,0 +1,165 @@
+/* forecast.c - whether a migration can work, and what it will do; see migration.h */
+#include "core/base/json.h"
+#include "operations/backup/backup_output.h"
+#include "operations/backup/node_data.h"
+#include "operations/backup/restore.h"
+#include "operations/backup/restore_record.h"
+#include "operations/bootstrap/shipment.h"
+#include "operations/migration/migration.h"
+#include "operations/record/find.h"
+#include "operations/session/recording.h"
+#include "operations/shared/shared.h"
+#include "operations/transfer/transfer.h"
+#include "operations/uses/uses.h"
+
+/* The parts of the pause, in seconds. */
+#define RESTART_S 10  /* the source stops, and the target starts */
+#define SERVICES_S 30 /* a cluster's manager starts its services */
+#define INSTALL_S 45  /* a host becomes a node, with its packages */
+#define BUILD_S 60    /* an image is built */
+#define COPY_BYTES_PER_S (4 << 20)
+
+/* It leaves room for a suffix. */
+#define NAME_STEM_MAX 48
+
+/* ---- The source ---- */
+
+/* No transaction spans two shared deployments, so both could end up with the name, or in charge. */
+static int refuse_shared(const struct session *source, memories_error **error)
+{
+    if (!store_is_shared(source->store) && !shared_is_configured(source->context))
+        return 0;
+    return error_with_hint(error, MEMORIES_UNSUPPORTED,
+                           "take it to a state directory that shares nothing by `memories state pull`, migrate it "
+                           "there, and share the new deployment by `memories state push`",
+                           "%s can't be migrated with shared state", source->id);
+}
+
+static int check_authority(struct session *source, memories_error **error)
+{
+    if (secrets_rotation(source->secrets) == ROTATION_NONE && secrets_have_authority(source->secrets))
+        return 0;
+    error_set(error, MEMORIES_CONFLICT, "the certificate authority of %s is lost, or is being rotated", source->id);
+    error_hint(error, "run first: memories rotate %s%s", source->id,
+               secrets_have_authority(source->secrets) ? "" : " --ca");
+    return MEMORIES_CONFLICT;
+}
+
+static int check_users(struct session *source, memories_error **error)
+{
+    AUTO_JSON json_object *users = uses_find_users(source);
+    json_each(users, user)
+        if (json_has_string(json_get(uses_get(record_spec(user), "used"), "names"), source->id))
+            return error_with_hint(error, MEMORIES_CONFLICT, "write the deployment's name in its `uses`, and update it",
+                                   "%s uses %s by its id, which the new deployment does not get", uses_name_of(user),
+                                   source->id);
+    return users ? 0 : error_no_memory(error);
+}
+
+int migration_check_source(struct session *source, const char *topology, memories_error **error)
+{
+    if (text_equals(topology, source->topology->name))
+        return error_with_hint(error, MEMORIES_INVALID, "change it with: memories update ID FILE",
+                               "%s has the topology %s already", source->id, topology);
+    if (!restore_has_files(source->topology))
+        return error_with_hint(
+            error, MEMORIES_UNSUPPORTED, "back it up, and deploy the backup: memories deploy FILE --from BACKUP",
+            "only a standalone can be migrated, and the topology of %s is %s", source->id, source->topology->name);
+
+    return FIRST_FAILURE(refuse_shared(source, error), session_refuse_deleted(source, error),
+                         session_require_running(source, error), uses_require_rest(source, error),
+                         restore_check_provider(source->provider, error), check_authority(source, error),
+                         check_users(source, error), restore_method_of(source)->check_halt(source, error));
+}
+
+/* ---- The forecast ---- */
+
+/* NAME-SUFFIX, with a number if that is taken. 0 or non-zero. */
+static int put_free_name(struct session *source, const char *suffix, json_object *forecast, const char *member)
+{
+    const char *name = record_name(source->record);
+    for (unsigned number = 1; name; number++) {
+        AUTO_FREE char *stem = text_format("%.*s-%s", NAME_STEM_MAX, name, suffix);
+        AUTO_FREE char *numbered = stem ? text_format("%s-%u", stem, number) : NULL;
+        if (!numbered)
+            return MEMORIES_NO_MEMORY;
+
+        const char *candidate = number == 1 ? stem : numbered;
+        AUTO_JSON json_object *holder = find_record(source->context, candidate, NULL);
+        if (!text_equals(record_name(holder), candidate))
+            return json_set_string(forecast, member, candidate);
+    }
+    return 0;
+}
+
+/* Otherwise the application keeps all its data elsewhere, and going back loses nothing. */
+static bool stores_data(const struct session *source, json_object *spec)
+{
+    json_each(json_get_array(spec, "services"), service)
+        if (json_count(json_get(service, "volumes")) &&
+            !text_begins_with(json_get_string(service, "name"), "memories-"))
+            return true;
+    return record_own_program(source->record);
+}
+
+/* Nodes on this machine whose data are files would serve without them; they start within seconds anyway. */
+static bool can_build_beside(const struct session *target, const struct blueprint *design)
+{
+    if (node_data_are_here(target->provider) && !restore_is_live(target->topology))
+        return false;
+    return json_count(json_get(design->choices, "inherited")) < json_count(json_get(design->spec, "nodes"));
+}
+
+static int64_t estimate_pause_s(const struct session *target, const struct blueprint *design, int64_t bytes)
+{
+    int64_t seconds = RESTART_S + bytes / COPY_BYTES_PER_S;
+    if (restore_is_live(target->topology))
+        seconds += SERVICES_S;
+    if (json_count(json_get(design->choices, "inherited")) && !node_data_are_here(target->provider))
+        seconds += INSTALL_S;
+
+    json_object *first = shipment_of(json_at(json_get(design->spec, "nodes"), 0));
+    if (!can_build_beside(target, design) && shipment_builds(first))
+        seconds += BUILD_S;
+    return seconds;
+}
+
+static int put_users(struct session *source, json_object *forecast)
+{
+    AUTO_JSON json_object *users = uses_find_users(source);
+    json_object *names = json_set_new_array(forecast, "users");
+    int failed = !users || !names;
+    json_each_while(users, user, !failed)
+        failed = json_add_string(names, uses_name_of(user));
+    return failed;
+}
+
+json_object *migration_forecast(struct session *source, struct session *target, const struct blueprint *design,
+                                memories_error **error)
+{
+    const struct transfer_side from = { source->topology->name, record_config(source->record) };
+    const struct transfer_side to = { target->topology->name, design->config };
+    json_object *inherited = json_get(design->choices, "inherited");
+    if (!transfer_is_possible(from, to)) {
+        error_with_hint(error, MEMORIES_INVALID,
+                        "give the new configuration the `server` or the `workload` that the old one runs",
+                        "this configuration can't take the data of %s", source->id);
+        return NULL;
+    }
+    if (!restore_is_live(target->topology) && restore_check_provider(target->provider, error))
+        return NULL;
+
+    int64_t bytes = backup_room_of_files(source);
+    AUTO_JSON json_object *forecast =
+        json_build(JSON_TEXT("previous_id", source->id), JSON_OPTIONAL_TEXT("name", record_name(source->record)),
+                   JSON_TEXT("topology", to.topology), JSON_INT("data_bytes", bytes),
+                   JSON_INT("expected_pause_s", estimate_pause_s(target, design, bytes)),
+                   JSON_BOOL("keeps_address", json_count(inherited)), JSON_OPTIONAL_REF("inherited", inherited),
+                   JSON_BOOL("builds_beside", can_build_beside(target, design)),
+                   JSON_BOOL("has_data", stores_data(source, design->spec)),
+                   JSON_NEW("losses", transfer_foresee_losses(from, to)));
+    if (!forecast || put_users(source, forecast) || put_free_name(source, "previous", forecast, "source_name") ||
+        put_free_name(source, "next", forecast, "target_name"))
+        return error_null(error);
+    return STEAL(forecast);
+}

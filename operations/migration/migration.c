@@ -1,0 +1,284 @@
+/* migration.c - opens the two deployments, takes the phases in turn, and handles a failure; see migration.h */
+#include "core/base/json.h"
+#include "operations/converge/admit.h"
+#include "operations/migration/steps.h"
+#include "operations/node/watchdog.h"
+#include "operations/record/find.h"
+#include "operations/session/events.h"
+#include "operations/session/lease.h"
+#include "operations/session/options.h"
+#include "operations/session/recording.h"
+#include "operations/uses/uses.h"
+
+/* ---- The phases ---- */
+
+static migration_step *const steps[MIGRATION_UNDONE + 1] = {
+    [MIGRATION_PREPARE] = forward_prepare, [MIGRATION_COPY] = forward_copy,    [MIGRATION_START] = forward_start,
+    [MIGRATION_FINISH] = forward_finish,   [MIGRATION_ABORT] = backward_abort, [MIGRATION_LEAVE] = backward_leave,
+    [MIGRATION_RETURN] = backward_return,
+};
+
+static enum migration_phase phase_of(const struct migration *migration)
+{
+    return migration_phase_of(migration->journal);
+}
+
+static bool is_before_finish(const struct migration *migration)
+{
+    return phase_of(migration) >= MIGRATION_PREPARE && phase_of(migration) < MIGRATION_FINISH;
+}
+
+static int take_phases(struct migration *migration, memories_error **error)
+{
+    int failed = 0;
+    while (!failed && steps[phase_of(migration)])
+        failed = steps[phase_of(migration)](migration, error);
+    return failed;
+}
+
+/* ---- A failure ---- */
+
+/* The advice of the first error may be about a deployment that no longer exists. */
+static void drop_advice(memories_error *error)
+{
+    for (; error; error = error->next) {
+        if (error->hint_needs_deployment)
+            free(STEAL(error->hint));
+        error->hint_needs_deployment = false;
+        free(STEAL(error->deployment_id));
+    }
+}
+
+/* Neither Ctrl-C nor the time limit may leave the clients without a server. */
+static void roll_back(struct migration *migration, int code, memories_error **error)
+{
+    struct session *source = migration->source;
+    context_hold_cancel(source->context);
+    session_set_timeout(source, 0);
+    if (migration->target)
+        session_adopt_limit(migration->target);
+
+    AUTO_ERROR memories_error *problem = NULL;
+    int failed = FIRST_FAILURE(handover_enter(migration, MIGRATION_ABORT, &problem), take_phases(migration, &problem));
+    context_release_cancel(source->context);
+    drop_advice(*error);
+
+    memories_error *outcome = NULL;
+    if (failed) {
+        error_set(&outcome, code, "going back to %s has failed too", source->id);
+        error_hint(&outcome, "remove the cause, and run: memories resume %s", source->id);
+    } else {
+        error_set(&outcome, code, "the migration was rolled back; %s serves as before", uses_name_of(source->record));
+    }
+    error_chain(error, outcome);
+    error_chain(error, STEAL(problem));
+}
+
+static void leave_to_user(struct migration *migration, int code, memories_error **error)
+{
+    const char *name = uses_name_of(migration->target->record);
+    if (phase_of(migration) == MIGRATION_START)
+        handover_enter(migration, MIGRATION_FINISH, NULL); /* if that fails, `resume` repeats the phase */
+
+    memories_error *outcome = NULL;
+    error_set(&outcome, code, "the migration is not rolled back, since %s may have taken writes", name);
+    error_hint(&outcome,
+               "remove the cause, if necessary by `memories update`, and run: memories resume %s; or go back with: "
+               "memories migrate %s --undo --allow-data-loss",
+               name, name);
+    error_chain(error, outcome);
+}
+
+static void handle_failure(struct migration *migration, int code, memories_error **error)
+{
+    if (code == MEMORIES_BUSY || !migration->source || phase_of(migration) > MIGRATION_FINISH)
+        return;
+    if (is_before_finish(migration) && !forward_may_have_writes(migration))
+        roll_back(migration, code, error);
+    else if (migration->target)
+        leave_to_user(migration, code, error);
+}
+
+/* Returns the record of the deployment that serves. */
+static json_object *run(struct migration *migration, memories_error **error)
+{
+    memories_error *problem = NULL;
+    int failed = take_phases(migration, &problem);
+    if (failed)
+        handle_failure(migration, failed, &problem);
+    if (migration->source)
+        watchdog_close(migration->source, STEAL(migration->watchdog), true);
+    if (failed) {
+        error_move(error, problem);
+        return NULL;
+    }
+
+    struct session *serving = phase_of(migration) == MIGRATION_DONE ? migration->target : migration->source;
+    session_audit(serving, "migrate", json_copy(migration->journal));
+    return record_note_client(serving->record, serving->secrets, error) ? NULL : json_ref(serving->record);
+}
+
+/* ---- A new migration ---- */
+
+static json_object *new_journal(const struct session *source, const struct session *target, json_object *forecast,
+                                uint32_t flags)
+{
+    static const char *const foreseen[] = { "name",     "source_name",   "target_name", "inherited",
+                                            "has_data", "builds_beside", NULL };
+    AUTO_JSON json_object *journal = json_build(JSON_TEXT("source", source->id), JSON_TEXT("target", target->id),
+                                                JSON_BOOL("may_lose_data", flags & MEMORIES_ALLOW_DATA_LOSS));
+    if (json_take_members(journal, forecast, foreseen) || migration_set_phase(journal, MIGRATION_PREPARE))
+        return NULL;
+    return STEAL(journal);
+}
+
+/* The source's journal comes first, so that no target exists which `resume` would not find by it. */
+json_object *migration_begin(struct session *source, struct session *target, json_object *record, json_object *forecast,
+                             uint32_t flags, memories_error **error)
+{
+    AUTO_JSON json_object *journal = new_journal(source, target, forecast, flags);
+    AUTO_JSON json_object *earlier = json_ref(pending_get(source->record, PENDING_MIGRATION));
+    if (!journal || record_set_name(record, json_get_string(journal, "target_name")) ||
+        pending_put(record, record, PENDING_MIGRATION, json_copy(journal)))
+        return error_null(error);
+
+    session_pass_migration(source);
+    session_pass_migration(target);
+    if (session_set_pending(source, PENDING_MIGRATION, json_copy(journal), error))
+        return NULL;
+    if (session_begin(target, record, error)) {
+        session_set_pending(source, PENDING_MIGRATION, STEAL(earlier), NULL);
+        return NULL;
+    }
+
+    session_audit(target, "deploy", session_shown_config(target, record_config(record)));
+    return run(&(struct migration){ .source = source, .target = target, .journal = journal }, error);
+}
+
+/* ---- One that is on record ---- */
+
+/* *partner stays NULL if the other deployment is deleted, or belongs to a later migration. */
+static int open_partner(struct session *session, struct session **partner, memories_error **error)
+{
+    json_object *journal = pending_get(session->record, PENDING_MIGRATION);
+    const char *id = json_get_string(journal, json_says(journal, "source", session->id) ? "target" : "source");
+    AUTO_ERROR memories_error *problem = NULL;
+    AUTO_JSON json_object *record = find_record(session->context, id, &problem);
+    if (!record && memories_error_code(problem) != MEMORIES_NOT_FOUND)
+        return error_move(error, STEAL(problem));
+
+    json_object *other = pending_get(record, PENDING_MIGRATION);
+    if (!json_says(other, "target", json_get_string(journal, "target")))
+        return 0;
+
+    *partner = session_for_record(session->context, record, error);
+    if (!*partner)
+        return MEMORIES_FAILED;
+    session_pass_migration(*partner);
+    session_act_on_behalf(*partner);
+    if (migration_phase_of(other) == MIGRATION_ABORT)
+        return session_enter(*partner, error);
+
+    /* What is left of it may still serve. */
+    return FIRST_FAILURE(session_enter(*partner, error), session_refuse_deleted(*partner, error));
+}
+
+/* *partner: the caller frees it, and the journal. */
+static int open_recorded(struct migration *migration, struct session *session, struct session **partner,
+                         memories_error **error)
+{
+    session_pass_migration(session);
+    int failed = FIRST_FAILURE(session_require_open(session, true, error), session_enter(session, error),
+                               session_refuse_deleted(session, error));
+    if (failed)
+        return failed;
+
+    json_object *journal = pending_get(session->record, PENDING_MIGRATION);
+    if (!journal)
+        return 0;
+    failed = open_partner(session, partner, error);
+    if (failed)
+        return failed;
+    session_act_on_behalf(session); /* its later leases belong to the same work */
+
+    bool is_source = json_says(journal, "source", session->id);
+    migration->source = is_source ? session : *partner;
+    migration->target = is_source ? *partner : session;
+    migration->journal = json_copy(journal);
+    return migration->journal ? 0 : error_no_memory(error);
+}
+
+static int refuse_without_source(const struct migration *migration, memories_error **error)
+{
+    return error_with_hint(error, MEMORIES_NOT_FOUND, "if you need its data, deploy a backup: memories deploy --from",
+                           "%s, from which %s was migrated, is deleted", json_get_string(migration->journal, "source"),
+                           migration->target->id);
+}
+
+/* A migration can only go on towards a deployment that still exists. */
+static int choose_direction(struct migration *migration, memories_error **error)
+{
+    enum migration_phase phase = phase_of(migration);
+    if (!migration->source && phase != MIGRATION_START && phase != MIGRATION_FINISH)
+        return refuse_without_source(migration, error);
+    if (migration->target || phase > MIGRATION_FINISH)
+        return 0;
+
+    session_printf(migration->source, MEMORIES_EVENT_WARNING, "migrate",
+                   "the migration is rolled back, since its new deployment does not exist; begin it again");
+    return handover_enter(migration, MIGRATION_ABORT, error);
+}
+
+json_object *migration_resume(struct session *session, memories_error **error)
+{
+    struct migration migration = { 0 };
+    AUTO_SESSION struct session *partner = NULL;
+    int failed = open_recorded(&migration, session, &partner, error);
+    AUTO_JSON json_object *journal = migration.journal;
+    if (failed)
+        return NULL;
+    if (!journal) /* another process has rolled it back */
+        return json_ref(session->record);
+
+    if (migration_is_unfinished(session->record) && choose_direction(&migration, error))
+        return NULL;
+    return run(&migration, error);
+}
+
+static int turn_back(struct migration *migration, uint32_t flags, memories_error **error)
+{
+    enum migration_phase phase = phase_of(migration);
+    if (!migration->source)
+        return refuse_without_source(migration, error);
+    if (phase > MIGRATION_DONE)
+        return 0;
+    if (migration->target && store_is_shared(migration->target->store))
+        return error_with_hint(error, MEMORIES_UNSUPPORTED, "take it back first with `memories state pull`",
+                               "%s is shared now, so it can't give its name back", migration->target->id);
+
+    bool loses_writes = forward_may_have_writes(migration);
+    if (loses_writes && !(flags & MEMORIES_ALLOW_DATA_LOSS))
+        return error_with_hint(error, MEMORIES_CONFLICT,
+                               "add --allow-data-loss; they stay in that deployment, which is stopped and not deleted",
+                               "%s lacks the writes that %s has taken since the migration", migration->source->id,
+                               migration->target->id);
+
+    bool is_abort = is_before_finish(migration) && !loses_writes;
+    return handover_enter(migration, is_abort ? MIGRATION_ABORT : MIGRATION_LEAVE, error);
+}
+
+json_object *migration_undo(struct session *session, uint32_t flags, memories_error **error)
+{
+    struct migration migration = { 0 };
+    AUTO_SESSION struct session *partner = NULL;
+    int failed = open_recorded(&migration, session, &partner, error);
+    AUTO_JSON json_object *journal = migration.journal;
+    if (failed)
+        return NULL;
+    if (!journal || phase_of(&migration) == MIGRATION_UNDONE) {
+        error_set(error, MEMORIES_CONFLICT, "%s has no migration to undo", session->id);
+        return NULL;
+    }
+
+    return turn_back(&migration, flags, error) ? NULL : run(&migration, error);
+}

@@ -1,0 +1,7 @@
+operations_sources += \
+	%D%/backward.c \
+	%D%/forecast.c \
+	%D%/forward.c \
+	%D%/handover.c \
+	%D%/migration.c %D%/migration.h \
+	%D%/steps.h

@@ -1,0 +1,83 @@
+#!/bin/sh
+# migrate.sh - a Memories Server becomes a consensus and goes back, under clients that keep writing and keep their settings
+. "${srcdir:-.}/tests/env.sh"
+. "$srcdir/tests/end_to_end/lib/server.sh"
+. "$srcdir/tests/end_to_end/lib/migration.sh"
+command -v etcd >/dev/null || skip "etcd is not installed"
+
+cd "$test_dir" || exit 1
+echo "{name: notes, topology: standalone, config: {$server}}" >one.yaml
+echo "{name: notes, topology: consensus, config: {$server}}" >three.yaml
+echo '{name: app, topology: standalone, config: {uses: [notes], update: {watch_s: 0}, workload: {command: [sleep, infinity]}}}' >app.yaml
+expect 0 memories deploy one.yaml
+expect 0 memories deploy app.yaml
+fill_spaces
+
+app_reaches_notes() {
+    # shellcheck disable=SC2016 # for the node's shell
+    memories run app -- sh -c 'curl -ksSf -m 20 -H "Authorization: Bearer $MEMORIES_SERVER_TOKEN" "$MEMORIES_SERVER_URL/v1/memories/hail"'
+    memories status app 2>&1 | lacks "uses as"
+}
+
+echo "a dry run and a refusal change nothing"
+expect 3 memories update notes three.yaml
+contains "$err" "memories migrate"
+expect 0 memories migrate notes three.yaml --dry-run --json
+equal "$(echo "$out" | jq -c '[.expected_pause_s > 0, .keeps_address, .previous_name, .users, .losses]')" \
+    '[true,true,"notes-previous",["app"],[]]'
+expect 3 memories migrate notes one.yaml
+contains "$err" "has the topology standalone already"
+expect 3 memories migrate notes three.yaml --set server=null
+contains "$err" "can't take the data"
+expect 1 memories migrate notes three.yaml --set server.gateway.tokens=null
+contains "$err" ann
+expect 1 memories migrate notes --undo
+contains "$err" "has no migration to undo"
+deployments_are "app standalone running" "notes standalone running"
+
+echo "a failure during the pause leaves the old one serving"
+begin_notes
+expect 1 memories migrate notes three.yaml --fault provider-local:create:2:denied
+contains "$err" "writes pause from now on"
+contains "$err" "the migration was rolled back"
+spaces_are_served
+end_notes "a migration that fails"
+deployments_are "app standalone running" "notes standalone running"
+
+echo "the consensus answers at the same address, to the same tokens, under the same authority"
+begin_notes
+expect 0 memories migrate notes three.yaml
+contains "$err" "writes will pause for about"
+echo "$err" | finds "writes paused for"
+spaces_are_served
+end_notes "a migration"
+deployments_are "app standalone running" "notes consensus running" "notes-previous standalone stopped"
+app_reaches_notes
+
+echo "nothing starts the old one beside it"
+for verb in start heal restart resume 'update --set update.watch_s=1'; do
+    # shellcheck disable=SC2086 # words
+    expect 1 memories $verb notes-previous
+    contains "$err" "has to stay stopped"
+done
+expect 0 memories backup notes-previous previous.backup
+
+echo "going back leaves later writes in the stopped consensus"
+remember later 'Written to the cluster'
+expect 1 memories migrate notes --undo
+contains "$err" "lacks the writes"
+expect 0 memories migrate notes --undo --allow-data-loss
+deployments_are "app standalone running" "notes standalone running" "notes-next consensus stopped"
+spaces_are_served
+equal "$(call GET /v1/memories/later)" 404
+app_reaches_notes
+expect 1 memories start notes-next
+
+echo "a second migration works, and outlives both others"
+expect 0 memories migrate notes three.yaml --set consensus.min_nodes=1
+expect 0 memories delete notes-previous notes-next
+spaces_are_served
+app_reaches_notes
+expect 4 memories migrate notes --undo --allow-data-loss
+expect 0 memories restart notes
+spaces_are_served

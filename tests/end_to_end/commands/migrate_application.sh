@@ -1,0 +1,68 @@
+#!/bin/sh
+# migrate_application.sh - an application with kept files and a secret becomes a swarm and goes back, under a writing client
+. "${srcdir:-.}/tests/env.sh"
+. "$srcdir/tests/end_to_end/lib/machine.sh"
+. "$srcdir/tests/end_to_end/lib/swarm.sh"
+. "$srcdir/tests/end_to_end/lib/load.sh"
+need_swarm
+
+cd "$test_dir" || exit 1
+mkdir app
+cat >app/web.py <<'END'
+import http.server, os, sys
+class Handler(http.server.BaseHTTPRequestHandler):
+    def do_GET(self):
+        self.answer("\n".join(os.listdir("uploads")) + "\n" if self.path == "/uploads" else os.environ["KEY"])
+    def do_POST(self):
+        open("uploads/" + self.rfile.read(int(self.headers["Content-Length"])).decode(), "w").close()
+        self.answer("")
+    def answer(self, text):
+        self.send_response(200)
+        self.send_header("Content-Length", str(len(text)))
+        self.end_headers()
+        self.wfile.write(text.encode())
+http.server.ThreadingHTTPServer((sys.argv[1], 8080), Handler).serve_forever()
+END
+cat >one.yaml <<'END'
+topology: standalone
+config:
+  isolation: namespace
+  update: {watch_s: 0}
+  workload: {directory: app, command: python3 web.py %a, ports: [8080], keep: [uploads], environment: {KEY: "secret:key"}}
+END
+sed 's/standalone/swarmed/; $a\  swarm: {manager_nodes: 1, worker_nodes: 0}' one.yaml >swarm.yaml
+expect 0 memories deploy one.yaml --name shop --json
+url=http://$(echo "$out" | jq -r .public_ip):8080
+get() { curl -sSf --noproxy '*' -m 20 "$url$1"; }
+key=$(get /)
+
+has_all_uploads() {
+    get /uploads | sort >stored
+    finds . acknowledged
+    equal "$(sort acknowledged | comm -23 - stored)" ""
+}
+
+echo "an application that keeps nothing is rolled back also if its new version fails"
+expect 0 memories deploy one.yaml --name plain --set workload.keep=null --set isolation=process
+expect 1 memories migrate plain swarm.yaml --set workload.keep=null --set 'workload.release=["false"]'
+contains "$err" "the address will change"
+contains "$err" "building the new deployment beside the old one"
+contains "$err" "the release command"
+contains "$err" "the migration was rolled back"
+expect 0 memories status plain --exit-code
+expect 0 memories delete plain
+
+echo "the swarm has the address, the secret and each acknowledged file"
+begin_load "$url/" --body SERIAL --written "$PWD/acknowledged" --pause 0.2
+expect 0 memories migrate shop swarm.yaml
+echo "$err"
+end_load "a migration"
+has_all_uploads
+equal "$(get /)" "$key"
+curl -sSf --noproxy '*' -m 20 -d later "$url/"
+
+echo "the way back"
+expect 1 memories migrate shop --undo
+expect 0 memories migrate shop --undo --allow-data-loss
+get /uploads | lacks later
+equal "$(get /)" "$key"

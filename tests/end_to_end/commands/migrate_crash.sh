@@ -1,0 +1,61 @@
+#!/bin/sh
+# migrate_crash.sh - `migrate` is killed at commits of its store, under clients that keep writing; `resume` finishes it
+#
+# Each round ends with --undo, which is killed too. The points are those of core/store/store.h.
+. "${srcdir:-.}/tests/env.sh"
+. "$srcdir/tests/end_to_end/lib/server.sh"
+. "$srcdir/tests/end_to_end/lib/migration.sh"
+command -v etcd >/dev/null || skip "etcd is not installed"
+
+cd "$test_dir" || exit 1
+echo "{name: notes, topology: standalone, config: {$server}}" >one.yaml
+echo "{name: notes, topology: consensus, config: {$server, consensus: {min_nodes: 1}}}" >cluster.yaml
+expect 0 memories deploy one.yaml
+fill_spaces
+
+# killed_at POINT ARGUMENT…: $code is 137, or 0 if the command has fewer points
+killed_at() {
+    crash_at=$1 code=0
+    shift
+    MEMORIES_CRASH_AT=$crash_at "$builddir/tests/end_to_end/memories-crash" "$@" >killed.log 2>&1 || code=$?
+    [ $code = 137 ] || [ $code = 0 ] || fail "it has ended with $code: $(cat killed.log)"
+}
+
+phase() { sqlite3 "$MEMORIES_STATE_DIR/memories.db" "SELECT membership ->> '$.migration.phase' FROM deployments WHERE name = 'notes'"; }
+topology() { memories show notes --json | jq -r .topology; }
+
+step=10
+if is_exhaustive; then step=1; fi
+point=6 phases=
+while :; do
+    begin_notes
+    killed_at $point migrate notes cluster.yaml
+    has_ended=$((code == 0)) found=$(phase)
+    echo "point $point: ${found:-nothing on record}"
+    phases="$phases $found"
+    case $found in prepare | copy | start)
+        expect 1 memories start notes
+        contains "$err" "is not finished"
+        ;;
+    esac
+
+    expect 0 memories resume notes
+    if [ "$(topology)" = standalone ]; then # the new deployment was not on record yet
+        case $found in copy | start | finish) fail "resume has gone back from the phase $found" ;; esac
+        expect 0 memories migrate notes cluster.yaml
+    fi
+    spaces_are_served
+    end_notes "point $point"
+    deployments_are "notes consensus running" "notes-previous standalone stopped"
+    [ $has_ended = 0 ] || break
+
+    killed_at $((point / 2 + 2)) migrate notes --undo --allow-data-loss
+    echo "undo: $(phase)"
+    expect 0 memories resume notes
+    [ "$(topology)" = standalone ] || expect 0 memories migrate notes --undo --allow-data-loss
+    deployments_are "notes standalone running" "notes-next consensus stopped"
+    spaces_are_served
+    expect 0 memories delete notes-next
+    point=$((point + step))
+done
+for wanted in copy start finish; do contains "$phases" $wanted; done
