@@ -142,10 +142,15 @@ static int order_restore(struct migration *migration, const char *path, const ch
         return error_move(error, STEAL(problem));
 
     AUTO_JSON json_object *draft = json_object_new_object();
-    return FIRST_FAILURE(
-        restore_method_of(target)->check(target, record_spec(target->record), converted, error),
-        restore_put_wanted(target, draft, converted, error),
-        session_set_pending(target, PENDING_RESTORING, json_ref(pending_get(draft, PENDING_RESTORING)), error));
+    int failed = FIRST_FAILURE(restore_method_of(target)->check(target, record_spec(target->record), converted, error),
+                               restore_put_wanted(target, draft, converted, error));
+    if (failed)
+        return failed;
+
+    /* The file is removed, so it must not count as the target's last backup. */
+    json_object *state = pending_get(draft, PENDING_RESTORING);
+    json_object_object_del(state, "origin");
+    return session_set_pending(target, PENDING_RESTORING, json_ref(state), error);
 }
 
 int forward_copy(struct migration *migration, memories_error **error)

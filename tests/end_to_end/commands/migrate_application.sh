@@ -53,7 +53,7 @@ expect 0 memories status plain --exit-code
 expect 0 memories delete plain
 
 echo "the swarm has the address, the secret and each acknowledged file"
-begin_load "$url/" --body SERIAL --written "$PWD/acknowledged" --pause 0.2
+begin_load "$url/" --body SERIAL --written "$PWD/acknowledged" --pause 0.2 --patience 5
 expect 0 memories migrate shop swarm.yaml
 echo "$err"
 end_load "a migration"

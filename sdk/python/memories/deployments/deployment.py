@@ -296,6 +296,8 @@ class Deployment:
     restore = _with_own_id(DeploymentManager.restore_deployment)
     rotate = _with_own_id(DeploymentManager.rotate_deployment)
     restart = _with_own_id(DeploymentManager.restart_deployment)
+    migrate = _with_own_id(DeploymentManager.migrate_deployment)
+    undo_migration = _with_own_id(DeploymentManager.undo_migration)
     defragment = _with_own_id(DeploymentManager.defragment_deployment)
     push = _with_own_id(DeploymentManager.push_deployment)
     pull = _with_own_id(DeploymentManager.pull_deployment)
