@@ -97,9 +97,21 @@ rm "$data/fail"
 expect 0 memories resume shop
 journal_is "release-3 start-3"
 
-echo "a timeout ends the command"
+echo "a command that dies with its engine is no success"
 version 4
 : >"$data/hold"
+memories update shop swarm.yaml >update.log 2>&1 &
+wait_until 60 job_has running
+wait_until 30 test -s "$data/journal"
+kill -9 $!
+wait $! || :
+kill -9 "$(engine_pid manager-1)"
+wait_until 90 grep -q start-3 "$data/journal"
+expect 1 memories resume shop
+contains "$err" "the release command has an unknown outcome"
+journal_is "release-4 start-3"
+
+echo "a timeout ends the command"
 expect 1 memories update shop swarm.yaml --set workload.release_timeout_s=1
 contains "$err" "the release command did not end within 1 s"
 equal "$(pick 'len(d)' "$(engine manager-1 /containers/json)")" 1

@@ -60,8 +60,10 @@ static json_object *builder_of(const struct swarm *swarm)
 
 bool release_command_may_need(const struct swarm *swarm, json_object *service)
 {
-    const char *image = json_get_string(application_of(swarm), "image");
-    return service && service != gateways_service(swarm) && !json_says(service, "image", image);
+    json_object *application = application_of(swarm);
+    bool has_same_image = json_says(service, "image", json_get_string(application, "image")) &&
+                          json_object_equal(json_get(service, "image_archive"), json_get(application, "image_archive"));
+    return service && service != gateways_service(swarm) && !has_same_image;
 }
 
 /* A task of a new service of the user's, such as a database. Nothing tells when it begins to answer. */
@@ -219,12 +221,17 @@ static bool failed_too_early(struct swarm *swarm, const struct release_job *job)
 static bool may_repeat(const struct swarm *swarm, const struct release_job *job)
 {
     static const char *const requests[] = { "deploy", "update", "resume", NULL };
-    return job->outcome != RELEASE_UNKNOWN || text_is_listed(swarm->reason, requests);
+    bool is_cut_off = job->outcome == RELEASE_UNKNOWN || job->outcome == RELEASE_OVERDUE;
+    return !is_cut_off || text_is_listed(swarm->reason, requests);
 }
 
 /* is_needed: the spec's version waits for this job. */
-static int32_t settle_job(struct swarm *swarm, json_object *history, const struct release_job *job, bool is_needed)
+static int32_t settle_job(struct swarm *swarm, json_object *history, struct release_job *job, bool is_needed)
 {
+    int32_t code = release_job_confirm(swarm, job);
+    if (code || job->outcome == RELEASE_UNCONFIRMED)
+        return code;
+
     if (job->outcome == RELEASE_RUNNING) {
         wait_for_job(swarm, job);
         return MEMORIES_OK;
@@ -232,7 +239,7 @@ static int32_t settle_job(struct swarm *swarm, json_object *history, const struc
     if (job->outcome == RELEASE_SUCCEEDED)
         return accept_job(swarm, history, job);
 
-    int32_t code = release_job_stop(swarm, job);
+    code = release_job_stop(swarm, job);
     if (code)
         return code;
 

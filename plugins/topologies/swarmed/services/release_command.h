@@ -39,7 +39,8 @@ int32_t release_command_free_volumes(struct swarm *swarm);
 enum release_outcome {
     RELEASE_ABSENT,
     RELEASE_RUNNING,
-    RELEASE_OVERDUE, /* still runs after its timeout */
+    RELEASE_OVERDUE,     /* still runs after its timeout */
+    RELEASE_UNCONFIRMED, /* has ended, and its engine has yet to tell how */
     RELEASE_SUCCEEDED,
     RELEASE_FAILED,
     RELEASE_NOT_STARTED,
@@ -57,6 +58,9 @@ struct release_job {
 };
 
 struct release_job release_job_find(struct swarm *swarm);
+/* Docker makes up an exit code for a container that was lost with its node. Asks the job's engine, and then changes
+ * the outcome to RELEASE_UNKNOWN. Without an answer it is RELEASE_UNCONFIRMED, and the slot waits. */
+int32_t release_job_confirm(struct swarm *swarm, struct release_job *job);
 /* The node for a new job; NULL: there is none, and the slot waits. */
 const struct swarm_node *release_job_choose_node(struct swarm *swarm, json_object *service);
 int32_t release_job_create(struct swarm *swarm, json_object *service, const struct swarm_node *node, const char *run);

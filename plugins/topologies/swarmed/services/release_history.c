@@ -11,6 +11,7 @@
 /* Each answer of a manager to /info carries the label. `rollback` offers far fewer versions. */
 #define RUNS_MAX 64
 #define RUN_PART_DIGITS 16
+#define WORD_CHARACTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_"
 
 /* ---- Which database a service uses, by the rules of node/updater/release.py ---- */
 
@@ -39,13 +40,20 @@ static bool is_database_name(const char *name)
     return (begins_with_any(name, beginnings) || contains_any(name, parts)) && !contains_any(name, others);
 }
 
-static bool is_database_place(const char *value)
+static bool has_database_scheme(const char *value)
 {
-    static const char *const schemes[] = { "postgres", "mariadb", "mongodb", "jdbc", "mysql", "mssql", "sql", NULL };
-    static const char *const extensions[] = { ".db", ".sqlite", ".sqlite3", NULL };
-    const char *extension = strrchr(value, '.');
-    bool has_scheme = value[strcspn(value, ":/ ")] == ':';
-    return (has_scheme && begins_with_any(value, schemes)) || (extension && text_is_listed(extension, extensions));
+    static const char *const schemes[] = { "postgres", "mariadb", "mongodb", "jdbc", NULL };
+    if (value[strspn(value, WORD_CHARACTERS "+")] != ':')
+        return false;
+
+    const char *sql = strcasestr(value, "sql");
+    return begins_with_any(value, schemes) || (sql && sql < value + strspn(value, WORD_CHARACTERS));
+}
+
+static bool has_database_extension(const char *value)
+{
+    const char *dot = strrchr(value, '.');
+    return dot && (!strcasecmp(dot, ".db") || !strcasecmp(dot, ".sqlite") || !strcasecmp(dot, ".sqlite3"));
 }
 
 /* Omits the passwords in "scheme://user:PASSWORD@host" and in "password=PASSWORD". */
@@ -78,7 +86,7 @@ static const char *describe_database(struct swarm *swarm, json_object *service)
     struct buffer text = plugin_buffer(swarm->call);
     json_each_string(names, name) {
         const char *value = json_get_string_or(variables, name, "");
-        if (!is_database_name(name) && !is_database_place(value))
+        if (!is_database_name(name) && !has_database_scheme(value) && !has_database_extension(value))
             continue;
         buffer_printf(&text, "%s=", name);
         add_without_password(&text, value);

@@ -5,6 +5,8 @@
  * Docker's mode "replicated-job" would run a failed task again under the next leader, whatever the restart policy
  * (ReconcileService in SwarmKit's manager/orchestrator/jobs/replicated). The service has no LABEL_DEPLOYMENT, so the
  * code for the spec's services leaves it alone.
+ *
+ * Exit code 0 has to mean that the command has done its work. So it is stopped by SIGKILL, which it can't handle.
  */
 #include <string.h>
 #include <sys/param.h>
@@ -21,6 +23,11 @@
 
 #define STOP_TIMEOUT_MS 5000
 #define OUTPUT_LINES 20
+
+#define EXIT_BY_SIGKILL 137
+#define EXIT_BY_SIGTERM 143
+/* What Docker 26.1 reports for a container that it finds dead when it starts. 20.10 reports 0. */
+#define EXIT_OF_LOST 255
 
 /* ---- Its state ---- */
 
@@ -60,17 +67,33 @@ static void judge_running(struct swarm *swarm, struct release_job *job)
         job->problem = swarm_format(swarm, "did not end within %lld s", timeout_s);
 }
 
+static int exit_code_of(const struct release_job *job)
+{
+    json_object *container = json_get_object(json_get_object(job->task, "Status"), "ContainerStatus");
+    return (int)json_get_int(container, "ExitCode", 1);
+}
+
+static void judge_failed(struct swarm *swarm, struct release_job *job)
+{
+    int exit_code = exit_code_of(job);
+    if (exit_code == EXIT_BY_SIGKILL || exit_code == EXIT_BY_SIGTERM) {
+        job->outcome = RELEASE_UNKNOWN;
+        job->problem = swarm_format(swarm, "has an unknown outcome: it was killed (exit code %d)", exit_code);
+    } else {
+        job->outcome = RELEASE_FAILED;
+        job->problem = swarm_format(swarm, "failed with exit code %d", exit_code);
+    }
+}
+
 static void judge(struct swarm *swarm, struct release_job *job)
 {
     const char *state = task_state(job->task), *said = task_problem(job->task);
-    json_object *container = json_get_object(json_get_object(job->task, "Status"), "ContainerStatus");
     bool was_given_up = job->task && (task_has_ended(job->task) || !task_is_wanted(job->task));
 
     if (!strcmp(state, "complete")) {
         job->outcome = RELEASE_SUCCEEDED;
     } else if (text_begins_with(said, "task: non-zero exit")) {
-        job->outcome = RELEASE_FAILED;
-        job->problem = swarm_format(swarm, "failed with exit code %d", (int)json_get_int(container, "ExitCode", 1));
+        judge_failed(swarm, job);
     } else if (!strcmp(state, "rejected") || text_begins_with(said, "starting container failed")) {
         job->outcome = RELEASE_NOT_STARTED;
         job->problem = swarm_format(swarm, "can't start: %s", said ? said : state);
@@ -99,6 +122,49 @@ struct release_job release_job_find(struct swarm *swarm)
     return job;
 }
 
+/* An engine that sees a container end releases its endpoints. One that finds it dead at its own start has no networks
+ * yet, and leaves them (restore and releaseNetwork in Docker's daemon/). */
+static bool was_found_dead(json_object *container)
+{
+    json_each_member(json_get_object(json_get_object(container, "NetworkSettings"), "Networks"), name, network)
+        if (text_or_null(json_get_string(network, "EndpointID")))
+            return true;
+    return false;
+}
+
+static int32_t doubt(struct release_job *job, const char *problem)
+{
+    job->outcome = RELEASE_UNKNOWN;
+    job->problem = problem;
+    return MEMORIES_OK;
+}
+
+int32_t release_job_confirm(struct swarm *swarm, struct release_job *job)
+{
+    bool may_be_lost = job->outcome == RELEASE_FAILED && exit_code_of(job) == EXIT_OF_LOST;
+    if (job->outcome != RELEASE_SUCCEEDED && !may_be_lost)
+        return MEMORIES_OK;
+    if (!job->node || !job->node->connect || !task_container(job->task))
+        return doubt(job, "has an unknown outcome: its node was lost");
+
+    const char *path = swarm_format(swarm, "/containers/%s/json", task_container(job->task));
+    const struct memories_http_response *response;
+    int32_t code = swarm_send(swarm, swarm_request(swarm, job->node, "GET", path, NULL), &response);
+    if (code)
+        return code;
+    if (response->status == 404)
+        return doubt(job, "has an unknown outcome: its container was removed");
+
+    AUTO_JSON json_object *container = swarm_document(response);
+    if (was_found_dead(container))
+        return doubt(job, "has an unknown outcome: its node or engine went down while it ran");
+    if (!container) {
+        job->outcome = RELEASE_UNCONFIRMED;
+        swarm_wait_steadily(swarm, "asking how the release command has ended", http_problem(swarm->call, response));
+    }
+    return MEMORIES_OK;
+}
+
 /* ---- Creating it ---- */
 
 const struct swarm_node *release_job_choose_node(struct swarm *swarm, json_object *service)
@@ -119,8 +185,8 @@ const struct swarm_node *release_job_choose_node(struct swarm *swarm, json_objec
 /* The service as the spec would have it with the command, once, on that node. New reference; NULL: no memory. */
 static json_object *derive_service(struct swarm *swarm, json_object *service, const char *node_id)
 {
-    static const char *const omitted[] = { "mode",   "replicas",    "ports",           "balanced_ports", "resources",
-                                           "health", "stop_signal", "stop_timeout_ms", "stop_timeout_s" };
+    static const char *const omitted[] = { "mode",      "replicas", "ports",           "balanced_ports",
+                                           "resources", "health",   "stop_timeout_ms", "stop_timeout_s" };
     AUTO_JSON json_object *copy = json_copy(service);
     if (!copy)
         return NULL;
@@ -129,6 +195,7 @@ static json_object *derive_service(struct swarm *swarm, json_object *service, co
 
     json_object *constraints = json_set_new_array(json_set_new_object(copy, "placement"), "constraints");
     int failed = json_add_format(constraints, "node.id==%s", node_id) ||
+                 json_set_string(copy, "stop_signal", "SIGKILL") ||
                  json_set(copy, "arguments", json_ref(json_get(json_get(swarm->spec, "release"), "command")));
     return failed ? NULL : STEAL(copy);
 }

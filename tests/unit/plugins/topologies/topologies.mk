@@ -55,7 +55,7 @@ swarmed_test_libs = %D%/swarmed/libfixture.la $(topology_test_libs) $(plugin_lib
 if WITH_SWARMED
 check_PROGRAMS += %D%/swarmed/test_check %D%/swarmed/test_files %D%/swarmed/test_form %D%/swarmed/test_release \
 	%D%/swarmed/test_server %D%/swarmed/test_status %D%/swarmed/test_volumes %D%/swarmed/test_worker \
-	%D%/swarmed/test_balancer %D%/swarmed/test_images
+	%D%/swarmed/test_balancer %D%/swarmed/test_images %D%/swarmed/test_release_command
 endif
 %C%_swarmed_test_balancer_LDADD = $(swarmed_test_libs)
 %C%_swarmed_test_check_LDADD = $(swarmed_test_libs)
@@ -63,6 +63,7 @@ endif
 %C%_swarmed_test_form_LDADD = $(swarmed_test_libs)
 %C%_swarmed_test_images_LDADD = $(swarmed_test_libs)
 %C%_swarmed_test_release_LDADD = $(swarmed_test_libs)
+%C%_swarmed_test_release_command_LDADD = $(swarmed_test_libs)
 %C%_swarmed_test_server_LDADD = $(swarmed_test_libs)
 %C%_swarmed_test_status_LDADD = $(swarmed_test_libs)
 %C%_swarmed_test_volumes_LDADD = $(swarmed_test_libs)
