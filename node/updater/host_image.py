@@ -24,7 +24,7 @@ from .node import Node
 from .processes import UNBUFFERED
 from .programs import build_variables
 from .settings import Settings
-from .steps import are_equal_files
+from .steps import are_equal_files, leads_through_link
 from .trees import tree_of
 
 USER = 65532, 65532
@@ -99,12 +99,19 @@ def tool_members(settings: Settings) -> list[list[Member]]:
     return [list(members_below(path, path)) for path in needed]
 
 
+def is_environment_of(step: str, member: Member) -> bool:
+    """Whether the member is the link that steps.py lays. A build may imitate that, to make root read other files."""
+    path = member.path.removeprefix(IMAGE_TREE + "/")
+    if not stat.S_ISLNK(member.mode) or member.source != f"{step}/{path}":
+        return False
+    return not leads_through_link(step, path) and os.path.exists(member.source + "/pyvenv.cfg")
+
+
 def tree_members(node: Node, settings: Settings) -> Iterator[Member]:
     """A virtual environment moves into the tree. The paths of the build's steps, which its files name, lead there."""
     steps = [node.layout.builds + key for key in tree_of(node, settings).builds]
     for member in members_below(settings.tree, IMAGE_TREE, USER):
-        outputs = (step + member.path.removeprefix(IMAGE_TREE) for step in steps)
-        if stat.S_ISLNK(member.mode) and member.source in outputs:
+        if any(is_environment_of(step, member) for step in steps):
             yield from members_below(member.source, member.path, USER)
         else:
             yield member
