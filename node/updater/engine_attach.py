@@ -89,9 +89,9 @@ def run(engine: Engine, container: str) -> int:
 
         if config["Tty"]:
             tty.setraw(0, termios.TCSANOW)
+        pass_signals(engine, container, config["Tty"])  # The terminal gets its size before any input.
         if config["OpenStdin"]:
             spawn(copy_input, connection)
-        pass_signals(engine, container, config["Tty"])
 
         with suppress(ConnectionResetError):  # The program has not read all of its input.
             (copy_terminal if config["Tty"] else copy_frames)(answer)

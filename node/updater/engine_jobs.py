@@ -11,12 +11,11 @@ import re
 import time
 from contextlib import suppress
 from typing import Iterator
-from urllib.parse import quote
+from urllib.parse import quote, unquote
 
-from .base import Document, require, spawn
+from .base import Document, remove, require, spawn
 from .container_config import as_words
 from .engine import Engine, EngineError, label_filter
-from .layers import file_with, finish_archive, write_members
 from .processes import identity
 from .runner import Request
 from .settings import Builder, Settings
@@ -25,6 +24,7 @@ JOB_LABEL = "memories.job"  # A release waits for containers with it.
 RUNNER_LABEL = "memories.runner"  # the process without which the container has to go
 RELEASE_LABEL = "memories.release"  # of the service that runs a release command
 SERVICE_LABEL = "com.docker.swarm.service.id"  # A backup or a restore waits for containers with it, as for tasks.
+MOUNTED_FILES = "mounted"  # in the private directory; it has a directory for each runner
 ENDED_STATES = "complete", "failed", "shutdown", "rejected", "orphaned", "remove"
 INITS = "init", "tini", "dumb-init"  # These have to be a container's first process.
 QUESTION_TIMEOUT_S = 3  # `status` waits for five seconds.
@@ -146,15 +146,19 @@ def read_files(engine: Engine, builder: Builder, service: Document) -> Iterator[
         yield file, contents[file["Name"]].encode()
 
 
-def put_files(engine: Engine, container: str, files: list[tuple[Document, bytes]]) -> None:
-    """One at a time, from the deepest directory that exists: that may be a link, or a volume."""
-    for file, content in files:
-        path = parent = os.path.join("/run/secrets", file["Name"])
-        while not engine.has_path(container, parent := os.path.dirname(parent)):
-            pass
+def files_directory(owner: str) -> str:
+    return os.path.abspath(f"{MOUNTED_FILES}/{quote(owner, safe='')}")
 
-        member = file_with(os.path.relpath(path, parent), content, (int(file["UID"]), int(file["GID"])), file["Mode"])
-        engine.unpack(container, parent, finish_archive(write_members([member])))
+
+def write_mounted_file(source: str, file: Document, content: bytes) -> Document:
+    """Returns its mount. A file that is written into the container would stay in a volume above its path."""
+    os.makedirs(os.path.dirname(source), mode=0o700, exist_ok=True)
+    with open(source, "wb") as stream:
+        stream.write(content)
+    os.chown(source, int(file["UID"]), int(file["GID"]))
+    os.chmod(source, file["Mode"])
+
+    return {"Type": "bind", "Source": source, "Target": os.path.join("/run/secrets", file["Name"]), "ReadOnly": True}
 
 
 def create_container(settings: Settings, request: Request, runner: int) -> tuple[str, str]:
@@ -175,20 +179,33 @@ def create_container(settings: Settings, request: Request, runner: int) -> tuple
         definition.update(OpenStdin=True, StdinOnce=True, Tty=bool(request.terminal_type))
         definition["Env"] += [f"TERM={request.terminal_type}"] * bool(request.terminal_type)
 
-    files = list(read_files(engine, builder, service))
+    try:
+        for index, (file, content) in enumerate(read_files(engine, builder, service)):
+            mount = write_mounted_file(f"{files_directory(owner)}/{index}", file, content)
+            definition["HostConfig"]["Mounts"].append(mount)
+    finally:
+        spawn(remove_files_after_runner, owner)
+
     container = engine.create_container(f"memories-job-{job.name}" if job else f"memories-run-{runner}", definition)
     spawn(remove_after_runner, engine, container, owner)
-    put_files(engine, container, files)
     return container, name if has_volume else ""
 
 
-# ---- Containers whose runner was killed ----
+# ---- What a runner leaves behind ----
 
-def remove_after_runner(engine: Engine, container: str, owner: str) -> None:
+def await_runner(owner: str) -> None:
     pid, known = json.loads(owner)
     while known and identity(pid) == known:
         time.sleep(WATCH_S)
 
+
+def remove_files_after_runner(owner: str) -> None:
+    await_runner(owner)
+    remove(files_directory(owner))
+
+
+def remove_after_runner(engine: Engine, container: str, owner: str) -> None:
+    await_runner(owner)
     while True:
         with suppress(EngineError):
             return engine.remove_container(container)
@@ -197,6 +214,10 @@ def remove_after_runner(engine: Engine, container: str, owner: str) -> None:
 
 def adopt_containers(builder: Builder) -> None:
     """At the receiver's start, which may come before the engine's."""
+    with suppress(FileNotFoundError):
+        for name in os.listdir(MOUNTED_FILES):
+            spawn(remove_files_after_runner, unquote(name))
+
     engine = Engine(builder.socket)
     while True:
         with suppress(EngineError):
