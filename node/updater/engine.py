@@ -1,6 +1,7 @@
 """Requests to the Docker Engine of a swarm's builder, by its socket."""
 from __future__ import annotations
 
+import base64
 import http.client
 import json
 import socket
@@ -137,14 +138,18 @@ class Engine:
                 raise
             self.find(f"POST /containers/{name}/wait?condition=removed")
 
-    def has_path(self, container: str, path: str) -> bool:
+    def find_path(self, container: str, path: str) -> Document | None:
+        """Describes a link itself, and has the path to which it leads as `linkTarget`."""
         try:
-            with self.open(f"HEAD /containers/{container}/archive?path={quote(path)}"):
-                return True
+            with self.open(f"HEAD /containers/{container}/archive?path={quote(path)}") as response:
+                return dict(json.loads(base64.b64decode(response.headers["X-Docker-Container-Path-Stat"])))
         except EngineError as error:
             if error.code != 404:
                 raise
-        return False
+        return None
+
+    def has_path(self, container: str, path: str) -> bool:
+        return self.find_path(container, path) is not None
 
     def unpack(self, container: str, directory: str, archive: Iterable[bytes]) -> None:
         with self.patient.open(f"PUT /containers/{container}/archive?path={quote(directory)}", archive,

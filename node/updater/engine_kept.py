@@ -94,9 +94,15 @@ def find_owner(engine: Engine, container: str, user: str) -> tuple[int, int]:
 
 # ---- Links in the image ----
 
+def all_kept_paths(builder: Builder, config: Document) -> dict[str, str]:
+    """By its path in the image, each kept path as it was written."""
+    working_dir = builder.working_dir or config.get("WorkingDir") or "/"
+    return {os.path.normpath(os.path.join(working_dir, typed)): typed for typed in builder.keep}
+
+
 def kept_paths(builder: Builder, config: Document) -> dict[str, str]:
-    """By its path in the image, each kept path as it was written. A path within another one needs no link."""
-    paths = {os.path.normpath(os.path.join(config.get("WorkingDir") or "/", typed)): typed for typed in builder.keep}
+    """Those that need a link: a path within another one needs none."""
+    paths = all_kept_paths(builder, config)
     return {path: typed for path, typed in paths.items()
             if not any(path.startswith(other + "/") for other in paths)}
 
@@ -118,6 +124,15 @@ def unkept_volumes(builder: Builder, config: Document) -> list[str]:
     """Each VOLUME whose files would last on a standalone, but belong to one task here."""
     harmless = [*TEMPORARY, IMAGE_DATA, *kept_paths(builder, config)]
     return [path for path in config.get("Volumes") or {} if not any(map(PurePath(path).is_relative_to, harmless))]
+
+
+def check_kept_path(engine: Engine, container: str, path: str, typed: str) -> None:
+    """Of a link, the volume would get only the link, and each task would write to files of its own."""
+    require(not PurePath(IMAGE_DATA).is_relative_to(path), f"keep: {typed} would contain the kept files")
+
+    target = (engine.find_path(container, path) or {}).get("linkTarget")
+    require(not target, f"keep: {typed} is a link to {target} in the image, so a swarm would not keep its files; "
+            "remove the link, or keep its target instead")
 
 
 def write_first_content(engine: Engine, container: str, path: str, typed: str,
@@ -144,12 +159,14 @@ def lay_link(engine: Engine, container: str, path: str, target: str, owner: tupl
 def add_links(engine: Engine, builder: Builder, image: str, config: Document) -> None:
     """Creates the image `builder.image`, with one more layer. Docker fills a new volume from its data directory."""
     with workbench(engine, image, []) as container:
-        owner = find_owner(engine, container, config.get("User") or "")
+        for path, typed in all_kept_paths(builder, config).items():
+            check_kept_path(engine, container, path, typed)
+
+        owner = find_owner(engine, container, builder.user or config.get("User") or "")
         top = [directory(os.path.dirname(IMAGE_DATA)), directory(IMAGE_DATA, owner)]
         engine.unpack(container, "/", finish_archive(write_members(top)))
 
         for path, typed in kept_paths(builder, config).items():
-            require(not PurePath(IMAGE_DATA).is_relative_to(path), f"keep: {typed} would contain the kept files")
             unpack_later(engine, container, "/", write_first_content(engine, container, path, typed, owner))
             lay_link(engine, container, path, place_of(path, typed), owner)
 

@@ -124,6 +124,8 @@ class Builder:
     socket: str
     image: str = ""  # the name of what is built
     volume: str = ""  # has the data directory
+    user: str = ""  # of the services with that volume, in place of the image's
+    working_dir: str = ""  # likewise
     services: list[Document] = field(default_factory=list)  # the workload's, with their secret files
     keep: list[str] = field(default_factory=list)  # that of the settings, which on such a node have none
 

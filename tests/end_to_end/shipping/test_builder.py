@@ -58,8 +58,9 @@ def shell_files():
     return {"base" + path: Path(path).read_bytes() for path in ["/bin/sh", *libraries]}
 
 
-def output_of(image, script, *mounts):
+def output_of(image, script, *mounts, user=""):
     container = engine.create_container("probe", {"Image": image, "Cmd": ["/bin/sh", "-ec", script], "Tty": True,
+                                                  "User": user,
                                                   "HostConfig": {"Mounts": mounts, "NetworkMode": "none"}})
     engine.ask(f"POST /containers/{container}/start")
     engine.ask(f"POST /containers/{container}/wait")
@@ -82,9 +83,9 @@ class BuilderCase(unittest.TestCase):
     def image(self, tag):
         return f"memories-workload:{self._testMethodName}-{tag}"
 
-    def ship(self, tag, files, status=200, volume="", services=(), **more):
+    def ship(self, tag, files, status=200, volume="", services=(), writer=(), **more):
         bundle = Bundle(files)
-        builder = {"socket": SOCKET, "image": self.image(tag), "volume": volume, "services": services}
+        builder = {"socket": SOCKET, "image": self.image(tag), "volume": volume, "services": services, **dict(writer)}
         answer = self.node.settle({"directory": bundle.reference, "services": [], "engine": builder, **more}, bundle)
         self.assertEqual(answer[0], status, answer)
         return answer[1]
@@ -146,6 +147,21 @@ class Images(BuilderCase):
         self.assertEqual(layers_of(self.image("one"))[:-1], layers_of(self.image("two"))[:-1])
         self.assertEqual(len(layers_of(self.image("two"))), 3)
 
+    def test_links_of_a_build_bring_no_files_of_the_node(self):
+        if not Path("/usr/bin/npm").exists():
+            self.skipTest("npm is not installed")
+        closed = TEST_DIR / "closed"
+        closed.mkdir(mode=0o700)
+        (closed / "inner").mkdir()
+        (closed / "inner/pyvenv.cfg").write_text("private")
+
+        scripts = {"preinstall": f"ln -s {closed} a && pwd >first-step",
+                   "build": "rm a && mkdir a && ln -s $(cat first-step)/a/inner a/inner"}
+        self.ship("one", {"package.json": json.dumps({"scripts": scripts}).encode()},
+                  build={"language": "node", "timeout_s": 300})
+        script = "cat a/inner/pyvenv.cfg 2>/dev/null || stat -c %F a/inner"
+        self.assertEqual(output_of(self.image("one"), script, USR), "symbolic link")
+
     def test_a_static_site_keeps_the_previous_hashed_files(self):
         self.ship("one", {"dist/index.html": b"one", "dist/a.1234abcd.js": b"a"}, static="dist")
         self.ship("two", {"dist/index.html": b"two", "dist/b.5678abcd.js": b"b"}, static="dist")
@@ -176,6 +192,31 @@ class Images(BuilderCase):
         self.assertEqual(output_of(self.image("one"), "echo uploads/* /memories/data/.kept/var/lib/shop/*", data),
                          "uploads/logo uploads/new /memories/data/.kept/var/lib/shop/state")
         self.assertEqual(engine.find_image(self.image("one"))["Config"]["Cmd"], ["serve"])
+
+    def test_a_kept_link_is_refused(self):
+        for keep in ["var/uploads"], ["var", "var/uploads"]:
+            answer = self.ship("one", {"a": b""}, 422, volume="linked", keep=keep,
+                               build={"command": ["sh", "-c", "mkdir var; ln -s /tmp var/uploads"], "timeout_s": 300})
+            self.assertIn("keep: var/uploads is a link to /tmp", answer["message"])
+            self.assertIsNone(engine.find_image(self.image("one")))
+
+    def keep_uploads(self, **writer):
+        """Returns the volume's mount."""
+        files = {**shell_files(), "Dockerfile": b"FROM scratch\nCOPY base /\nWORKDIR /srv\nWORKDIR /shop\n"}
+        self.ship("one", files, volume=self._testMethodName, keep=["uploads"], writer=writer,
+                  build={"dockerfile": "Dockerfile", "timeout_s": 300})
+        return {"Type": "volume", "Source": self._testMethodName, "Target": "/memories/data"}
+
+    def test_kept_paths_begin_at_the_working_directory_of_the_services(self):
+        data = self.keep_uploads(working_dir="/srv")
+        script = ": >/srv/uploads/new; cd /memories/data; echo .kept/*/*"
+        self.assertEqual(output_of(self.image("one"), script, data), ".kept/uploads/new")
+
+    def test_the_volume_belongs_to_the_user_of_the_services(self):
+        data = self.keep_uploads(user="1000:7")
+        script = ": >uploads/new; : >/memories/data/new; echo written"
+        self.assertEqual(output_of(self.image("one"), script, data, user="1000:7"), "written")
+        self.assertEqual(engine.find_image(self.image("one"))["Config"]["Labels"]["memories.owner"], "1000:7")
 
 
 class Runs(BuilderCase):
@@ -244,6 +285,23 @@ class Runs(BuilderCase):
         self.assertEqual(self.outcome(self.begin(command=["no-such-program"]))[0], 127)
         self.assertIn(b"which has: web", self.outcome(self.begin(command=["true"], service="other"))[2])
         self.assertEqual(self.containers(), [])
+
+    def test_a_secret_file_stays_neither_in_a_volume_nor_on_the_node(self):
+        def copies():
+            places = TEST_DIR / "docker/volumes/settings", self.node.private / "mounted"
+            return subprocess.run(["grep", "-rls", "hush", *places], stdout=subprocess.PIPE).stdout
+
+        self.ship_version("one")
+        volume = {"Type": "volume", "Source": "settings", "Target": "/memories/config"}
+        for is_read_only in False, True:
+            self.define("one", {**volume, "ReadOnly": is_read_only})
+            self.assertEqual(self.outcome(self.begin(command=["cat", "/memories/config/key"])), (0, b"100% hush", b""))
+            wait_until(lambda: not copies())
+
+        runner = self.begin_until_ready(command=["sh", "-c", "echo ready; sleep 600"])
+        self.node.kill_receiver()
+        runner.kill()
+        wait_until(lambda: not copies() and not self.containers())
 
     def start_registry(self):
         """It demands the user "me" with the password "right"."""

@@ -66,7 +66,13 @@ int32_t builder_plan_image(struct workload *workload)
     if (!directory)
         return MEMORIES_OK;
 
+    json_object *writer = json_set_new_object(workload->builder, "writer");
+    code = storage_describe_writer(workload, writer);
+    if (code)
+        return code;
+
     AUTO_JSON json_object *inputs = describe_inputs(workload);
+    spec->failed |= !writer || json_set_all(inputs, writer);
     const char *digest = digest_of(spec, inputs);
     workload->is_recipe = !build_dockerfile(workload->asked);
     workload->image = digest ? plugin_format(spec->call, WORKLOAD_REPOSITORY ":%s", digest) : NULL;
@@ -120,6 +126,9 @@ static void add_engine(const struct workload *workload, json_object *shipment)
     workload->spec->failed |= json_fill(
         engine, JSON_TEXT("socket", text_after(ENGINE_SOCKET, "unix://")), JSON_OPTIONAL_TEXT("image", workload->image),
         JSON_OPTIONAL_TEXT("volume", storage_has_data(workload) ? WORKLOAD_VOLUME : NULL));
+
+    json_object *writer = json_get(workload->builder, "writer");
+    workload->spec->failed |= json_set_all(engine, writer) || texts_escape(workload->spec, engine);
 
     json_object *services = json_set_new_array(engine, "services");
     add_engine_service(workload, services, workload->application);

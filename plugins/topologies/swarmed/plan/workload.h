@@ -19,7 +19,7 @@ struct workload {
     json_object *programs;    /* its services, or else the workload with its one command; owned */
     json_object *application; /* the program that `release` and the jobs belong to by default */
     json_object *server;      /* the program that has workload.ports */
-    json_object *builder;     /* the shipment and the packages that the builder needs; owned */
+    json_object *builder;     /* the builder's shipment, packages and writer; owned */
     const char *image;        /* the name of the image that is built; NULL: none is */
     bool is_recipe;           /* that image has no Dockerfile, and uses the /usr of its node */
 };
@@ -60,6 +60,9 @@ int texts_escape(struct spec *spec, json_object *value);
 int32_t storage_plan(const struct workload *workload, json_object *program, json_object *entry);
 /* Whether a program mounts WORKLOAD_VOLUME. */
 bool storage_has_data(const struct workload *workload);
+/* Gives `writer` the "user" and "working_dir" for which the builder prepares that volume, unless they are the image's.
+ * Refuses programs that differ in them. */
+int32_t storage_describe_writer(const struct workload *workload, json_object *writer);
 
 /* ---- workload_ports.c ---- */
 

@@ -179,16 +179,109 @@ bool storage_has_data(const struct workload *workload)
     return false;
 }
 
+/* ---- Who writes to the workload's volume ---- */
+
+static const char *container_text(json_object *program, const char *key)
+{
+    return json_get_string(json_get(program, CONTAINER), key);
+}
+
+static bool is_root(const char *user)
+{
+    return text_equals(user, "root") || text_equals(user, "0") || text_begins_with(user, "root:") ||
+           text_begins_with(user, "0:");
+}
+
+/* Root can write to the files of any owner. */
+static int32_t choose_user(const struct workload *workload, json_object *writer)
+{
+    struct spec *spec = workload->spec;
+    json_object *first = NULL;
+    json_each(workload->programs, program) {
+        const char *user = container_text(program, "user");
+        if (!find_need_of_data(workload, program) || (user && is_root(user)))
+            continue;
+
+        if (!first)
+            first = program;
+        if (!text_is_same(user, container_text(first, "user")))
+            return plugin_fail(spec->call, MEMORIES_INVALID, workload_key(spec, program, "image_user"),
+                               "give both the same image_user",
+                               "services %s and %s share the files of keep or %%d, which have one owner on a swarm",
+                               program_name(first), program_name(program));
+    }
+
+    spec->failed |= json_set_optional_string(writer, "user", container_text(first, "user"));
+    return MEMORIES_OK;
+}
+
+static bool keeps_relative_path(const struct workload *workload)
+{
+    json_each_string(json_get(workload->asked, "keep"), path)
+        if (*path != '/')
+            return true;
+    return false;
+}
+
+static int32_t choose_working_dir(const struct workload *workload, json_object *writer)
+{
+    struct spec *spec = workload->spec;
+    json_object *first = NULL;
+    json_each_while(workload->programs, program, keeps_relative_path(workload)) {
+        if (!find_need_of_data(workload, program))
+            continue;
+
+        if (!first)
+            first = program;
+        if (!text_is_same(container_text(program, "working_dir"), container_text(first, "working_dir")))
+            return plugin_fail(spec->call, MEMORIES_INVALID, workload_key(spec, program, "working_dir"),
+                               "give both the same working_dir, or write absolute paths in workload.keep",
+                               "a relative path of workload.keep would differ between services %s and %s",
+                               program_name(first), program_name(program));
+    }
+
+    spec->failed |= json_set_optional_string(writer, "working_dir", container_text(first, "working_dir"));
+    return MEMORIES_OK;
+}
+
+int32_t storage_describe_writer(const struct workload *workload, json_object *writer)
+{
+    return FIRST_FAILURE(choose_user(workload, writer), choose_working_dir(workload, writer));
+}
+
+/* Docker gives a new volume the owner of the image's directory, and only a built image has one at WORKLOAD_DATA. */
+static int32_t check_data_of_ready_image(struct spec *spec, json_object *program)
+{
+    const char *user = container_text(program, "user");
+    if (user && !is_root(user))
+        return plugin_fail(spec->call, MEMORIES_INVALID, workload_key(spec, program, "image_user"),
+                           "in place of %d, use a directory that this user has in the image, as in volumes: "
+                           "[\"data:/var/lib/app\"]",
+                           "with a ready image, %%d belongs to root on a swarm, and user %s can't write to it", user);
+
+    if (!user)
+        spec_warn(spec,
+                  "%%d belongs to root in the ready image of service %s; if that has another USER, use `volumes` at a "
+                  "directory of that user",
+                  program_name(program));
+    return MEMORIES_OK;
+}
+
+/* ---- All of it ---- */
+
 int32_t storage_plan(const struct workload *workload, json_object *program, json_object *entry)
 {
     struct spec *spec = workload->spec;
     int32_t code = add_files(workload, program, entry);
     json_each_string_while(json_get(json_get(program, CONTAINER), "volumes"), volume, !code)
         code = add_volume(workload, entry, volume, workload_key(spec, program, "volumes"));
+
+    const char *need = find_need_of_data(workload, program);
+    if (!code && need && !workload->image)
+        code = check_data_of_ready_image(spec, program);
     if (code)
         return code;
 
-    const char *need = find_need_of_data(workload, program);
     if (need) {
         spec->failed |= json_add_object(json_ensure_array(entry, "volumes"), JSON_TEXT("name", WORKLOAD_VOLUME),
                                         JSON_TEXT("path", WORKLOAD_DATA));

@@ -112,6 +112,13 @@ static const struct {
     { DOCKERFILE ", services: {web: a, mail: [b, '%d']}", WEB "/placement", "null" },
     { DOCKERFILE ", services: {web: a, mail: [b, '%d']}", "/services/1/placement", "{node: manager-1}" },
     { DOCKERFILE ", jobs: {j: {at: '0 3 * * *', command: [a, '%d']}}", WEB "/placement", "{node: manager-1}" },
+    { DOCKERFILE ", keep: [a], working_dir: /srv", SHIPMENT "/engine/working_dir", "/srv" },
+    { DOCKERFILE ", keep: [/a], services: {web: a, mail: {working_dir: /b}}", SHIPMENT "/engine/working_dir", "null" },
+    { DOCKERFILE ", keep: [a], image_user: shop, services: {web: {image_user: root}, mail: b}", SHIPMENT "/engine/user",
+      "shop" },
+    { "image: a, port: 80, command: [b, '%d']", "/warnings/0",
+      "'%d belongs to root in the ready image of service workload; if that has another USER, use `volumes` at a "
+      "directory of that user'" },
     { "image: a, volumes: ['db:/var/db:ro']", WEB "/volumes", "[{name: db, path: /var/db, read_only: true}]" },
     /* Files */
     { DOCKERFILE ", files: [{path: '%c/a', content: '%%'}]", WEB "/files",
@@ -157,6 +164,16 @@ static const struct {
     { DOCKERFILE ", release: a, replicas: 9, environment: {A: 'secret:a'}", false, false },
     { "directory: 'bundle:1', build: {dockerfile: Dockerfile, secrets: {A: 'secret:a'}}, release: a", false, false },
 };
+
+START_TEST(the_image_depends_on_who_writes_its_kept_files)
+{
+    AUTO_JSON json_object *usual = planned(DOCKERFILE ", keep: [a]", WEB "/image");
+    AUTO_JSON json_object *with_user = planned(DOCKERFILE ", keep: [a], image_user: shop", WEB "/image");
+    AUTO_JSON json_object *with_directory = planned(DOCKERFILE ", keep: [a], working_dir: /srv", WEB "/image");
+    ck_assert(!json_equal(usual, with_user));
+    ck_assert(!json_equal(usual, with_directory));
+}
+END_TEST
 
 static bool differs(size_t change, const char *pointer)
 {
@@ -204,6 +221,11 @@ static const struct {
     { DOCKERFILE ", files: [{path: '%d/a', content: b}]", "workload.files", "below %c" },
     { "image: a, volumes: ['%c/a:/a']", "workload.services.web.volumes", "workload.files" },
     { "image: a, volumes: ['memories-db:/a']", "workload.services.web.volumes", "another name" },
+    { DOCKERFILE ", keep: [a], services: {web: a, mail: {working_dir: /b}}", "workload.services.mail.working_dir",
+      "absolute paths" },
+    { DOCKERFILE ", keep: [a], services: {web: a, mail: {image_user: b}}", "workload.services.mail.image_user",
+      "one owner" },
+    { "image: a, image_user: shop, command: [b, '%d']", "workload.image_user", "volumes:" },
     { "image: a, keep: [uploads]", "workload.keep", "volumes:" },
     { "image: a, directory: 'bundle:1'", "workload.directory", "a ready one" },
     { "command: [sleep, '9']", "workload.command", "add workload.directory" },
@@ -277,6 +299,7 @@ int main(void)
     tcase_add_loop_test(test_case, each_key_has_its_effect, 0, (int)ARRAY_COUNT(plans));
     tcase_add_loop_test(test_case, only_new_inputs_make_a_new_version, 0, (int)ARRAY_COUNT(changes));
     tcase_add_loop_test(test_case, what_a_swarm_lacks_is_refused_with_advice, 0, (int)ARRAY_COUNT(refusals));
+    tcase_add_test(test_case, the_image_depends_on_who_writes_its_kept_files);
     tcase_add_test(test_case, a_standalone_refuses_replicas);
     tcase_add_loop_test(test_case, the_tables_have_each_key_of_the_schema, 0, 2);
     tcase_add_test(test_case, a_lack_of_memory_is_reported);
