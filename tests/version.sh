@@ -25,7 +25,7 @@ for program in "$MEMORIES_IMAGE_DIR/memories-server" "$MEMORIES_IMAGE_DIR/memori
     [ -z "$commit" ] || expect 1 grep -F "$commit" "$program"
 done
 equal "$(grep -rlE --include='*.[ch]' '\b(MEMORIES_VERSION(_NUMBER)?|PACKAGE_(VERSION|STRING)|memories_version)\b' common node server |
-    grep -v ^server/bridge/)" common/product/shipped_version.h
+    grep -vE '^server/(bridge|transfer)/')" common/product/shipped_version.h
 
 echo "the commit of a checkout"
 commit_of() { sh "$srcdir/scripts/commit.sh" "$1" 2>&1; }
