@@ -80,4 +80,6 @@ spaces_are_served
 app_reaches_notes
 expect 4 memories migrate notes --undo --allow-data-loss
 expect 0 memories restart notes
+is_back() { [ "$(call GET /v1/memories/hail)" = 200 ]; }
+wait_until 30 is_back
 spaces_are_served
