@@ -92,10 +92,22 @@ static char *read_whole_log(const char *node)
     return log;
 }
 
+/* Without the networks of other tests' deployments, whose inherited mounts vanish when these are deleted. */
+static char *read_mounts(void)
+{
+    char *mounts = read_below("/proc/self", "mountinfo");
+    for (char *at; (at = strstr(mounts, " /run/netns/mem-"));) {
+        char *line = (char *)memrchr(mounts, '\n', (size_t)(at - mounts)) + 1;
+        const char *next = strchr(at, '\n') + 1;
+        memmove(line, next, strlen(next) + 1);
+    }
+    return mounts;
+}
+
 START_TEST(a_node_in_namespaces_sees_itself_only)
 {
     make_network("own");
-    char *mounts = read_below("/proc/self", "mountinfo");
+    char *mounts = read_mounts();
     const char *node =
         node_make("n", NAMESPACES "'hosts': {'node1': '10.88.0.11', 'node2': '10.88.0.12'}, " SHELL(
                            "echo; hostname; cat /etc/hostname; cat /proc/1/comm; ls /sys/class/net; cat /etc/hosts; "
@@ -122,7 +134,7 @@ START_TEST(a_node_in_namespaces_sees_itself_only)
     }
     node_must_stop(node);
     ck_assert(!process_lives(supervisor));
-    char *after = read_below("/proc/self", "mountinfo");
+    char *after = read_mounts();
     ck_assert_str_eq(after, mounts);
     free(after), free(mounts), free(log);
 }
