@@ -172,6 +172,18 @@ static int32_t add_shipment(const struct workload *workload)
 
 /* ---- The release command ---- */
 
+static int add_sources(const struct workload *workload, json_object *inputs)
+{
+    int failed = 0;
+    json_each(json_get(workload->asked, "files"), file)
+        if (json_get(file, "source"))
+            failed |= json_add_string(json_ensure_array(inputs, "sources"), json_get_string(file, "source"));
+
+    if (json_get(inputs, "sources"))
+        json_sort_strings(json_get(inputs, "sources"));
+    return failed;
+}
+
 /* As on a standalone, a change of variables alone is no new version. */
 static const char *release_key(const struct workload *workload, json_object *command)
 {
@@ -184,8 +196,19 @@ static const char *release_key(const struct workload *workload, json_object *com
     }
 
     bool failed = json_take_members(inputs, json_get(workload->application, CONTAINER), of_ready_image) ||
-                  json_set(inputs, "command", json_ref(command));
+                  add_sources(workload, inputs) || json_set(inputs, "command", json_ref(command));
     return failed ? NULL : digest_of(workload->spec, inputs);
+}
+
+/* Docker pulls a tag whenever a task starts. */
+static void warn_of_tag(const struct workload *workload)
+{
+    const char *image = json_get_string(json_get(workload->application, CONTAINER), "image");
+    if (image && !strchr(image, '@'))
+        spec_warn(workload->spec,
+                  "if the tag of %s moves, Docker starts the new code without running `release`; name the image by "
+                  "its digest, or give each version a tag of its own",
+                  image);
 }
 
 static int32_t add_release(const struct workload *workload)
@@ -194,6 +217,8 @@ static int32_t add_release(const struct workload *workload)
     json_object *command = json_get(workload->asked, "release");
     if (!command)
         return MEMORIES_OK;
+
+    warn_of_tag(workload);
 
     const char *key = release_key(workload, command);
     json_object *release = json_set_new_object(spec->document, "release");

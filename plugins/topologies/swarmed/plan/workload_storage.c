@@ -145,6 +145,19 @@ static bool has_command_with_data(const struct workload *workload, json_object *
     return false;
 }
 
+static bool names_data_itself(const struct workload *workload, json_object *program)
+{
+    return workload_has_specifier(json_get(program, "command"), 'd') ||
+           workload_has_specifier(json_get(program, "environment"), 'd') ||
+           workload_has_specifier(json_get(program, CONTAINER), 'd') || has_command_with_data(workload, program);
+}
+
+static bool shares_texts_with_data(const struct workload *workload)
+{
+    return workload_has_specifier(json_get(workload->asked, "environment"), 'd') ||
+           workload_has_specifier(json_get(workload->asked, "files"), 'd');
+}
+
 /* What makes the program need the workload's volume; or NULL. */
 static const char *find_need_of_data(const struct workload *workload, json_object *program)
 {
@@ -154,12 +167,7 @@ static const char *find_need_of_data(const struct workload *workload, json_objec
     if (json_count(json_get(asked, "keep")))
         return "workload.keep";
 
-    bool names_data = workload_has_specifier(json_get(program, "command"), 'd') ||
-                      workload_has_specifier(json_get(program, "environment"), 'd') ||
-                      workload_has_specifier(json_get(program, CONTAINER), 'd') ||
-                      workload_has_specifier(json_get(asked, "environment"), 'd') ||
-                      workload_has_specifier(json_get(asked, "files"), 'd');
-    return names_data || has_command_with_data(workload, program) ? "%d" : NULL;
+    return names_data_itself(workload, program) || shares_texts_with_data(workload) ? "%d" : NULL;
 }
 
 static void bind_to_builder(struct spec *spec, json_object *entry, const char *reason)
@@ -267,12 +275,26 @@ static int32_t check_data_of_ready_image(struct spec *spec, json_object *program
     return MEMORIES_OK;
 }
 
+/* Another image does not get the volume. It may inherit a variable with %d that is meant for the application. */
+static int32_t check_data_of_other_image(const struct workload *workload, json_object *program)
+{
+    bool is_unclaimed = shares_texts_with_data(workload) && !storage_has_data(workload);
+    if (program_is_workloads(program) || (!names_data_itself(workload, program) && !is_unclaimed))
+        return MEMORIES_OK;
+
+    return plugin_fail(
+        workload->spec->call, MEMORIES_INVALID, workload_key(workload->spec, program, "image"),
+        "in place of %d, use a path of the service's own volumes: [\"data:/var/lib/app\"]",
+        "service %s has an image of its own and gets no %%d on a swarm, so its files there would be lost",
+        program_name(program));
+}
+
 /* ---- All of it ---- */
 
 int32_t storage_plan(const struct workload *workload, json_object *program, json_object *entry)
 {
     struct spec *spec = workload->spec;
-    int32_t code = add_files(workload, program, entry);
+    int32_t code = FIRST_FAILURE(check_data_of_other_image(workload, program), add_files(workload, program, entry));
     json_each_string_while(json_get(json_get(program, CONTAINER), "volumes"), volume, !code)
         code = add_volume(workload, entry, volume, workload_key(spec, program, "volumes"));
 

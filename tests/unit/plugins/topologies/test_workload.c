@@ -119,6 +119,7 @@ static const struct {
     { "image: a, port: 80, command: [b, '%d']", "/warnings/0",
       "'%d belongs to root in the ready image of service workload; if that has another USER, use `volumes` at a "
       "directory of that user'" },
+    { DOCKERFILE ", environment: {A: '%d'}, services: {web: a, db: {image: b}}", "/services/1/volumes", "null" },
     { "image: a, volumes: ['db:/var/db:ro']", WEB "/volumes", "[{name: db, path: /var/db, read_only: true}]" },
     /* Files */
     { DOCKERFILE ", files: [{path: '%c/a', content: '%%'}]", WEB "/files",
@@ -130,6 +131,10 @@ static const struct {
       "'%% %{secret:b}'" },
     /* The release command and jobs */
     { DOCKERFILE ", release: migrate now", "/release/command", "[migrate, now]" },
+    { "image: 'a:1', release: b, volumes: ['db:/db']", "/warnings/2",
+      "'if the tag of a:1 moves, Docker starts the new code without running `release`; name the image by its digest, "
+      "or give each version a tag of its own'" },
+    { "image: 'a@sha256:12', release: b, volumes: ['db:/db']", "/warnings/3", "null" },
     { DOCKERFILE ", release: a, release_timeout_s: 5", "/release/timeout_s", "5" },
     { DOCKERFILE ", jobs: {j: {at: '0 3 * * *', command: 'date +%%s'}}", SHIPMENT "/jobs/0/command", "[date, '+%%s']" },
     { DOCKERFILE ", jobs: {j: {at: '0 3 * * *', command: a}}, jobs_paused: true", SHIPMENT "/jobs/0/paused", "true" },
@@ -190,6 +195,15 @@ START_TEST(only_new_inputs_make_a_new_version)
 }
 END_TEST
 
+START_TEST(another_source_of_a_file_runs_the_release_command)
+{
+    AUTO_JSON json_object *before =
+        planned("image: a, release: b, files: [{path: /c, source: 'bundle:1'}]", "/release");
+    AUTO_JSON json_object *after = planned("image: a, release: b, files: [{path: /c, source: 'bundle:2'}]", "/release");
+    ck_assert_str_ne(json_get_string(before, "key"), json_get_string(after, "key"));
+}
+END_TEST
+
 /* ---- What is refused ---- */
 
 static const struct {
@@ -226,6 +240,11 @@ static const struct {
     { DOCKERFILE ", keep: [a], services: {web: a, mail: {image_user: b}}", "workload.services.mail.image_user",
       "one owner" },
     { "image: a, image_user: shop, command: [b, '%d']", "workload.image_user", "volumes:" },
+    { DOCKERFILE ", services: {web: a, db: {image: b, environment: {A: '%d/b'}}}", "workload.services.db.image",
+      "volumes:" },
+    { DOCKERFILE ", services: {web: a, db: {image: b, command: [c, '%d']}}", "workload.services.db.image", "volumes:" },
+    { "services: {db: {image: a}}, release: [b, '%d']", "workload.services.db.image", "volumes:" },
+    { "services: {db: {image: a}}, environment: {A: '%d'}", "workload.services.db.image", "volumes:" },
     { "image: a, keep: [uploads]", "workload.keep", "volumes:" },
     { "image: a, directory: 'bundle:1'", "workload.directory", "a ready one" },
     { "command: [sleep, '9']", "workload.command", "add workload.directory" },
@@ -300,6 +319,7 @@ int main(void)
     tcase_add_loop_test(test_case, only_new_inputs_make_a_new_version, 0, (int)ARRAY_COUNT(changes));
     tcase_add_loop_test(test_case, what_a_swarm_lacks_is_refused_with_advice, 0, (int)ARRAY_COUNT(refusals));
     tcase_add_test(test_case, the_image_depends_on_who_writes_its_kept_files);
+    tcase_add_test(test_case, another_source_of_a_file_runs_the_release_command);
     tcase_add_test(test_case, a_standalone_refuses_replicas);
     tcase_add_loop_test(test_case, the_tables_have_each_key_of_the_schema, 0, 2);
     tcase_add_test(test_case, a_lack_of_memory_is_reported);
