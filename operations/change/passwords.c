@@ -16,6 +16,7 @@
 #include "operations/pki/tokens.h"
 #include "operations/realize/assess.h"
 #include "operations/realize/realize.h"
+#include "operations/record/migration.h"
 #include "operations/session/events.h"
 #include "operations/session/filter.h"
 #include "operations/session/lease.h"
@@ -67,7 +68,8 @@ static bool lags(json_object *user, json_object *used)
 {
     json_object *round = passwords_of(used);
     bool has_news = has_accounts(used) || json_equal(json_get(round, "generation"), json_get(round, "stand_ins"));
-    return has_news && !record_has_goal(user, "deleted") && (!user_is_settled(user) || !uses_has_passwords(user, used));
+    bool is_gone = record_has_goal(user, "deleted") || migration_has_retired(user);
+    return has_news && !is_gone && (!user_is_settled(user) || !uses_has_passwords(user, used));
 }
 
 static int hold_up(struct session *used, const char *user, const char *why, bool cuts_off, memories_error **error)

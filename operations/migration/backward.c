@@ -21,8 +21,8 @@ static void delete_target(struct migration *migration)
     session_set_reason(target, FOR_DELETE);
     if (session_realize(target, true, &problem))
         session_printf(target, MEMORIES_EVENT_WARNING, "migrate",
-                       "%s is not deleted: %s; finish with: memories delete %s", target->id,
-                       memories_error_message(problem), target->id);
+                       "%s is not deleted, so its services and jobs may still run: %s; finish with: memories delete %s",
+                       target->id, memories_error_message(problem), target->id);
 
     /* Without a record its lease would count as lost, and that cancels the rest of the work. */
     session_unlock(target);
@@ -61,6 +61,10 @@ int backward_return(struct migration *migration, memories_error **error)
     if (failed)
         return failed;
 
+    session_printf(migration->source, MEMORIES_EVENT_WARNING, "migrate",
+                   "%s has the tokens, secrets and certificate authority of the time before the migration; replace "
+                   "again those that you have replaced since",
+                   migration->source->id);
     handover_update_users(migration->source, json_get_string(migration->journal, "target"));
     handover_settle_stopped(migration->target);
     return handover_enter(migration, MIGRATION_UNDONE, error);

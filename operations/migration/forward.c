@@ -170,6 +170,13 @@ int forward_copy(struct migration *migration, memories_error **error)
 
 static int start_target(struct migration *migration, memories_error **error)
 {
+    if (record_has_goal(migration->target->record, "stopped")) {
+        const char *name = uses_name_of(migration->target->record);
+        error_set(error, MEMORIES_CONFLICT, "%s was stopped, so the migration can't be finished", name);
+        error_hint(error, "start it first: memories start %s", name);
+        return MEMORIES_CONFLICT;
+    }
+
     session_set_reason(migration->target, FOR_DEPLOY);
     int failed = session_realize(migration->target, true, error);
     if (failed)

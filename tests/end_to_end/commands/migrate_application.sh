@@ -64,5 +64,6 @@ curl -sSf --noproxy '*' -m 20 -d later "$url/"
 echo "the way back"
 expect 1 memories migrate shop --undo
 expect 0 memories migrate shop --undo --allow-data-loss
+contains "$err" "of the time before the migration"
 get /uploads | lacks later
 equal "$(get /)" "$key"
