@@ -67,3 +67,11 @@ expect 0 memories migrate shop --undo --allow-data-loss
 contains "$err" "of the time before the migration"
 get /uploads | lacks later
 equal "$(get /)" "$key"
+
+echo "a migration is not finished by a new deployment that is stopped"
+expect 0 memories delete shop-next
+expect 1 memories migrate shop swarm.yaml --set 'workload.release=["false"]'
+contains "$err" "the migration is not rolled back"
+expect 0 memories stop shop
+expect 1 memories resume shop
+contains "$err" "start it first: memories start shop"
