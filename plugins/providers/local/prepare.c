@@ -194,7 +194,8 @@ static int32_t choose_isolation(struct preparation *preparation)
     if (preparation->has_namespaces && has_build(preparation))
         failed |= notes_add(preparation->notes, "config.isolation",
                             "the build can download nothing: nodes with namespaces do not reach the internet; if it "
-                            "has to, deploy with isolation: process");
+                            "has to, deploy %s",
+                            json_get_bool(preparation->spec, "isolated", false) ? "on another provider" : "with isolation: process");
     preparation->has_relays = preparation->has_namespaces && rootless();
     if (preparation->has_relays)
         failed |=
