@@ -567,7 +567,7 @@ MEMORIES_API char *memories_defragment(memories_context *context, const char *id
 /* Hands a standalone over to a new deployment of another topology, which gets its name, data, secrets, tokens,
  * certificate authority, database role and users. The old one stays, stopped, under another name. Writes pause
  * meanwhile. A failure is rolled back unless the new one may have taken writes; memories_resume finishes interrupted
- * work. flags: MEMORIES_MIGRATE_DRY_RUN; MEMORIES_ALLOW_DATA_LOSS goes on although not all data can be taken along.
+ * work. flags: MEMORIES_MIGRATE_DRY_RUN; MEMORIES_ALLOW_DATA_LOSS continues although some data are left behind.
  * Returns the document of memories-migrate(1), which the caller frees with memories_free. Since 1.2. */
 MEMORIES_API char *memories_migrate(memories_context *context, const char *id, const memories_config *config,
                                     uint32_t flags, memories_error **error);
