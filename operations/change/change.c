@@ -18,9 +18,9 @@
 /* The network and who is let in are the provider's business. */
 static bool has_programs_of(json_object *spec, json_object *other)
 {
+    static const char *const ignored[] = { "network", "operators", "warnings", "former_defaults", NULL };
     json_each_member(other, key, value) {
-        bool counts = !text_equals(key, "network") && !text_equals(key, "operators") && !text_equals(key, "warnings");
-        if (counts && !json_equal(value, json_get(spec, key)))
+        if (!text_is_listed(key, ignored) && !json_equal(value, json_get(spec, key)))
             return false;
     }
     return true;

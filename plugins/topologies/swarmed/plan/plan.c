@@ -143,6 +143,7 @@ static void add_node(struct wish *wish, const char *role, int number, json_objec
                                       holder ? plugin_format(spec->call, "secret:%s/key", holder) : NULL);
     spec->failed |= json_add_object(json_get(bootstrap, "files"), JSON_TEXT("path", "%c/daemon.json"),
                                     JSON_TEXT("content", "{}\n"), JSON_TEXT("mode", "0644"));
+    server_mark_node(spec, name, bootstrap);
     const struct engine engine = { .port = wish->engine_port, .is_manager = manager, .is_encrypted = wish->encrypted };
     plan_engine(spec, bootstrap, &engine);
 

@@ -18,6 +18,8 @@ int32_t plan_server(struct spec *spec, int managers, int workers);
 /* Whether a spec is that of an earlier release, whose services of the same names kept nothing. */
 bool server_is_outdated(json_object *spec);
 bool server_has_service(const char *name);
+/* After plan_server, for each node. */
+void server_mark_node(struct spec *spec, const char *node, json_object *bootstrap);
 
 /* plan_gateway.c: after the network and the nodes: adds the load balancer and its gateways, if they are wanted. */
 int32_t plan_gateway(struct spec *spec, int managers, int engine_port);

@@ -7,9 +7,11 @@
 #include <string.h>
 
 #include "common/base/json.h"
+#include "common/base/text.h"
 #include "plugins/topologies/swarmed/plan/plan.h"
 
 #define API_REPLICAS 3
+#define NOTES_ON_MANAGER "notes_on_manager"
 #define PORT MEMORIES_STRINGIFY(SERVER_PORT)
 /* All tasks of memories-api share one token, and their own gateways have limited their clients. */
 #define DATABASE_RATE "10000000"
@@ -87,15 +89,25 @@ static void add_idle_worker(struct spec *spec, const char *role)
 }
 
 /* A swarm that may be without workers keeps the notes on a manager. The spec's `defaults` keep them there when workers
- * are added. */
+ * are added. `recover` finds these defaults by a file in that manager's bootstrap. */
 static const char *choose_database_node(struct spec *spec, int workers)
 {
     bool needs_no_worker = !workers || json_get_int(json_get(spec->config, "swarm"), "min_nodes", 1) == 0;
-    if (!needs_no_worker && !json_get_bool(json_get(spec->request, "defaults"), "notes_on_manager", false))
+    if (!needs_no_worker && !json_get_bool(json_get(spec->request, "defaults"), NOTES_ON_MANAGER, false)) {
+        spec->failed |=
+            json_add_object(json_set_new_array(spec->document, "former_defaults"), JSON_BOOL(NOTES_ON_MANAGER, true));
         return SERVER_DATABASE_WORKER;
+    }
 
-    spec->failed |= json_set_bool(json_ensure_object(spec->document, "defaults"), "notes_on_manager", true);
+    spec->failed |= json_set_bool(json_ensure_object(spec->document, "defaults"), NOTES_ON_MANAGER, true);
     return SERVER_DATABASE_MANAGER;
+}
+
+void server_mark_node(struct spec *spec, const char *node, json_object *bootstrap)
+{
+    if (text_equals(node, SERVER_DATABASE_MANAGER) && json_get(json_get(spec->document, "defaults"), NOTES_ON_MANAGER))
+        spec->failed |= json_add_object(json_get(bootstrap, "files"), JSON_TEXT("path", "%c/has-notes"),
+                                        JSON_TEXT("content", SERVER_DATABASE "\n"), JSON_TEXT("mode", "0644"));
 }
 
 /* It stays with its volume. */
