@@ -4,6 +4,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/topologies/swarmed/server/server.h"
+#include "plugins/topologies/swarmed/services/release_command.h"
 #include "plugins/topologies/swarmed/services/services.h"
 #include "plugins/topologies/swarmed/volumes/volumes.h"
 #include "sdk/kit/http.h"
@@ -265,9 +266,13 @@ static int32_t answer(struct swarm *swarm, const struct api_state *server, json_
 {
     AUTO_JSON json_object *document = json_object_new_object();
     AUTO_JSON json_object *services = swarm->services_listed ? services_report(swarm) : json_object_new_array();
+    int32_t code = services ? release_job_report(swarm, services) : plugin_no_memory(swarm->call);
+    if (code)
+        return code;
+
     struct count count = count_nodes(swarm);
     struct judgement judgement = judge(swarm, &count, services, server, hung);
-    int failed = swarm->out_of_memory || !services ? MEMORIES_NO_MEMORY : 0;
+    int failed = swarm->out_of_memory ? MEMORIES_NO_MEMORY : 0;
     failed |= services_count_endings(swarm, services);
     failed |=
         json_fill(document, JSON_TEXT("status", judgement.status), JSON_TEXT("message", judgement.message),
@@ -287,7 +292,7 @@ static int32_t answer(struct swarm *swarm, const struct api_state *server, json_
     failed |= add_exec(document);
     failed |= services_add_published(swarm, server->is_reached ? SERVER_API : NULL, document);
     failed |= copies_report(swarm, server, document);
-    int32_t code = failed ? MEMORIES_OK : volumes_report(swarm, document);
+    code = failed ? MEMORIES_OK : volumes_report(swarm, document);
     if (!failed && !code)
         code = FIRST_FAILURE(volumes_report_excluded(swarm, document), volumes_report_moves(swarm, document));
     return code ? code : plugin_result(swarm->call, failed || swarm->out_of_memory ? NULL : STEAL(document));

@@ -107,6 +107,7 @@ kill -9 $!
 wait $! || :
 kill -9 "$(engine_pid manager-1)"
 wait_until 90 grep -q start-3 "$data/journal"
+equal "$(release_status)" "['unknown']"
 expect 1 memories resume shop
 contains "$err" "the release command has an unknown outcome"
 journal_is "release-4 start-3"

@@ -61,6 +61,8 @@ struct release_job release_job_find(struct swarm *swarm);
 /* Docker makes up an exit code for a container that was lost with its node. Asks the job's engine, and then changes
  * the outcome to RELEASE_UNKNOWN. Without an answer it is RELEASE_UNCONFIRMED, and the slot waits. */
 int32_t release_job_confirm(struct swarm *swarm, struct release_job *job);
+/* Corrects the job's entry of services_report if its outcome is unknown, whatever Docker says. */
+int32_t release_job_report(struct swarm *swarm, json_object *services);
 /* The node for a new job; NULL: there is none, and the slot waits. */
 const struct swarm_node *release_job_choose_node(struct swarm *swarm, json_object *service);
 int32_t release_job_create(struct swarm *swarm, json_object *service, const struct swarm_node *node, const char *run);

@@ -165,6 +165,20 @@ int32_t release_job_confirm(struct swarm *swarm, struct release_job *job)
     return MEMORIES_OK;
 }
 
+int32_t release_job_report(struct swarm *swarm, json_object *services)
+{
+    struct release_job job = release_job_find(swarm);
+    int32_t code = release_job_confirm(swarm, &job);
+    if (code || (job.outcome != RELEASE_UNKNOWN && job.outcome != RELEASE_UNCONFIRMED))
+        return code;
+
+    const char *problem = job.outcome == RELEASE_UNKNOWN ? job.problem : "has ended, and its engine does not tell how";
+    int failed = json_fill(json_find(services, "name", RELEASE_SERVICE), JSON_TEXT("status", "unknown"),
+                           JSON_TEXT("message", swarm_format(swarm, "the release command %s", problem)),
+                           JSON_INT("replicas", 0), JSON_INT("running", 0));
+    return failed ? plugin_no_memory(swarm->call) : MEMORIES_OK;
+}
+
 /* ---- Creating it ---- */
 
 const struct swarm_node *release_job_choose_node(struct swarm *swarm, json_object *service)
