@@ -73,6 +73,7 @@ updater_modules = \
 	node/updater/container_data.py node/updater/container_table.py node/updater/volumes.py \
 	node/updater/entering.py node/updater/entry.py node/updater/kernel.py node/updater/port_relay.py \
 	node/updater/engine.py node/updater/engine_image.py node/updater/engine_kept.py node/updater/host_image.py \
+	node/updater/engine_ready.py node/updater/engine_volumes.py \
 	node/updater/engine_attach.py node/updater/engine_jobs.py node/updater/layers.py node/scripts/image.sh
 CLEANFILES += node/receiver.py node/receiver.py.c node/updater.py node/updater.py.c
 EXTRA_DIST += node/strip.awk node/receiver/receiver.py node/pack.py node/updater_stub.py $(updater_modules)

@@ -101,7 +101,7 @@ static bool drop_application(memories_config *config, memories_error **error)
         "workload.command", "workload.commands",      "workload.entrypoint",  "workload.health",
         "workload.image",   "workload.image_archive", "workload.image_user",  "workload.jobs",
         "workload.keep",    "workload.port",          "workload.ports",       "workload.release",
-        "workload.static",  "workload.volumes",       "workload.working_dir",
+        "workload.static",  "workload.volumes",       "workload.working_dir", "workload.disposable",
     };
     for (size_t i = 0; i < ARRAY_COUNT(keys); i++)
         if (!set_key(config, keys[i], "null", error))

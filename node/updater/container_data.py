@@ -6,6 +6,7 @@ import re
 import stat
 from contextlib import suppress
 from itertools import islice
+from pathlib import PurePath
 
 from .base import Document, read
 from .entering import entry_for
@@ -30,6 +31,11 @@ def is_data(path: str) -> bool:
     return bool(DATABASE_FILE.fullmatch(name) or name in DATABASE_MARKS or UPLOADS.search(path))
 
 
+def is_disposable(node: Node, service: str, path: str) -> bool:
+    container = node.state.settings.containers.get(service)
+    return any(PurePath("/", path).is_relative_to(each) for each in (container.disposable if container else []))
+
+
 def find_in_layers(node: Node) -> list[str]:
     """The files that the services' containers have written, as "SERVICE:/PATH".
 
@@ -42,7 +48,8 @@ def find_in_layers(node: Node) -> list[str]:
             started_ns = os.lstat(layer).st_mtime_ns
             for path in islice(walk(layer, may_be_data), CACHE_FILES_MAX):
                 info = os.lstat(f"{layer}/{path}")
-                if stat.S_ISREG(info.st_mode) and info.st_size and info.st_mtime_ns >= started_ns:
+                is_written = stat.S_ISREG(info.st_mode) and info.st_size and info.st_mtime_ns >= started_ns
+                if is_written and not is_disposable(node, service, path):
                     found.append(f"{service}:/{path}")
     return found
 

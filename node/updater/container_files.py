@@ -7,7 +7,7 @@ import os
 import shutil
 import stat
 from contextlib import nullcontext, suppress
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 from .base import Document, require
@@ -19,6 +19,8 @@ from .volumes import KEPT_INSIDE, VOLUMES_INSIDE, Volume, kept_directory, volume
 LAYER_BYTES_MIN = 16 << 20
 SHELLS = "/bin/sh", "/usr/bin/sh", "/busybox/sh"
 OWN_DATA = ".memories-", ".database", ".redis", ".left-behind", KEPT, VOLUMES, "lost+found"
+
+Table = list[list[str]]  # the rows of /etc/passwd or /etc/group
 
 
 @dataclass(frozen=True)
@@ -32,9 +34,12 @@ class User:
 
 # ---- Users ----
 
-def read_table(path: str, width: int) -> list[list[str]]:
-    text = Path(path).read_text(errors="replace") if os.path.isfile(path) else ""
+def parse_table(text: str, width: int) -> Table:
     return [row for line in text.splitlines() if len(row := line.split(":")) == width and row[2].isdigit()]
+
+
+def read_table(path: str, width: int) -> Table:
+    return parse_table(Path(path).read_text(errors="replace") if os.path.isfile(path) else "", width)
 
 
 def add_account(name: str, user: User, shell: str) -> None:
@@ -43,22 +48,33 @@ def add_account(name: str, user: User, shell: str) -> None:
     passwd.write_text(f"{text.rstrip()}\n{name}:x:{user.uid}:{user.gid}::{user.home}:{shell}\n".lstrip())
 
 
-def find_user(text: str, working_dir: str) -> User:
-    """As podman reads USER. An id without a name gets one."""
+def find_account(text: str, accounts: Table) -> list[str] | None:
+    name = (text or "0").partition(":")[0]
+    return next((row for row in accounts if name in (row[0], row[2])), None)
+
+
+def look_up_user(text: str, accounts: Table, groups: Table) -> User:
+    """As podman and Docker read USER."""
     name, _, group = (text or "0").partition(":")
-    own = next((row for row in read_table("/etc/passwd", 7) if name in (row[0], row[2])), None)
-    groups = read_table("/etc/group", 4)
+    own = find_account(text, accounts)
     own_group = next((row[2] for row in groups if row[0] == group), group) or (own[3] if own else "0")
     require(own or name.isdigit() or name == "root", f"the image has no user {name}")
     require(own_group.isdigit(), f"the image has no group {group}")
-
     if not own:
-        user = User(0 if name == "root" else int(name), int(own_group), home=working_dir)
-        add_account(name if user.uid else "root", user, "/bin/sh")
-        return user
+        return User(0 if name == "root" else int(name), int(own_group))
 
     further = [] if group else [int(row[2]) for row in groups if own[0] in row[3].split(",")]
     return User(int(own[2]), int(own_group), further, own[5])
+
+
+def find_user(text: str, working_dir: str) -> User:
+    """An id without a name gets one."""
+    accounts = read_table("/etc/passwd", 7)
+    user = look_up_user(text, accounts, read_table("/etc/group", 4))
+    if not find_account(text, accounts):
+        user = replace(user, home=working_dir)
+        add_account(text.partition(":")[0] if user.uid else "root", user, "/bin/sh")
+    return user
 
 
 def name_account(entry: Entry, text: str) -> User:

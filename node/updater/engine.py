@@ -122,6 +122,11 @@ class Engine:
         image: Document | None = self.find(f"GET /images/{quote(name, '/:@')}/json")
         return image
 
+    def remove_image(self, name: str) -> None:
+        """Nothing depends on it: the engine keeps an image that a container has."""
+        with suppress(EngineError):
+            self.ask(f"DELETE /images/{quote(name, '/:@')}")
+
     # ---- Containers ----
 
     def create_container(self, name: str, definition: Document) -> str:

@@ -1,18 +1,20 @@
-"""On a swarm's builder: builds the workload's image and loads it into the engine, unless that has it."""
+"""On a swarm's builder: builds or pulls the workload's images unless the engine has them, and checks them."""
 from __future__ import annotations
 
 import json
 import os
 import tarfile
-from contextlib import suppress
 from functools import partial
 
 from .base import Document, Refusal, Tell, remove
 from .engine import Engine, EngineError
-from .engine_kept import add_links, add_missing_places, unkept_volumes, without_kept_volumes
+from .engine_kept import add_links, add_missing_places
+from .engine_ready import ReadyImages
+from .engine_volumes import check_declared_volumes, give_volume
 from .entry import IMAGE
 from .host_image import DIGESTS_FILE, make_host_image
 from .layers import Layer, load_image, read_file
+from .layout import IMAGE_DATA
 from .node import Node
 from .settings import Builder, Occasion, Settings
 from .trees import make_trees, tree_of
@@ -40,13 +42,13 @@ def read_saved_image(path: str) -> tuple[Document, list[Layer]]:
 
 def load_with_links(engine: Engine, builder: Builder, config: Document, layers: list[Layer]) -> None:
     """The image gets its name last, so that a name always stands for a complete one."""
-    program = without_kept_volumes(builder, config.get("config") or {})
-    image = load_image(engine, builder.image, {**config, "config": program}, layers, is_named=False)
+    program = config.get("config") or {}
+    without_volumes = {**config, "config": {**program, "Volumes": None}}
+    image = load_image(engine, builder.image, without_volumes, layers, is_named=False)
     try:
         add_links(engine, builder, image, program)
     except Exception:
-        with suppress(EngineError):
-            engine.ask(f"DELETE /images/{image}")
+        engine.remove_image(image)
         raise
 
 
@@ -73,23 +75,45 @@ def build_and_load(node: Node, settings: Settings, engine: Engine, system: str, 
     archive = node.layout.builds + tree_of(node, settings).builds[0]
     config, layers = read_saved_image(f"{archive}/{IMAGE}/image.tar")
     load(engine, settings.engine, config, layers)
-    for path in unkept_volumes(settings.engine, config.get("config") or {}):
-        node.warn(f"the image has a VOLUME at {path}, whose files each task of a swarm loses when it ends; "
-                  "if they have to last, name the path in workload.keep or workload.volumes")
 
     remove(settings.tree)
     remove(archive)  # The engine and podman's cache have its layers.
 
 
-def provide_image(node: Node, settings: Settings, system: str, occasion: Occasion, tell: Tell) -> None:
+def check_images(builder: Builder, engine: Engine, ready: ReadyImages, tell: Tell) -> Document | None:
+    """Returns the image of the services that mount the workload's volume, if this node knows it."""
+    built = engine.find_image(builder.image) if builder.image else None
+    writer = built
+    for service in builder.services:
+        if not (name := service.get("image")):
+            continue
+
+        tell(f"the image of {service['name']}")
+        image = built if built and name == builder.image else ready.provide(name)
+        check_declared_volumes(builder, service, image)
+        if not writer and IMAGE_DATA in service.get("covered", []):
+            writer = image
+    return writer
+
+
+def provide_images(node: Node, settings: Settings, system: str, occasion: Occasion, tell: Tell) -> None:
     builder = settings.engine
-    if not builder or not builder.image:
+    if not builder or not (builder.image or any("image" in service for service in builder.services)):
         return
 
     engine = Engine(builder.socket)
     engine.await_start()
-    if not engine.find_image(builder.image):
+    if builder.image and not engine.find_image(builder.image):
         build_and_load(node, settings, engine, system, occasion, tell)
 
-    if builder.volume:
+    ready = ReadyImages(node, settings, engine, occasion.tools)
+    try:
+        writer = check_images(builder, engine, ready, tell)
+    except Refusal:
+        ready.discard()
+        raise
+    ready.record()
+
+    if builder.volume and writer:
+        give_volume(node, engine, builder, writer)
         add_missing_places(engine, builder)

@@ -16,6 +16,7 @@ from urllib.parse import quote, unquote
 from .base import Document, remove, require, spawn
 from .container_config import as_words
 from .engine import Engine, EngineError, label_filter
+from .engine_ready import pull_if_missing
 from .processes import identity
 from .runner import Request
 from .settings import Builder, Settings
@@ -23,6 +24,7 @@ from .settings import Builder, Settings
 JOB_LABEL = "memories.job"  # A release waits for containers with it.
 RUNNER_LABEL = "memories.runner"  # the process without which the container has to go
 RELEASE_LABEL = "memories.release"  # of the service that runs a release command
+VERSION_LABEL = "memories.version"  # A service gets it after the release command, and the settings before that.
 SERVICE_LABEL = "com.docker.swarm.service.id"  # A backup or a restore waits for containers with it, as for tasks.
 MOUNTED_FILES = "mounted"  # in the private directory; it has a directory for each runner
 ENDED_STATES = "complete", "failed", "shutdown", "rejected", "orphaned", "remove"
@@ -58,24 +60,15 @@ def is_release_running(engine: Engine) -> bool:
     return False
 
 
-def runs_shipped_image(engine: Engine, builder: Builder) -> bool:
-    """The settings arrive before the release command runs, and the services change after it."""
-    if not (image := engine.find_image(builder.image)):
-        return False
-
-    services = filter(None, (find_service(engine, name) for name in builder.service_names))
-    return any(program_of(service)["Image"] == image["Id"] for service in services)
-
-
 def find_obstacle(builder: Builder, service: str) -> str:
     """What a job of this service has to wait for; empty if it may start."""
     engine, name = Engine(builder.socket, QUESTION_TIMEOUT_S), service_for(builder, service)
     try:
-        if not find_service(engine, name):
+        if not (listed := find_service(engine, name)):
             return f"the swarm has no service {name} now, as during a deployment, a backup or a restore"
         if is_release_running(engine):
             return "the release command is running"
-        if builder.image and not runs_shipped_image(engine, builder):
+        if listed["Spec"].get("Labels", {}).get(VERSION_LABEL, "") != builder.version:
             return "an update has not reached the services yet"
     except EngineError as error:
         return f"the swarm can't be asked: {error.message}"
@@ -90,23 +83,10 @@ def fill_template(text: str, hostname: str) -> str:
     return re.sub("|".join(map(re.escape, values)), lambda match: values[match[0]], text)
 
 
-def registry_login(settings: Settings, image: str) -> dict[str, str]:
-    server = image.partition("/")[0] if re.match(r"(localhost|[^/]*[.:][^/]*)/", image) else "docker.io"
-    for login in settings.registries:
-        if login["server"] == server:
-            text = json.dumps({"username": login["username"], "password": login["password"]})
-            return {"X-Registry-Auth": base64.urlsafe_b64encode(text.encode()).decode()}
-    return {}
-
-
 def provide_image(engine: Engine, settings: Settings, name: str) -> Document:
     """No task of the service may have run on this node."""
-    if not (image := engine.find_image(name)):
-        require(not name.startswith("sha256:"), "this node lacks the service's image; `memories heal` copies it")
-        reference = name if ":" in name.rpartition("/")[2] else name + ":latest"
-        engine.follow(f"POST /images/create?fromImage={quote(reference)}", None, registry_login(settings, name))
-        image = engine.ask(f"GET /images/{quote(name, '/:@')}/json")
-    return image or {}
+    require("@" in name or engine.find_image(name), "this node lacks the service's image; `memories heal` copies it")
+    return pull_if_missing(engine, settings, name)
 
 
 def needs_init(engine: Engine, words: list[str]) -> bool:

@@ -13,16 +13,16 @@ from typing import IO, Callable, Iterable, Iterator
 from urllib.parse import quote
 
 from .base import BLOCK, Document, require
+from .container_files import Table, look_up_user, parse_table
 from .engine import Engine
 from .entry import KEPT, is_kept_file
 from .layers import directory, finish_archive, link, read_exactly, write_member, write_members
 from .layout import IMAGE_DATA
 from .settings import Builder
-from .volumes import TEMPORARY
+from .volumes import absolute
 
 WORKBENCH = "memories-workbench"  # the name of the container
 VOLUME_PARENT = "/.memories-volume"  # in it
-OWNER_LABEL = "memories.owner"  # of the image: the ids that a restore gives to the volume's files
 
 
 @contextmanager
@@ -69,27 +69,21 @@ def unpack_later(engine: Engine, container: str, target: str, pieces: Iterable[b
 
 # ---- The image's user ----
 
-def read_table(engine: Engine, container: str, path: str) -> list[list[str]]:
+def read_table(engine: Engine, container: str, path: str, width: int) -> Table:
     if not engine.has_path(container, path):
         return []
 
     with open_archive(engine, container, path) as archive:
         member = archive.next()
         content = archive.extractfile(member) if member and member.isfile() else None
-        lines = content.read(1 << 20).decode(errors="replace").splitlines() if content else []
-    return [row for line in lines if len(row := line.split(":")) >= 4 and row[2].isdigit()]
+        return parse_table(content.read(1 << 20).decode(errors="replace") if content else "", width)
 
 
-def find_owner(engine: Engine, container: str, user: str) -> tuple[int, int]:
+def find_owner(engine: Engine, container: str, text: str) -> tuple[int, int]:
     """The ids that Docker gives to a program for this USER."""
-    name, _, group = (user or "0").partition(":")
-    account = next((row for row in read_table(engine, container, "/etc/passwd") if name in (row[0], row[2])), None)
-    uid, gid = account[2:4] if account else (name, "0")
-    if group:
-        gid = next((row[2] for row in read_table(engine, container, "/etc/group") if row[0] == group), group)
-
-    require(uid.isdigit() and gid.isdigit(), f"the image has no user {user}")
-    return int(uid), int(gid)
+    accounts, groups = read_table(engine, container, "/etc/passwd", 7), read_table(engine, container, "/etc/group", 4)
+    user = look_up_user(text, accounts, groups)
+    return user.uid, user.gid
 
 
 # ---- Links in the image ----
@@ -112,18 +106,11 @@ def place_of(path: str, typed: str) -> str:
     return os.path.normpath(f"{IMAGE_DATA}/{KEPT}/{path if '..' in PurePath(typed).parts else typed}")
 
 
-def without_kept_volumes(builder: Builder, config: Document) -> Document:
-    """Docker would follow the link, and cover the kept files with a volume of each task's own."""
+def unkept_volumes(builder: Builder, config: Document) -> Document:
+    """The VOLUMEs that stay. At a kept path Docker would follow the link, and cover the files with a task's volume."""
     kept = [IMAGE_DATA, *kept_paths(builder, config)]
-    volumes = {path: options for path, options in (config.get("Volumes") or {}).items()
-               if not any(PurePath(path).is_relative_to(each) or PurePath(each).is_relative_to(path) for each in kept)}
-    return {**config, "Volumes": volumes or None}
-
-
-def unkept_volumes(builder: Builder, config: Document) -> list[str]:
-    """Each VOLUME whose files would last on a standalone, but belong to one task here."""
-    harmless = [*TEMPORARY, IMAGE_DATA, *kept_paths(builder, config)]
-    return [path for path in config.get("Volumes") or {} if not any(map(PurePath(path).is_relative_to, harmless))]
+    return {path: options for path, options in (config.get("Volumes") or {}).items()
+            if not any(map(PurePath(absolute(path)).is_relative_to, kept))}
 
 
 def check_kept_path(engine: Engine, container: str, path: str, typed: str) -> None:
@@ -157,7 +144,10 @@ def lay_link(engine: Engine, container: str, path: str, target: str, owner: tupl
 
 
 def add_links(engine: Engine, builder: Builder, image: str, config: Document) -> None:
-    """Creates the image `builder.image`, with one more layer. Docker fills a new volume from its data directory."""
+    """Creates the image `builder.image`, with one more layer. Docker fills a new volume from its data directory.
+
+    `image` must have no VOLUMEs, since a commit omits what is written there. They come back from `config`.
+    """
     with workbench(engine, image, []) as container:
         for path, typed in all_kept_paths(builder, config).items():
             check_kept_path(engine, container, path, typed)
@@ -172,15 +162,15 @@ def add_links(engine: Engine, builder: Builder, image: str, config: Document) ->
 
         repository, _, tag = builder.image.rpartition(":")
         engine.patient.ask(f"POST /commit?container={container}&repo={quote(repository)}&tag={quote(tag)}",
-                           {"Labels": {OWNER_LABEL: f"{owner[0]}:{owner[1]}"}})
+                           {"Volumes": unkept_volumes(builder, config)})
 
 
 # ---- Places in the volume ----
 
 def add_missing_places(engine: Engine, builder: Builder) -> None:
     """Gives a volume that exists the first content of newly kept paths. It changes nothing that is there."""
-    image = engine.find_image(builder.image)
-    if not image or not builder.keep or not engine.find(f"GET /volumes/{quote(builder.volume)}"):
+    image = engine.find_image(builder.image) if builder.keep else None
+    if not image or not engine.find(f"GET /volumes/{quote(builder.volume)}"):
         return
 
     top = os.path.dirname(IMAGE_DATA)

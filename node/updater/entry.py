@@ -41,6 +41,7 @@ class Container:
     user: str = ""
     working_dir: str = ""
     volumes: list[str] = field(default_factory=list)
+    disposable: list[str] = field(default_factory=list)  # the image's VOLUMEs that need not last
     depends_on: list[str] = field(default_factory=list)
     published: list[Published] = field(default_factory=list)
     serves_web: bool = False  # the variable PORT has the node's port

@@ -123,10 +123,11 @@ class Builder:
     """The member `engine`: this node builds for a swarm, and runs its jobs as containers."""
     socket: str
     image: str = ""  # the name of what is built
+    version: str = ""  # jobs wait until their service has it as a label
     volume: str = ""  # has the data directory
     user: str = ""  # of the services with that volume, in place of the image's
     working_dir: str = ""  # likewise
-    services: list[Document] = field(default_factory=list)  # the workload's, with their secret files
+    services: list[Document] = field(default_factory=list)  # the workload's; docs/shipping.md has the members
     keep: list[str] = field(default_factory=list)  # that of the settings, which on such a node have none
 
     @property

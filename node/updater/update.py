@@ -13,7 +13,7 @@ from .base import Refusal, Tell, remove, try_to_write
 from .commands import run
 from .container_data import warn_of_container_data
 from .database import relay_port
-from .engine_image import provide_image
+from .engine_image import provide_images
 from .entering import check_volumes, keys_of
 from .executables import check_programs, check_start
 from .files import put_files
@@ -116,7 +116,7 @@ class Update:
 
     def build(self) -> None:
         if self.settings.engine:
-            return provide_image(self.node, self.settings, self.system, self.occasion, self.begin("the build"))
+            return provide_images(self.node, self.settings, self.system, self.occasion, self.begin("the build"))
 
         if self.settings.build:
             self.begin("the build")

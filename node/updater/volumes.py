@@ -22,6 +22,11 @@ class Volume:
     is_read_only: bool = False
 
 
+def absolute(path: str) -> str:
+    """A VOLUME or a mount's target, in one spelling."""
+    return os.path.normpath("/" + path.lstrip("/"))
+
+
 def kept_directory(entry: Entry) -> str:
     return KEPT_INSIDE if entry.container else f"{entry.data}/{KEPT}"
 
@@ -39,7 +44,8 @@ def volumes_of(entry: Entry, config: Document) -> list[Volume]:
             volumes.append(Volume(path, f"{VOLUMES_INSIDE}/{name}", is_read_only="ro" in options))
 
     top = kept_directory(entry) if not container or container.is_workloads else f"{VOLUMES_INSIDE}/.{entry.service}"
-    declared = [path.rstrip("/") + "/" for path in config.get("Volumes") or {}]
+    disposable = set(map(absolute, container.disposable if container else []))
+    declared = [path.rstrip("/") + "/" for path in config.get("Volumes") or {} if absolute(path) not in disposable]
     for typed in [*entry.keep, *declared]:
         name = os.path.abspath(typed) if ".." in Path(typed).parts else typed
         is_linked = not container and (bool(entry.uid) or typed in entry.keep)

@@ -43,8 +43,8 @@ bool shipment_has_containers(json_object *shipment)
 
 bool shipment_builds(json_object *shipment)
 {
-    return json_get(shipment, "build") || json_get(json_get(shipment, "engine"), "image") ||
-           shipment_has_containers(shipment);
+    json_object *in_engine = json_get(json_get(shipment, "engine"), "services");
+    return json_get(shipment, "build") || json_find_having(in_engine, "image") || shipment_has_containers(shipment);
 }
 
 bool shipment_prepares_versions(json_object *shipment)

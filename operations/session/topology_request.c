@@ -7,6 +7,7 @@
 #include "core/store/resource.h"
 #include "operations/blueprint/secret_values.h"
 #include "operations/packing/packing.h"
+#include "operations/record/pending.h"
 #include "operations/session/addresses.h"
 #include "operations/session/filter.h"
 #include "operations/session/lineages.h"
@@ -65,6 +66,7 @@ json_object *session_topology_request_of(struct session *session, json_object *r
         json_set_string(request, "deployment", session->id) || json_set_string(request, "reason", reason) ||
         json_set_int(request, "elapsed_ms", session_elapsed_ms(session)) || !whole ||
         json_set(request, "spec", json_ref(whole)) || (mtu && json_set(request, "mtu", json_ref(mtu))) ||
+        json_set_optional_ref(request, "tools", pending_get(record, PENDING_TOOLS)) ||
         balancer_tell(session, record, resources, request) || packing_tell_files(session->context, request))
         return error_null(error);
     return lineages_tell(session, request, error) ? NULL : STEAL(request);

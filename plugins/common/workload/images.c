@@ -15,9 +15,16 @@
 static const struct {
     const char *key, *member;
 } keys[] = {
-    { "image", "image" },     { "image_archive", "archive" },   { "entrypoint", "entrypoint" },
-    { "image_user", "user" }, { "working_dir", "working_dir" }, { "volumes", "volumes" },
-    { "port", "port" },       { "publish", "publish" },         { "depends_on", "depends_on" },
+    { "image", "image" },
+    { "image_archive", "archive" },
+    { "entrypoint", "entrypoint" },
+    { "image_user", "user" },
+    { "working_dir", "working_dir" },
+    { "volumes", "volumes" },
+    { "port", "port" },
+    { "publish", "publish" },
+    { "depends_on", "depends_on" },
+    { "disposable", "disposable" },
 };
 
 static bool names_image(json_object *holder)

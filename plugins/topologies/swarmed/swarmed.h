@@ -72,6 +72,7 @@ enum {
 #define LABEL_ROUND "memories.round"
 #define LABEL_ROUTES "memories.routes"
 #define LABEL_TAKEN_BACK "memories.taken-back"
+#define LABEL_VERSION "memories.version" /* of a workload's service: jobs wait until it is their shipment's */
 
 /* The network that the services reach each other in, and the one in its place that is encrypted between nodes. */
 #define SERVICE_NETWORK "memories"
@@ -88,6 +89,8 @@ enum {
 #define GATEWAY_VOLUME "memories-certificates"
 #define GATEWAY_STATE "/certificates"
 
+/* The node that builds a workload's image, runs its jobs, and has its volumes. */
+#define BUILDER "manager-1"
 /* The volume with a workload's %d and kept paths, and where its containers have that. */
 #define WORKLOAD_VOLUME "memories-workload"
 #define WORKLOAD_DATA "/memories/data"
@@ -311,6 +314,9 @@ int32_t swarm_update_cluster(struct swarm *swarm, json_object *cluster, const ch
 
 /* check.c: answers a request of converge that has "check". The engines have not been asked yet. */
 int32_t swarm_check_update(struct swarm *swarm);
+
+/* plan/builder.c: NULL for a spec without a workload. */
+json_object *swarm_builder_shipment(json_object *spec);
 
 /* plan/plan_server.c: the node whose volume has the notes. */
 const char *server_database_node(json_object *spec);

@@ -16,6 +16,7 @@ plugins_topologies_swarmed_libswarmed_la_SOURCES = \
 	plugins/topologies/swarmed/images/image.c \
 	plugins/topologies/swarmed/images/layers.c \
 	plugins/topologies/swarmed/images/old_images.c \
+	plugins/topologies/swarmed/images/ready_image.c \
 	plugins/topologies/swarmed/images/tar_stream.c \
 	plugins/topologies/swarmed/images/tar_stream.h \
 	plugins/topologies/swarmed/images/transfer.c \

@@ -7,7 +7,8 @@ as_1_2() { sed -i 's/^config:$/&\n  defaults: "1.2"/' a.yaml; }
 
 make_image store <<'END'
 RUN mkdir -m 700 /store && echo seed >/store/seed && chown -R shop /store && echo store >/version
-VOLUME /store
+RUN mkdir -m 777 /scratch
+VOLUME /store /scratch
 USER shop
 CMD ["python3", "/server.py", "80"]
 END
@@ -35,7 +36,7 @@ write_shop() {
         "release: cat /version >>/uploads/released" 'jobs: {note: {at: "0 3 29 2 *", command: cp /version /uploads/noted}}' \
         'files: [{path: "%c/store.conf", content: "secret:key", mode: "0600"}]' \
         "services:" "  web: {depends_on: [store]}" "  worker: python3 /server.py 80" \
-        '  store: {image_archive: store.tar, volumes: ["%c/store.conf:/etc/store.conf", "%p/first.sql:/etc/first.sql"]}'
+        '  store: {image_archive: store.tar, disposable: [/scratch], volumes: ["%c/store.conf:/etc/store.conf", "%p/first.sql:/etc/first.sql"]}'
     as_1_2
 }
 write_shop one
@@ -55,7 +56,8 @@ equal "$(inside 'echo $ENTERED $(id -un) $(pwd) $(cat /uploads/order /uploads/re
 inside 'python3 -c "import os, socket; socket.create_connection((os.environ[\"PGHOST\"], os.environ[\"PGPORT\"]))"'
 memories run a --job note
 equal "$(get /uploads/noted)" 1
-memories run a --service store -- sh -c 'echo sold >/store/stock'
+memories run a --service store -- sh -c 'echo sold >/store/stock; echo lost >/scratch/note'
+equal "$(memories exec a --service store -- ls /scratch)" ""
 equal "$(memories exec a --service store -- cat /version)" store
 
 echo "an image's root is not the node's"

@@ -85,7 +85,8 @@ class BuilderCase(unittest.TestCase):
 
     def ship(self, tag, files, status=200, volume="", services=(), writer=(), **more):
         bundle = Bundle(files)
-        builder = {"socket": SOCKET, "image": self.image(tag), "volume": volume, "services": services, **dict(writer)}
+        builder = {"socket": SOCKET, "image": self.image(tag), "version": tag, "volume": volume, "services": services,
+                   **dict(writer)}
         answer = self.node.settle({"directory": bundle.reference, "services": [], "engine": builder, **more}, bundle)
         self.assertEqual(answer[0], status, answer)
         return answer[1]
@@ -177,15 +178,16 @@ class Images(BuilderCase):
         self.ship("two", files, volume="kept", keep=["uploads", "var/db.sqlite3", "media/new"])
         script = "touch media/new/more; cd /memories/data/.kept; cat uploads/logo var/db.sqlite3 media/new/seed"
         self.assertEqual(output_of(self.image("two"), script, USR, data), "mine\nrow\nseed")
-        self.assertEqual(engine.find_image(self.image("two"))["Config"]["Labels"]["memories.owner"], "65532:65532")
 
     def test_an_image_keeps_paths_for_its_user_in_place_of_its_volumes(self):
         dockerfile = (b"FROM scratch\nCOPY base /\nCOPY passwd /etc/\nCOPY --chown=1234 logo /shop/uploads/\n"
-                      b'WORKDIR /shop\nVOLUME /shop/uploads /tmp /index\nUSER shop\nCMD ["serve"]\n')
+                      b'WORKDIR /shop\nVOLUME /shop/uploads /tmp /var/lib\nUSER shop\nCMD ["serve"]\n')
         files = {**shell_files(), "Dockerfile": dockerfile, "logo": b"logo\n", "passwd": b"shop:x:1234:55::/:/bin/sh\n"}
-        answer = self.ship("one", files, volume="shop", keep=["uploads", "/var/lib/shop"],
-                           build={"dockerfile": "Dockerfile", "timeout_s": 300})
-        self.assertEqual(re.findall(r"VOLUME at (\S+),", str(answer["warnings"])), ["/index"])
+        web = {"name": "web", "image": self.image("one")}
+        more = {"volume": "shop", "keep": ["uploads", "/var/lib/shop"],
+                "build": {"dockerfile": "Dockerfile", "timeout_s": 300}}
+        self.assertIn('add keep: ["/var/lib"] to', self.ship("one", files, 422, services=[web], **more)["message"])
+        self.ship("one", files, services=[{**web, "covered": ["/var/lib/"]}], **more)
 
         data = {"Type": "volume", "Source": "shop", "Target": "/memories/data"}
         self.assertEqual(output_of(self.image("one"), ": >uploads/new; : >/var/lib/shop/state", data), "")
@@ -200,10 +202,10 @@ class Images(BuilderCase):
             self.assertIn("keep: var/uploads is a link to /tmp", answer["message"])
             self.assertIsNone(engine.find_image(self.image("one")))
 
-    def keep_uploads(self, **writer):
+    def keep_uploads(self, tag="one", **writer):
         """Returns the volume's mount."""
         files = {**shell_files(), "Dockerfile": b"FROM scratch\nCOPY base /\nWORKDIR /srv\nWORKDIR /shop\n"}
-        self.ship("one", files, volume=self._testMethodName, keep=["uploads"], writer=writer,
+        self.ship(tag, files, volume=self._testMethodName, keep=["uploads"], writer=writer,
                   build={"dockerfile": "Dockerfile", "timeout_s": 300})
         return {"Type": "volume", "Source": self._testMethodName, "Target": "/memories/data"}
 
@@ -216,7 +218,9 @@ class Images(BuilderCase):
         data = self.keep_uploads(user="1000:7")
         script = ": >uploads/new; : >/memories/data/new; echo written"
         self.assertEqual(output_of(self.image("one"), script, data, user="1000:7"), "written")
-        self.assertEqual(engine.find_image(self.image("one"))["Config"]["Labels"]["memories.owner"], "1000:7")
+
+        self.keep_uploads("two", user="2000")
+        self.assertEqual(output_of(self.image("two"), script, data, user="2000"), "written")
 
 
 class Runs(BuilderCase):
@@ -238,7 +242,8 @@ class Runs(BuilderCase):
                    "Env": ["NODE={{.Node.Hostname}}", 'TOKEN=sesame{{"{{"}}'],
                    "Secrets": [{"SecretID": self.secret, "SecretName": "key", "File": file("/memories/config/key")}],
                    "Configs": [{"ConfigID": self.config, "ConfigName": "ca", "File": file("/var/run/uses/ca")}]}
-        self.create_service("web", {"ContainerSpec": program, "Networks": [{"Target": "services"}]}, 0)
+        self.create_service("web", {"ContainerSpec": program, "Networks": [{"Target": "services"}]}, 0,
+                            **{"memories.version": tag})
 
     def create_service(self, name, task, replicas, **labels):
         engine.find("DELETE /services/" + name)
@@ -327,13 +332,14 @@ class Runs(BuilderCase):
         engine.ask(f"POST /images/{self.image('one')}/tag?repo={name}")
         header = {"X-Registry-Auth": base64.urlsafe_b64encode(json.dumps(login).encode()).decode()}
         engine.follow(f"POST /images/{name}/push", None, header)
+        digest = engine.find_image(name)["RepoDigests"][0].partition("@")[2]
         engine.ask("DELETE /images/" + name)
 
-        self.create_service("web", {"ContainerSpec": {"Image": name}}, 0)
-        settings = {"services": [], "engine": {"socket": SOCKET, "services": [{"name": "web"}]}}
-        self.assertEqual(self.node.settle(settings)[0], 200)
-        self.assertIn(b"auth", self.outcome(self.begin(command=["a", "b"]))[2])
-        self.assertEqual(self.node.settle({**settings, "registries": [login]})[0], 200)
+        settings = {"services": [], "engine": {"socket": SOCKET, "services": [{"name": "web", "image": name}]}}
+        self.assertIn("needs a login in config.registries", self.node.settle(settings)[1]["message"])
+        self.assertEqual(self.node.settle({**settings, "registries": [login]})[1]["tools"], {f"image {name}": digest})
+
+        self.create_service("web", {"ContainerSpec": {"Image": f"{name}@{digest}"}}, 0)
         self.assertEqual(self.outcome(self.begin(command=["a", "b"])), (0, b"got a b\n", b""))
 
     def test_a_terminal(self):

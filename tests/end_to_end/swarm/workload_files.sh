@@ -1,5 +1,6 @@
 #!/bin/sh
-# workload_files.sh - a workload without a Dockerfile on a swarm: variables, files, secrets, kept paths and `static`
+# workload_files.sh - a workload without a Dockerfile on a swarm: variables, files, secrets, kept paths, `static`,
+# and autoscaling
 . "${srcdir:-.}/tests/env.sh"
 . "$srcdir/tests/end_to_end/lib/machine.sh"
 . "$srcdir/tests/end_to_end/lib/swarm.sh"
@@ -26,7 +27,8 @@ provider: local
 name: shop
 config:
   defaults: "1.2"
-  swarm: {manager_nodes: 1, worker_nodes: 1}
+  swarm: {manager_nodes: 1, worker_nodes: 1, max_nodes: 2}
+  scaling: {target_cpu_utilization: 2, scale_up_cooldown: 1}
   update: {watch_s: 0}
   workload:
     directory: ./app
@@ -66,6 +68,13 @@ if command -v nginx >/dev/null || [ -x /usr/sbin/nginx ]; then
         --set workload.static=site
     equal "$(ask "$site/")" page
     equal "$(pick '[s["running"] for s in d if s["name"] == "web"]' "$(services)")" "[2]"
+
+    # A worker that autoscaling adds gets the image, and a task.
+    memories exec shop --node worker-1 -- sh -c 'setsid -f timeout 20 sh -c "while :; do :; done" </dev/null >/dev/null 2>&1'
+    expect 0 memories autoscale shop --once --period 10 --json
+    equal "$(pick 'd["action"]' "$out")" up
+    equal "$(pick 'sorted(t["node"] for s in d if s["name"] == "web" for t in s["tasks"])' "$(services)")" \
+        "['manager-1', 'worker-1', 'worker-2']"
 else
     skip_part "nginx is not installed"
 fi

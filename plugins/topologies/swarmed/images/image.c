@@ -257,6 +257,8 @@ int32_t image_of(struct swarm *swarm, json_object *service, const char **image)
 {
     if (image_is_workload(service))
         return workload_image_id(swarm, service, image);
+    if (image_is_ready(service))
+        return ready_image_reference(swarm, service, image);
     if (image_is_built(service))
         return (*image = built_image_name(swarm, service)) ? MEMORIES_OK : plugin_no_memory(swarm->call);
     const char *path, *pinned = pinned_id(swarm->spec, service);
@@ -327,7 +329,7 @@ static int32_t load_one(struct swarm *swarm, const struct swarm_node *const *nod
 int32_t images_load(struct swarm *swarm, const struct swarm_node *const *nodes, size_t count)
 {
     AUTO_JSON json_object *seen = json_object_new_object();
-    int32_t code = count ? old_images_note_built(swarm) : MEMORIES_OK;
+    int32_t code = count ? old_images_note_coming(swarm) : MEMORIES_OK;
     json_each_while(json_get_array(swarm->spec, "services"), service, !code && count)
         code = load_one(swarm, nodes, count, service, seen);
     return code || !count ? code : workload_image_spread(swarm);

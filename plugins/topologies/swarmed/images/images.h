@@ -80,11 +80,19 @@ json_object *workload_image_service(json_object *spec);
 int32_t workload_image_id(struct swarm *swarm, json_object *service, const char **id);
 /* *is_held: a node that answers has the image of such a service, which may be of another spec. */
 int32_t workload_image_is_held(struct swarm *swarm, json_object *service, bool *is_held);
-/* *is_awaited: no node has the spec's image, and the builder has yet to get its shipment. That is so between the
- * batches of a rolling restart. */
+/* *is_awaited: an image of the spec is not built or pinned, and the builder has yet to get its shipment. That is so
+ * between the batches of a rolling restart. */
 int32_t workload_image_is_awaited(struct swarm *swarm, bool *is_awaited);
 /* A step of converge: gives that build to the builder, and to each node that answers and may run it. */
 int32_t workload_image_spread(struct swarm *swarm);
+
+/* ready_image.c: whether a service of the spec is a workload's, and runs an image of a registry. */
+bool image_is_ready(json_object *service);
+/* The name of such an image with its digest. NULL: the builder has not pinned it. The second function fails then. */
+const char *ready_image_find(struct swarm *swarm, json_object *service);
+int32_t ready_image_reference(struct swarm *swarm, json_object *service, const char **reference);
+/* For a request with "pin": fails if the archive of a workload's service has a VOLUME whose files would be lost. */
+int32_t ready_image_check_archive(struct memories_call *call, json_object *request, json_object *service);
 
 /* built_image.c: whether memories builds the image of a service of the spec, and whether on the worker's programs. */
 bool image_is_built(json_object *service);
@@ -131,8 +139,8 @@ int32_t base_image_drop(struct swarm *swarm, json_object *service, const struct 
 /* old_images.c: a step of converge, when the services are as the spec has them. Notes their images; unless the slot
  * waits, it also removes those that are older than the version before. */
 int32_t old_images_tidy(struct swarm *swarm);
-/* Notes the images that are about to be built, so that they go too if the change fails before a service has them. */
-int32_t old_images_note_built(struct swarm *swarm);
+/* Notes the images to be built or pulled, so that they go too if the change fails before a service has them. */
+int32_t old_images_note_coming(struct swarm *swarm);
 /* Whether a workload's image of this name has worked lately. It may have been removed since. */
 bool old_images_had_build(const struct swarm *swarm, const char *name);
 

@@ -215,15 +215,17 @@ static int32_t write_ledger(struct swarm *swarm, json_object *ledger)
     return swarm_update_cluster(swarm, swarm_cluster(swarm), "", &problem);
 }
 
-int32_t old_images_note_built(struct swarm *swarm)
+int32_t old_images_note_coming(struct swarm *swarm)
 {
     AUTO_JSON json_object *ledger = NULL;
     json_each_while(json_get_array(swarm->spec, "services"), service, labels_of(swarm)) {
-        if (!image_is_built(service))
+        const char *pinned = image_is_ready(service) ? ready_image_find(swarm, service) : NULL;
+        if (!pinned && !image_is_built(service))
             continue;
-        const char *name = built_image_name(swarm, service);
+
+        const char *name = pinned ? pinned : built_image_name(swarm, service);
         ledger = ledger ? ledger : read_ledger(swarm);
-        if (!name || json_set_bool(json_ensure_object(ledger, "used"), name, true))
+        if (!name || json_set_bool(json_ensure_object(ledger, "used"), name, !pinned))
             return plugin_no_memory(swarm->call);
     }
     return ledger ? write_ledger(swarm, ledger) : MEMORIES_OK;

@@ -303,7 +303,12 @@ int32_t workload_image_is_awaited(struct swarm *swarm, bool *is_awaited)
 {
     json_object *service = workload_image_service(swarm->spec);
     *is_awaited = false;
-    if (!service || json_get(json_get(swarm->request, "shipped"), json_get_string(service, "built_on")))
+    if (json_get(json_get(swarm->request, "shipped"), BUILDER))
+        return MEMORIES_OK;
+
+    json_each(json_get_array(swarm->spec, "services"), other)
+        *is_awaited |= image_is_ready(other) && !ready_image_find(swarm, other);
+    if (*is_awaited || !service)
         return MEMORIES_OK;
 
     bool is_held;

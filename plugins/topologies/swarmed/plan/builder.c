@@ -9,6 +9,12 @@
 #include "common/product/packages.h"
 #include "plugins/topologies/swarmed/images/images.h"
 
+json_object *swarm_builder_shipment(json_object *spec)
+{
+    json_object *builder = json_find(json_get_array(spec, "nodes"), "name", BUILDER);
+    return json_get_object(json_get_object(builder, "bootstrap"), "shipment");
+}
+
 /* ---- The image ---- */
 
 /* What a version is built from. A secret of the build only grants access, and a timeout changes no file. */
@@ -63,12 +69,10 @@ int32_t builder_plan_image(struct workload *workload)
         return plugin_fail(spec->call, MEMORIES_INVALID, "config.workload.directory",
                            "leave it out, and list the files that the images need in workload.files",
                            "a swarm only builds an image from this directory, and each service has a ready one");
-    if (!directory)
-        return MEMORIES_OK;
 
     json_object *writer = json_set_new_object(workload->builder, "writer");
     code = storage_describe_writer(workload, writer);
-    if (code)
+    if (code || !directory)
         return code;
 
     AUTO_JSON json_object *inputs = describe_inputs(workload);
@@ -113,11 +117,15 @@ static json_object *service_of(const struct workload *workload, json_object *pro
 /* Docker never tells the content of a secret, which the containers of jobs need too. */
 static void add_engine_service(const struct workload *workload, json_object *services, json_object *program)
 {
-    json_object *service = json_add_new_object(services), *secrets = json_get(service_of(workload, program), "secrets");
+    json_object *service = json_add_new_object(services), *planned = service_of(workload, program);
+    const char *image = image_is_archive(planned) ? NULL : json_get_string(planned, "image");
     struct spec *spec = workload->spec;
-    spec->failed |= json_set_string(service, "name", program_name(program));
-    if (secrets)
-        spec->failed |= json_set_new(service, "secrets", json_copy(secrets)) || texts_escape(spec, service);
+    spec->failed |= json_fill(service, JSON_TEXT("name", program_name(program)), JSON_OPTIONAL_TEXT("image", image));
+    storage_list_covered(workload, program, planned, service);
+
+    if (json_get(planned, "secrets"))
+        spec->failed |= json_set_new(service, "secrets", json_copy(json_get(planned, "secrets")));
+    spec->failed |= texts_escape(spec, service);
 }
 
 static void add_engine(const struct workload *workload, json_object *shipment)
@@ -135,6 +143,25 @@ static void add_engine(const struct workload *workload, json_object *shipment)
     json_each(workload->programs, program)
         if (program != workload->application)
             add_engine_service(workload, services, program);
+}
+
+/* Jobs wait while their service has another version. It covers all that can change the code or make `release` due. */
+static void add_version(const struct workload *workload, json_object *engine)
+{
+    static const char *const of_service[] = { "image", "image_archive", NULL };
+    struct spec *spec = workload->spec;
+    json_object *application = service_of(workload, workload->application);
+    json_object *key = json_get(json_get(spec->document, "release"), "key");
+    AUTO_JSON json_object *inputs =
+        json_build(JSON_OPTIONAL_REF("rebuilt", json_get(spec->config, "rebuilt_at")), JSON_OPTIONAL_REF("key", key),
+                   JSON_OPTIONAL_REF("env", key ? json_get(application, "env") : NULL));
+    json_each(workload->programs, program) {
+        json_object *image = json_add_new_object(json_ensure_array(inputs, "images"));
+        spec->failed |= json_take_members(image, service_of(workload, program), of_service);
+    }
+
+    const char *version = digest_of(spec, inputs);
+    spec->failed |= !version || json_set_string(engine, "version", version);
 }
 
 static int32_t complete_job(const struct workload *workload, json_object *job)
@@ -159,6 +186,7 @@ static int32_t add_shipment(const struct workload *workload)
     spec->failed |= json_set(bootstrap, "shipment", json_ref(shipment)) ||
                     json_set_optional_ref(shipment, "registries", json_get(spec->config, "registries"));
     add_engine(workload, shipment);
+    add_version(workload, json_get(shipment, "engine"));
 
     const struct spec_opening receiver = { "memories-receiver", "tcp", SPEC_OPERATORS,
                                            (const int[]){ SPEC_RECEIVER_PORT }, 1 };
@@ -200,25 +228,12 @@ static const char *release_key(const struct workload *workload, json_object *com
     return failed ? NULL : digest_of(workload->spec, inputs);
 }
 
-/* Docker pulls a tag whenever a task starts. */
-static void warn_of_tag(const struct workload *workload)
-{
-    const char *image = json_get_string(json_get(workload->application, CONTAINER), "image");
-    if (image && !strchr(image, '@'))
-        spec_warn(workload->spec,
-                  "if the tag of %s moves, Docker starts the new code without running `release`; name the image by "
-                  "its digest, or give each version a tag of its own",
-                  image);
-}
-
 static int32_t add_release(const struct workload *workload)
 {
     struct spec *spec = workload->spec;
     json_object *command = json_get(workload->asked, "release");
     if (!command)
         return MEMORIES_OK;
-
-    warn_of_tag(workload);
 
     const char *key = release_key(workload, command);
     json_object *release = json_set_new_object(spec->document, "release");
@@ -250,5 +265,5 @@ int32_t builder_plan(const struct workload *workload)
         return MEMORIES_OK;
 
     install_packages(workload);
-    return FIRST_FAILURE(check_receiver_port(workload->spec), add_shipment(workload), add_release(workload));
+    return FIRST_FAILURE(check_receiver_port(workload->spec), add_release(workload), add_shipment(workload));
 }

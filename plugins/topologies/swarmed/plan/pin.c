@@ -145,6 +145,8 @@ int32_t swarm_pin(struct memories_call *call, json_object *request)
         json_object *service = json_at(services, i);
         if (image_has_programs(service) && (code = built_image_pin(call, request, service, &programs, result)))
             return code;
+        if ((code = ready_image_check_archive(call, request, service)))
+            return code;
         failed = (image_has_programs(service) ? pin_worker : pin_archive)(call, request, service, i, result);
         if (!failed && service_orders_certificates(service) && (code = require_lego(call, request, service, result)))
             return code;

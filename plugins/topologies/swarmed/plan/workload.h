@@ -10,8 +10,6 @@
 #include "plugins/common/workload/workload.h"
 #include "plugins/topologies/swarmed/swarmed.h"
 
-#define BUILDER "manager-1"
-
 struct workload {
     struct spec *spec;
     int node_count;
@@ -58,6 +56,9 @@ int texts_escape(struct spec *spec, json_object *value);
 
 /* Gives the program's entry its files and volumes, and binds it to the builder if it has a volume. */
 int32_t storage_plan(const struct workload *workload, json_object *program, json_object *entry);
+/* Sets holder.covered to the paths at which the image of the program's service may have a VOLUME. */
+void storage_list_covered(const struct workload *workload, json_object *program, json_object *service,
+                          json_object *holder);
 /* Whether a program mounts WORKLOAD_VOLUME. */
 bool storage_has_data(const struct workload *workload);
 /* Gives `writer` the "user" and "working_dir" for which the builder prepares that volume, unless they are the image's.

@@ -257,20 +257,20 @@ int32_t storage_describe_writer(const struct workload *workload, json_object *wr
     return FIRST_FAILURE(choose_user(workload, writer), choose_working_dir(workload, writer));
 }
 
-/* Docker gives a new volume the owner of the image's directory, and only a built image has one at WORKLOAD_DATA. */
-static int32_t check_data_of_ready_image(struct spec *spec, json_object *program)
+/* The builder gives the volume to the image's user, but it does not get an archive. */
+static int32_t check_data_of_archive(struct spec *spec, json_object *program)
 {
     const char *user = container_text(program, "user");
     if (user && !is_root(user))
         return plugin_fail(spec->call, MEMORIES_INVALID, workload_key(spec, program, "image_user"),
                            "in place of %d, use a directory that this user has in the image, as in volumes: "
                            "[\"data:/var/lib/app\"]",
-                           "with a ready image, %%d belongs to root on a swarm, and user %s can't write to it", user);
+                           "with image_archive, %%d belongs to root on a swarm, and user %s can't write to it", user);
 
     if (!user)
         spec_warn(spec,
-                  "%%d belongs to root in the ready image of service %s; if that has another USER, use `volumes` at a "
-                  "directory of that user",
+                  "with image_archive, %%d belongs to root; if the image of service %s has another USER, use `volumes` "
+                  "at a directory of that user",
                   program_name(program));
     return MEMORIES_OK;
 }
@@ -299,8 +299,8 @@ int32_t storage_plan(const struct workload *workload, json_object *program, json
         code = add_volume(workload, entry, volume, workload_key(spec, program, "volumes"));
 
     const char *need = find_need_of_data(workload, program);
-    if (!code && need && !workload->image)
-        code = check_data_of_ready_image(spec, program);
+    if (!code && need && json_get(entry, "image_archive"))
+        code = check_data_of_archive(spec, program);
     if (code)
         return code;
 
@@ -310,9 +310,21 @@ int32_t storage_plan(const struct workload *workload, json_object *program, json
     }
     if (json_get(entry, "volumes"))
         bind_to_builder(spec, entry, need ? need : "its volumes");
-    else if (!json_get(entry, "built_on"))
-        spec_warn(spec,
-                  "service %s has no `volumes`: what a task writes is lost with it, also in a VOLUME of its image",
-                  program_name(program));
     return MEMORIES_OK;
+}
+
+void storage_list_covered(const struct workload *workload, json_object *program, json_object *service,
+                          json_object *holder)
+{
+    json_object *container = json_get(program, CONTAINER), *covered = json_set_new_array(holder, "covered");
+    struct spec *spec = workload->spec;
+    spec->failed |= !covered || json_add_all(covered, json_get(container, "disposable"));
+    json_each(json_get(service, "volumes"), volume)
+        spec->failed |= json_add_string(covered, json_get_string(volume, "path"));
+
+    /* As on a standalone, shipped files take the place of a VOLUME. */
+    json_each_string(json_get(container, "volumes"), text) {
+        const char *target = strchr(text, ':') + 1;
+        spec->failed |= *text == '%' && json_add_format(covered, "%.*s", (int)strcspn(target, ":"), target);
+    }
 }

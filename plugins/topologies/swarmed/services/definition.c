@@ -212,6 +212,12 @@ static int add_endpoint(json_object *spec, json_object *service)
     return failed;
 }
 
+static int add_version(const struct swarm *swarm, json_object *service, json_object *labels)
+{
+    json_object *version = json_get(json_get(swarm_builder_shipment(swarm->spec), "engine"), "version");
+    return json_get(service, "of_workload") ? json_set_optional_ref(labels, LABEL_VERSION, version) : 0;
+}
+
 /* The whole, with itself as a label: what Docker gives back has defaults in it, and could not be compared. */
 int32_t definition_make(struct swarm *swarm, json_object *service, json_object **made)
 {
@@ -230,7 +236,7 @@ int32_t definition_make(struct swarm *swarm, json_object *service, json_object *
     json_object *labels = definition ? json_set_new_object(spec, "Labels") : NULL;
     failed |= json_set_string(labels, LABEL_DEPLOYMENT, swarm->deployment);
     failed |= json_set_string(labels, LABEL_DEFINITION, definition);
-    failed |= registry_label(swarm, service, labels);
+    failed |= registry_label(swarm, service, labels) | add_version(swarm, service, labels);
     if (failed || !labels)
         return plugin_no_memory(swarm->call);
     *made = STEAL(spec);

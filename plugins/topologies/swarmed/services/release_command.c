@@ -42,20 +42,6 @@ static json_object *application_of(const struct swarm *swarm)
     return service_of_spec(swarm, json_get_string(release_of(swarm), "service"));
 }
 
-static json_object *shipment_of(json_object *node)
-{
-    return json_get_object(json_get_object(node, "bootstrap"), "shipment");
-}
-
-/* The node of the spec that runs the workload's jobs; or NULL. */
-static json_object *builder_of(const struct swarm *swarm)
-{
-    json_each(json_get_array(swarm->spec, "nodes"), node)
-        if (json_get(shipment_of(node), "engine"))
-            return node;
-    return NULL;
-}
-
 /* ---- What the command needs ---- */
 
 bool release_command_may_need(const struct swarm *swarm, json_object *service)
@@ -95,7 +81,7 @@ static void await_helpers(struct swarm *swarm)
 /* A migration that waits for a job's locks in the database holds up all queries behind it. */
 static int32_t await_jobs(struct swarm *swarm)
 {
-    const struct swarm_node *builder = swarm_find(swarm, json_get_string(builder_of(swarm), "name"));
+    const struct swarm_node *builder = swarm_find(swarm, BUILDER);
     if (!builder)
         return MEMORIES_OK;
 
@@ -194,7 +180,7 @@ static int32_t reject_job(struct swarm *swarm, json_object *history, const struc
 static bool has_files_of_backup(const struct swarm *swarm)
 {
     json_object *digests = json_get_array(swarm->request, "restored_bundles");
-    const char *digest = text_after(json_get_string(shipment_of(builder_of(swarm)), "directory"), "bundle:");
+    const char *digest = text_after(json_get_string(swarm_builder_shipment(swarm->spec), "directory"), "bundle:");
     return digest && json_has_string(digests, digest);
 }
 

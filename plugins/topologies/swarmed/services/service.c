@@ -116,6 +116,7 @@ static bool is_as_wanted(json_object *listed, json_object *wanted)
            !label_in(service_listed_spec(listed), LABEL_RECREATED) &&
            text_is_same(label_in(service_listed_spec(listed), LABEL_RESTART), label_in(wanted, LABEL_RESTART)) &&
            text_is_same(label_in(service_listed_spec(listed), LABEL_LOGIN), label_in(wanted, LABEL_LOGIN)) &&
+           text_is_same(label_in(service_listed_spec(listed), LABEL_VERSION), label_in(wanted, LABEL_VERSION)) &&
            (pace_is_on(listed) || service_replicas(service_listed_spec(listed)) == service_replicas(wanted));
 }
 

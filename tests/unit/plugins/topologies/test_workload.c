@@ -116,9 +116,13 @@ static const struct {
     { DOCKERFILE ", keep: [/a], services: {web: a, mail: {working_dir: /b}}", SHIPMENT "/engine/working_dir", "null" },
     { DOCKERFILE ", keep: [a], image_user: shop, services: {web: {image_user: root}, mail: b}", SHIPMENT "/engine/user",
       "shop" },
-    { "image: a, port: 80, command: [b, '%d']", "/warnings/0",
-      "'%d belongs to root in the ready image of service workload; if that has another USER, use `volumes` at a "
+    { "image_archive: 'bundle:1', port: 80, command: [b, '%d']", "/warnings/0",
+      "'with image_archive, %d belongs to root; if the image of service workload has another USER, use `volumes` at a "
       "directory of that user'" },
+    { "image: a, image_user: shop, command: [b, '%d']", SHIPMENT "/engine/user", "shop" },
+    { "image: a, disposable: [/a], volumes: ['db:/b:ro', '%c/d:/c'], files: [{path: '%c/d/a', content: b}]",
+      SHIPMENT "/engine/services/0", "{name: web, image: a, covered: [/a, /b, /c]}" },
+    { "disposable: [/a], image: a, services: {web: b, db: {image: c}}", SHIPMENT "/engine/services/1/covered", "[]" },
     { DOCKERFILE ", environment: {A: '%d'}, services: {web: a, db: {image: b}}", "/services/1/volumes", "null" },
     { "image: a, volumes: ['db:/var/db:ro']", WEB "/volumes", "[{name: db, path: /var/db, read_only: true}]" },
     /* Files */
@@ -131,10 +135,6 @@ static const struct {
       "'%% %{secret:b}'" },
     /* The release command and jobs */
     { DOCKERFILE ", release: migrate now", "/release/command", "[migrate, now]" },
-    { "image: 'a:1', release: b, volumes: ['db:/db']", "/warnings/2",
-      "'if the tag of a:1 moves, Docker starts the new code without running `release`; name the image by its digest, "
-      "or give each version a tag of its own'" },
-    { "image: 'a@sha256:12', release: b, volumes: ['db:/db']", "/warnings/3", "null" },
     { DOCKERFILE ", release: a, release_timeout_s: 5", "/release/timeout_s", "5" },
     { DOCKERFILE ", jobs: {j: {at: '0 3 * * *', command: 'date +%%s'}}", SHIPMENT "/jobs/0/command", "[date, '+%%s']" },
     { DOCKERFILE ", jobs: {j: {at: '0 3 * * *', command: a}}, jobs_paused: true", SHIPMENT "/jobs/0/paused", "true" },
@@ -195,6 +195,23 @@ START_TEST(only_new_inputs_make_a_new_version)
 }
 END_TEST
 
+/* Each of them can make the release command due without a new image. */
+static const char *const new_versions[] = {
+    "image: a, release: c",
+    "image: a, release: b, environment: {DATABASE_URL: c}",
+    "image: a, release: b" BESIDE "rebuilt_at: today",
+};
+
+START_TEST(jobs_wait_for_a_version_with_the_same_image)
+{
+    AUTO_JSON json_object *before = planned("image: a, release: b", SHIPMENT "/engine/version");
+    AUTO_JSON json_object *scaled = planned("image: a, release: b, replicas: 9", SHIPMENT "/engine/version");
+    AUTO_JSON json_object *after = planned(new_versions[_i], SHIPMENT "/engine/version");
+    ck_assert(json_equal(before, scaled));
+    ck_assert(!json_equal(before, after));
+}
+END_TEST
+
 START_TEST(another_source_of_a_file_runs_the_release_command)
 {
     AUTO_JSON json_object *before =
@@ -239,7 +256,7 @@ static const struct {
       "absolute paths" },
     { DOCKERFILE ", keep: [a], services: {web: a, mail: {image_user: b}}", "workload.services.mail.image_user",
       "one owner" },
-    { "image: a, image_user: shop, command: [b, '%d']", "workload.image_user", "volumes:" },
+    { "image_archive: 'bundle:1', image_user: shop, command: [b, '%d']", "workload.image_user", "volumes:" },
     { DOCKERFILE ", services: {web: a, db: {image: b, environment: {A: '%d/b'}}}", "workload.services.db.image",
       "volumes:" },
     { DOCKERFILE ", services: {web: a, db: {image: b, command: [c, '%d']}}", "workload.services.db.image", "volumes:" },
@@ -319,6 +336,7 @@ int main(void)
     tcase_add_loop_test(test_case, only_new_inputs_make_a_new_version, 0, (int)ARRAY_COUNT(changes));
     tcase_add_loop_test(test_case, what_a_swarm_lacks_is_refused_with_advice, 0, (int)ARRAY_COUNT(refusals));
     tcase_add_test(test_case, the_image_depends_on_who_writes_its_kept_files);
+    tcase_add_loop_test(test_case, jobs_wait_for_a_version_with_the_same_image, 0, ARRAY_COUNT(new_versions));
     tcase_add_test(test_case, another_source_of_a_file_runs_the_release_command);
     tcase_add_test(test_case, a_standalone_refuses_replicas);
     tcase_add_loop_test(test_case, the_tables_have_each_key_of_the_schema, 0, 2);

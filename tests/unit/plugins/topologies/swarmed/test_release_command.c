@@ -10,7 +10,7 @@
 #include "tests/unit/plugins/topologies/swarmed/swarmed_fixture.h"
 
 #define JOB "memories-release"
-#define WORKLOAD(more) "'workload':{'image':'shop:1','release':['migrate'],'release_timeout_s':60" more "}"
+#define WORKLOAD(more) "'workload':{'image':'shop@sha256:1','release':['migrate'],'release_timeout_s':60" more "}"
 
 #define STARTED "2026-01-01T10:00:00Z"
 #define OVERDUE "2026-01-01T10:02:00Z"
