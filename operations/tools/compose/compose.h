@@ -64,6 +64,16 @@ struct import_port {
     bool is_local; /* it is published on loopback only */
 };
 
+/* In the words of the long form; NULL for what is not given. */
+struct compose_port {
+    const char *host_ip, *published, *target, *protocol;
+};
+
+struct compose_volume {
+    const char *type, *source, *target;
+    bool is_read_only;
+};
+
 struct import_file {
     const char *key;
     const char *path;           /* in the container */
@@ -192,6 +202,11 @@ void container_set_placeholder(struct import_service *service);
 /* The same with a note, for a service that has neither an image nor a build. */
 void container_note_no_image(struct import_service *service);
 void container_carry(struct import_service *service); /* command, user, working directory */
+
+/* ports.c: [[HOST_IP:]PUBLISHED:]TARGET[/PROTOCOL], or a mapping, whose keys it takes. */
+struct compose_port ports_read(struct import *import, json_object *entry, const char *key);
+/* mounts.c: [SOURCE:]TARGET[:OPTIONS], or a mapping, whose keys it takes. */
+struct compose_volume mounts_read_volume(struct import *import, json_object *entry, const char *key);
 
 void ports_carry(struct import_service *service);  /* ports.c */
 void mounts_carry(struct import_service *service); /* mounts.c: volumes, configs, secrets */

@@ -185,16 +185,10 @@ static void carry_bind(const struct mount *mount, const char *source, const char
         carry_directory(mount, source, target, is_read_only);
 }
 
-struct volume {
-    const char *type, *source, *target;
-    bool is_read_only;
-};
-
-/* [SOURCE:]TARGET[:OPTIONS], or a mapping. */
-static struct volume read_volume(struct import *import, json_object *entry, const char *key)
+struct compose_volume mounts_read_volume(struct import *import, json_object *entry, const char *key)
 {
     const char *text = compose_text(entry), *colon = text ? strchr(text, ':') : NULL;
-    struct volume volume = { .target = text };
+    struct compose_volume volume = { .target = text };
     if (colon) {
         const char *options = colon + 1 + strcspn(colon + 1, ":");
         volume.source = import_format(import, "%.*s", (int)(colon - text), text);
@@ -217,7 +211,7 @@ static struct volume read_volume(struct import *import, json_object *entry, cons
 static void carry_volume(const struct mount *mount, json_object *entry)
 {
     struct import *import = mount->service->import;
-    struct volume volume = read_volume(import, entry, mount->key);
+    struct compose_volume volume = mounts_read_volume(import, entry, mount->key);
     if (!compose_is_absolute(volume.target)) {
         import_note_wrong(import, mount->key, "an absolute path in the container");
     } else if (!strcmp(volume.type, "bind") && volume.source) {

@@ -7,11 +7,6 @@
 #define RANGE_PORTS_MAX 100
 #define PORT_BYTES 64 /* about, in the configuration */
 
-/* In the words of the long form; NULL for what is not given. */
-struct port {
-    const char *host_ip, *published, *target, *protocol;
-};
-
 struct range {
     int64_t first, last;
 };
@@ -25,11 +20,10 @@ static const char *cut_last(struct import *import, const char **text, char separ
     return found ? found + 1 : NULL;
 }
 
-/* [[HOST_IP:]PUBLISHED:]TARGET[/PROTOCOL], or a mapping. */
-static struct port read_port(struct import *import, json_object *entry, const char *key)
+struct compose_port ports_read(struct import *import, json_object *entry, const char *key)
 {
     const char *rest = compose_text(entry);
-    struct port port = { 0 };
+    struct compose_port port = { 0 };
     if (!rest) {
         port.host_ip = import_take_text(import, entry, "host_ip");
         port.published = import_take_text(import, entry, "published");
@@ -102,7 +96,7 @@ static void note_unpublished(struct import *import, const char *key, const char 
 static void carry_port(struct import_service *service, json_object *entry, const char *key)
 {
     struct import *import = service->import;
-    struct port port = read_port(import, entry, key);
+    struct compose_port port = ports_read(import, entry, key);
     bool is_udp = compose_is_among(port.protocol, "udp");
     bool is_local = import->target->has_local_ports && compose_is_among(port.host_ip, "127.0.0.1 ::1 [::1]");
     bool is_for_all = !port.host_ip || !*port.host_ip || compose_is_among(port.host_ip, "0.0.0.0 :: [::]");

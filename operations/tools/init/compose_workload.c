@@ -1,13 +1,12 @@
 /* compose_workload.c - the volumes, variables, processes and stores of a Compose file become those of the workload */
 #include <string.h>
 
-#include "operations/tools/init/declared.h"
+#include "operations/tools/init/inventory.h"
 
 struct carrier {
     struct project *project;
     const struct composition *compose;
     json_object *variables; /* the application's {name: {"value", "file", "missing", "is_required"}} */
-    json_object *secrets;   /* {a store's password or its variable: the name of its secret} */
 };
 
 static const char *text_of(const struct carrier *carrier, json_object *value)
@@ -89,6 +88,21 @@ static json_object *find_references(const struct carrier *carrier, const char *h
     return names;
 }
 
+/* A service has only one name on the node, so that replaces another by which variables lead to it. */
+static void use_service_name(const struct carrier *carrier, const char *name, const char *other)
+{
+    struct project *project = carrier->project;
+    json_each_string(*other ? find_references(carrier, other) : NULL, key) {
+        json_object *variable = json_get(carrier->variables, key);
+        const char *value = json_get_string(variable, "value");
+        const char *login = strrchr(value, '@') ?: strstr(value, "://") ?: value;
+        const char *found = strstr(login, other);
+        if (found)
+            project->no_memory |= json_set_format(variable, "value", "%.*s%s%s", (int)(found - value), value, name,
+                                                  found + strlen(other)) != 0;
+    }
+}
+
 /* A value is final once it has specifiers. */
 static void settle(const struct carrier *carrier, const char *name, const char *value)
 {
@@ -114,9 +128,10 @@ static bool carry_bound_files(const struct carrier *carrier, json_object *mount,
         project->no_memory |= json_add_format(json_ensure_array(to, "volumes"), "%%p/%s:%s",
                                               project_escape(project, source), target) != 0;
         project_state(project, "mounts_files", "yes");
-        if (project_has(project, source))
-            project_ask(project, file, "%s is mounted as it is; see that it has no example's address or password",
-                        source);
+        if (project_has(project, source) && to == project->workload) {
+            project_say(project, file, "%s is mounted as it is", source);
+            inventory_add_mounted(project, source);
+        }
         return true;
     }
     if (*source && (is_read_only || rules_match(project, target, "\\.sock$|{settings_name}"))) {
@@ -160,6 +175,28 @@ static void carry_command(const struct carrier *carrier, json_object *from, json
         project->no_memory |= json_set_string(to, "command", text) != 0;
     else if (*text)
         project->no_memory |= json_set(to, "command", words_of(carrier, command)) != 0;
+}
+
+static void ask_for_rest(const struct carrier *carrier, const char *name, json_object *service)
+{
+    static const char *const keys[] = { "extends", "configs", "privileged", "cap_add", "devices", NULL };
+    struct project *project = carrier->project;
+    const struct composition *compose = carrier->compose;
+
+    for (const char *const *key = keys; *key; key++) {
+        if (json_get(service, *key))
+            project_ask(project, compose->file, "`%s` of %s is not taken; see whether the service works without", *key,
+                        name);
+    }
+
+    const char *written = json_object_get_string(json_get(service, "environment")) ?: "";
+    if (json_get(service, "secrets") && !strstr(written, "_FILE"))
+        project_ask(project, compose->file, "`secrets` of %s is not taken; give it \"secret:NAME\" in variables", name);
+
+    const char *file = composition_env_file(project, compose, service);
+    if (file && (!compose->example || json_count(json_get(service, "env_file")) > 1))
+        project_ask(project, compose->file,
+                    "`env_file` of %s is not read; add the variables of %s to its `environment`", name, file);
 }
 
 /* ---- Stores ---- */
@@ -211,9 +248,9 @@ static bool is_for_image(struct project *project, const char *name, const char *
     return strlen(prefix) > 3 && strcmp(prefix, "REDIS") && strcasestr(image, prefix);
 }
 
-/* Returns the name of the secret that the application logs in with, or NULL. */
+/* Returns the name of the secret that the application logs in with, or NULL. secrets: gets {identity: its name}. */
 static const char *carry_store_variables(const struct carrier *carrier, const char *label, json_object *from,
-                                         json_object *to)
+                                         json_object *to, json_object *secrets)
 {
     struct project *project = carrier->project;
     const char *image = json_get_string(to, "image");
@@ -236,8 +273,8 @@ static const char *carry_store_variables(const struct carrier *carrier, const ch
             const char *identity = identity_of(project, name, variable);
             bool is_root = strstr(name, "ROOT");
             const char *secret = project_format(project, "%s-%s", label, is_root ? "root" : "password");
-            if (!is_root || !json_get(carrier->secrets, identity))
-                project->no_memory |= json_set_string(carrier->secrets, identity, secret) != 0;
+            if (!is_root || !json_get(secrets, identity))
+                project->no_memory |= json_set_string(secrets, identity, secret) != 0;
             if (!is_root || !login)
                 login = secret;
             value = project_format(project, "secret:%s", secret);
@@ -279,6 +316,40 @@ static const char *redirect(struct project *project, const char *value, const ch
     return project_format(project, "%.*s:%%{secret:%s:url}@%s", user_end, value, secret, rest);
 }
 
+/* Equal examples do not make two passwords one. So the variable's name has to tie it to the store as well. */
+static bool is_for_store(struct project *project, const char *key, const char *name, json_object *store,
+                         json_object *references)
+{
+    if (json_get(json_get(store, "environment"), key) || strcasestr(key, name))
+        return true;
+    if (rules_match(project, json_get_string(store, "image"), "{database_image}") &&
+        rules_match(project, key, "{database_password}"))
+        return true;
+
+    /* DB_HOST leads to the store, so DB_PASSWORD is for it. */
+    json_each_string(references, reference) {
+        const char *end = strrchr(reference, '_');
+        if (end && !strncmp(key, reference, (size_t)(end - reference) + 1) && !variables_is_own_key(project, key) &&
+            !rules_match(project, key + (end - reference), "^_.*_"))
+            return true;
+    }
+    return false;
+}
+
+/* Gives the store's new secrets to the application's variables that had its passwords. */
+static void share_secrets(const struct carrier *carrier, const char *name, json_object *store, json_object *references,
+                          json_object *secrets)
+{
+    struct project *project = carrier->project;
+    json_each_member(carrier->variables, key, variable) {
+        const char *secret = json_get_string(secrets, identity_of(project, key, variable));
+        if (!secret || !variables_sounds_secret(project, key))
+            continue;
+        if (json_get(variable, "missing") || is_for_store(project, key, name, store, references))
+            settle(carrier, key, project_format(project, "secret:%s", secret));
+    }
+}
+
 static void carry_store(const struct carrier *carrier, const char *name, json_object *from, json_object *references)
 {
     struct project *project = carrier->project;
@@ -290,7 +361,9 @@ static void carry_store(const struct carrier *carrier, const char *name, json_ob
     /* Only the application reaches a store, so it can do without a password that its command would show. */
     if (!strstr(text_of(carrier, json_get(from, "command")), "requirepass"))
         carry_command(carrier, from, to);
-    const char *secret = carry_store_variables(carrier, label, from, to);
+    json_object *secrets = project_new_object(project);
+    const char *secret = carry_store_variables(carrier, label, from, to, secrets);
+    share_secrets(carrier, name, to, references, secrets);
 
     int count = 0;
     json_each(composition_mounts(project, carrier->compose, from), mount) {
@@ -304,7 +377,8 @@ static void carry_store(const struct carrier *carrier, const char *name, json_ob
     const char *command = json_object_get_string(json_get(to, "command")) ?: "";
     json_each_string(references, key) {
         const char *value = json_get_string(json_get(carrier->variables, key), "value");
-        settle(carrier, key, redirect(project, value, name, secret, command));
+        if (value)
+            settle(carrier, key, redirect(project, value, name, secret, command));
     }
 
     image_add_process(project, label, to);
@@ -313,9 +387,7 @@ static void carry_store(const struct carrier *carrier, const char *name, json_ob
         project_state(project, "database_service", label);
         project_state(project, "database_secret", secret);
     }
-    if (json_get(from, "env_file") && !carrier->compose->example)
-        project_ask(project, file, "`env_file` of %s is not read; add the variables of %s to that service", name,
-                    composition_env_file(project, carrier->compose, from) ?: "that file");
+    ask_for_rest(carrier, name, from);
     if (json_count(references))
         return;
 
@@ -348,6 +420,8 @@ static void carry_other(const struct carrier *carrier, const char *name, json_ob
     struct project *project = carrier->project;
     const struct composition *compose = carrier->compose;
     const char *image = composition_image(project, compose, service);
+    use_service_name(carrier, name, text_of(carrier, json_get(service, "container_name")));
+    use_service_name(carrier, name, text_of(carrier, json_get(service, "hostname")));
     json_object *references = find_references(carrier, name);
     bool is_needed = json_count(references) || depends_on(json_get(compose->services, compose->main), name) ||
                      rules_match(project, image, "{store_image}");
@@ -411,27 +485,6 @@ static void carry_own_variables(const struct carrier *carrier, const char *name,
     }
 }
 
-static void ask_for_rest(const struct carrier *carrier, const char *name, json_object *service)
-{
-    static const char *const keys[] = { "extends", "configs", "privileged", "cap_add", "devices", NULL };
-    struct project *project = carrier->project;
-    const struct composition *compose = carrier->compose;
-
-    for (const char *const *key = keys; *key; key++) {
-        if (json_get(service, *key))
-            project_ask(project, compose->file, "`%s` of %s is not taken; see whether the service works without", *key,
-                        name);
-    }
-
-    const char *written = json_object_get_string(json_get(service, "environment")) ?: "";
-    if (json_get(service, "secrets") && !strstr(written, "_FILE"))
-        project_ask(project, compose->file, "`secrets` of %s is not taken; give it \"secret:NAME\" in variables", name);
-
-    const char *file = composition_env_file(project, compose, service);
-    if (file && (!compose->example || json_count(json_get(service, "env_file")) > 1))
-        project_ask(project, compose->file, "`env_file` is not read; add the variables of %s to `environment`", file);
-}
-
 static void carry_arguments(const struct carrier *carrier, json_object *service)
 {
     struct project *project = carrier->project;
@@ -489,18 +542,10 @@ static void carry_process(const struct carrier *carrier, const char *name, json_
     image_add_process(project, is_main ? "web" : label_of(project, name), to);
 }
 
-/* A variable can have the same example as a store's password, and yet be sent to another party. */
-static bool is_for_other_party(struct project *project, const char *name)
-{
-    if (rules_match(project, name, "{bucket_name}"))
-        return !rules_hold(project, "$compose_images ~ minio");
-    return rules_match(project, name, "{outside_name}");
-}
-
 void carry_compose(struct project *project, const struct declared *declared)
 {
     const struct composition *compose = &declared->compose;
-    struct carrier carrier = { project, compose, .secrets = project_new_object(project) };
+    struct carrier carrier = { project, .compose = compose };
     carrier.variables = read_variables(&carrier, json_get(compose->services, compose->main));
     carry_arguments(&carrier, json_get(compose->services, compose->main));
 
@@ -511,13 +556,6 @@ void carry_compose(struct project *project, const struct declared *declared)
             carry_process(&carrier, name, service);
     }
 
-    json_each_member(carrier.variables, key, variable) {
-        const char *secret = json_get_string(carrier.secrets, identity_of(project, key, variable));
-        bool is_own = variables_is_own_key(project, key) ||
-                      (rules_match(project, key, "{own_password}") && !rules_match(project, key, "{foreign_name}"));
-        if (secret && variables_sounds_secret(project, key) && !is_own && !is_for_other_party(project, key))
-            project_set(project, "environment", key, project_format(project, "secret:%s", secret));
-        else
-            variables_note_declared(project, key, variable);
-    }
+    json_each_member(carrier.variables, key, variable)
+        variables_note_declared(project, key, variable);
 }

@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "operations/config/config.h"
+#include "operations/tools/compose/compose.h"
 #include "operations/tools/init/declared.h"
 
 #define SERVICES_MAX 64
@@ -48,53 +49,62 @@ json_object *composition_variables(struct project *project, json_object *holder,
     return variables;
 }
 
-/* "a:b:c" as a list. */
-static json_object *split_at_colons(struct project *project, const char *text)
+/* A copy of an entry of `volumes` or `ports`, with the values of variables. */
+static json_object *substitute_entry(struct project *project, const struct composition *compose, json_object *entry)
 {
-    json_object *parts = project_new_array(project);
-    do {
-        int length = (int)strcspn(text, ":");
-        project->no_memory |= json_add_format(parts, "%.*s", length, text) != 0;
-        text += length;
-    } while (*text++);
-    return parts;
+    if (!json_object_is_type(entry, json_type_object))
+        return project_keep(project, json_object_new_string(composition_text(project, compose, entry)));
+
+    json_object *copy = project_new_object(project);
+    json_each_member(entry, key, value)
+        project->no_memory |= json_set_string(copy, key, composition_text(project, compose, value)) != 0;
+    return copy;
+}
+
+/* An import that only reads entries. The project owns its texts, and its notes are dropped. */
+static struct import begin_reading(struct project *project)
+{
+    return (struct import){ .target = &import_standalone, .kept = project->kept, .notes = project_new_array(project) };
+}
+
+static void end_reading(struct project *project, struct import *import)
+{
+    project->no_memory |= import->error != NULL;
+    memories_error_free(import->error);
 }
 
 json_object *composition_mounts(struct project *project, const struct composition *compose, json_object *service)
 {
+    struct import import = begin_reading(project);
     json_object *mounts = project_new_array(project);
-    json_each(json_get_array(service, "volumes"), volume) {
-        const char *source = substitute(project, compose, json_get_string(volume, "source"));
-        const char *target = substitute(project, compose, json_get_string(volume, "target"));
-        bool is_read_only = json_says(volume, "read_only", "true");
-        if (json_object_is_type(volume, json_type_string)) {
-            json_object *parts = split_at_colons(project, composition_text(project, compose, volume));
-            source = json_count(parts) > 1 ? json_string_at(parts, 0) : "";
-            target = json_string_at(parts, json_count(parts) > 1) ?: "";
-            is_read_only = text_begins_with(json_string_at(parts, 2) ?: "", "ro");
-        }
-        if (*target != '/' || json_says(volume, "type", "tmpfs"))
+    json_each(json_get_array(service, "volumes"), entry) {
+        struct compose_volume volume = mounts_read_volume(&import, substitute_entry(project, compose, entry), "");
+        if (!compose_is_absolute(volume.target) || !strcmp(volume.type, "tmpfs"))
             continue;
 
-        const char *written = source;
-        source = *source && strchr("./", *source) ? syntax_path(project, compose->folder, source) : "";
+        const char *written = volume.source ?: "";
+        bool is_path = !strcmp(volume.type, "bind") && *written && *written != '~';
+        const char *source = is_path ? syntax_path(project, compose->folder, written) : "";
         project->no_memory |= json_add_object(mounts, JSON_TEXT("name", written), JSON_TEXT("source", source),
-                                              JSON_TEXT("target", syntax_path(project, "/", target)),
-                                              JSON_BOOL("is_read_only", is_read_only)) != 0;
+                                              JSON_TEXT("target", syntax_path(project, "/", volume.target)),
+                                              JSON_BOOL("is_read_only", volume.is_read_only)) != 0;
     }
+    end_reading(project, &import);
     return mounts;
 }
 
 json_object *composition_ports(struct project *project, const struct composition *compose, json_object *service)
 {
+    struct import import = begin_reading(project);
     json_object *ports = project_new_array(project);
-    json_each(json_get_array(service, "ports") ?: json_get_array(service, "expose"), port) {
-        const char *text = composition_text(project, compose, json_get(port, "target") ?: port);
-        const char *last = strrchr(text, ':') ? strrchr(text, ':') + 1 : text;
-        const char *number = project_format(project, "%.*s", (int)strspn(last, DIGITS), last);
-        if (*number && !strstr(last, "/udp") && !json_has_string(ports, number))
+    json_each(json_get_array(service, "ports") ?: json_get_array(service, "expose"), entry) {
+        struct compose_port port = ports_read(&import, substitute_entry(project, compose, entry), "");
+        const char *target = port.target ?: "";
+        const char *number = project_format(project, "%.*s", (int)strspn(target, DIGITS), target);
+        if (*number && !text_equals(port.protocol, "udp") && !json_has_string(ports, number))
             project->no_memory |= json_add_string(ports, number) != 0;
     }
+    end_reading(project, &import);
     return ports;
 }
 
@@ -122,6 +132,15 @@ bool composition_is_own(struct project *project, const struct composition *compo
     return compose->dockerfile && text_equals(find_dockerfile(project, compose, service), compose->dockerfile);
 }
 
+bool composition_has_application(struct project *project, const struct composition *compose)
+{
+    if (!compose->main)
+        return false;
+    const char *image = composition_image(project, compose, json_get(compose->services, compose->main));
+    return compose->dockerfile || rules_match(project, compose->main, "^(app|web|server)$") ||
+           rules_match(project, image, "{project_names}") || rules_match(project, compose->main, "{project_names}");
+}
+
 /* How likely a service is the one that serves the application's pages; 0: it is not. */
 static int rate_service(struct project *project, const struct composition *compose, const char *name)
 {
@@ -143,10 +162,10 @@ static int rate_service(struct project *project, const struct composition *compo
     return rating;
 }
 
-static bool is_for_development(struct project *project, const struct composition *compose)
+static bool is_for_development(struct project *project, const struct composition *compose, const char *text)
 {
     json_object *service = json_get(compose->services, compose->main);
-    const char *beginning = project_format(project, "%.*s", HEADING_BYTES, project_read_source(project, compose->file));
+    const char *beginning = project_format(project, "%.*s", HEADING_BYTES, text);
     if (rules_match(project, beginning, "{development_remark}"))
         return true;
 
@@ -196,16 +215,31 @@ static void read_example(struct project *project, struct composition *compose, c
         if (json_get_bool(one, "is_comment", false) || rules_match(project, value, "development$"))
             continue;
 
-        /* The application and its database only have to agree on these names. */
         if (!*value || !strcmp(value, "null"))
-            value = rules_match(project, name, "{database_part}") ? "app" : "";
+            value = "";
         project->no_memory |= json_set_string(compose->values, name, value) != 0;
     }
 }
 
-static struct composition read_file(struct project *project, const char *file)
+/* The application and its database only have to agree on these names. */
+static void name_database(struct project *project, struct composition *compose, const char *text)
 {
-    const char *text = project_read_source(project, file);
+    json_object *names = project_keep(project, json_keys(compose->values));
+    for (const char *at = text; (at = strstr(at, "${"));) {
+        at += strlen("${");
+        const char *name = project_format(project, "%.*s", (int)strspn(at, WORD_CHARACTERS), at);
+        bool has_default = strstr(text, project_format(project, "${%s:-", name));
+        project->no_memory |= !has_default && json_add_string(names, name);
+    }
+
+    json_each_string(names, name) {
+        if (rules_match(project, name, "{database_part}") && !text_or_null(json_get_string(compose->values, name)))
+            project->no_memory |= json_set_string(compose->values, name, "app") != 0;
+    }
+}
+
+struct composition composition_read(struct project *project, const char *file, const char *text)
+{
     json_object *root = config_parse_foreign(text, strlen(text), file, NULL);
     json_object *services = root ? json_get_object(project_keep(project, root), "services") : NULL;
     if (!services || json_object_object_length(services) > SERVICES_MAX)
@@ -228,8 +262,9 @@ static struct composition read_file(struct project *project, const char *file)
     const char *env_file = composition_env_file(project, &compose, json_get(services, compose.main ?: ""));
     if (env_file)
         read_example(project, &compose, env_file);
+    name_database(project, &compose, text);
 
-    compose.is_for_development = compose.main && is_for_development(project, &compose);
+    compose.is_for_development = compose.main && is_for_development(project, &compose, text);
     return compose;
 }
 
@@ -246,14 +281,14 @@ static bool is_complete(const struct composition *compose)
 struct composition composition_find(struct project *project, const char *only)
 {
     if (only)
-        return read_file(project, only);
+        return composition_read(project, only, project_read_source(project, only));
 
     struct composition first = { 0 };
     json_each(rules_find_all(project, "{compose_files}"), match) {
         const char *file = json_get_string(match, "file");
         if (rules_match(project, file, "{development_name}|override"))
             continue;
-        struct composition compose = read_file(project, file);
+        struct composition compose = composition_read(project, file, project_read_source(project, file));
         if (!is_complete(&compose))
             continue;
         if (compose.main && !compose.is_for_development)

@@ -50,7 +50,7 @@ static void list_folder(struct project *project, const char *folder)
         const char *name = entry->d_name;
         struct stat info;
         if (!is_plain(name) || fstatat(dirfd(directory), name, &info, AT_SYMLINK_NOFOLLOW) ||
-            (S_ISDIR(info.st_mode) && (*name == '.' || text_is_listed(name, skipped))))
+            (S_ISDIR(info.st_mode) && ((*name == '.' && strcmp(name, ".docker")) || text_is_listed(name, skipped))))
             continue;
         AUTO_FREE char *path = text_format("%s%s%s", folder, name, S_ISDIR(info.st_mode) ? "/" : "");
         project->no_memory |= !path || (is_plain(path) && json_add_string(paths, path));

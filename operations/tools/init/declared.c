@@ -37,6 +37,9 @@ static const char *find_script(struct project *project, const char *path)
     const char *found = declared_find_by_ending(project, path);
     if (found)
         return found;
+    const char *program = project_format(project, "bin/%s", path);
+    if (rules_match(project, path, "^({project_names})$") && project_has(project, program))
+        return program;
     json_each_string(strchr(syntax_last_name(path), '.') || strstr(path, "entry") ? project->paths : NULL, known) {
         if (!strcmp(syntax_last_name(known), syntax_last_name(path)))
             return known;
@@ -231,13 +234,21 @@ static void choose_dockerfile(struct project *project, struct declared *declared
 
 /* ---- The facts ---- */
 
-/* The earlier stages that expose a port, if the one that is built exposes none; or NULL. */
-static const char *list_serving_stages(struct project *project, const struct dockerfile *dockerfile)
+/* The other stages that could be meant, since no later one needs them or since only they expose a port; or NULL. */
+static const char *list_other_stages(struct project *project, const struct declared *declared)
 {
+    const struct dockerfile *built = &declared->dockerfile;
+    bool is_named =
+        !declared->compose.is_for_development && json_get(json_get(main_service(declared), "build"), "target");
+    struct dockerfile whole = dockerfile_read(project, is_named ? NULL : built->file, NULL);
     json_object *names = project_new_array(project);
-    json_each_string(json_count(dockerfile->ports) || dockerfile->target ? NULL : dockerfile->stages, stage) {
-        bool is_candidate = *stage && !rules_match(project, stage, "{development_name}");
-        if (is_candidate && json_count(dockerfile_read(project, dockerfile->file, stage).ports))
+
+    json_each_string(whole.stages, stage) {
+        if (!*stage || !strcmp(stage, built->stage) || rules_match(project, stage, "{development_name}|{side_stage}"))
+            continue;
+        struct dockerfile other = dockerfile_read(project, built->file, stage);
+        bool is_final = !json_has_string(whole.used, stage) && (*other.command || *other.entrypoint);
+        if (is_final || (json_count(other.ports) && !json_count(built->ports)))
             project->no_memory |= json_add_string(names, stage) != 0;
     }
     return json_count(names) ? syntax_join(project, names, ", ", SIZE_MAX) : NULL;
@@ -251,7 +262,8 @@ static void state_dockerfile(struct project *project, const struct declared *dec
 
     project_state(project, "dockerfile", dockerfile->file);
     project_state(project, "target", dockerfile->target);
-    project_state(project, "serving_stages", list_serving_stages(project, dockerfile));
+    project_state(project, "stage", text_or_null(dockerfile->stage) ?: "at its end");
+    project_state(project, "other_stages", list_other_stages(project, declared));
     project_state(project, "unfit", reason);
     project_state(project, "flaw", reason ? flaw : NULL);
     project_state(project, "base", dockerfile->base);
@@ -272,13 +284,8 @@ static void state_compose(struct project *project, const struct declared *declar
 {
     const struct composition *compose = &declared->compose;
     json_object *images = project_new_array(project);
-    json_object *processes = project_new_array(project);
-    json_each_member(compose->services, name, service) {
-        bool is_process = compose->main && strcmp(name, compose->main) &&
-                          composition_is_own(project, compose, service) && rules_match(project, name, "{process_name}");
-        project->no_memory |= json_add_string(images, composition_image(project, compose, service)) ||
-                              (is_process && json_add_string(processes, name));
-    }
+    json_each_member(compose->services, name, service)
+        project->no_memory |= json_add_string(images, composition_image(project, compose, service)) != 0;
 
     json_object *main = main_service(declared);
     const char *image = json_get(main, "build") ? NULL : composition_image(project, compose, main);
@@ -287,7 +294,6 @@ static void state_compose(struct project *project, const struct declared *declar
     project_state(project, "compose_file", compose->file);
     project_state(project, "compose_images", syntax_join(project, images, "\n", SIZE_MAX));
     project_state(project, "compose_main", compose->is_for_development ? NULL : compose->main);
-    project_state(project, "compose_processes", syntax_join(project, processes, ", ", SIZE_MAX));
     project_state(project, "offered", image);
     project_state(project, "published", is_named && !compose->is_for_development ? image : NULL);
 }

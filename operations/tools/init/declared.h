@@ -10,12 +10,14 @@ struct dockerfile {
     const char *stage, *base, *workdir;
     const char *command, *entrypoint, *health_check; /* their words, separated by spaces */
     json_object *ports, *volumes;                    /* [text] */
+    json_object *steps;                              /* [text] of RUN; COPY --chown counts as a chown */
     json_object *environment;                        /* {name: value} */
 
     const char *target; /* the stage, unless it is the last one; else NULL */
 
     /* Of all stages up to this one: */
     json_object *stages;    /* [name] */
+    json_object *used;      /* [name] of those that another one starts from, or copies from */
     json_object *sources;   /* [path or pattern] that it takes from its context */
     json_object *arguments; /* [name] that a FROM or COPY needs, without a default */
     json_object *origins;   /* {the name of a copy: its source} */
@@ -38,6 +40,8 @@ struct declared {
     struct dockerfile dockerfile;
     struct composition compose;
     json_object *processes; /* the workload that the Procfile gives */
+    json_object *items;     /* see inventory.h */
+    json_object *ports;     /* [text] that any recipe publishes */
 };
 
 /* ---- dockerfile.c ---- */
@@ -49,6 +53,10 @@ struct dockerfile dockerfile_read(struct project *project, const char *file, con
 
 /* only: the file that the user has chosen, or NULL. */
 struct composition composition_find(struct project *project, const char *only);
+/* Its `file` is NULL if the text is not a Compose file. */
+struct composition composition_read(struct project *project, const char *file, const char *text);
+/* Whether the main service is built here, or has the project's name. */
+bool composition_has_application(struct project *project, const struct composition *compose);
 /* A scalar, or the words of a list, with the values of variables. Never NULL. */
 const char *composition_text(struct project *project, const struct composition *compose, json_object *value);
 /* The image of a service; "" if it names none. */
@@ -75,6 +83,12 @@ void carry_compose(struct project *project, const struct declared *declared);
 void image_add_process(struct project *project, const char *name, json_object *command);
 /* Adds an absolute path to `keep`, unless it lasts already, or should not. */
 void image_keep(struct project *project, const char *file, const char *path);
+/* Whether what lies at this absolute path need not last. */
+bool image_is_passing(struct project *project, const char *path);
+/* Whether a volume at this absolute path would hide each new version of the code. */
+bool image_holds_code(struct project *project, const char *path);
+/* Whether the Dockerfile or the image's scripts name the file, and so may provide it. */
+bool image_has_file(struct project *project, const char *path);
 
 /* ---- declared.c ---- */
 

@@ -12,7 +12,7 @@ struct reader {
     struct dockerfile result;
     json_object *values; /* of ARG and ENV */
     json_object *stages; /* {name: stage} */
-    json_object *stage;  /* {"base", "WORKDIR", "CMD", "ENTRYPOINT", "HEALTHCHECK", "EXPOSE", "VOLUME", "ENV"} */
+    json_object *stage;  /* {"base", "WORKDIR", "CMD", "ENTRYPOINT", "HEALTHCHECK", "EXPOSE", "VOLUME", "ENV", "RUN"} */
 };
 
 static void add_once(struct reader *reader, json_object *list, const char *text)
@@ -113,6 +113,9 @@ static bool read_options(struct reader *reader, const char *keyword, const char 
         *arguments += length;
         *arguments += strspn(*arguments, " \t");
 
+        const char *from = text_after(option, "--from=") ?: mount_option(reader->project, option, "from");
+        if (from)
+            add_once(reader, reader->result.used, from);
         has_from |= text_begins_with(option, "--from=");
         if (text_begins_with(option, "--mount="))
             read_mount(reader, option + strlen("--mount="));
@@ -133,6 +136,7 @@ static void begin_stage(struct reader *reader, json_object *words)
     note_missing_argument(reader, missing);
 
     json_object *parent = json_get(reader->stages, base);
+    add_once(reader, reader->result.used, base);
 
     reader->stage = project_keep(project, parent ? json_copy(parent) : json_build(JSON_TEXT("base", base)));
     reader->result.stage = json_string_at(words, 2) ?: "";
@@ -186,6 +190,7 @@ static bool has_only_texts(json_object *words)
 static void read_instruction(struct reader *reader, const char *keyword, const char *arguments)
 {
     struct project *project = reader->project;
+    bool gives_away = strstr(arguments, "--chown=");
     bool has_from = read_options(reader, keyword, &arguments);
     json_object *words = syntax_words(project, arguments);
     if (!has_only_texts(words))
@@ -204,14 +209,20 @@ static void read_instruction(struct reader *reader, const char *keyword, const c
     } else if (!strcmp(keyword, "COPY") || !strcmp(keyword, "ADD")) {
         for (size_t i = 0; !has_from && i + 1 < json_count(words); i++)
             add_source(reader, json_string_at(words, i));
-        if (!has_from && json_count(words) == 2)
+        if (gives_away && json_count(words) == 2 && !strchr(syntax_last_name(json_string_at(words, 1)), '.') &&
+            rules_match(project, json_string_at(words, 1), "{data_name}"))
+            add_once(reader, json_ensure_array(reader->stage, "RUN"),
+                     project_format(project, "chown user %s", json_string_at(words, 1)));
+        if (json_count(words) == 2)
             project->no_memory |= json_set_string(reader->result.origins, syntax_last_name(json_string_at(words, 1)),
                                                   json_string_at(words, 0)) != 0;
     } else if (!strcmp(keyword, "WORKDIR")) {
         const char *path = syntax_substitute(project, json_string_at(words, 0) ?: "", reader->values, NULL);
         path = syntax_path(project, json_get_string_or(reader->stage, keyword, "/"), path);
         project->no_memory |= json_set_string(reader->stage, keyword, path) != 0;
-    } else if (strcmp(keyword, "RUN")) {
+    } else if (!strcmp(keyword, "RUN")) {
+        add_once(reader, json_ensure_array(reader->stage, keyword), arguments);
+    } else {
         project->no_memory |= json_set_string(reader->stage, keyword, syntax_join(project, words, " ", SIZE_MAX)) != 0;
     }
 }
@@ -236,6 +247,7 @@ struct dockerfile dockerfile_read(struct project *project, const char *file, con
     struct dockerfile *result = &reader.result;
     result->stage = "";
     result->stages = project_new_array(project);
+    result->used = project_new_array(project);
     result->sources = project_new_array(project);
     result->secrets = project_new_array(project);
     result->arguments = project_new_array(project);
@@ -266,6 +278,7 @@ struct dockerfile dockerfile_read(struct project *project, const char *file, con
     result->health_check = json_get_string_or(reader.stage, "HEALTHCHECK", "");
     result->ports = json_get(reader.stage, "EXPOSE");
     result->volumes = json_get(reader.stage, "VOLUME");
+    result->steps = json_get(reader.stage, "RUN");
     result->environment = json_get(reader.stage, "ENV");
     return *result;
 }

@@ -4,7 +4,7 @@
 #include <sys/stat.h>
 
 #include "operations/bundle/ignore.h"
-#include "operations/tools/init/declared.h"
+#include "operations/tools/init/inventory.h"
 
 #define PORT_MAX 65535
 
@@ -16,26 +16,16 @@ void image_add_process(struct project *project, const char *name, json_object *c
     project->no_memory |= json_set(services, name, json_ref(command)) != 0;
 }
 
-static bool is_within(const char *path, const char *folder)
+bool image_is_passing(struct project *project, const char *path)
 {
-    const char *rest = text_after(path, folder);
-    return rest && (!*rest || *rest == '/' || rest[-1] == '/');
-}
-
-static bool lies_in(const char *path, json_object *folders)
-{
-    json_each_string(folders, folder) {
-        if (is_within(path, folder))
-            return true;
-    }
-    return false;
+    return rules_match(project, path, "{passing_path}") && !rules_match(project, path, "{data_name}");
 }
 
 void image_keep(struct project *project, const char *file, const char *path)
 {
     bool is_built = rules_hold(project, "$image_is_built");
-    if (rules_match(project, path, "{passing_path}") || lies_in(path, json_get(project->workload, "keep")) ||
-        (is_built && lies_in(path, project->declared->dockerfile.volumes)))
+    if (image_is_passing(project, path) || syntax_lies_in(path, json_get(project->workload, "keep")) ||
+        (is_built && syntax_lies_in(path, project->declared->dockerfile.volumes)))
         return;
 
     bool looks_like_file = strchr(syntax_last_name(path) + 1, '.') && !rules_match(project, path, "{file_name}");
@@ -92,13 +82,18 @@ static void add_port(struct project *project, const struct declared *declared, b
     const char *web = json_object_get_string(json_get(project->workload, "port")) ?: choose_port(exposed);
     json_each_string(json_count(ports) ? ports : exposed, other) {
         if (!text_equals(other, web) && !rules_match(project, other, "^(80|443|8443)$"))
-            project_ask(project, json_count(ports) ? compose->file : declared->dockerfile.file,
-                        "port %s is closed; if it is needed, give web `publish: [\"%s:%s\"]`", other,
-                        strcmp(other, "22") ? other : "2222", other);
+            topics_add(project, TOPIC_PORT, json_count(ports) ? compose->file : declared->dockerfile.file, other, NULL);
     }
+
+    if (port && json_count(exposed) && !json_has_string(exposed, port))
+        project_ask(project, compose->file,
+                    "it gives web the port %s, but %s exposes %s; see which of the two files is "
+                    "current, also for the command and volumes",
+                    port, declared->dockerfile.file, syntax_join(project, exposed, ", ", SIZE_MAX));
 
     bool is_known = port || json_count(exposed) || json_get(declared->dockerfile.environment, "PORT");
     project_state(project, "has_port", is_known ? "yes" : NULL);
+    project_state(project, "documented_port", choose_port(declared->ports));
     project_state(project, "web_port", web);
     project_state(project, "health_check", check);
     project_state(project, "health_file", check_file);
@@ -130,42 +125,65 @@ static void add_procfile(struct project *project, const struct declared *declare
         project_ask(project, "Procfile", "release is left out, since the image's ENTRYPOINT would not run it");
 }
 
-/* What `docker run` gets in the project's manual. */
-static void add_documented(struct project *project, const struct declared *declared)
+/* Without other volumes, those of the first manual or manifest that has any. */
+static void keep_documented(struct project *project, const struct declared *declared)
 {
-    bool has_volumes = json_get(project->workload, "keep") || json_count(declared->dockerfile.volumes);
-    const char *documented = rules_hold(project, "{documented_volume}") ? "{documented_volume}" : "{volume_of_run}";
-    json_each(has_volumes ? NULL : rules_find_all(project, documented), volume) {
-        const char *path = syntax_path(project, "/", json_get_string(volume, "name"));
-        if (!rules_match(project, path, "^/var/lib/(postgresql|mysql)"))
-            image_keep(project, json_get_string(volume, "file"), path);
+    if (json_get(project->workload, "keep") || json_count(declared->dockerfile.volumes))
+        return;
+
+    const char *first = NULL;
+    json_each_member(declared->items, key, entry) {
+        struct item item = inventory_item(entry);
+        bool is_certain = item.source == SOURCE_RECIPE || text_equals(item.file, "README.md");
+        if (item.kind != ITEM_MOUNT || !is_certain || (first && strcmp(first, item.file)) ||
+            rules_match(project, item.name, "{settings_name}|{path_of_others}|{reproducible_folder}") ||
+            image_is_passing(project, item.name) || image_holds_code(project, item.name))
+            continue;
+        first = item.file;
+        image_keep(project, item.file, item.name);
     }
 
     /* Such a volume stays empty unless the application is told of it. */
-    json_each(rules_find_all(project, "{documented_variable}(?<value>/{path})"), variable) {
-        const char *value = json_get_string(variable, "value");
-        if (lies_in(value, json_get(project->workload, "keep")))
-            project_set(project, "environment", json_get_string(variable, "name"), value);
-    }
-
-    json_each(rules_hold(project, "$compose_main") ? NULL : rules_find_all(project, "{documented_variable}"),
-              variable) {
-        const char *name = json_get_string(variable, "name");
-        const char *how = rules_match(project, name, "^(P?[UG]ID|TZ)$") ? "is_read" : "is_documented";
-        variables_note_read(project, json_get_string(variable, "file"), name, how);
+    json_each_member(first ? declared->items : NULL, at, setting) {
+        struct item item = inventory_item(setting);
+        if (item.kind == ITEM_SETTING && item.source == SOURCE_RECIPE && !strcmp(item.file, first) &&
+            rules_match(project, item.value, "^/{path}$") && !rules_match(project, item.value, "{settings_name}") &&
+            syntax_lies_in(item.value, json_get(project->workload, "keep")))
+            project_set(project, "environment", item.name, item.value);
     }
 }
 
-/* A volume there would hide each new version of the code. */
-static bool holds_code(struct project *project, const struct dockerfile *dockerfile, const char *path)
+/* The variables of the authors' recipes, if no Compose file is taken. */
+static void note_documented(struct project *project, const struct declared *declared)
 {
-    if (is_within(dockerfile->workdir, path))
+    json_each_member(rules_hold(project, "$compose_main") ? NULL : declared->items, key, entry) {
+        struct item item = inventory_item(entry);
+        if (item.kind != ITEM_SETTING || item.source != SOURCE_RECIPE)
+            continue;
+        bool is_harmless = rules_match(project, item.name, "{harmless_name}");
+        variables_note_read(project, item.file, item.name, is_harmless ? "is_read" : "is_documented");
+    }
+}
+
+bool image_holds_code(struct project *project, const char *path)
+{
+    const char *workdir = project->declared->dockerfile.workdir;
+    if (syntax_is_within(workdir, path))
         return true;
-    if (!*dockerfile->workdir || !is_within(path, dockerfile->workdir))
+    if (!*workdir || !syntax_is_within(path, workdir) || !rules_match(project, path, "^{path}$"))
         return false;
 
-    const char *rest = path + strlen(dockerfile->workdir);
+    const char *rest = path + strlen(workdir);
     return rules_hold(project, project_format(project, "%s/**.@(js|ts|py|go|rb|php)", rest + strspn(rest, "/")));
+}
+
+bool image_has_file(struct project *project, const char *path)
+{
+    const struct dockerfile *dockerfile = &project->declared->dockerfile;
+    const char *name = syntax_last_name(path);
+    return json_get(dockerfile->origins, name) ||
+           strstr(syntax_join(project, dockerfile->steps, "\n", SIZE_MAX), name) ||
+           strstr(json_get_string_or(project->variables, "started", ""), project_format(project, ">%s", path));
 }
 
 /* The directories that the image's own variables name for data. */
@@ -179,7 +197,7 @@ static void keep_named_data(struct project *project, const struct dockerfile *do
         path = syntax_path(project, "/", path);
         if (rules_match(project, path, "{file_name}"))
             path = syntax_folder(project, path);
-        if (*path && !holds_code(project, dockerfile, path))
+        if (*path && !image_holds_code(project, path))
             image_keep(project, dockerfile->file, path);
     }
 }
@@ -195,7 +213,8 @@ void guess_image(struct project *project)
     if (is_built && json_get(declared->processes, "services"))
         add_procfile(project, declared);
 
-    add_documented(project, declared);
+    keep_documented(project, declared);
+    note_documented(project, declared);
     project_state(project, "declares_volumes", rules_hold(project, "$keep $volumes") ? "yes" : NULL);
     if (is_built)
         keep_named_data(project, &declared->dockerfile);
@@ -274,12 +293,12 @@ static void ask_for_ignored_files(struct project *project, const char *lines)
     }
 }
 
-const char *image_exceptions(struct project *project, const char *lines)
+const char *image_add_exceptions(struct project *project, const char *lines)
 {
     const struct dockerfile *dockerfile = &project->declared->dockerfile;
     const char *dockerignore = read_dockerignore(project, dockerfile->file);
     bool is_theirs = project_has(project, IGNORE_FILE);
-    const char *exceptions = "";
+    const char *all = is_theirs ? project_read(project, IGNORE_FILE) : lines;
 
     json_each_string(dockerfile->sources, source) {
         const char *path = syntax_fixed_part(project, source);
@@ -299,18 +318,19 @@ const char *image_exceptions(struct project *project, const char *lines)
         if (find_ignored(project, dockerignore, path))
             project_ask(project, dockerfile->file, "it copies %s, which .dockerignore leaves out", path);
 
-        const char *all =
-            is_theirs ? project_read(project, IGNORE_FILE) : project_format(project, "%s%s", lines, exceptions);
         const char *ignored = find_ignored(project, all, path);
-        if (ignored && is_theirs)
+        if (!ignored)
+            continue;
+        if (is_theirs) {
             project_ask(project, dockerfile->file, "it copies %s; add !/%s to " IGNORE_FILE, path, ignored);
-        if (ignored)
-            exceptions = project_format(project, "%s!/%s\n", exceptions, ignored);
-        if (ignored && strcmp(ignored, path))
-            exceptions = project_format(project, "%s!/%s\n", exceptions, path);
+            continue;
+        }
+
+        all = project_format(project, "%s!/%s\n", all, ignored);
+        if (strcmp(ignored, path))
+            all = project_format(project, "%s!/%s\n", all, path);
     }
 
-    ask_for_ignored_files(project, is_theirs ? project_read(project, IGNORE_FILE)
-                                             : project_format(project, "%s%s", lines, exceptions));
-    return exceptions;
+    ask_for_ignored_files(project, all);
+    return all;
 }

@@ -78,7 +78,7 @@ static void add_ignore_file(struct project *project)
         rules_hold(project, "$copies_gitignore") ? project_read(project, ".gitignore") : "",
         nested_ignore_lines(project), json_get_string(project->variables, "ignored") ?: "");
     if (rules_hold(project, "$image_is_built"))
-        lines = project_format(project, "%s%s", lines, image_exceptions(project, lines));
+        lines = image_add_exceptions(project, lines);
 
     if (!project_add_file(project, IGNORE_FILE, lines))
         project_say(project, IGNORE_FILE, "it is used as it is; see that it names .env and other files with secrets");
@@ -93,6 +93,7 @@ static json_object *of_workload(struct project *project)
                                          "static",       "services", "ports",    "health",  NULL };
     guess_variables(project);
     guess_gaps(project);
+    topics_pose(project);
     if (rules_hold(project, "$image"))
         finish_image(project);
     if (!json_get(project->workload, "image") || rules_hold(project, "$mounts_files")) {

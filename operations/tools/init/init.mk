@@ -1,4 +1,5 @@
 operations_sources += \
+	%D%/accounts.c \
 	%D%/compose_workload.c \
 	%D%/composition.c \
 	%D%/conditions.c \
@@ -7,11 +8,15 @@ operations_sources += \
 	%D%/dockerfile.c \
 	%D%/image.c \
 	%D%/init.c \
+	%D%/inventory.c %D%/inventory.h \
+	%D%/manuals.c \
 	%D%/procfile.c \
 	%D%/project.c %D%/project.h \
 	%D%/rules.c \
+	%D%/settings.c \
 	%D%/sources.c \
 	%D%/syntax.c \
+	%D%/topics.c \
 	%D%/variables.c
 operations_strings += %D%/django_settings.py.c %D%/rules.json.c
 EXTRA_DIST += %D%/django_settings.py.in %D%/rules.json %D%/README.md

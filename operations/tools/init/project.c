@@ -31,6 +31,7 @@ void project_forget(struct project *project)
     project->decisions = project_new_array(project);
     project->names = project_new_object(project);
     project->literal_keys = project_new_array(project);
+    project->unsettled = project_new_object(project);
     project->comments = project_new_array(project);
     project->no_memory |= json_set_all(project->variables, project->facts) != 0;
     project->build_loads_settings = false;

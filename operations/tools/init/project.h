@@ -26,6 +26,7 @@ struct project {
     json_object *guesses, *decisions; /* [{"file", "text"}] */
     json_object *names;               /* {name: what is known} of the application's variables */
     json_object *literal_keys;        /* [{"file", "name"}] of signing keys in the code */
+    json_object *unsettled;           /* {name: {"topic", "file", "shown"}} */
     json_object *comments;            /* ["NAME: VALUE"] of variables that are not set */
     json_object *facts;               /* the variables of rules that outlast project_forget */
     struct declared *declared;
@@ -94,17 +95,59 @@ void guess_declarations(struct project *project);
 void guess_image(struct project *project);
 void guess_from_sources(struct project *project);
 
+/* ---- topics.c ---- */
+
+/* What one decision is about. A name that is given several topics stays in the first of them. */
+enum topic {
+    TOPIC_REQUIRED,
+    TOPIC_DIRECTORY,
+    TOPIC_PLACE,
+    TOPIC_DATABASE,
+    TOPIC_SERVER,
+    TOPIC_FILE,
+    TOPIC_WRITTEN_KEY,
+    TOPIC_OWN_KEY,
+    TOPIC_KEY_FORM,
+    TOPIC_ACCESS,
+    TOPIC_ADDRESS,
+    TOPIC_COMMAND,
+    TOPIC_PORT,
+    TOPIC_FOREIGN_KEY,
+    TOPIC_TAKEN,
+    TOPIC_OPTION,
+    TOPIC_COUNT
+};
+
+/* detail: is shown after the name; may be NULL. */
+void topics_add(struct project *project, enum topic topic, const char *file, const char *name, const char *detail);
+void topics_add_by_name(struct project *project, const char *topic, const char *file, const char *name);
+/* Makes the decisions. */
+void topics_pose(struct project *project);
+
+/* ---- accounts.c: after the variables ---- */
+
+void account_for_inventory(struct project *project);
+
+/* ---- settings.c ---- */
+
+/* {"key", "value", "is_quoted"} of a line such as `key: value` or `define('KEY', 'value')`; or NULL. */
+json_object *settings_read_line(struct project *project, const char *line);
+/* The same for each line, with "name": the key after its section and those above it, as in "server.port". */
+json_object *settings_read(struct project *project, const char *text);
+/* "AUTH_JWT_SECRET" for "auth.jwtSecret". */
+const char *settings_normalize(struct project *project, const char *name);
+
 /* ---- image.c ---- */
 
 /* When all services are known. */
 void finish_image(struct project *project);
-/* The lines that an ignore file needs after these, so that what the Dockerfile copies is shipped. */
-const char *image_exceptions(struct project *project, const char *lines);
+/* The lines of an ignore file, with exceptions for what the Dockerfile copies. */
+const char *image_add_exceptions(struct project *project, const char *lines);
 
 /* ---- variables.c: first all are noted and collected, and then guessed ---- */
 
 /* how: "is_required"; "is_demanded", which means the same unless another place "is_guarded"; "is_asserted", which also
- * yields to an example that leaves it empty; "is_documented"; "has_public_default"; or "is_read". */
+ * yields to an example that leaves it empty; "is_documented"; or "is_read". */
 void variables_note_read(struct project *project, const char *file, const char *name, const char *how);
 void variables_note_image(struct project *project, const char *file, const char *name, const char *value);
 /* variable: {"value", "file", "missing", "is_required", "is_example"} */
@@ -118,6 +161,12 @@ void guess_variables(struct project *project);
 bool variables_sounds_secret(struct project *project, const char *name);
 /* Whether the application signs or encrypts with it, so that a random value will do. */
 bool variables_is_own_key(struct project *project, const char *name);
+/* Whether a switch for logins or for development has the value that suits a public site. */
+bool variables_is_closed(struct project *project, const char *name, const char *value);
+/* Whether another party gives it out. */
+bool variables_is_foreign_key(struct project *project, const char *name);
+/* Without a prefix that is the project's name, or that many of its variables have. */
+const char *variables_without_prefix(struct project *project, const char *name);
 
 /* ---- syntax.c ---- */
 
@@ -133,6 +182,9 @@ const char *syntax_folder(struct project *project, const char *path);
 /* A path as it is; of a pattern, the directory before its first wildcard. */
 const char *syntax_fixed_part(struct project *project, const char *pattern);
 const char *syntax_last_name(const char *path);
+/* Whether a path is the folder, or below it; and the same for any of a list. */
+bool syntax_is_within(const char *path, const char *folder);
+bool syntax_lies_in(const char *path, json_object *folders);
 /* The lines NAME=VALUE of a file: [{"name", "value", "is_comment", "remark": the text since the previous one}]. */
 json_object *syntax_assignments(struct project *project, const char *file);
 

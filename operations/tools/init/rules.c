@@ -2,7 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "operations/tools/init/project.h"
+#include "operations/tools/init/inventory.h"
 
 extern const char schema_rules[]; /* rules.json */
 
@@ -91,6 +91,8 @@ static void use(struct project *project, const char *name)
     } in_c[] = {
         { "declarations", guess_declarations },
         { "declared workload", guess_image },
+        { "inventory", inventory_take },
+        { "accounts", account_for_inventory },
         { "Django", guess_django },
         { "names of variables", collect_variables },
         { "known variables", state_variables },
@@ -128,6 +130,10 @@ static void apply_effect(struct project *project, const char *effect, json_objec
         project_say(project, file, "%s", rest);
     } else if (!strcmp(effect, "ask") && rest) {
         project_ask(project, file, "%s", rest);
+    } else if (!strcmp(effect, "list")) {
+        json_each_member(value, topic, name)
+            topics_add_by_name(project, topic, expand(project, "{file}"),
+                               expand(project, json_object_get_string(name)));
     } else if (!strcmp(effect, "refuse")) {
         merge(project, project->variables, value);
     } else if (!strcmp(effect, "forget")) {

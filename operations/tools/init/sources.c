@@ -76,6 +76,30 @@ static const char *line_at(const struct source *source, const char *at)
     return project_format(source->project, "%.*s", (int)(end ? (size_t)(end - start) : length), start);
 }
 
+/* The value that follows the variable @@ as its default, or else an address in the line; or NULL. */
+static const char *find_fallback(struct project *project, const char *marked)
+{
+    const char *at = strstr(marked, "@@") + strlen("@@");
+    if (*at == ':' && rules_match(project, marked, "\\$\\{@@:")) {
+        at += 1 + (at[1] == '-');
+        return project_format(project, "%.*s", (int)strcspn(at, "}"), at);
+    }
+    if (rules_match(project, marked, "{literal_fallback}")) {
+        at += 1 + strcspn(at + 1, "\"'`");
+        at += *at != '\0';
+        return project_format(project, "%.*s", (int)strcspn(at, "\"'`"), at);
+    }
+
+    const char *tag = strcasestr(marked, "default:\"");
+    if (tag) {
+        tag += strlen("default:\"");
+        return project_format(project, "%.*s", (int)strcspn(tag, "\""), tag);
+    }
+
+    at = strstr(marked, "http://localhost");
+    return at ? project_format(project, "%.*s", (int)strspn(at, WORD_CHARACTERS ":/.-"), at) : NULL;
+}
+
 static void note_variable(const struct source *source, const char *word, const char *end)
 {
     struct project *project = source->project;
@@ -102,13 +126,9 @@ static void note_variable(const struct source *source, const char *word, const c
     else
         variables_note_read(project, source->file, name, is_required ? "is_demanded" : "is_read");
 
-    if (rules_match(project, both, "{literal_fallback}"))
-        variables_note_read(project, source->file, name, "has_public_default");
-
-    const char *address = strstr(line, "http://localhost");
-    if (address)
-        variables_note_default(project, name,
-                               project_format(project, "%.*s", (int)strspn(address, WORD_CHARACTERS ":/.-"), address));
+    const char *fallback = find_fallback(project, rules_match(project, both, "{literal_fallback}") ? both : marked);
+    if (fallback)
+        variables_note_default(project, name, fallback);
 }
 
 static void note_literal_key(const struct source *source, const char *word)

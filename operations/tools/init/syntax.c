@@ -128,6 +128,21 @@ const char *syntax_last_name(const char *path)
     return slash ? slash + 1 : path;
 }
 
+bool syntax_is_within(const char *path, const char *folder)
+{
+    const char *rest = text_after(path, folder);
+    return rest && (!*rest || *rest == '/' || rest[-1] == '/');
+}
+
+bool syntax_lies_in(const char *path, json_object *folders)
+{
+    json_each_string(folders, folder) {
+        if (syntax_is_within(path, folder))
+            return true;
+    }
+    return false;
+}
+
 /* ---- Files of variables ---- */
 
 /* A value in quotes, or a pasted key, may have further lines, which can look like assignments. */

@@ -12,26 +12,9 @@
 #define VARIABLES_MAX 2000
 #define COMMENTS_MAX 100
 #define EXAMPLE_BYTES_MAX 80
-#define NAMES_SHOWN 8
-
-/* The variables that one decision names. */
-enum question {
-    ASKS_KEY,
-    ASKS_OWNER,
-    ASKS_FORM,
-    ASKS_VALUE,
-    ASKS_CHECK,
-    ASKS_OPEN,
-    ASKS_DOCUMENTED,
-    ASKS_EXAMPLE,
-    ASKS_ADDRESS,
-    ASKS_SERVER,
-    QUESTION_COUNT
-};
 
 struct variable {
     struct project *project;
-    json_object **questions;
     const char *name, *file;
     const char *value;  /* of an example or of Compose; "" if there is none */
     const char *remark; /* the comment above it in an example */
@@ -39,10 +22,9 @@ struct variable {
     bool is_declared;   /* Compose sets it */
     bool is_from_env_file;
     bool is_required;
-    bool is_documented;      /* `docker run` gets it in the manual */
-    bool is_open;            /* Compose takes it from a variable that has no value */
-    bool is_in_image;        /* by ENV */
-    bool has_public_default; /* the code falls back on a value that is written in it */
+    bool is_documented; /* `docker run` gets it in the manual */
+    bool is_open;       /* Compose takes it from a variable that has no value */
+    bool is_in_image;   /* by ENV */
 };
 
 /* ---- Collecting ---- */
@@ -75,8 +57,9 @@ void variables_note_read(struct project *project, const char *file, const char *
 void variables_note_default(struct project *project, const char *name, const char *value)
 {
     json_object *entry = json_get(project->names, name);
-    project->no_memory |=
-        entry && !text_or_null(json_get_string(entry, "value")) && json_set_string(entry, "value", value);
+    project->no_memory |= entry && !json_get(entry, "default") && json_set_string(entry, "default", value);
+    if (text_begins_with(value, "http://localhost") && !text_or_null(json_get_string(entry, "value")))
+        project->no_memory |= entry && json_set_string(entry, "value", value);
 }
 
 void variables_note_image(struct project *project, const char *file, const char *name, const char *value)
@@ -104,6 +87,8 @@ static void read_file(struct project *project, const char *file, bool is_example
             continue;
         json_object *entry = note(project, file, name);
         mark(project, entry, "is_listed", !is_comment);
+        mark(project, entry, "names_file",
+             rules_match(project, json_get_string(assignment, "value"), "/.*\\.(pem|key)$"));
         if (!entry || !is_example)
             continue;
 
@@ -151,11 +136,13 @@ void state_variables(struct project *project)
 
 bool variables_sounds_secret(struct project *project, const char *name)
 {
-    return rules_match(project, name, "{secret_name}") && !rules_match(project, name, "{setting_name}");
+    if (!rules_match(project, name, "{secret_name}") || json_get(json_get(project->names, name), "names_file"))
+        return false;
+    return rules_match(project, variables_without_prefix(project, name), "{secret_name}") &&
+           !rules_match(project, name, "{setting_name}");
 }
 
-/* Without a prefix that is the project's name, or that many of its variables have. */
-static const char *without_prefix(struct project *project, const char *name)
+const char *variables_without_prefix(struct project *project, const char *name)
 {
     int length = (int)strcspn(name, "_");
     if (!name[length])
@@ -175,7 +162,7 @@ bool variables_is_own_key(struct project *project, const char *name)
 {
     if (json_get(json_get(project->names, name), "is_generated"))
         return true;
-    const char *rest = without_prefix(project, name);
+    const char *rest = variables_without_prefix(project, name);
     return variables_sounds_secret(project, name) && !rules_match(project, rest, "{foreign_name}") &&
            rules_match(project, rest, "{signing_key}");
 }
@@ -190,6 +177,25 @@ static bool has_login_name(struct project *project, const char *name)
             return true;
     }
     return false;
+}
+
+bool variables_is_foreign_key(struct project *project, const char *name)
+{
+    return rules_match(project, variables_without_prefix(project, name), "{foreign_name}") ||
+           has_login_name(project, name);
+}
+
+bool variables_is_closed(struct project *project, const char *name, const char *value)
+{
+    if (!rules_match(project, name, "{access_name}"))
+        return false;
+    if (text_begins_with(value, "prod"))
+        return true;
+
+    bool is_on = rules_match(project, value, "^(true|yes|on|1)$");
+    bool is_off = rules_match(project, value, "^(false|no|off|0)$");
+    bool opens = rules_match(project, name, "{opening_name}") != rules_match(project, name, "{negation}");
+    return opens ? is_off : is_on;
 }
 
 /* What `database` offers for a name like DB_HOST, or NULL. */
@@ -222,10 +228,9 @@ static void comment(const struct variable *variable, const char *value)
                                           is_shown && !strchr(value, '\n') ? project_escape(project, value) : "") != 0;
 }
 
-static void ask(const struct variable *variable, enum question question)
+static void ask(const struct variable *variable, enum topic topic)
 {
-    variable->project->no_memory |= json_add_object(variable->questions[question], JSON_TEXT("name", variable->name),
-                                                    JSON_TEXT("file", variable->file)) != 0;
+    topics_add(variable->project, topic, variable->file, variable->name, NULL);
 }
 
 static const char *as_secret(const struct variable *variable)
@@ -237,8 +242,8 @@ static void decide_secret(const struct variable *variable)
 {
     struct project *project = variable->project;
     const char *name = variable->name;
-    const char *rest = without_prefix(project, name);
-    bool is_foreign = rules_match(project, rest, "{foreign_name}") || has_login_name(project, name);
+    const char *rest = variables_without_prefix(project, name);
+    bool is_foreign = variables_is_foreign_key(project, name);
     bool is_wanted = variable->is_listed || variable->is_documented || variable->is_required ||
                      rules_match(project, variable->value, "^admin$");
     bool is_own = variables_is_own_key(project, name) ||
@@ -255,18 +260,16 @@ static void decide_secret(const struct variable *variable)
         project_set_variable(project, name, as_secret(variable), UNUSED_VALUE);
         project_say(project, variable->file, "%s is a secret: random, unless you deploy with --secret %s=FILE", name,
                     name);
-        if (rules_match(project, variable->remark, "\\bhex|fernet|base64 32|bcrypt") ||
-            rules_match(project, name, "{cipher_key}"))
-            ask(variable, ASKS_FORM);
+        if (rules_match(project, variable->remark, "{key_form}") || rules_match(project, name, "{cipher_key}"))
+            ask(variable, TOPIC_KEY_FORM);
     } else {
         bool is_expected =
             variable->is_required || variable->is_documented ||
             (variable->is_listed && *variable->value && !rules_match(project, variable->value, "^(null|none|false)$"));
         comment(variable, as_secret(variable));
-        if (!is_foreign && (variable->has_public_default || rules_match(project, name, "{possible_signing_key}")))
-            ask(variable, ASKS_OWNER);
-        else if (is_expected)
-            ask(variable, ASKS_KEY);
+        bool may_be_own = !is_foreign && rules_match(project, name, "{own_secret}");
+        if (is_expected)
+            ask(variable, may_be_own ? TOPIC_OWN_KEY : TOPIC_FOREIGN_KEY);
         if (variable->is_required)
             project_set_variable(project, name, NULL, UNUSED_VALUE);
     }
@@ -276,7 +279,7 @@ static void decide_secret(const struct variable *variable)
 static bool is_own_address(const struct variable *variable)
 {
     struct project *project = variable->project;
-    if (!rules_match(project, without_prefix(project, variable->name), "{address_name}"))
+    if (!rules_match(project, variables_without_prefix(project, variable->name), "{address_name}"))
         return false;
     if (variable->is_listed && rules_match(project, variable->name, "^(BASE|SITE)_URL$") &&
         rules_match(project, variable->value, "^[[:alnum:].-]+$"))
@@ -310,7 +313,7 @@ static void decide_address(const struct variable *variable)
         project_set(project, "environment", variable->name, project_escape(project, variable->value));
     else
         comment(variable, value);
-    ask(variable, ASKS_ADDRESS);
+    ask(variable, TOPIC_ADDRESS);
 }
 
 /* Returns whether the node's database or cache is its subject. */
@@ -372,8 +375,9 @@ static void decide_plain(const struct variable *variable)
 {
     struct project *project = variable->project;
     const char *line = project_format(project, "%s=%s", variable->name, variable->value);
-    bool is_taken =
-        variable->is_declared || (variable->is_from_env_file && rules_match(project, line, "{needed_setting}"));
+    bool is_needed =
+        rules_match(project, line, "{needed_setting}") || variables_is_closed(project, variable->name, variable->value);
+    bool is_taken = variable->is_declared || (variable->is_from_env_file && is_needed);
     bool has_password = rules_match(project, variable->value, "://[^/]*:[^/]*@");
     bool is_example = has_password || rules_match(project, variable->value, "{placeholder}");
 
@@ -386,7 +390,7 @@ static void decide_plain(const struct variable *variable)
             project_format(project, "%s ~i ^[ -]*%s *[:=].*#.*{request}", variable->file, variable->name);
         project_set(project, "environment", variable->name, project_escape(project, variable->value));
         if (rules_match(project, line, "{doubtful_setting}") || rules_hold(project, remarked))
-            ask(variable, ASKS_CHECK);
+            ask(variable, TOPIC_TAKEN);
         return;
     }
     if (variable->is_in_image)
@@ -394,15 +398,12 @@ static void decide_plain(const struct variable *variable)
 
     comment(variable, variable->value);
     if (variable->is_required || (variable->is_declared && is_example) || names_first_account(variable))
-        ask(variable, ASKS_VALUE);
-    else if (variable->is_open)
-        ask(variable, ASKS_OPEN);
-    else if (variable->is_documented)
-        ask(variable, ASKS_DOCUMENTED);
+        ask(variable, TOPIC_REQUIRED);
     else if (variable->is_listed && rules_match(project, line, "{store_setting}"))
-        ask(variable, ASKS_SERVER);
-    else if (variable->is_listed && (is_example || rules_match(project, line, "{mail_setting}")))
-        ask(variable, ASKS_EXAMPLE);
+        ask(variable, TOPIC_SERVER);
+    else if (variable->is_open || variable->is_documented ||
+             (variable->is_listed && (is_example || rules_match(project, line, "{mail_setting}"))))
+        ask(variable, TOPIC_OPTION);
 }
 
 static void decide(const struct variable *variable)
@@ -421,15 +422,6 @@ static void decide(const struct variable *variable)
         decide_plain(variable);
 }
 
-static void pose(struct project *project, json_object *variables, const char *text)
-{
-    if (!json_count(variables))
-        return;
-    AUTO_FREE char *names = json_join(variables, "name", ", ", NAMES_SHOWN);
-    project->no_memory |= !names;
-    project_ask(project, json_get_string(json_at(variables, 0), "file"), "%s: %s", text, names ?: "");
-}
-
 /* Many frameworks let a variable of the same name override a setting. */
 static void ask_for_literal_keys(struct project *project)
 {
@@ -443,10 +435,7 @@ static void ask_for_literal_keys(struct project *project)
 
         if (!name[strspn(name, UPPER_CASE "_")] && variables_is_own_key(project, name))
             project_set(project, "environment", name, project_format(project, "secret:%s", name));
-        project_ask(project, file,
-                    "the key %s is written here, for all who have the code; unless production overrides it, read it "
-                    "from a variable with a secret",
-                    name);
+        topics_add(project, TOPIC_WRITTEN_KEY, file, name, NULL);
     }
 }
 
@@ -473,30 +462,9 @@ static bool is_required(json_object *entry)
 
 void guess_variables(struct project *project)
 {
-    static const char *const texts[QUESTION_COUNT] = {
-        [ASKS_KEY] = "only you have these keys; uncomment those that you use, and deploy with --secret NAME=FILE",
-        [ASKS_OWNER] = "the application may need these secrets; uncomment a line to get a random value, or also deploy "
-                       "with --secret NAME=FILE to give your own",
-        [ASKS_FORM] = "these keys get 32 random letters and digits; if they need another form, such as 64 hexadecimal "
-                      "digits, deploy with --secret NAME=FILE",
-        [ASKS_DOCUMENTED] =
-            "the project's manual passes these variables to `docker run`; see there whether you need them",
-        [ASKS_CHECK] = "these variables have the authors' values; see that they suit your site",
-        [ASKS_OPEN] = "it leaves these variables to you; set those that you use",
-        [ASKS_EXAMPLE] = "these variables are comments with an example's placeholders; set those that you use",
-        [ASKS_VALUE] = "uncomment these variables, and give them your values",
-        [ASKS_ADDRESS] = "set the site's address in `environment`",
-        [ASKS_SERVER] =
-            "the node runs no server for these variables; set them, or add one to `services` with its `image`",
-    };
-    json_object *questions[QUESTION_COUNT];
-    for (size_t i = 0; i < QUESTION_COUNT; i++)
-        questions[i] = project_new_array(project);
-
     json_each_member(project->names, name, entry) {
         decide(&(struct variable){
             .project = project,
-            .questions = questions,
             .name = name,
             .file = json_get_string(entry, "file"),
             .value = json_get(entry, "missing") ? "" : json_get_string_or(entry, "value", ""),
@@ -507,15 +475,12 @@ void guess_variables(struct project *project)
             .is_required = is_required(entry),
             .is_documented = json_get_bool(entry, "is_documented", false),
             .is_open = json_get(entry, "missing"),
-            .has_public_default = json_get(entry, "has_public_default"),
             .is_in_image = json_get_bool(entry, "is_in_image", false),
         });
     }
 
     ask_for_literal_keys(project);
     ask_for_database_password(project);
-    for (size_t i = 0; i < QUESTION_COUNT; i++)
-        pose(project, questions[i], texts[i]);
     if (json_count(project->comments))
         project_say(project, "memories.yaml", "variables that are not set are comments in `environment`");
 }

@@ -1,0 +1,483 @@
+/*
+ * accounts.c - goes through the inventory, and makes a decision of each item that is neither taken over nor harmless
+ *
+ * Evidence counts only for the item that it is about: one kept directory says nothing of another.
+ */
+#include <string.h>
+
+#include "operations/tools/init/inventory.h"
+
+#define SHOWN_BYTES_MAX 70
+#define COMMON_PREFIX_MIN 6
+
+struct accounts {
+    struct project *project;
+    const struct dockerfile *dockerfile;
+    bool is_image;
+    json_object *environment;
+    json_object *kept;     /* [path]; absolute for an image */
+    json_object *in_force; /* {name of a variable: the value that it has unless `environment` sets it} */
+    json_object *prefixes; /* {"SHOP": {name: true}} of all variables */
+    const char *runs;      /* the text of all commands and scripts that the workload starts */
+    bool has_database;
+};
+
+/* A setting as the application will get it. */
+struct setting {
+    struct item item;
+    const char *name;  /* in upper case, with underscores */
+    const char *value; /* that applies; NULL if that is not known */
+    bool is_set;       /* by `environment` */
+};
+
+/* Printable, short, and without what may be a password. */
+static const char *show(struct project *project, const char *text)
+{
+    const char *end = strcasestr(text, "-pass") ?: strcasestr(text, "password=") ?: strstr(text, " -p");
+    if (strchr(text, '@') && strstr(text, "://") && (!end || strstr(text, "://") < end))
+        end = strstr(text, "://");
+
+    int length = 0;
+    while (length < SHOWN_BYTES_MAX && text[length] >= ' ' && text[length] <= '~' && text + length != end)
+        length++;
+    return project_format(project, "%.*s%s", length, text, text[length] ? "..." : "");
+}
+
+/* ---- Directories and files ---- */
+
+static const char *resolve(const struct accounts *accounts, const char *path)
+{
+    const char *folder = accounts->is_image ? text_or_null(accounts->dockerfile->workdir) ?: "/" : "";
+    return syntax_path(accounts->project, folder, path);
+}
+
+static bool is_kept(const struct accounts *accounts, const char *path)
+{
+    if (text_begins_with(path, "%d"))
+        return true;
+    return syntax_lies_in(resolve(accounts, path), accounts->kept);
+}
+
+/* Without an image, a container's /app/data is the application's directory data. */
+static bool is_kept_by_name(const struct accounts *accounts, const char *path)
+{
+    json_each_string(accounts->is_image ? NULL : accounts->kept, kept) {
+        if (!strcmp(syntax_last_name(kept), syntax_last_name(path)))
+            return true;
+    }
+    return false;
+}
+
+static bool holds_kept(const struct accounts *accounts, const char *path)
+{
+    json_each_string(accounts->kept, kept) {
+        if (syntax_is_within(kept, path))
+            return true;
+    }
+    return false;
+}
+
+static bool is_mounted(const struct accounts *accounts, const char *path)
+{
+    json_each_string(json_get(accounts->project->workload, "volumes"), volume) {
+        if (strchr(volume, ':') && syntax_is_within(path, strchr(volume, ':') + 1))
+            return true;
+    }
+    return false;
+}
+
+static void account_for_path(const struct accounts *accounts, const struct item *item)
+{
+    struct project *project = accounts->project;
+    const char *path = item->name;
+    if (is_mounted(accounts, path) || image_is_passing(project, path) || rules_match(project, path, "{path_of_others}"))
+        return;
+
+    if (rules_match(project, path, "{settings_name}")) {
+        if (item->kind == ITEM_MOUNT && !rules_match(project, path, "\\.env$"))
+            topics_add(project, TOPIC_FILE, item->file, show(project, path), NULL);
+        return;
+    }
+    if (is_kept(accounts, path) || is_kept_by_name(accounts, path) || rules_match(project, path, "{passing_folder}"))
+        return;
+
+    bool is_incidental = item->kind == ITEM_DIRECTORY || item->source == SOURCE_EXAMPLE;
+    if (is_incidental && (holds_kept(accounts, path) || image_holds_code(project, path) ||
+                          rules_match(project, path, "{system_path}|{reproducible_folder}")))
+        return;
+    if (is_incidental && rules_hold(project, "$declares_volumes") && !rules_match(project, path, "{data_name}"))
+        return; /* the authors have chosen others as volumes */
+    topics_add(project, TOPIC_DIRECTORY, item->file, show(project, path), NULL);
+}
+
+/* ---- Commands and servers ---- */
+
+/* Whether the workload runs the last two words of a command that are not options. */
+static bool is_run(const struct accounts *accounts, const char *command)
+{
+    struct project *project = accounts->project;
+    const char *last = NULL;
+    const char *previous = NULL;
+    json_each_string(syntax_words(project, command), word) {
+        if (word && *word == '-' && last && !rules_match(project, last, "^(ba)?sh$"))
+            break;
+        if (!rules_match(project, word, "^[[:alpha:]./]"))
+            continue;
+        previous = last;
+        last = syntax_last_name(word);
+    }
+    return !last || (strstr(accounts->runs, last) && (!previous || strstr(accounts->runs, previous)));
+}
+
+static void account_for_command(const struct accounts *accounts, const struct item *item)
+{
+    struct project *project = accounts->project;
+    bool is_taken =
+        text_equals(item->file, project->declared->compose.file) && rules_hold(project, "$image_takes_compose");
+    const char *described = project_format(project, "%s %s", syntax_last_name(item->file), item->name);
+    bool is_server = rules_match(project, described, "\\.service | (server|serve)( |$)") &&
+                     !rules_match(project, described, "{process_name}|{setup_command}");
+    bool has_cron = strstr(item->name, "* *") && strstr(accounts->runs, "cron");
+    if (!is_taken && !is_server && !has_cron && !is_run(accounts, item->name))
+        topics_add(project, TOPIC_COMMAND, item->file, project_format(project, "`%s`", show(project, item->name)),
+                   NULL);
+}
+
+static void account_for_server(const struct accounts *accounts, const struct item *item)
+{
+    struct project *project = accounts->project;
+    const char *name = syntax_last_name(item->name);
+    name = project_format(project, "%.*s", (int)strcspn(name, ":@"), name);
+
+    /* Other Compose files are alternatives to the one that is taken, and one database excludes another. */
+    if (rules_hold(project, "$image_takes_compose") ||
+        ((accounts->has_database || rules_hold(project, "$is_embedded")) &&
+         rules_match(project, name, "{database_image}")) ||
+        (json_get(project->workload, "cache") && rules_match(project, name, "redis|valkey")))
+        return;
+    topics_add(project, TOPIC_SERVER, item->file, show(project, name), NULL);
+}
+
+/* ---- Settings ---- */
+
+/* The member for the variable that stands for a key of a file, as APP_JWT_SECRET does for auth.jwt_secret. */
+static json_object *find_twin(struct project *project, json_object *variables, const char *name)
+{
+    const char *ending = strrchr(name, '_');
+    while (ending && ending > name && *--ending != '_')
+        continue;
+    ending = ending ? ending + (*ending == '_') : name;
+
+    json_each_member(variables, key, value) {
+        const char *whole = settings_normalize(project, key);
+        size_t extra = strlen(whole) - strlen(ending);
+        if (strlen(whole) >= strlen(ending) && !strcmp(whole + extra, ending) && (!extra || whole[extra - 1] == '_'))
+            return value;
+    }
+    return NULL;
+}
+
+static void report(const struct accounts *accounts, const struct setting *setting, enum topic topic, const char *detail)
+{
+    struct project *project = accounts->project;
+    json_object *twin =
+        strcmp(setting->name, setting->item.name) ? find_twin(project, project->unsettled, setting->name) : NULL;
+    if (twin && json_object_get_int(json_get(twin, "topic")) == (int)topic)
+        return;
+    topics_add(project, topic, setting->item.file, setting->item.name,
+               text_or_null(detail) ? show(project, detail) : NULL);
+}
+
+/* Whether it is about a secret. So do the following functions return for their subjects. */
+static bool account_for_secret(const struct accounts *accounts, const struct setting *setting)
+{
+    struct project *project = accounts->project;
+    const struct item *item = &setting->item;
+    if (!setting->is_set && rules_match(project, setting->name, "{key_file}") &&
+        !variables_is_foreign_key(project, setting->name))
+        report(accounts, setting, TOPIC_FILE, NULL);
+    if (!variables_sounds_secret(project, setting->name) || rules_match(project, setting->name, "^{public}") ||
+        rules_match(project, item->value, "^(true|false|yes|no|[0-9]{1,3})$"))
+        return false;
+
+    if (setting->is_set) {
+        if (text_equals(text_after(setting->value, "secret:"), item->name) &&
+            rules_match(project, item->remark, "{key_form}"))
+            report(accounts, setting, TOPIC_KEY_FORM, NULL);
+        return true;
+    }
+
+    bool is_foreign = variables_is_foreign_key(project, setting->name);
+    bool is_own = !is_foreign && rules_match(project, setting->name, "{own_secret}");
+    bool has_value = *item->value && !rules_match(project, item->value, "^(null|none|nil|~)$");
+    bool is_variable = !strcmp(item->name, setting->name);
+
+    if (!is_foreign && has_value && (item->source == SOURCE_IN_FORCE || (is_own && !is_variable)))
+        report(accounts, setting, TOPIC_WRITTEN_KEY, NULL);
+    else if (is_own || (!is_foreign && item->source == SOURCE_RECIPE))
+        report(accounts, setting, TOPIC_OWN_KEY, NULL);
+    else if (item->source == SOURCE_RECIPE && has_value && !rules_match(project, item->name, "{database_password}"))
+        report(accounts, setting, TOPIC_OPTION, NULL);
+    return true;
+}
+
+static bool account_for_place(const struct accounts *accounts, const struct setting *setting)
+{
+    struct project *project = accounts->project;
+    const struct item *item = &setting->item;
+    const char *sample = setting->value ?: item->value;
+    bool is_database_file =
+        rules_match(project, sample, "{database_file}") && (setting->value || !accounts->has_database);
+    bool is_place = rules_match(project, setting->name, "{place_name}") &&
+                    !rules_match(project, setting->name, "{passing_name}|{foreign_place}");
+    bool leads_to_kept = item->source == SOURCE_RECIPE && *item->value == '/' && is_kept(accounts, item->value);
+    if (!is_database_file && !leads_to_kept && (!is_place || rules_match(project, sample, "://|^(true|false|/)$")))
+        return false;
+
+    const char *path = text_or_null(setting->value);
+    if (path && is_database_file && strchr(path, ':')) {
+        path = strrchr(path, ':') + 1;
+        path = text_begins_with(item->value, "sqlite") ? text_after(path, "///") ?: path : path;
+    }
+
+    /* A path whose name does not tell what it is for has to be in a recipe or in the image. */
+    bool is_for_data = is_database_file || rules_match(project, setting->name, "{data_name}");
+    bool is_declared = item->source == SOURCE_RECIPE || text_equals(item->file, accounts->dockerfile->file);
+    if (!is_for_data && (!is_declared || !*sample))
+        return true;
+
+    if (path && rules_match(project, path, "{settings_name}") && !is_for_data) {
+        if (!is_mounted(accounts, path) && !declared_find_by_ending(project, path) && !image_has_file(project, path))
+            topics_add(project, TOPIC_FILE, item->file, show(project, path), item->name);
+        return true;
+    }
+    if (rules_match(project, sample, "/s?bin/") || (path && (is_kept(accounts, path) || is_mounted(accounts, path))))
+        return true;
+    if (path && !is_for_data &&
+        (holds_kept(accounts, resolve(accounts, path)) || image_holds_code(project, resolve(accounts, path)) ||
+         rules_match(project, path, "{passing_path}|{system_path}|{reproducible_folder}")))
+        return true;
+
+    report(accounts, setting, TOPIC_PLACE, sample);
+    return true;
+}
+
+/* Whether `environment` has a variable for the database whose name matches. */
+static bool sets_database(const struct accounts *accounts, const char *pattern)
+{
+    json_each_member(accounts->environment, name, value) {
+        if (rules_match(accounts->project, name, "{database_name}") && rules_match(accounts->project, name, pattern))
+            return true;
+    }
+    return false;
+}
+
+static bool has_url_of_database(const struct accounts *accounts)
+{
+    struct project *project = accounts->project;
+    return sets_database(accounts, "(URL|URI|DSN|STRING)$") || json_get(project->workload, "database");
+}
+
+/* Whether another variable gives what this one would. */
+static bool is_part_given(const struct accounts *accounts, const char *name)
+{
+    static const char *const parts[] = { "(TYPE|ENGINE|DRIVER|DIALECT|ADAPTER|CLIENT|CONNECTION|BACKEND|PROVIDER)$",
+                                         "(HOST|HOSTNAME|SERVER|URL|URI|DSN|STRING)$", "(USER|USERNAME)$",
+                                         "(NAME|DATABASE|DB)$", NULL };
+    for (const char *const *part = parts; *part; part++) {
+        if (rules_match(accounts->project, name, *part))
+            return sets_database(accounts, *part) || (part != parts && has_url_of_database(accounts));
+    }
+    return true;
+}
+
+static bool account_for_database(const struct accounts *accounts, const struct setting *setting)
+{
+    struct project *project = accounts->project;
+    const struct item *item = &setting->item;
+    bool is_url = rules_match(project, item->value, "^(jdbc:)?(postgres|mysql|mariadb|mongodb)[+[:alnum:]]*://");
+    if (!is_url && !rules_match(project, setting->name, "{database_name}"))
+        return false;
+    if (setting->is_set)
+        return true;
+
+    if (!accounts->has_database) {
+        bool is_server = is_url || rules_match(project, setting->name, "(HOST|HOSTNAME|URL|URI|DSN|STRING)$");
+        bool is_declared =
+            item->source != SOURCE_MENTION && rules_match(project, setting->name, "(USER|USERNAME|NAME)$");
+        if ((is_server || is_declared) && !rules_hold(project, "$is_embedded"))
+            report(accounts, setting, TOPIC_SERVER, NULL);
+    } else if (!strcmp(item->name, "DATABASE_URL") && json_get(project->workload, "database")) {
+        if (rules_match(project, item->value, "^(jdbc:postgres|postgres(ql)?\\+)"))
+            report(accounts, setting, TOPIC_DATABASE,
+                   project_format(project, "as %.*s//", (int)strcspn(item->value, "/"), item->value));
+    } else if (!is_part_given(accounts, setting->name) ||
+               (item->source == SOURCE_IN_FORCE && *item->value && !sets_database(accounts, ".") &&
+                !json_get(project->names, "DATABASE_URL"))) {
+        report(accounts, setting, TOPIC_DATABASE, NULL);
+    }
+    return true;
+}
+
+static bool account_for_access(const struct accounts *accounts, const struct setting *setting)
+{
+    struct project *project = accounts->project;
+    const struct item *item = &setting->item;
+    if (!rules_match(project, setting->name, "{access_name}") || rules_match(project, setting->name, "{foreign_name}"))
+        return false;
+
+    const char *value = text_or_null(setting->value);
+    const char *line = project_format(project, "%s=%s", setting->name, value ?: item->value);
+    bool is_switch = rules_match(project, line, "{switch}");
+    bool is_closed = variables_is_closed(project, setting->name, value ?: item->value);
+
+    /* Without a value the default applies, which init does not know. */
+    bool is_doubtful =
+        rules_match(project, setting->name, "{open_by_default}") || (item->source == SOURCE_RECIPE && is_closed);
+    if (value ? is_switch && !is_closed : is_doubtful && (is_switch || !*item->value))
+        report(accounts, setting, TOPIC_ACCESS, value);
+    return is_switch;
+}
+
+/* Without a first word that many variables have. */
+static const char *without_prefix(const struct accounts *accounts, const char *name)
+{
+    struct project *project = accounts->project;
+    int length = (int)strcspn(name, "_");
+    json_object *names = json_get(accounts->prefixes, project_format(project, "%.*s", length, name));
+    if (name[length] && names && json_object_object_length(names) >= COMMON_PREFIX_MIN)
+        return name + length + 1;
+    return variables_without_prefix(project, name);
+}
+
+static bool account_for_address(const struct accounts *accounts, const struct setting *setting)
+{
+    struct project *project = accounts->project;
+    const char *name = without_prefix(accounts, setting->name);
+    const char *sample = text_or_null(setting->value) ?: setting->item.value;
+    bool is_example =
+        rules_match(project, sample, "{example_host}") && rules_match(project, sample, "^https?://|your|example");
+    bool is_named = rules_match(project, name, "{public_address}");
+
+    if (rules_match(project, setting->name, "{foreign_name}|{foreign_address}") ||
+        !(is_named || (is_example && rules_match(project, name, "(URL|URI|DOMAIN|ORIGINS?|HOST|HOSTNAME)$"))))
+        return false;
+
+    /* A key such as `url` can be for anything, so its value has to show what it is. */
+    bool is_variable = !strcmp(setting->name, setting->item.name);
+    bool is_open = is_variable || is_example || !rules_match(project, sample, "[:/]") ||
+                   rules_match(project, sample, "{example_host}");
+    if (setting->is_set ? is_example && !strstr(sample, project->domain ?: "\n") : is_open)
+        report(accounts, setting, is_named ? TOPIC_ADDRESS : TOPIC_OPTION, NULL);
+    return true;
+}
+
+static void account_for_setting(const struct accounts *accounts, const struct item *item)
+{
+    struct project *project = accounts->project;
+    struct setting setting = { *item, .name = settings_normalize(project, item->name) };
+    bool is_variable = !strcmp(item->name, setting.name);
+    if (rules_match(project, item->name, "{system_name}|{harmless_name}") ||
+        (json_get(project->workload, "cache") && !strcmp(item->name, "REDIS_URL")))
+        return;
+
+    setting.value = json_get_string(accounts->environment, item->name);
+    if (!setting.value && !is_variable)
+        setting.value = json_object_get_string(find_twin(project, accounts->environment, setting.name));
+    setting.is_set = setting.value;
+    if (!setting.value)
+        setting.value = json_get_string(accounts->in_force, item->name);
+    if (!setting.value && !is_variable)
+        setting.value = item->value;
+
+    if (account_for_secret(accounts, &setting) || account_for_place(accounts, &setting) ||
+        account_for_database(accounts, &setting) || account_for_access(accounts, &setting) ||
+        account_for_address(accounts, &setting))
+        return;
+    if (item->source == SOURCE_RECIPE && !setting.value && !rules_hold(project, "$image_takes_compose"))
+        report(accounts, &setting, TOPIC_OPTION, NULL);
+}
+
+/* ---- All ---- */
+
+static void add_read_variables(struct project *project)
+{
+    json_each_member(project->names, name, entry) {
+        const char *fallback = json_get_string(entry, "default");
+        inventory_add(project, (struct item){ ITEM_SETTING, fallback ? SOURCE_IN_FORCE : SOURCE_MENTION,
+                                              json_get_string(entry, "file"), .name = name, .value = fallback });
+    }
+}
+
+static void note_setting(const struct accounts *accounts, const struct item *item)
+{
+    struct project *project = accounts->project;
+    const char *prefix = project_format(project, "%.*s", (int)strcspn(item->name, "_"), item->name);
+    project->no_memory |= json_set_bool(json_ensure_object(accounts->prefixes, prefix), item->name, true) != 0;
+
+    if (item->source != SOURCE_IN_FORCE || !*item->value || json_get(accounts->in_force, item->name))
+        return;
+    project->no_memory |= json_set_string(accounts->in_force, item->name, item->value) != 0;
+    if (rules_match(project, item->value, "{database_file}|^sqlite3?$"))
+        project_state(project, "is_embedded", "yes");
+}
+
+static struct accounts open_accounts(struct project *project)
+{
+    struct accounts accounts = {
+        .project = project,
+        .dockerfile = &project->declared->dockerfile,
+        .is_image = rules_hold(project, "$image"),
+        .environment = json_get(project->workload, "environment"),
+        .kept = project_new_array(project),
+        .in_force = project_new_object(project),
+        .prefixes = project_new_object(project),
+        .has_database = rules_hold(project, "$database $database_service"),
+    };
+
+    json_each_string(json_get(project->workload, "keep"), path)
+        project->no_memory |= json_add_string(accounts.kept, resolve(&accounts, path)) != 0;
+    json_each_string(rules_hold(project, "$image_is_built") ? accounts.dockerfile->volumes : NULL, volume)
+        project->no_memory |= json_add_string(accounts.kept, resolve(&accounts, volume)) != 0;
+
+    const char *started = accounts.is_image ? json_get_string_or(project->variables, "started", "") : "";
+    AUTO_FREE char *workload = json_text(project->workload);
+    project->no_memory |= !workload;
+    accounts.runs = project_format(project, "%s\n%s", started, workload ?: "");
+
+    json_each_member(project->declared->items, key, entry) {
+        struct item item = inventory_item(entry);
+        if (item.kind == ITEM_SETTING)
+            note_setting(&accounts, &item);
+    }
+    if (rules_hold(project, "$environment.DATA_DIR $environment.DATABASE_URL $image_takes_compose"))
+        project_state(project, "is_embedded", "yes");
+    return accounts;
+}
+
+static void account_for_item(const struct accounts *accounts, const struct item *item)
+{
+    if (item->kind == ITEM_SETTING)
+        account_for_setting(accounts, item);
+    else if (item->kind == ITEM_COMMAND)
+        account_for_command(accounts, item);
+    else if (item->kind == ITEM_SERVER)
+        account_for_server(accounts, item);
+    else
+        account_for_path(accounts, item);
+}
+
+void account_for_inventory(struct project *project)
+{
+    add_read_variables(project);
+    struct accounts accounts = open_accounts(project);
+
+    /* So each name comes with the file that matters most, and the weightier names come first. */
+    for (enum item_source source = SOURCE_IN_FORCE; source <= SOURCE_MENTION; source++) {
+        json_each_member(project->declared->items, key, entry) {
+            struct item item = inventory_item(entry);
+            if (item.source == source)
+                account_for_item(&accounts, &item);
+        }
+    }
+}

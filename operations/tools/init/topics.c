@@ -1,0 +1,98 @@
+/* topics.c - collects what is not settled, so that each topic makes one decision */
+#include <string.h>
+
+#include "operations/tools/init/project.h"
+
+#define NAMES_SHOWN 16
+
+static const struct {
+    const char *name, *text;
+} topics[TOPIC_COUNT] = {
+    [TOPIC_REQUIRED] = { "required", "these variables seem to be required; set them in `environment`" },
+    [TOPIC_DIRECTORY] = { "directory", "these directories end with each update; add those with data to `keep`" },
+    [TOPIC_PLACE] = { "place", "these settings may say where data go; see that each leads into a directory of `keep`" },
+    [TOPIC_DATABASE] = { "database", "these settings may not lead to the database that it gets; set the host, role, "
+                                     "name and kind in those that it uses" },
+    [TOPIC_SERVER] = { "server", "it gets no server for these; if it needs one, add `database: postgresql`, "
+                                 "`cache: redis` or a service with its `image`, and set what leads there" },
+    [TOPIC_FILE] = { "file", "the authors provide for these files, and the application does not get them; write those "
+                             "that it needs and ship them, for an image with \"%p/FILE:PATH\" in `volumes`" },
+    [TOPIC_WRITTEN_KEY] = { "written key", "these keys and passwords have a value that all readers of the project "
+                                           "know; replace each, in a variable with \"secret:NAME\"" },
+    [TOPIC_OWN_KEY] = { "own key", "these secrets are not set, so a default or none applies; \"secret:NAME\" gives a "
+                                   "random value, unless you deploy with --secret NAME=FILE" },
+    [TOPIC_KEY_FORM] = { "key form", "these keys get 32 random letters and digits; if they need another form, such as "
+                                     "a hash or 64 hexadecimal digits, deploy with --secret NAME=FILE" },
+    [TOPIC_ACCESS] = { "access", "these settings may leave the site open to everybody, or in a mode for development; "
+                                 "choose their values" },
+    [TOPIC_ADDRESS] = { "address", "these settings seem to need the site's public address" },
+    [TOPIC_COMMAND] = { "command", "nothing runs these commands of the authors; add those that it needs to `services`, "
+                                   "`release` or `jobs`, or run them once with `memories run`" },
+    [TOPIC_PORT] = { "port", "these ports are closed; if the site is on one, name it as `port`, and for another that "
+                             "is needed, give web `publish: [\"OUTER:PORT\"]`" },
+    [TOPIC_FOREIGN_KEY] = { "foreign key", "only you have these keys; uncomment those that you use, and deploy with "
+                                           "--secret NAME=FILE" },
+    [TOPIC_TAKEN] = { "taken", "these variables have the authors' values; see that they suit your site" },
+    [TOPIC_OPTION] = { "option", "the authors' instructions have these variables, which are not set; set those that "
+                                 "you use" },
+};
+
+void topics_add(struct project *project, enum topic topic, const char *file, const char *name, const char *detail)
+{
+    json_object *known = json_get(project->unsettled, name);
+    if (known && json_object_get_int(json_get(known, "topic")) <= (int)topic)
+        return;
+
+    if (topic == TOPIC_WRITTEN_KEY && variables_is_own_key(project, settings_normalize(project, name)))
+        project_state(project, "has_open_key", "yes");
+
+    const char *shown = detail ? project_format(project, "%s (%s)", name, detail) : name;
+    project->no_memory |=
+        json_set_new(project->unsettled, name,
+                     json_build(JSON_INT("topic", topic), JSON_TEXT("file", file), JSON_TEXT("shown", shown))) != 0;
+}
+
+void topics_add_by_name(struct project *project, const char *topic, const char *file, const char *name)
+{
+    for (enum topic i = 0; i < TOPIC_COUNT; i++) {
+        if (!strcmp(topics[i].name, topic))
+            topics_add(project, i, file, name, NULL);
+    }
+}
+
+/* {file: [name]} */
+static json_object *group_by_file(struct project *project, enum topic topic)
+{
+    json_object *files = project_new_object(project);
+    json_each_member(project->unsettled, name, entry) {
+        if (json_object_get_int(json_get(entry, "topic")) != (int)topic)
+            continue;
+        json_object *names = json_ensure_array(files, json_get_string(entry, "file"));
+        project->no_memory |= json_add_string(names, json_get_string(entry, "shown")) != 0;
+    }
+    return files;
+}
+
+static void pose(struct project *project, enum topic topic)
+{
+    json_object *files = group_by_file(project, topic);
+    const char *first = NULL;
+    const char *text = topics[topic].text;
+
+    json_each_member(files, file, names) {
+        const char *list = syntax_join(project, names, ", ", NAMES_SHOWN);
+        if (first)
+            text = project_format(project, "%s; in %s: %s", text, file, list);
+        else
+            text = project_format(project, "%s: %s", text, list);
+        first = first ?: file;
+    }
+    if (first)
+        project_ask(project, first, "%s", text);
+}
+
+void topics_pose(struct project *project)
+{
+    for (enum topic topic = 0; topic < TOPIC_COUNT; topic++)
+        pose(project, topic);
+}
