@@ -196,13 +196,15 @@ static bool account_for_secret(const struct accounts *accounts, const struct set
     if (!setting->is_set && rules_match(project, setting->name, "{key_file}") &&
         !variables_is_foreign_key(project, setting->name))
         report(accounts, setting, TOPIC_FILE, NULL);
-    if (!variables_sounds_secret(project, setting->name) || rules_match(project, setting->name, "^{public}") ||
+
+    const char *key = settings_normalize(project, strrchr(item->name, '.') ?: item->name);
+    if (!variables_sounds_secret(project, key) || rules_match(project, setting->name, "^{public}") ||
         rules_match(project, item->value, "^(true|false|yes|no|[0-9]{1,3})$"))
         return false;
 
     if (setting->is_set) {
         if (text_equals(text_after(setting->value, "secret:"), item->name) &&
-            rules_match(project, item->remark, "{key_form}"))
+            (rules_match(project, item->remark, "{key_form}") || rules_match(project, item->value, "{key_form}")))
             report(accounts, setting, TOPIC_KEY_FORM, NULL);
         return true;
     }
@@ -357,7 +359,7 @@ static bool account_for_address(const struct accounts *accounts, const struct se
     const char *sample = text_or_null(setting->value) ?: setting->item.value;
     bool is_example =
         rules_match(project, sample, "{example_host}") && rules_match(project, sample, "^https?://|your|example");
-    bool is_named = rules_match(project, name, "{public_address}");
+    bool is_named = rules_match(project, name, "{public_address}") || (is_example && !strcmp(name, "HOST"));
 
     if (rules_match(project, setting->name, "{foreign_name}|{foreign_address}") ||
         !(is_named || (is_example && rules_match(project, name, "(URL|URI|DOMAIN|ORIGINS?|HOST|HOSTNAME)$"))))
@@ -389,6 +391,12 @@ static void account_for_setting(const struct accounts *accounts, const struct it
         setting.value = json_get_string(accounts->in_force, item->name);
     if (!setting.value && !is_variable)
         setting.value = item->value;
+
+    bool is_demanded =
+        item->source == SOURCE_EXAMPLE && rules_match(project, item->remark, "\\b(required|mandatory)\\b") &&
+        !rules_match(project, item->remark, "optional|not required|required (if|when|for|only)|=.*(true|false)$");
+    if (is_demanded && !setting.value && !rules_match(project, item->name, "{foreign_name}"))
+        report(accounts, &setting, TOPIC_REQUIRED, NULL);
 
     if (account_for_secret(accounts, &setting) || account_for_place(accounts, &setting) ||
         account_for_database(accounts, &setting) || account_for_access(accounts, &setting) ||
@@ -438,7 +446,7 @@ static struct accounts open_accounts(struct project *project)
     json_each_string(json_get(project->workload, "keep"), path)
         project->no_memory |= json_add_string(accounts.kept, resolve(&accounts, path)) != 0;
     json_each_string(rules_hold(project, "$image_is_built") ? accounts.dockerfile->volumes : NULL, volume)
-        project->no_memory |= json_add_string(accounts.kept, resolve(&accounts, volume)) != 0;
+        project->no_memory |= json_add_string(accounts.kept, syntax_path(project, "/", volume)) != 0;
 
     const char *started = accounts.is_image ? json_get_string_or(project->variables, "started", "") : "";
     AUTO_FREE char *workload = json_text(project->workload);

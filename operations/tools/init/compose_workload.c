@@ -129,7 +129,7 @@ static bool carry_bound_files(const struct carrier *carrier, json_object *mount,
                                               project_escape(project, source), target) != 0;
         project_state(project, "mounts_files", "yes");
         if (project_has(project, source) && to == project->workload) {
-            project_say(project, file, "%s is mounted as it is", source);
+            topics_add(project, TOPIC_TAKEN, file, source, "mounted as it is");
             inventory_add_mounted(project, source);
         }
         return true;

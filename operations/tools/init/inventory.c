@@ -14,9 +14,10 @@ void inventory_add(struct project *project, struct item item)
         return;
 
     const char *key = project_format(project, "%d %d %s %s", item.kind, item.source, item.file, item.name);
-    const char *remark = project_format(project, "%.*s", REMARK_BYTES_MAX, item.remark ?: "");
     if (json_get(items, key))
         return;
+
+    const char *remark = project_format(project, "%.*s", REMARK_BYTES_MAX, item.remark ?: "");
     project->no_memory |=
         json_set_new(items, key,
                      json_build(JSON_INT("kind", item.kind), JSON_INT("source", item.source),
@@ -243,7 +244,8 @@ static void add_variables(struct project *project, const char *file)
 
 static void add_example_of_settings(struct project *project, const char *file)
 {
-    add_settings(project, file, SOURCE_EXAMPLE);
+    if (!strstr(file, "compose"))
+        add_settings(project, file, SOURCE_EXAMPLE);
 }
 
 static void add_shipped_settings(struct project *project, const char *file)

@@ -129,7 +129,7 @@ void inventory_add_line(struct project *project, const char *file, const char *l
 
 void inventory_add_manual(struct project *project, const char *file)
 {
-    struct manual manual = { project, file, project_read_source(project, file) };
+    struct manual manual = { project, file, project_read_up_to(project, file, FILE_BYTES_MAX) };
     while (*manual.rest) {
         bool is_compose = text_begins_with(manual.rest + strspn(manual.rest, " "), "services:");
         if (!is_compose || !read_compose(&manual))

@@ -139,9 +139,13 @@ const char *project_read(struct project *project, const char *file)
 
 const char *project_read_source(struct project *project, const char *file)
 {
+    return project_read_up_to(project, file, SOURCE_BYTES_MAX);
+}
+
+const char *project_read_up_to(struct project *project, const char *file, size_t bytes_max)
+{
     size_t count = 0;
-    AUTO_FREE char *bytes =
-        project_has(project, file) ? fs_read(project->directory, file, SOURCE_BYTES_MAX, &count) : NULL;
+    AUTO_FREE char *bytes = project_has(project, file) ? fs_read(project->directory, file, bytes_max, &count) : NULL;
     AUTO_FREE char *text = bytes ? encoding_read_lines(bytes, &count) : NULL;
     return text && strlen(text) == count && utf8_is_valid(text, count) ? project_format(project, "%s", text) : "";
 }

@@ -71,6 +71,7 @@ bool project_has(const struct project *project, const char *file);
 const char *project_read(struct project *project, const char *file);
 /* The same for a file that init can do without: one that is large, unreadable or not text counts as empty. */
 const char *project_read_source(struct project *project, const char *file);
+const char *project_read_up_to(struct project *project, const char *file, size_t bytes_max);
 /* The line at *text without the spaces around it, and moves on; NULL at the end. */
 const char *project_next_line(struct project *project, const char **text);
 

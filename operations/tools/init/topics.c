@@ -32,7 +32,7 @@ static const struct {
                              "is needed, give web `publish: [\"OUTER:PORT\"]`" },
     [TOPIC_FOREIGN_KEY] = { "foreign key", "only you have these keys; uncomment those that you use, and deploy with "
                                            "--secret NAME=FILE" },
-    [TOPIC_TAKEN] = { "taken", "these variables have the authors' values; see that they suit your site" },
+    [TOPIC_TAKEN] = { "taken", "these settings have the authors' values; see that they suit your site" },
     [TOPIC_OPTION] = { "option", "the authors' instructions have these variables, which are not set; set those that "
                                  "you use" },
 };
@@ -45,6 +45,9 @@ void topics_add(struct project *project, enum topic topic, const char *file, con
 
     if (topic == TOPIC_WRITTEN_KEY && variables_is_own_key(project, settings_normalize(project, name)))
         project_state(project, "has_open_key", "yes");
+
+    if (topic == TOPIC_DIRECTORY && rules_match(project, name, "{data_name}"))
+        project_state(project, "has_open_data", "yes");
 
     const char *shown = detail ? project_format(project, "%s (%s)", name, detail) : name;
     project->no_memory |=

@@ -51,6 +51,12 @@ echo 'server.listen(3000)' >node_modules/other/index.js
 writes
 contains "$result" "app: npm start"
 
+project long-manual
+printf '%s\n' 'FROM debian' 'COPY . .' 'EXPOSE 80' 'CMD /shop' >Dockerfile
+{ seq 40000; echo 'docker run -v shop:/orders shop'; } >README.md
+writes
+contains "$result" "keep: [/orders]"
+
 project odd-names
 echo 'app = Flask(__name__)' | tee '$(reboot).py' '%d.py' >./-x.py
 echo flask >requirements.txt
