@@ -93,7 +93,7 @@ static void account_for_path(const struct accounts *accounts, const struct item 
     if (is_mounted(accounts, path) || image_is_passing(project, path) || rules_match(project, path, "{path_of_others}"))
         return;
 
-    if (rules_match(project, path, "{settings_name}")) {
+    if (image_mounts_file(project, path)) {
         if (item->kind == ITEM_MOUNT && !rules_match(project, path, "\\.env$"))
             topics_add(project, TOPIC_FILE, item->file, show(project, path), NULL);
         return;
@@ -188,7 +188,7 @@ static void report(const struct accounts *accounts, const struct setting *settin
                text_or_null(detail) ? show(project, detail) : NULL);
 }
 
-/* Whether it is about a secret. So do the following functions return for their subjects. */
+/* This function and the following ones return whether the setting is of their class. */
 static bool account_for_secret(const struct accounts *accounts, const struct setting *setting)
 {
     struct project *project = accounts->project;

@@ -134,7 +134,7 @@ static bool carry_bound_files(const struct carrier *carrier, json_object *mount,
         }
         return true;
     }
-    if (*source && (is_read_only || rules_match(project, target, "\\.sock$|{settings_name}"))) {
+    if (*source && (is_read_only || image_mounts_file(project, target))) {
         project_ask(project, file,
                     "it mounts %s, which is not in this directory; if it is needed, ship it and add "
                     "\"%%p/FILE:%s\" to `volumes`",
@@ -554,6 +554,8 @@ void carry_compose(struct project *project, const struct declared *declared)
             carry_other(&carrier, name, service);
         else if (!json_get(service, "profiles"))
             carry_process(&carrier, name, service);
+        else
+            topics_add(project, TOPIC_COMMAND, compose->file, project_format(project, "the service %s", name), NULL);
     }
 
     json_each_member(carrier.variables, key, variable)

@@ -83,6 +83,8 @@ void carry_compose(struct project *project, const struct declared *declared);
 void image_add_process(struct project *project, const char *name, json_object *command);
 /* Adds an absolute path to `keep`, unless it lasts already, or should not. */
 void image_keep(struct project *project, const char *file, const char *path);
+/* Whether a mount at this path is a file to be provided. Only the file of a database is data. */
+bool image_mounts_file(struct project *project, const char *path);
 /* Whether what lies at this absolute path need not last. */
 bool image_is_passing(struct project *project, const char *path);
 /* Whether a volume at this absolute path would hide each new version of the code. */

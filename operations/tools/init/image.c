@@ -16,6 +16,12 @@ void image_add_process(struct project *project, const char *name, json_object *c
     project->no_memory |= json_set(services, name, json_ref(command)) != 0;
 }
 
+bool image_mounts_file(struct project *project, const char *path)
+{
+    return rules_match(project, path, "{settings_name}|[^/]\\.[[:alpha:]]{2,4}$") &&
+           !rules_match(project, path, "{database_file}");
+}
+
 bool image_is_passing(struct project *project, const char *path)
 {
     return rules_match(project, path, "{passing_path}") && !rules_match(project, path, "{data_name}");
@@ -136,7 +142,8 @@ static void keep_documented(struct project *project, const struct declared *decl
         struct item item = inventory_item(entry);
         bool is_certain = item.source == SOURCE_RECIPE || text_equals(item.file, "README.md");
         if (item.kind != ITEM_MOUNT || !is_certain || (first && strcmp(first, item.file)) ||
-            rules_match(project, item.name, "{settings_name}|{path_of_others}|{reproducible_folder}") ||
+            image_mounts_file(project, item.name) ||
+            rules_match(project, item.name, "{path_of_others}|{reproducible_folder}") ||
             image_is_passing(project, item.name) || image_holds_code(project, item.name))
             continue;
         first = item.file;

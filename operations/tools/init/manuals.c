@@ -64,7 +64,7 @@ static void add_variable(const struct manual *manual, const char *text)
 }
 
 /* What follows `docker run`, `docker exec` or their like in Compose. */
-static void read_docker_line(const struct manual *manual, const char *arguments)
+static void read_docker_line(const struct manual *manual, const char *arguments, bool is_exec)
 {
     struct project *project = manual->project;
     json_object *words = syntax_words(project, arguments);
@@ -75,7 +75,7 @@ static void read_docker_line(const struct manual *manual, const char *arguments)
 
     for (size_t i = 0; i < json_count(words) && json_string_at(words, i); i++) {
         const char *word = json_string_at(words, i);
-        if (rules_match(project, word, "^[#|&;>]"))
+        if (rules_match(project, word, "^ ?[#|&;>]"))
             break;
         if (*word != '-' || json_count(operands)) {
             if (json_count(operands) || rules_match(project, word, "^[[:alnum:]<$[][^ ]*$"))
@@ -103,7 +103,9 @@ static void read_docker_line(const struct manual *manual, const char *arguments)
         add_variable(manual, variable);
 
     const char *command = strchr(syntax_join(project, operands, " ", SIZE_MAX), ' ');
-    if (rules_match(project, command, "{setup_command}") && !rules_match(project, command, "{upkeep_command}"))
+    bool is_certain = !is_exec && text_begins_with(arguments, " -"); /* not prose, and not for upkeep */
+    bool is_relevant = rules_match(project, command, is_certain ? "^ [[:alpha:]./]" : "{setup_command}");
+    if (is_relevant && !rules_match(project, command, "{upkeep_command}"))
         inventory_add(project, (struct item){ ITEM_COMMAND, SOURCE_EXAMPLE, manual->file, .name = command + 1 });
 }
 
@@ -115,7 +117,8 @@ void inventory_add_line(struct project *project, const char *file, const char *l
         if (verb && rules_match(project, line,
                                 "^[$>` ]*(sudo )?(docker|podman)([ -]compose.*| container)? (run|exec|create) ")) {
             const char *arguments = strchr(verb + 1, ' ');
-            read_docker_line(manual, project_format(project, "%.*s", (int)strcspn(arguments, "`"), arguments));
+            read_docker_line(manual, project_format(project, "%.*s", (int)strcspn(arguments, "`"), arguments),
+                             text_begins_with(verb, " exec"));
             return;
         }
     }

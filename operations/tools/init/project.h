@@ -131,9 +131,8 @@ void account_for_inventory(struct project *project);
 
 /* ---- settings.c ---- */
 
-/* {"key", "value", "is_quoted"} of a line such as `key: value` or `define('KEY', 'value')`; or NULL. */
-json_object *settings_read_line(struct project *project, const char *line);
-/* The same for each line, with "name": the key after its section and those above it, as in "server.port". */
+/* [{"key", "value", "is_quoted", "name"}] of lines such as `key: value` and `define('KEY', 'value')`. The name is the
+ * key after its section and those above it, as in "server.port". */
 json_object *settings_read(struct project *project, const char *text);
 /* "AUTH_JWT_SECRET" for "auth.jwtSecret". */
 const char *settings_normalize(struct project *project, const char *name);

@@ -71,7 +71,8 @@ static const char *read_value(struct project *project, const char *at)
     return project_format(project, "%.*s", (int)length, at);
 }
 
-json_object *settings_read_line(struct project *project, const char *line)
+/* NULL if the line sets nothing. */
+static json_object *read_line(struct project *project, const char *line)
 {
     const char *name = skip_to_name(line);
     size_t length = strspn(name, WORD_CHARACTERS ".-");
@@ -114,7 +115,7 @@ json_object *settings_read(struct project *project, const char *text)
             continue;
         }
 
-        json_object *setting = settings_read_line(project, line);
+        json_object *setting = read_line(project, line);
         if (!setting)
             continue;
         const char *value = json_get_string(setting, "value");

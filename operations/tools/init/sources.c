@@ -50,8 +50,6 @@ static bool is_read(const struct source *source, const char *word, const char *e
     const char *text = source->text;
     const char *before = skip_spaces_back(text, word);
 
-    if (ends_with(text, word, "import.meta.env.") && text_begins_with(word, "BASE_URL"))
-        return false; /* the bundler sets it */
     if (ends_with(text, word, "env.") || (source->is_settings && ends_with(text, word, "${")))
         return true;
     if (source->is_schema && *end == ':' && memchr(before, '\n', (size_t)(word - before)))
