@@ -77,6 +77,13 @@ static bool has_no_data_yet(json_object *set)
     return copies && !json_get(set, "lineage");
 }
 
+/* A node may have several copies. */
+static json_object *list_nodes(json_object *copies)
+{
+    AUTO_JSON json_object *all = json_names(copies, "node"), *nodes = json_object_new_array();
+    return !all || json_add_missing(nodes, all) ? NULL : STEAL(nodes);
+}
+
 /* set: NULL if the topology reports none. */
 static int add_set(json_object *items, const struct coverage *coverage, json_object *holders, const char *name,
                    json_object *set)
@@ -85,7 +92,7 @@ static int add_set(json_object *items, const struct coverage *coverage, json_obj
         return 0;
 
     json_object *copies = json_get_array(set, "copies");
-    json_object *nodes = copies ? json_names(copies, "node") : presume_nodes(name, holders);
+    json_object *nodes = copies ? list_nodes(copies) : presume_nodes(name, holders);
     return json_add_object(items, JSON_TEXT("name", name), JSON_NEW("nodes", nodes),
                            JSON_NEW("backups", coverage_list(coverage, set)));
 }
