@@ -17,6 +17,9 @@
 #define CATCH_UP_MS 50
 /* For the request of a reader whose copy of shared state has just become stale. */
 #define READER_MARGIN_MS 500
+/* dockerd logs "New memberlist node … Keys:[[1 2 …] [3 4 …]] …" (networkdb.New in libnetwork). */
+#define GOSSIP_KEYS " Keys:[["
+#define GOSSIP_KEYS_HIDDEN "(secret)]] "
 
 static int add_value(struct session *session, const char *value, size_t bytes_min)
 {
@@ -127,10 +130,38 @@ static size_t remove_derived_tokens(char *bytes, size_t count)
     return mask_apply(mask, bytes, count);
 }
 
+/* Only the engines know these keys. A list that is cut off becomes asterisks, so that its rest is found later. */
+static size_t remove_gossip_keys(char *bytes, size_t count)
+{
+    const size_t hidden = strlen(GOSSIP_KEYS_HIDDEN);
+    for (char *at = bytes; (at = memmem(at, count - (size_t)(at - bytes), GOSSIP_KEYS, strlen(GOSSIP_KEYS)));) {
+        at += strlen(GOSSIP_KEYS);
+        size_t length = strspn(at, "0123456789[] *"), rest = count - (size_t)(at - bytes) - length;
+        if (!rest || length < hidden) {
+            memset(at, '*', length);
+            continue;
+        }
+
+        memcpy(at, GOSSIP_KEYS_HIDDEN, hidden);
+        memmove(at + hidden, at + length, rest + 1);
+        count -= length - hidden;
+    }
+    return count;
+}
+
+bool filter_has_secrets(const struct session *session)
+{
+    return json_count(session->filter.mask) || json_get(record_spec(session->record), "swarm");
+}
+
 size_t filter_bytes(const struct session *session, char *bytes, size_t count)
 {
     LOCK_SCOPE(&session->context->event_lock);
-    if (!bytes || !json_count(session->filter.mask))
+    if (!bytes)
+        return count;
+
+    count = remove_gossip_keys(bytes, count);
+    if (!json_count(session->filter.mask))
         return count;
 
     count = remove_derived_tokens(bytes, mask_apply(session->filter.mask, bytes, count));

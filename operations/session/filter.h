@@ -24,6 +24,9 @@ void filter_catch_up(struct session *session);
 bool filter_has_late_readers(const struct session *session, json_object *changes);
 int filter_await_readers(struct session *session, memories_error **error);
 
+/* Whether a log may have secrets, so that only its whole lines can be passed on. */
+bool filter_has_secrets(const struct session *session);
+
 /* These work in place, from any thread; all but the error may be NULL. filter_document changes only prose. */
 size_t filter_bytes(const struct session *session, char *bytes, size_t count);
 char *filter_text(const struct session *session, char *text);

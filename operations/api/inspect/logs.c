@@ -63,7 +63,7 @@ static int send(struct listener *listener, const char *node, const char *bytes, 
         filter_catch_up(listener->session);
     if (is_header(bytes, count) || (count && strcmp(node, listener->held_node)))
         release(listener, 0);
-    if (is_header(bytes, count) || !count || !json_count(listener->session->filter.mask))
+    if (is_header(bytes, count) || !count || !filter_has_secrets(listener->session))
         return pass(listener, node, bytes, count);
     snprintf(listener->held_node, sizeof listener->held_node, "%s", node);
     buffer_add_bytes(&listener->held, bytes, count);

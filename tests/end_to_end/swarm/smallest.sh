@@ -12,6 +12,14 @@ id=$(pick 'd["deployment_id"]' "$out")
 wait_until 20 is_running
 equal "$(pick '[(m["name"], m["healthy"]) for m in d["members"]]' "$document")" "[('manager-1', True), ('worker-1', True)]"
 notes_work hail
+memories status "$id" | finds -E 'Not Backed Up: notes \((worker-1|worker-1, manager-1)\)'
+
+echo "logs hide the gossip keys"
+for option in --lines=1000 --timestamps; do
+    memories logs "$id" --lines 1000 "$option" | grep 'New memberlist node' >"$test_dir/joined"
+    finds -F ' Keys:[[(secret)]] PacketBufferSize' "$test_dir/joined"
+    lacks 'Keys:.*[0-9]\]' "$test_dir/joined"
+done
 
 machine_names "$id" >"$test_dir/names"
 machine_has "$test_dir/names" process namespace file
