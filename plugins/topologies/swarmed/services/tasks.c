@@ -38,6 +38,7 @@ struct tally {
     const char *problem; /* what the task said that got into trouble last */
     int64_t problem_ms;  /* when that was */
     const char *at;      /* the node on which it failed; NULL: on none, or on one that is not of the deployment */
+    const char *gone;    /* of a global service: a node that is down, and should have a task */
     json_object *addresses;
     json_object *containers; /* [{"node", "container"}] of those that run */
     json_object *short_runs; /* {place: true}: a task has failed there soon after its start, see note_place */
@@ -167,28 +168,32 @@ static int count_task(struct swarm *swarm, struct tally *tally, json_object *tas
 }
 
 /* How many tasks a global service should have; Docker's own number lags behind nodes that have just come. */
-static int64_t eligible_nodes(const struct swarm *swarm, json_object *service, json_object *status)
+static int64_t eligible_nodes(const struct swarm *swarm, struct tally *tally, json_object *status)
 {
-    json_object *placement = json_get_object(service, "placement");
+    json_object *placement = json_get_object(tally->service, "placement");
     const char *role = json_get_string(placement, "role"), *name = json_get_string(placement, "node");
     int64_t count = 0;
-    bool needs_label = service == gateways_service(swarm);
+    bool needs_label = tally->service == gateways_service(swarm);
     if (json_count(json_get_array(placement, "constraints")))
         return json_get_int(status, "DesiredTasks", 1);
-    array_each(swarm->nodes, swarm->count, node)
-        count += node->listed && !strcmp(listed_availability(node->listed), "active") &&
-                 (!needs_label || listed_has_gateway(node->listed)) &&
-                 (!role || !strcmp(role, listed_role(node->listed))) && (!name || !strcmp(name, node->name));
+    array_each(swarm->nodes, swarm->count, node) {
+        bool is_eligible = node->listed && !strcmp(listed_availability(node->listed), "active") &&
+                           (!needs_label || listed_has_gateway(node->listed)) &&
+                           (!role || !strcmp(role, listed_role(node->listed))) && (!name || !strcmp(name, node->name));
+        count += is_eligible;
+        if (is_eligible && swarm_node_is_gone(node))
+            tally->gone = node->name;
+    }
     return count;
 }
 
-static int64_t wanted_tasks(const struct swarm *swarm, const struct tally *tally)
+static int64_t wanted_tasks(const struct swarm *swarm, struct tally *tally)
 {
     json_object *status = json_get_object(tally->listed, "ServiceStatus");
     if (service_is_job(tally->listed))
         return 0;
     if (tally->service && service_is_global(tally->service))
-        return eligible_nodes(swarm, tally->service, status);
+        return eligible_nodes(swarm, tally, status);
     if (!tally->listed)
         return json_get_int(tally->service, "replicas", 1);
     int64_t replicas = service_replicas(service_listed_spec(tally->listed));
@@ -304,6 +309,12 @@ static const char *advice(struct swarm *swarm, const struct tally *tally, const 
         return plugin_format(swarm->call,
                              "a node that it may need is down, overloaded or drained; see: memories status %s",
                              swarm->deployment);
+    bool has_ended = tally->problem ? text_begins_with(tally->problem, "task: non-zero exit") : tally->has_completed;
+    if (has_ended && json_get_bool(tally->service, "of_workload", false))
+        return plugin_format(swarm->call,
+                             "its program ends, so look for the cause in its output; unless the deployment is "
+                             "deleted, all of that is in: memories logs %s --service %s",
+                             swarm->deployment, name_of(tally));
     if (!tally->at || !text_begins_with(tally->problem, "network sandbox join failed"))
         return image_is_built(tally->service) ? "look at config.server.sources and config.server.models" : otherwise;
     return plugin_format(swarm->call, "Docker's network on %s is stuck; replace the node: memories heal %s --node %s",
@@ -492,8 +503,11 @@ int32_t services_await(struct swarm *swarm)
 }
 
 /* Why not all of its tasks run; NULL: nothing is known to hinder them. */
-static const char *problem_of(const struct tally *tally)
+static const char *problem_of(struct swarm *swarm, const struct tally *tally)
 {
+    if (!tally->problem && tally->gone)
+        return swarm_format(swarm, "%s is down", tally->gone);
+
     bool is_paused = !strcmp(service_update_state(tally->listed), "paused");
     return !tally->problem && is_paused ? "its update has stopped at its first failure" : tally->problem;
 }
@@ -518,7 +532,7 @@ static const char *judge(struct swarm *swarm, const struct tally *tally)
         return "stopped";
     if (count_steady(tally) >= tally->wanted)
         return "running";
-    if (!tally->troubled && !problem_of(tally))
+    if (!tally->troubled && !problem_of(swarm, tally))
         return "starting";
     return swarm_format(swarm, "degraded (%lld of %lld)", (long long)count_steady(tally), (long long)tally->wanted);
 }
@@ -541,7 +555,7 @@ json_object *services_report(struct swarm *swarm)
         bool is_well = steady >= tallies[i].wanted && strcmp(status, "failed") != 0;
         failed |= json_fill(entry, JSON_TEXT("name", name_of(&tallies[i])), JSON_INT("replicas", tallies[i].wanted),
                             JSON_INT("running", steady), JSON_TEXT("status", status),
-                            JSON_TEXT("message", is_well ? NULL : problem_of(&tallies[i])));
+                            JSON_TEXT("message", is_well ? NULL : problem_of(swarm, &tallies[i])));
         if (!is_well && tallies[i].at && tallies[i].problem_ms)
             failed |= json_set_int(entry, "failed_ms", tallies[i].problem_ms);
         failed |=

@@ -220,6 +220,20 @@ static void worker_is_given_up(void)
         fake_swarm_pass();
 }
 
+START_TEST(a_global_service_is_not_starting_on_a_lost_node)
+{
+    swarmed_open_formed(1, 2, "'services':[{'name':'web','image':'web:1','mode':'global'}]");
+    worker_is_down();
+    for (size_t i = json_count(fake_swarm.tasks); i-- > 0;) /* Docker shuts that task down, and names no problem */
+        if (json_equal(json_get(json_at(fake_swarm.tasks, i), "NodeID"), json_get(fake_listed("worker-2"), "ID")))
+            json_object_array_del_idx(fake_swarm.tasks, i, 1);
+
+    json_object *service = json_at(json_get(swarmed_call(swarmed->status), "services"), 0);
+    ck_assert_pstr_eq(json_get_string(service, "status"), "degraded (2 of 3)");
+    ck_assert_pstr_eq(json_get_string(service, "message"), "worker-2 is down");
+}
+END_TEST
+
 static void worker_is_out_of_reach(void)
 {
     fake_engine("worker-2")->silence = "no connection within 2000 ms";
@@ -580,6 +594,7 @@ int main(void)
     tcase_add_test(test_case, services_tell_where_they_answer);
     tcase_add_test(test_case, a_service_says_why_it_does_not_run);
     tcase_add_test(test_case, the_latest_failure_is_told);
+    tcase_add_test(test_case, a_global_service_is_not_starting_on_a_lost_node);
     tcase_add_test(test_case, a_task_that_keeps_ending_does_not_count_while_it_is_up);
     tcase_add_test(test_case, a_service_tells_that_its_update_has_stopped);
     tcase_add_test(test_case, what_containers_print_is_told);
