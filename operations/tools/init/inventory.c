@@ -101,6 +101,18 @@ static void add_script(struct project *project, const char *file, const char *sc
     add_directories(project, file, script);
 }
 
+/* The directories that the image's command names for data. */
+static void add_arguments(struct project *project, const char *file)
+{
+    json_each(rules_find_all(project, "$image_command ~ [ =:](?<name>/{path})"), match) {
+        const char *path = syntax_path(project, "/", json_get_string(match, "name"));
+        if (rules_match(project, path, "{database_file}"))
+            path = syntax_folder(project, path);
+        if (rules_match(project, path, "{data_name}"))
+            inventory_add(project, (struct item){ ITEM_DIRECTORY, SOURCE_IN_FORCE, file, .name = path });
+    }
+}
+
 /* is_in_force: a build by the language has neither the image's variables nor its scripts. */
 static void add_dockerfile(struct project *project, const struct dockerfile *dockerfile, bool is_in_force)
 {
@@ -118,6 +130,7 @@ static void add_dockerfile(struct project *project, const struct dockerfile *doc
 
     json_each_string(dockerfile->steps, step)
         add_directories(project, file, step);
+    add_arguments(project, file);
     add_script(project, file, json_get_string_or(project->variables, "started", ""));
 }
 

@@ -400,7 +400,7 @@ static void decide_plain(const struct variable *variable)
     if (variable->is_required || (variable->is_declared && is_example) || names_first_account(variable))
         ask(variable, TOPIC_REQUIRED);
     else if (variable->is_listed && rules_match(project, line, "{store_setting}"))
-        ask(variable, TOPIC_SERVER);
+        ask(variable, rules_hold(project, "$database $database_service") ? TOPIC_DATABASE : TOPIC_SERVER);
     else if (variable->is_open || variable->is_documented ||
              (variable->is_listed && (is_example || rules_match(project, line, "{mail_setting}"))))
         ask(variable, TOPIC_OPTION);
