@@ -300,12 +300,28 @@ static int read_messages(struct watch *watch, struct call *call, struct problem 
     return status;
 }
 
+static int64_t first_watched_revision(const struct etcd *etcd)
+{
+    return etcd->watch_revision ? etcd->watch_revision : 1;
+}
+
+/* etcd confirms a watch of a compacted revision, and cancels it a moment later. In between the server would count as
+ * ready, although it is about to load all notes again. */
+static int check_not_compacted(struct etcd *etcd, struct problem *problem)
+{
+    AUTO_BUFFER struct buffer body = { 0 };
+    AUTO_JSON json_object *reply = NULL;
+    buffer_printf(&body, "{\"revision\":\"%" PRId64 "\",\"keys_only\":true,", first_watched_revision(etcd));
+    etcd_add_text(&body, "\"key\":", ETCD_HEAD, "}");
+    return etcd_ask(etcd, "/v3/kv/range", &body, &reply, problem);
+}
+
 static void write_watch_request(const struct watch *watch, struct buffer *body)
 {
     /* It begins with a revision that the store has already: up to 3.4.33 and 3.5.15 a watch silently misses a deletion
      * at its first revision if that is also the last compacted one (etcd-io/etcd#18089). */
     buffer_printf(body, "{\"create_request\":{\"fragment\":true,\"start_revision\":\"%" PRId64 "\",",
-                  watch->etcd->watch_revision ? watch->etcd->watch_revision : 1);
+                  first_watched_revision(watch->etcd));
     const char *first = watch->is_of_all_keys ? "" : ETCD_PREFIX, *end = watch->is_of_all_keys ? "" : ETCD_PREFIX_END;
     /* From NUL to NUL are all keys. */
     etcd_add_bytes(body, "\"key\":", first, *first ? strlen(first) : 1, ",");
@@ -324,6 +340,9 @@ static int watch_keys(struct etcd *etcd, const struct etcd_present *present, str
     int64_t needed = etcd_needed_revision(present);
     if (present->revision < etcd->watch_revision || (watch.reached.revision < needed && needed <= etcd->watch_revision))
         etcd->watch_revision = watch.reached.revision;
+    if (check_not_compacted(etcd, problem))
+        return problem->status;
+
     AUTO_BUFFER struct buffer body = { 0 };
     write_watch_request(&watch, &body);
     AUTO_CALL struct call call = { "/v3/watch", &body, .deadline_ms = clock_monotonic_ms() + ETCD_TIMEOUT_MS,

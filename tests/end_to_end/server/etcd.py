@@ -71,6 +71,18 @@ class WithEtcd(Case):
             self.assertEqual(len(texts(each)), 1303)
         self.assertNotIn(RELOADING, two.log())
 
+    def test_a_server_is_not_ready_before_it_reloads(self):
+        self.start()
+        server = self.server()
+        self.put(server, "kept", "x")
+        for _ in range(3):
+            server.stop()
+            self.member.put("user", "raises the revision")
+            self.member.compact()
+            server.start()
+            wait_until(lambda: server.ask("GET", "/readyz").status == 200, "readiness")
+            self.assertIn(RELOADING, server.log())
+
     def test_servers_recover_from_compactions_and_restores(self):
         self.start()
         server, away = self.server(), self.server()
