@@ -131,7 +131,8 @@ int server_add_warning(struct memories_call *call, json_object *request, const c
 /* For `status`: adds MEMORIES_SERVER_URL and the tokens to the document's environment. authority: "address:port" of a
  * gateway; or NULL. */
 int server_add_environment(struct memories_call *call, json_object *spec, const char *authority, json_object *document);
-/* Before that: another deployment that uses the server gets none of the variables by which the cluster is managed. */
-void server_hide_management(json_object *request, json_object *document);
+/* Before that, on a cluster: another deployment that uses the server gets none of the variables by which the cluster is
+ * managed, and a note if its URL is that of one node. 0 or non-zero. */
+int server_answer_user(json_object *request, json_object *document);
 
 #endif

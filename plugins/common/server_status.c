@@ -160,10 +160,19 @@ static const char *only_site(json_object *spec)
     return text_begins_with(name, "*") ? NULL : name;
 }
 
-void server_hide_management(json_object *request, json_object *document)
+int server_answer_user(json_object *request, json_object *document)
 {
-    if (json_get(request, "user"))
-        json_object_object_del(document, "environment");
+    json_object *spec = json_get(request, "spec");
+    if (!json_get(request, "user"))
+        return 0;
+
+    json_object_object_del(document, "environment");
+    if (balancer_port_to(spec, SERVER_PORT) || only_site(spec) || json_count(json_get(spec, "nodes")) < 2)
+        return 0;
+    return json_set_format(document, "note",
+                           "MEMORIES_SERVER_URL is the address of one node of %s, so the application loses the server "
+                           "with that node; give the cluster network.load_balancer, and update the application",
+                           json_get_string(request, "deployment"));
 }
 
 int server_add_environment(struct memories_call *call, json_object *spec, const char *authority, json_object *document)

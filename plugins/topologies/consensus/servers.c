@@ -215,7 +215,7 @@ int32_t servers_report(struct cluster *cluster, json_object *document, const cha
     const char *authority = ready ? ready : first;
     if (balanced)
         authority = balancer_authority(cluster->call, cluster->request, balanced);
-    server_hide_management(cluster->request, document);
+    failed |= server_answer_user(cluster->request, document);
     failed |= server_add_environment(cluster->call, spec, authority, document);
     return failed ? plugin_no_memory(cluster->call) : MEMORIES_OK;
 }

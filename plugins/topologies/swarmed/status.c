@@ -258,8 +258,8 @@ static int add_server(struct swarm *swarm, json_object *document, const struct a
     json_object *balanced = balancer_port_to(swarm->spec, SERVER_PORT);
     if (balanced)
         authority = balancer_authority(swarm->call, swarm->request, balanced);
-    server_hide_management(swarm->request, document);
-    return server_add_environment(swarm->call, swarm->spec, authority, document);
+    return FIRST_FAILURE(server_answer_user(swarm->request, document),
+                         server_add_environment(swarm->call, swarm->spec, authority, document));
 }
 
 static int32_t answer(struct swarm *swarm, const struct api_state *server, json_object *hung)
