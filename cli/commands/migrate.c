@@ -17,7 +17,9 @@ static int print_forecast(struct program *program, json_object *result)
     print_field("Deployment ID", json_get_string(result, "previous_id"));
     print_field("New Topology", json_get_string(result, "topology"));
     print_field("Data", SHORT_TEXT(32, "%.1f MiB", json_get_double(result, "data_bytes") / (1 << 20)));
-    print_field("Expected Pause", SHORT_TEXT(32, "about %.0f s", json_get_double(result, "expected_pause_s")));
+    print_field("Expected Pause",
+                SHORT_TEXT(100, "about %.0f s; on slow hosts or networks, about %.0f s",
+                           json_get_double(result, "expected_pause_s"), json_get_double(result, "slow_pause_s")));
     print_field("Address", json_get_bool(result, "keeps_address", false) ? "stays" : "changes");
     print_field("Previous Name", json_get_string(result, "previous_name"));
     print_each("Updates", json_get(result, "users"));

@@ -11,6 +11,13 @@
 /* The token that a deployment's server has unless its configuration says otherwise. It writes in all spaces. */
 #define SERVER_FIRST_TOKEN "first"
 
+/* Those of an entry of server.gateway.tokens that names none. */
+#define SERVER_DEFAULT_RIGHT "read"
+#define SERVER_DEFAULT_SPACE "default"
+
+/* A swarm's volume with the notes, and its service. */
+#define NOTES_VOLUME "memories-db"
+
 /* A primary that has no notes begins a store after a POST to this, with the right `replicate`. */
 #define SERVER_BEGIN_PATH "/v1/begin"
 

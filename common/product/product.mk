@@ -3,7 +3,7 @@ noinst_HEADERS = %D%/conditions.h %D%/container_ids.h \
 	%D%/archive_role.h \
 	%D%/gateway.h %D%/gunicorn.h %D%/log_header.h %D%/majority.h %D%/names.h %D%/notes.h %D%/own_files.h \
 	%D%/room.h %D%/rules.h %D%/shipped_version.h %D%/site_defaults.h %D%/sites.h %D%/specifiers.h %D%/state.h
-noinst_HEADERS += %D%/options.def %D%/options.h %D%/transfer.h
+noinst_HEADERS += %D%/options.def %D%/options.h %D%/transfer.h %D%/workload.h
 
 # Every program wraps its messages, so this is compiled with the base.
 base_sources += %D%/wrap.c %D%/wrap.h

@@ -12,9 +12,9 @@
 /* The JSON file that it leaves in its scratch directory. */
 #define TRANSFER_REPORT "report.json"
 
-/* The swarm's volume that is a workload's %d, and its node. */
-#define TRANSFER_DATA_VOLUME "memories-workload"
-#define TRANSFER_DATA_NODE "manager-1"
+/* Two kinds of the report's "left_out" that a configuration can tell of too. */
+#define TRANSFER_LOSS_DATABASE "files of workload.database in %d/.database"
+#define TRANSFER_LOSS_CACHE "files of workload.cache in %d/.redis"
 
 #define CENSUS_DIGEST_BYTES 17
 

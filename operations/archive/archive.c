@@ -64,6 +64,14 @@ struct archive_command archive_command(const char *file, const char *directory, 
     return command;
 }
 
+struct archive_command archive_list_command(const char *directory, const char *left_out)
+{
+    static const char script[] = "cd \"$1\" && exec find . -xdev -ignore_readdir_race "
+                                 "'(' -path ./lost+found -o -path ./.memories-restore -o -path \"./$2\" ')' -prune "
+                                 "-o ! -type d ! -type s -printf '%s %P\\0'";
+    return (struct archive_command){ { "sh", "-c", script, "sh", directory, left_out ? left_out : ARCHIVE_MARKER } };
+}
+
 int archive_write(const char *directory, const char *file, const atomic_int *cancel, memories_error **error)
 {
     const struct archive_command command = archive_command(file, directory, NULL);

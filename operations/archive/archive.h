@@ -25,7 +25,10 @@ struct archive_command {
     const char *words[20];
 };
 struct archive_command archive_command(const char *file, const char *directory, const char *exclusion);
-/* Runs such a command, on this machine or through a login, whose own failure has the exit code lost_code (0: none).
+/* The words of a command that lists what such an archive would have, but for directories: "BYTES NAME" and a NUL for
+ * each. left_out: one more path within the directory, or NULL. */
+struct archive_command archive_list_command(const char *directory, const char *left_out);
+/* Runs a tar command, on this machine or through a login, whose own failure has the exit code lost_code (0: none).
  * changes: NULL if files must not change while they are read; otherwise an array, which gets a text for those that did.
  */
 int archive_make(const struct child *tar, int lost_code, json_object *changes, memories_error **error);

@@ -42,6 +42,8 @@ static json_object *make_header(const struct backup_output *output, bool is_seal
 
     struct session *session = output->session;
     bool has_server = record_own_program(session->record);
+    if (json_set_bool(header, "has_server", has_server))
+        return error_null(error);
     if (backup_output_put_header(session, header, error) ||
         (has_server &&
          backup_tokens_put(session->context, session->id, record_config(session->record), header, error)) ||

@@ -85,8 +85,9 @@ int backup_data_read_held(struct session *session, struct backup_output *output,
 
 /* ---- backup_room.c: whether the state directory can hold a backup that passes through it ---- */
 
-/* The bytes that data which are files take on their disk; 0: that is not known. */
-int64_t backup_room_of_files(struct session *session);
+/* For so many bytes of `what`. other_way: ends the hint "free some space there, or". */
+int backup_room_require(const memories_context *context, const char *what, int64_t bytes, const char *other_way,
+                        memories_error **error);
 /* For a new backup, before services stop for it. It passes if none will, or if the size of the data is not known. */
 int backup_room_for_data(struct session *session, memories_error **error);
 /* For a file of so many bytes at `url`, and its decrypted copy. */

@@ -24,9 +24,12 @@ static int64_t free_bytes(const memories_context *context)
     return (int64_t)((geteuid() ? disk.f_bavail : disk.f_bfree) * disk.f_frsize);
 }
 
-static int refuse(const memories_context *context, const char *what, int64_t bytes, const char *other_way,
-                  memories_error **error)
+int backup_room_require(const memories_context *context, const char *what, int64_t bytes, const char *other_way,
+                        memories_error **error)
 {
+    if (bytes <= free_bytes(context))
+        return 0;
+
     error_set(error, MEMORIES_FAILED, "the state directory %s has no room for %s", context->state_dir, what);
     error_cause(error, "its disk has %" PRId64 " MiB free, and about %" PRId64 " MiB are needed",
                 free_bytes(context) / MIB, howmany(bytes, MIB));
@@ -54,15 +57,10 @@ static int64_t measure_files(struct session *session, const char *option)
     return kib > 0 && kib < INT64_MAX / 1024 ? kib * 1024 : 0;
 }
 
-int64_t backup_room_of_files(struct session *session)
-{
-    return measure_files(session, "--block-size=1K");
-}
-
 /* Blocks overstate small files, and lengths overstate sparse ones. Neither must cost a backup that would fit. */
 static int64_t bytes_of_files(struct session *session)
 {
-    int64_t blocks = backup_room_of_files(session);
+    int64_t blocks = measure_files(session, "--block-size=1K");
     if (blocks <= free_bytes(session->context))
         return blocks;
     int64_t lengths = measure_files(session, "--apparent-size");
@@ -84,19 +82,16 @@ int backup_room_for_data(struct session *session, memories_error **error)
         bytes = bytes_of_last_backup(session);
     else if (restore_has_files(session->topology) && !hooks_are_given(session))
         bytes = bytes_of_files(session);
-    if (bytes <= free_bytes(session->context))
-        return 0;
-    return refuse(session->context, "the backup, which passes through it; nothing was stopped", bytes,
-                  "write the backup to a file on another disk", error);
+    return backup_room_require(session->context, "the backup, which passes through it; nothing was stopped", bytes,
+                               "write the backup to a file on another disk", error);
 }
 
 static int require_for_restore(const memories_context *context, int64_t bytes, const char *url, memories_error **error)
 {
-    if (bytes <= free_bytes(context))
-        return 0;
     AUTO_FREE char *what = text_format("a decrypted copy of %s beside its download", url);
-    return what ? refuse(context, what, bytes, "download the backup to another disk, and give its path", error)
-                : error_no_memory(error);
+    if (!what)
+        return error_no_memory(error);
+    return backup_room_require(context, what, bytes, "download the backup to another disk, and give its path", error);
 }
 
 int backup_room_for_download(const memories_context *context, int64_t bytes, const char *url, memories_error **error)

@@ -1,23 +1,29 @@
 /* forecast.c - whether a migration can work, and what it will do; see migration.h */
 #include "core/base/json.h"
-#include "operations/backup/backup_output.h"
 #include "operations/backup/node_data.h"
 #include "operations/backup/restore.h"
 #include "operations/backup/restore_record.h"
 #include "operations/bootstrap/shipment.h"
 #include "operations/migration/migration.h"
+#include "operations/migration/survey.h"
 #include "operations/record/find.h"
 #include "operations/session/recording.h"
 #include "operations/shared/shared.h"
-#include "operations/transfer/transfer.h"
 #include "operations/uses/uses.h"
 
-/* The parts of the pause, in seconds. */
-#define RESTART_S 10  /* the source stops, and the target starts */
-#define SERVICES_S 30 /* a cluster's manager starts its services */
-#define INSTALL_S 45  /* a host becomes a node, with its packages */
-#define BUILD_S 60    /* an image is built */
-#define COPY_BYTES_PER_S (4 << 20)
+/* What the parts of the pause take. */
+struct pace {
+    int64_t restart_s;  /* the source stops, and the target starts */
+    int64_t services_s; /* a cluster's manager starts its services */
+    int64_t install_s;  /* a host becomes a node */
+    int64_t build_s;    /* an image is built */
+    int64_t bytes_per_s, files_per_s;
+};
+
+/* With hosts that have their packages, in one data centre with this machine. */
+static const struct pace usual = { 2, 10, 11, 5, 20 << 20, 2000 };
+/* With packages to download, and data that pass a home's link twice. */
+static const struct pace slow = { 20, 40, 60, 120, 2 << 20, 200 };
 
 /* It leaves room for a suffix. */
 #define NAME_STEM_MAX 48
@@ -110,17 +116,19 @@ static bool can_build_beside(const struct session *target, const struct blueprin
     return json_count(json_get(design->choices, "inherited")) < json_count(json_get(design->spec, "nodes"));
 }
 
-static int64_t estimate_pause_s(const struct session *target, const struct blueprint *design, int64_t bytes)
+static int64_t estimate_pause_s(const struct session *target, const struct blueprint *design, json_object *found,
+                                const struct pace *pace)
 {
-    int64_t seconds = RESTART_S + bytes / COPY_BYTES_PER_S;
+    int64_t seconds = pace->restart_s + json_get_int(found, "bytes", 0) / pace->bytes_per_s +
+                      json_get_int(found, "files", 0) / pace->files_per_s;
     if (restore_is_live(target->topology))
-        seconds += SERVICES_S;
+        seconds += pace->services_s;
     if (json_count(json_get(design->choices, "inherited")) && !node_data_are_here(target->provider))
-        seconds += INSTALL_S;
+        seconds += pace->install_s;
 
     json_object *first = shipment_of(json_at(json_get(design->spec, "nodes"), 0));
     if (!can_build_beside(target, design) && shipment_builds(first))
-        seconds += BUILD_S;
+        seconds += pace->build_s;
     return seconds;
 }
 
@@ -134,30 +142,43 @@ static int put_users(struct session *source, json_object *forecast)
     return failed;
 }
 
+static int check_target(const struct session *source, const struct session *target, const struct blueprint *design,
+                        memories_error **error)
+{
+    const struct transfer_side from =
+        transfer_side_of_spec(source->topology->name, record_config(source->record), record_spec(source->record));
+    const struct transfer_side to = transfer_side_of_spec(target->topology->name, design->config, design->spec);
+    if (transfer_content_of(from, to) == TRANSFER_NOTHING)
+        return error_with_hint(error, MEMORIES_INVALID,
+                               "give the new configuration the `server` or the `workload` that the old one runs",
+                               "this configuration can't take the data of %s", source->id);
+
+    if (transfer_note_changes(from, to, true, design->notes))
+        return error_no_memory(error);
+    return restore_is_live(target->topology) ? 0 : restore_check_provider(target->provider, error);
+}
+
 json_object *migration_forecast(struct session *source, struct session *target, const struct blueprint *design,
                                 memories_error **error)
 {
-    const struct transfer_side from = { source->topology->name, record_config(source->record) };
-    const struct transfer_side to = { target->topology->name, design->config };
-    json_object *inherited = json_get(design->choices, "inherited");
-    if (!transfer_is_possible(from, to)) {
-        error_with_hint(error, MEMORIES_INVALID,
-                        "give the new configuration the `server` or the `workload` that the old one runs",
-                        "this configuration can't take the data of %s", source->id);
-        return NULL;
-    }
-    if (!restore_is_live(target->topology) && restore_check_provider(target->provider, error))
+    if (check_target(source, target, design, error))
         return NULL;
 
-    int64_t bytes = backup_room_of_files(source);
+    const struct transfer_target wanted = { design->config, design->spec, .is_new = true };
+    AUTO_JSON json_object *found = survey_take(source, target, &wanted, error);
+    if (!found)
+        return NULL;
+
+    json_object *inherited = json_get(design->choices, "inherited"), *losses = json_get(found, "losses");
     AUTO_JSON json_object *forecast =
         json_build(JSON_TEXT("previous_id", source->id), JSON_OPTIONAL_TEXT("name", record_name(source->record)),
-                   JSON_TEXT("topology", to.topology), JSON_INT("data_bytes", bytes),
-                   JSON_INT("expected_pause_s", estimate_pause_s(target, design, bytes)),
+                   JSON_TEXT("topology", target->topology->name), JSON_REF("data_bytes", json_get(found, "bytes")),
+                   JSON_INT("expected_pause_s", estimate_pause_s(target, design, found, &usual)),
+                   JSON_INT("slow_pause_s", estimate_pause_s(target, design, found, &slow)),
                    JSON_BOOL("keeps_address", json_count(inherited)), JSON_OPTIONAL_REF("inherited", inherited),
                    JSON_BOOL("builds_beside", can_build_beside(target, design)),
                    JSON_BOOL("has_data", stores_data(source, design->spec)),
-                   JSON_NEW("losses", transfer_foresee_losses(from, to)));
+                   JSON_NEW("losses", transfer_name_losses(losses)), JSON_NEW("announced", json_keys(losses)));
     if (!forecast || put_users(source, forecast) || put_free_name(source, "previous", forecast, "source_name") ||
         put_free_name(source, "next", forecast, "target_name"))
         return error_null(error);

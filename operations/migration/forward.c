@@ -10,6 +10,7 @@
 #include "operations/backup/restore_record.h"
 #include "operations/converge/run.h"
 #include "operations/migration/steps.h"
+#include "operations/migration/survey.h"
 #include "operations/node/private_store.h"
 #include "operations/node/watchdog.h"
 #include "operations/pki/sites.h"
@@ -21,7 +22,6 @@
 #include "operations/session/recording.h"
 #include "operations/session/resources.h"
 #include "operations/session/secrets.h"
-#include "operations/transfer/transfer.h"
 #include "operations/uses/uses.h"
 
 /* ---- While the source serves ---- */
@@ -115,6 +115,14 @@ static int halt_source(struct migration *migration, memories_error **error)
     return hold_services(source, error);
 }
 
+static int refuse_new_omissions(const struct migration *migration, json_object *omitted, memories_error **error)
+{
+    AUTO_JSON json_object *losses = json_object_new_object();
+    if (survey_add_omitted(omitted, losses))
+        return error_no_memory(error);
+    return transfer_refuse_unannounced(losses, json_get(migration->journal, "announced"), error);
+}
+
 /* All that needs no pause is in the file before the source is halted. */
 static int read_data(struct migration *migration, const char *path, memories_error **error)
 {
@@ -122,22 +130,19 @@ static int read_data(struct migration *migration, const char *path, memories_err
     AUTO_BACKUP_OUTPUT struct backup_output output;
     int failed = backup_output_open(&output, migration->source, path, &options, error);
     output.is_private = true;
-    return FIRST_FAILURE(failed, halt_source(migration, error),
-                         backup_data_read(migration->source, NULL, &output, error));
+    return FIRST_FAILURE(failed, refuse_new_omissions(migration, output.lineage.omitted, error),
+                         halt_source(migration, error), backup_data_read(migration->source, NULL, &output, error));
 }
 
 /* Leaves the target as `deploy --from` leaves a new record. */
-static int order_restore(struct migration *migration, const char *path, const char *parent, memories_error **error)
+static int order_restore(struct migration *migration, const char *path, memories_error **error)
 {
     struct session *target = migration->target;
-    AUTO_BACKUP_SOURCE memories_backup_file *original = backup_source_open(path, parent, error);
-    if (!original)
-        return MEMORIES_FAILED;
-
-    uint32_t flags = json_get_bool(migration->journal, "may_lose_data", false) ? MEMORIES_ALLOW_DATA_LOSS : 0;
-    const struct transfer_target wanted = { record_config(target->record), record_spec(target->record), true };
+    const struct transfer_target wanted = { record_config(target->record), record_spec(target->record), .is_new = true,
+                                            .announced = json_get(migration->journal, "announced") };
     AUTO_ERROR memories_error *problem = NULL;
-    AUTO_BACKUP_SOURCE memories_backup_file *converted = transfer_convert(target, &wanted, original, flags, &problem);
+    AUTO_BACKUP_SOURCE memories_backup_file *converted =
+        survey_convert(migration->source, target, &wanted, path, &problem);
     if (!converted)
         return error_move(error, STEAL(problem));
 
@@ -163,7 +168,7 @@ int forward_copy(struct migration *migration, memories_error **error)
 
     AUTO_FREE char *path = text_format("%s/%s.backup", directory, migration->source->id);
     int failed = FIRST_FAILURE(path ? read_data(migration, path, error) : error_no_memory(error),
-                               order_restore(migration, path, parent, error));
+                               order_restore(migration, path, error));
     directory_remove(directory, NULL);
     return failed ? failed : handover_enter(migration, MIGRATION_START, error);
 }

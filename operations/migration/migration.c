@@ -120,13 +120,11 @@ static json_object *run(struct migration *migration, memories_error **error)
 
 /* ---- A new migration ---- */
 
-static json_object *new_journal(const struct session *source, const struct session *target, json_object *forecast,
-                                uint32_t flags)
+static json_object *new_journal(const struct session *source, const struct session *target, json_object *forecast)
 {
     static const char *const foreseen[] = { "name",     "source_name",   "target_name", "inherited",
-                                            "has_data", "builds_beside", NULL };
-    AUTO_JSON json_object *journal = json_build(JSON_TEXT("source", source->id), JSON_TEXT("target", target->id),
-                                                JSON_BOOL("may_lose_data", flags & MEMORIES_ALLOW_DATA_LOSS));
+                                            "has_data", "builds_beside", "announced",   NULL };
+    AUTO_JSON json_object *journal = json_build(JSON_TEXT("source", source->id), JSON_TEXT("target", target->id));
     if (json_take_members(journal, forecast, foreseen) || migration_set_phase(journal, MIGRATION_PREPARE))
         return NULL;
     return STEAL(journal);
@@ -134,9 +132,9 @@ static json_object *new_journal(const struct session *source, const struct sessi
 
 /* The source's journal comes first, so that no target exists which `resume` would not find by it. */
 json_object *migration_begin(struct session *source, struct session *target, json_object *record, json_object *forecast,
-                             uint32_t flags, memories_error **error)
+                             memories_error **error)
 {
-    AUTO_JSON json_object *journal = new_journal(source, target, forecast, flags);
+    AUTO_JSON json_object *journal = new_journal(source, target, forecast);
     AUTO_JSON json_object *earlier = json_ref(pending_get(source->record, PENDING_MIGRATION));
     if (!journal || record_set_name(record, json_get_string(journal, "target_name")) ||
         pending_put(record, record, PENDING_MIGRATION, json_copy(journal)))

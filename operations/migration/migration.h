@@ -10,19 +10,20 @@
 #include "operations/record/migration.h"
 #include "operations/session/session.h"
 
-/* ---- forecast.c: changes nothing ---- */
+/* ---- forecast.c: leaves all as it is ---- */
 
 /* Whether this deployment can be handed over to such a topology at all. */
 int migration_check_source(struct session *source, const char *topology, memories_error **error);
-/* What the migration to this design would do: the result of memories_migrate for a dry run. New reference. */
+/* What the migration to this design would do: the result of memories_migrate for a dry run. It adds to the
+ * design's notes, and may read the source's record anew. New reference. */
 json_object *migration_forecast(struct session *source, struct session *target, const struct blueprint *design,
                                 memories_error **error);
 
 /* ---- migration.c: each returns the record of the deployment that serves in the end, as a new reference ---- */
 
-/* source: locked. record: the target's, which is not stored yet. flags: MEMORIES_ALLOW_DATA_LOSS. */
+/* source: locked. record: the target's, which is not stored yet. The forecast's losses are accepted. */
 json_object *migration_begin(struct session *source, struct session *target, json_object *record, json_object *forecast,
-                             uint32_t flags, memories_error **error);
+                             memories_error **error);
 /* session: either of the two, not locked. */
 json_object *migration_resume(struct session *session, memories_error **error);
 json_object *migration_undo(struct session *session, uint32_t flags, memories_error **error);

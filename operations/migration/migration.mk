@@ -4,4 +4,5 @@ operations_sources += \
 	%D%/forward.c \
 	%D%/handover.c \
 	%D%/migration.c %D%/migration.h \
-	%D%/steps.h
+	%D%/steps.h \
+	%D%/survey.c %D%/survey.h

@@ -3,6 +3,7 @@
 
 #include "common/base/array.h"
 #include "common/product/rules.h"
+#include "common/product/workload.h"
 #include "core/loader/name.h"
 #include "core/store/resource.h"
 #include "operations/blueprint/login_plan.h"
@@ -44,8 +45,7 @@ static bool is_in_scope(const struct session *session, const struct blueprint *b
     case SCOPE_BUILD:
         return json_get(workload, "build");
     case SCOPE_DOCKERFILE:
-        return runs_on_node &&
-               (json_says(workload, "build", "dockerfile") || json_get(json_get(workload, "build"), "dockerfile"));
+        return runs_on_node && build_dockerfile(workload);
     case SCOPE_RELEASE:
         return json_get(workload, "release");
     case SCOPE_SHARED_HOST:

@@ -22,16 +22,10 @@ struct conversion {
 
 /* ---- Whether it can be ---- */
 
-static struct transfer_side side_of(const struct backup_file *file)
-{
-    return (struct transfer_side){ json_get_string_or(file->header, "topology", "unknown"),
-                                   json_get(file->header, "config") };
-}
-
 static int refuse_unfit(const struct backup_file *file, struct transfer_side to, memories_error **error)
 {
-    struct transfer_side from = side_of(file);
-    bool is_possible = transfer_is_possible(from, to);
+    struct transfer_side from = transfer_side_of_backup(file->header);
+    bool is_possible = transfer_content_of(from, to) != TRANSFER_NOTHING;
     if (is_possible && !json_get(file->header, "archive"))
         return 0;
 
@@ -54,28 +48,22 @@ int transfer_check(const struct plugin *topology, const struct plugin *provider,
     if (backup_source_read(source, &file, NULL) || json_says(file.header, "topology", topology->name))
         return restore_check(topology, provider, source, error);
 
-    return FIRST_FAILURE(restore_check_able(topology, provider, error),
-                         refuse_unfit(&file, (struct transfer_side){ topology->name, config }, error));
+    /* Only its spec will tell whether it has a server. */
+    const struct transfer_side to = { topology->name, config, .has_server = true };
+    return FIRST_FAILURE(restore_check_able(topology, provider, error), refuse_unfit(&file, to, error));
 }
 
 /* ---- Losses ---- */
 
-static json_object *list_losses(const struct conversion *conversion, json_object *report)
-{
-    AUTO_JSON json_object *losses = json_object_new_array();
-    int failed = !losses || transfer_add_lost_stores(conversion->from, losses);
-    if (conversion->target->is_new)
-        failed |= transfer_add_lost_tokens(conversion->from, conversion->to, losses);
-
-    json_each_member(json_get_object(report, "left_out"), kind, count)
-        failed |= json_add_format(losses, "the %s (%" PRId64 ")", kind, json_object_get_int64(count));
-    return failed ? NULL : STEAL(losses);
-}
-
 static int judge_losses(const struct conversion *conversion, json_object *report, uint32_t flags,
                         memories_error **error)
 {
-    AUTO_JSON json_object *losses = list_losses(conversion, report);
+    const struct transfer_target *target = conversion->target;
+    AUTO_JSON json_object *kinds = transfer_list_losses(conversion->from, conversion->to, target->is_new, report);
+    if (kinds && target->announced)
+        return transfer_refuse_unannounced(kinds, target->announced, error);
+
+    AUTO_JSON json_object *losses = transfer_name_losses(kinds);
     AUTO_FREE char *names = losses ? json_join(losses, NULL, "; ", LOSSES_NAMED_MAX) : NULL;
     if (!names)
         return error_no_memory(error);
@@ -95,14 +83,16 @@ static int judge_losses(const struct conversion *conversion, json_object *report
     return MEMORIES_CONFLICT;
 }
 
-/* The files are there, but nothing leads the programs to them. */
-static void warn_of_unkept(const struct conversion *conversion)
+static int warn_of_changes(const struct conversion *conversion, memories_error **error)
 {
-    json_object *kept = json_get_array(json_get(conversion->to.config, "workload"), "keep");
-    json_each_string(json_get_array(json_get(conversion->from.config, "workload"), "keep"), path)
-        if (!json_has_string(kept, path))
-            session_printf(conversion->session, MEMORIES_EVENT_WARNING, "restore",
-                           "workload.keep lacks %s, so the programs do not see the backup's files at that path", path);
+    if (conversion->target->announced)
+        return 0;
+
+    AUTO_JSON json_object *notes = json_object_new_array();
+    if (transfer_note_changes(conversion->from, conversion->to, conversion->target->is_new, notes))
+        return error_no_memory(error);
+    session_say_notes(conversion->session, notes);
+    return 0;
 }
 
 /* ---- The converted backup ---- */
@@ -229,23 +219,23 @@ static int convert(const struct conversion *conversion, uint32_t flags, memories
     if (!after)
         return failed ? failed : MEMORIES_FAILED;
 
-    warn_of_unkept(conversion);
-    return FIRST_FAILURE(compare_counts(conversion, before, after, error), keep_counts(converted, after, error));
+    return FIRST_FAILURE(compare_counts(conversion, before, after, error), warn_of_changes(conversion, error),
+                         keep_counts(converted, after, error));
 }
 
 memories_backup_file *transfer_convert(struct session *session, const struct transfer_target *target,
                                        memories_backup_file *source, uint32_t flags, memories_error **error)
 {
     AUTO_BACKUP_FILE struct backup_file file = { .fd = -1 };
-    const struct transfer_side to = { session->topology->name, target->config };
+    const struct transfer_side to = transfer_side_of_spec(session->topology->name, target->config, target->spec);
     if (backup_source_read(source, &file, error))
         return NULL;
     if (json_says(file.header, "topology", to.topology))
         return backup_source_ref(source);
-    if (transfer_check(session->topology, session->provider, target->config, source, error))
+    if (restore_check_able(session->topology, session->provider, error) || refuse_unfit(&file, to, error))
         return NULL;
 
-    struct transfer_side from = side_of(&file);
+    struct transfer_side from = transfer_side_of_backup(file.header);
     AUTO_JSON json_object *whole = backup_secrets_read(session->context, &file);
     if (json_get(whole, "config"))
         from.config = json_get(whole, "config");

@@ -6,6 +6,7 @@
 #include "common/base/child.h"
 #include "common/product/installation.h"
 #include "common/product/transfer.h"
+#include "common/product/workload.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
 #include "operations/archive/source.h"
@@ -18,15 +19,9 @@
 static bool has_data_directory(json_object *spec)
 {
     json_each(json_get_array(spec, "services"), service)
-        if (json_find(json_get_array(service, "volumes"), "name", TRANSFER_DATA_VOLUME))
+        if (json_find(json_get_array(service, "volumes"), "name", WORKLOAD_VOLUME))
             return true;
     return !json_get(spec, "services");
-}
-
-static bool runs_image(json_object *workload)
-{
-    return json_get(workload, "image") || json_get(workload, "image_archive") ||
-           json_says(workload, "build", "dockerfile") || json_get(json_get_object(workload, "build"), "dockerfile");
 }
 
 json_object *converter_options(enum transfer_content content, const struct transfer_target *target)
@@ -39,7 +34,7 @@ json_object *converter_options(enum transfer_content content, const struct trans
     int failed = !volumes || json_add_string(options, "--files");
     if (has_data_directory(target->spec))
         failed |= json_add_string(options, "--data-directory");
-    if (runs_image(json_get(target->config, "workload")))
+    if (images_has_own(json_get(target->config, "workload")))
         failed |= json_add_string(options, "--in-container");
     json_each_string(volumes, name)
         failed |= json_add_format(options, "--volume=%s", name);
@@ -49,25 +44,24 @@ json_object *converter_options(enum transfer_content content, const struct trans
 /* ---- A run ---- */
 
 struct run {
-    const memories_backup_file *source;
+    const char *path, *name; /* of the source */
+    uint64_t offset;
+    bool is_list;
+    const char *topology;
     json_object *options;
     struct backup_writer *writer;
-    const char *scratch;
+    const char *parent, *scratch;
 };
 
 static json_object *make_words(const struct session *session, const struct run *run, memories_error **error)
 {
-    AUTO_BACKUP_FILE struct backup_file file = { .fd = -1 };
-    if (backup_source_read(run->source, &file, error))
-        return NULL;
-
     AUTO_JSON json_object *words = json_object_new_array();
-    int failed = json_add_format(words, "%s/" TRANSFER_PROGRAM, installed_helpers().path) ||
-                 json_add_format(words, "--file=%s", run->source->path) ||
-                 json_add_format(words, "--offset=%" PRIu64, file.data_at) ||
-                 json_add_format(words, "--from=%s", json_get_string_or(file.header, "topology", "")) ||
-                 (run->writer && json_add_format(words, "--to=%s", session->topology->name)) ||
-                 json_add_format(words, "--scratch=%s", run->scratch) || json_add_all(words, run->options);
+    int failed =
+        json_add_format(words, "%s/" TRANSFER_PROGRAM, installed_helpers().path) ||
+        json_add_format(words, "--file=%s", run->path) || json_add_format(words, "--offset=%" PRIu64, run->offset) ||
+        (run->is_list && json_add_string(words, "--list")) || json_add_format(words, "--from=%s", run->topology) ||
+        (run->writer && json_add_format(words, "--to=%s", session->topology->name)) ||
+        json_add_format(words, "--scratch=%s", run->scratch) || json_add_all(words, run->options);
     return failed ? error_null(error) : STEAL(words);
 }
 
@@ -105,10 +99,10 @@ static int run_program(struct session *session, const struct run *run, memories_
     if (result.end == CHILD_STOPPED)
         return error_set(error, MEMORIES_CANCELLED, "stopped on request; nothing was changed");
 
-    error_set(error, MEMORIES_FAILED, "can't convert %s for topology %s", run->source->name, session->topology->name);
+    error_set(error, MEMORIES_FAILED, "can't convert %s for topology %s", run->name, session->topology->name);
     error_cause(error, "%s", *result.words ? child_first_line(&result) : result.how);
     error_hint(error, "nothing was changed. Use a sound backup; %s needs free space for three times its size",
-               run->source->parent);
+               run->parent);
     return MEMORIES_FAILED;
 }
 
@@ -119,16 +113,44 @@ static json_object *read_report(const char *scratch, memories_error **error)
     return text ? json_parse(text, "the report of " TRANSFER_PROGRAM, error) : NULL;
 }
 
-json_object *converter_run(struct session *session, const memories_backup_file *source, json_object *options,
-                           struct backup_writer *writer, memories_error **error)
+static json_object *run_in_scratch(struct session *session, struct run run, memories_error **error)
 {
     AUTO_FD int lock = -1;
-    AUTO_FREE char *scratch = backup_private_directory(source->parent, &lock, error);
+    AUTO_FREE char *scratch = backup_private_directory(run.parent, &lock, error);
     if (!scratch)
         return NULL;
 
-    const struct run run = { source, options, writer, scratch };
+    run.scratch = scratch;
     json_object *report = run_program(session, &run, error) ? NULL : read_report(scratch, error);
     directory_remove(scratch, NULL);
     return report;
+}
+
+json_object *converter_run(struct session *session, const memories_backup_file *source, json_object *options,
+                           struct backup_writer *writer, memories_error **error)
+{
+    AUTO_BACKUP_FILE struct backup_file file = { .fd = -1 };
+    if (backup_source_read(source, &file, error))
+        return NULL;
+
+    const struct run run = { .path = source->path,
+                             .name = source->name,
+                             .offset = file.data_at,
+                             .topology = json_get_string_or(file.header, "topology", ""),
+                             .options = options,
+                             .writer = writer,
+                             .parent = source->parent };
+    return run_in_scratch(session, run, error);
+}
+
+json_object *converter_survey(struct session *session, const char *list, const char *topology, json_object *options,
+                              const char *parent, memories_error **error)
+{
+    const struct run run = { .path = list,
+                             .name = "the list of files",
+                             .is_list = true,
+                             .topology = topology,
+                             .options = options,
+                             .parent = parent };
+    return run_in_scratch(session, run, error);
 }

@@ -12,5 +12,9 @@ json_object *converter_options(enum transfer_content content, const struct trans
  * reference. */
 json_object *converter_run(struct session *session, const memories_backup_file *source, json_object *options,
                            struct backup_writer *writer, memories_error **error);
+/* The report on a list of files (archive_list_command) in place of a backup: "left_out", the "files" and "bytes" of
+ * all, and "taken_bytes". topology: whose files they are. parent: gets a scratch directory. New reference. */
+json_object *converter_survey(struct session *session, const char *list, const char *topology, json_object *options,
+                              const char *parent, memories_error **error);
 
 #endif

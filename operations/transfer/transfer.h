@@ -14,33 +14,42 @@
 struct transfer_side {
     const char *topology;
     json_object *config;
+    bool has_server;
 };
 
 struct transfer_target {
     json_object *config, *spec;
     bool is_new; /* it gets the backup's tokens */
+    /* Of a migration, which has told all beforehand: an array with the only kinds of loss that pass. Otherwise NULL. */
+    json_object *announced;
 };
 
-/* ---- compatibility.c: what two configurations tell ---- */
+/* ---- compatibility.c: what can pass between two sides ---- */
 
 enum transfer_content { TRANSFER_NOTHING, TRANSFER_NOTES, TRANSFER_FILES };
 
+struct transfer_side transfer_side_of_spec(const char *topology, json_object *config, json_object *spec);
+struct transfer_side transfer_side_of_backup(json_object *header);
 /* What both sides have: the Memories Server, or a workload. */
 enum transfer_content transfer_content_of(struct transfer_side from, struct transfer_side to);
-bool transfer_is_possible(struct transfer_side from, struct transfer_side to);
-/* Texts that name what would stay behind. The data may show more, or less: a volume may be empty. New reference; NULL
- * without memory. */
-json_object *transfer_foresee_losses(struct transfer_side from, struct transfer_side to);
-
-/* Add two parts of these to an array. 0 or MEMORIES_NO_MEMORY. */
-int transfer_add_lost_stores(struct transfer_side from, json_object *losses);
-int transfer_add_lost_tokens(struct transfer_side from, struct transfer_side to, json_object *losses);
 /* The names of the volumes of a workload and its services, sorted. New reference; NULL without memory. */
 json_object *transfer_workload_volumes(json_object *config);
 
+/* ---- losses.c: what stays behind, or changes ---- */
+
+/* {kind: text}. A kind stays the same while the data grow. report: the converter's. is_new: as in transfer_target. New
+ * reference; NULL without memory. */
+json_object *transfer_list_losses(struct transfer_side from, struct transfer_side to, bool is_new, json_object *report);
+/* Their texts. New array; NULL without memory. */
+json_object *transfer_name_losses(json_object *losses);
+/* MEMORIES_CONFLICT if one of their kinds is not in the array `announced`. */
+int transfer_refuse_unannounced(json_object *losses, json_object *announced, memories_error **error);
+/* Adds warnings to `notes` (operations/bootstrap/notes.h) of what arrives, but works differently. 0 or non-zero. */
+int transfer_note_changes(struct transfer_side from, struct transfer_side to, bool is_new, json_object *notes);
+
 /* ---- convert.c ---- */
 
-/* As restore_check, but a backup of another topology passes if it has something for this configuration. */
+/* As restore_check, but a backup of another topology passes if it may have something for this configuration. */
 int transfer_check(const struct plugin *topology, const struct plugin *provider, json_object *config,
                    const memories_backup_file *source, memories_error **error);
 /* A backup with the data of `source` for the session's topology; that itself if it is one. It changes nothing.

@@ -2,6 +2,7 @@ operations_sources += \
 	%D%/compatibility.c \
 	%D%/convert.c \
 	%D%/converter.c %D%/converter.h \
+	%D%/losses.c \
 	%D%/recount.c \
 	%D%/tokens.c \
 	%D%/transfer.h

@@ -73,8 +73,8 @@ static int32_t read_tokens(struct server_plan *plan, json_object *tokens)
         name = name ? name : plugin_format(call, "sha256-%.16s", sha256);
         if (!name)
             return plugin_no_memory(call);
-        grant(plan, name, json_get_string_or(token, "right", "read"), json_get_string_or(token, "space", "default"),
-              sha256);
+        grant(plan, name, json_get_string_or(token, "right", SERVER_DEFAULT_RIGHT),
+              json_get_string_or(token, "space", SERVER_DEFAULT_SPACE), sha256);
     }
     return MEMORIES_OK;
 }

@@ -14,6 +14,7 @@
 #define SQLITE_FILES 3
 #define RESERVE_FILE "reserve"
 #define FORKED_FILE "forked"
+#define FREEZE_FILE "freeze"
 #define SUSPECT_FILE "suspect"          /* see checker.c */
 #define CHECKED_AT_ONCE_BYTES (4 << 20) /* a few milliseconds */
 

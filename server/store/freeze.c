@@ -10,7 +10,6 @@
 
 #include "common/base/cleanup.h"
 
-#define FREEZE_FILE "freeze"
 /* A snapshot that nobody drops must not let the log grow for ever. */
 #define FREEZE_S (24 * 3600)
 

@@ -20,6 +20,7 @@ static const char usage[] =
     "  --offset N           where they begin (default: 0)\n"
     "  --from TOPOLOGY      whose data they are: standalone, consensus or swarmed\n"
     "  --to TOPOLOGY        write them to standard output as the data of this one\n"
+    "  --list               FILE only lists the files, each as BYTES NAME and a NUL: report those without a place\n"
     "  --scratch DIRECTORY  an empty directory, which also gets " TRANSFER_REPORT "\n"
     "\n"
     "A workload's files, in place of notes:\n"
@@ -33,7 +34,6 @@ static const char usage[] =
 struct options {
     const char *file;
     long offset;
-    bool takes_files;
 };
 
 static enum topology read_topology(const char *option, const char *name)
@@ -58,8 +58,9 @@ static void read_options(int count, char **arguments, struct options *options, s
         { "offset", .number = &options->offset, .least = 0, .most = LONG_MAX },
         { "from", .text = &from },
         { "to", .text = &to },
+        { "list", .flag = &transfer->is_list },
         { "scratch", .text = &transfer->scratch },
-        { "files", .flag = &options->takes_files },
+        { "files", .flag = &transfer->takes_files },
         { "data-directory", .flag = &transfer->has_data_directory },
         { "volume", .values = &transfer->volumes },
         { "in-container", .flag = &transfer->is_in_container },
@@ -71,8 +72,10 @@ static void read_options(int count, char **arguments, struct options *options, s
         wrong_usage("--file, --from and --scratch are needed");
     transfer->from = read_topology("--from", from);
     transfer->to = read_topology("--to", to);
-    if (options->takes_files && (transfer->from == CONSENSUS || transfer->to == CONSENSUS))
+    if (transfer->takes_files && (transfer->from == CONSENSUS || transfer->to == CONSENSUS))
         wrong_usage("--files: a consensus has no workload");
+    if (transfer->is_list && (transfer->from == CONSENSUS || transfer->to))
+        wrong_usage("--list can't be combined with --from consensus or --to");
 }
 
 static int write_report(const struct transfer *transfer, struct problem *problem)
@@ -100,7 +103,7 @@ static int run(const struct options *options, struct transfer *transfer, struct 
     if (!report)
         return problem_no_memory(problem);
 
-    if (options->takes_files ? transfer_files(transfer, problem) : transfer_notes(transfer, problem))
+    if (transfer->takes_files ? transfer_files(transfer, problem) : transfer_notes(transfer, problem))
         return problem->status;
     if (fflush(transfer->output))
         return FAIL(problem, "can't write the converted data: %m");

@@ -70,6 +70,9 @@ static int count_spaces(struct store *store, json_object *report, struct problem
 
 int transfer_notes(struct transfer *transfer, struct problem *problem)
 {
+    if (transfer->is_list)
+        return notes_from_tar(transfer, NULL, problem);
+
     char directory[PATH_MAX];
     struct store *store = NULL;
     int status =

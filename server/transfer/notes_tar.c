@@ -5,12 +5,12 @@
 
 #include "common/base/array.h"
 #include "common/base/cleanup.h"
+#include "common/product/notes.h"
 #include "server/store/files.h"
-#include "server/transfer/pax.h"
+#include "server/transfer/members.h"
 
 /* A swarm's restore gives a volume to the one node that wants it, whatever node the backup names. */
 #define NOTES_NODE "worker-1"
-#define NOTES_VOLUME "memories-db"
 #define SNAPSHOT "notes.snapshot"
 
 /* In the order in which a server that starts prefers them (server/main/directories.c). */
@@ -22,49 +22,56 @@ struct search {
     size_t best; /* an index of `stores`, or their number */
 };
 
-/* The member's path in the server's data directory; NULL: it lies elsewhere. */
-static const char *path_in_data(const struct transfer *transfer, const char *name)
+/* The path within a directory of the server's data; NULL: it lies elsewhere. */
+static const char *path_in(const struct location *location, const char *directory)
 {
-    if (transfer->from == STANDALONE)
-        return name;
-
-    const char *volume = strchr(name, '/');
-    return volume ? text_after(volume + 1, NOTES_VOLUME "/") : NULL;
-}
-
-/* name: "NODE/VOLUME/…" */
-static int leave_out_volume(struct transfer *transfer, const char *name, struct problem *problem)
-{
-    const char *volume = name + strcspn(name, "/");
-    volume += *volume == '/';
-    return transfer_leave_out(transfer, SHORT_TEXT(300, "files in the volume %.*s", (int)strcspn(volume, "/"), volume),
-                              1, problem);
+    return strcmp(location->place, NOTES_VOLUME) ? NULL : text_after(location->path, directory);
 }
 
 static int find_store(const struct pax_member *member, void *context, struct problem *problem)
 {
     struct search *search = context;
-    if (member->kind == PAX_DIRECTORY)
-        return 0;
-
-    const char *path = path_in_data(search->transfer, member->name);
-    if (!path)
-        return leave_out_volume(search->transfer, member->name, problem);
-    if (text_begins_with(path, "notes.aside-"))
-        return transfer_leave_out(search->transfer, "files of stores that the server has set aside", 1, problem);
-
-    for (size_t i = 0; i < search->best; i++)
-        if (text_equals(text_after(path, stores[i]), DATABASE_FILE))
+    const struct location location = member_locate(search->transfer, member->name);
+    for (size_t i = 0; member->kind != PAX_DIRECTORY && i < search->best; i++)
+        if (text_equals(path_in(&location, stores[i]), DATABASE_FILE))
             search->best = i;
     return 0;
+}
+
+/* The name of a file that has the notes; or NULL. */
+static const char *name_in_store(const struct search *search, const struct location *location)
+{
+    const char *name = search->best < ARRAY_COUNT(stores) ? path_in(location, stores[search->best]) : NULL;
+    return text_equals(name, DATABASE_FILE) || text_equals(name, WAL_FILE) ? name : NULL;
+}
+
+/* Earlier copies of the notes, and what a server creates again. */
+static bool is_derived(const struct location *location)
+{
+    static const char *const beside[] = { INDEX_FILE, RESERVE_FILE, FORKED_FILE, SUSPECT_FILE, FREEZE_FILE };
+    for (size_t i = 0; i < ARRAY_COUNT(stores); i++) {
+        const char *name = path_in(location, stores[i]);
+        if (name && text_is_among(name, beside, ARRAY_COUNT(beside)))
+            return true;
+    }
+
+    const char *of_snapshot = path_in(location, SNAPSHOT "/");
+    return text_equals(of_snapshot, DATABASE_FILE) || text_equals(of_snapshot, WAL_FILE) ||
+           path_in(location, "notes.draft/") || path_in(location, SERVER_INDEX_PATH "/") ||
+           text_equals(path_in(location, ""), "notes.begin");
+}
+
+static bool is_taken(const struct location *location, const void *search)
+{
+    return name_in_store(search, location) || is_derived(location);
 }
 
 static int extract(const struct pax_member *member, void *context, struct problem *problem)
 {
     const struct search *search = context;
-    const char *path = path_in_data(search->transfer, member->name);
-    const char *name = path ? text_after(path, stores[search->best]) : NULL;
-    if (!text_equals(name, DATABASE_FILE) && !text_equals(name, WAL_FILE))
+    const struct location location = member_locate(search->transfer, member->name);
+    const char *name = name_in_store(search, &location);
+    if (!name)
         return 0;
 
     /* A snapshot on a full disk shares the store's files, so one of the two may be stored as a link. */
@@ -87,9 +94,9 @@ static int extract(const struct pax_member *member, void *context, struct proble
 int notes_from_tar(struct transfer *transfer, const char *directory, struct problem *problem)
 {
     struct search search = { transfer, directory, ARRAY_COUNT(stores) };
-    if (pax_walk(&transfer->source, find_store, &search, problem))
-        return problem->status;
-    return search.best < ARRAY_COUNT(stores) ? pax_walk(&transfer->source, extract, &search, problem) : 0;
+    return FIRST_FAILURE(members_walk(transfer, find_store, &search, problem),
+                         members_account(transfer, is_taken, &search, problem),
+                         transfer->is_list ? 0 : pax_walk(&transfer->source, extract, &search, problem));
 }
 
 static int write_directory(FILE *output, const char *name, uint64_t mode, struct problem *problem)

@@ -26,11 +26,12 @@ struct source {
 struct transfer {
     struct source source;
     enum topology from, to; /* without `to`, it only counts */
+    bool is_list;           /* the source only lists the members of an archive */
     FILE *output;
     const char *scratch;
     json_object *report;
 
-    /* For files: */
+    bool takes_files;             /* a workload's, in place of notes; with these: */
     bool has_data_directory;      /* the target has a place for %d */
     bool is_in_container;         /* the workload is an image, and not built by a recipe */
     struct option_values volumes; /* the names of the target's other volumes */
@@ -53,7 +54,7 @@ int transfer_files(struct transfer *transfer, struct problem *problem);
 
 /* ---- notes_tar.c: the backups of a standalone and a swarm ---- */
 
-/* Copies the files of the store, if there is one, into an empty directory. */
+/* Copies the files of the store, if there is one, into an empty directory. Of a list it only makes the account. */
 int notes_from_tar(struct transfer *transfer, const char *directory, struct problem *problem);
 /* The store in that directory has to be closed. */
 int notes_to_tar(struct transfer *transfer, const char *directory, struct problem *problem);

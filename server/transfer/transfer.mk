@@ -2,6 +2,7 @@
 server_memories_transfer_SOURCES = \
 	%D%/files.c \
 	%D%/main.c \
+	%D%/members.c %D%/members.h \
 	%D%/notes.c \
 	%D%/notes_tar.c \
 	%D%/pax.h %D%/pax_read.c %D%/pax_write.c \

@@ -40,9 +40,10 @@ static int refuse_losses(const struct session *source, json_object *losses, memo
 /* serving: the record of the new deployment; NULL for a dry run. */
 static char *describe(json_object *forecast, json_object *notes, json_object *serving, memories_error **error)
 {
-    static const char *const foreseen[] = { "name",       "topology",         "previous_id",
-                                            "data_bytes", "expected_pause_s", "keeps_address",
-                                            "users",      "losses",           NULL };
+    static const char *const foreseen[] = {
+        "name",         "topology",      "previous_id", "data_bytes", "expected_pause_s",
+        "slow_pause_s", "keeps_address", "users",       "losses",     NULL
+    };
     static const char *const found[] = { "endpoints", "dns_records", NULL };
     AUTO_JSON json_object *result = json_build(
         JSON_OPTIONAL_TEXT("deployment_id", record_id(serving)), JSON_OPTIONAL_TEXT("status", record_status(serving)),
@@ -68,10 +69,13 @@ static char *carry_out(struct session *source, struct session *target, const mem
         return error_null(error);
 
     session_say_notes(target, design->notes);
-    session_printf(source, MEMORIES_EVENT_WARNING, "migrate", "writes will pause for about %d s, and the address %s",
-                   (int)json_get_int(forecast, "expected_pause_s", 0),
+    json_each_string(losses, loss)
+        session_printf(source, MEMORIES_EVENT_WARNING, "loss", "not transferred: %s", loss);
+    session_printf(source, MEMORIES_EVENT_WARNING, "migrate",
+                   "writes will pause for about %d s (on slow hosts or networks, about %d s), and the address %s",
+                   (int)json_get_int(forecast, "expected_pause_s", 0), (int)json_get_int(forecast, "slow_pause_s", 0),
                    json_get_bool(forecast, "keeps_address", false) ? "stays" : "will change");
-    AUTO_JSON json_object *serving = migration_begin(source, target, record, forecast, flags, error);
+    AUTO_JSON json_object *serving = migration_begin(source, target, record, forecast, error);
     return serving ? describe(forecast, design->notes, serving, error) : NULL;
 }
 
@@ -92,8 +96,9 @@ char *memories_migrate(memories_context *context, const char *id, const memories
     if (settle_config(source, config, error) || migration_check_source(source, config->topology, error))
         return NULL;
 
-    AUTO_BLUEPRINT struct blueprint design = { .secrets = json_ref(record_secrets(source->record)),
-                                               .predecessor = source->record };
+    AUTO_JSON json_object *predecessor = json_ref(source->record); /* the forecast may read the record anew */
+    AUTO_BLUEPRINT struct blueprint design = { .secrets = json_ref(record_secrets(predecessor)),
+                                               .predecessor = predecessor };
     AUTO_SESSION struct session *target = deploy_design(context, config, &design, error);
     AUTO_JSON json_object *forecast = target ? migration_forecast(source, target, &design, error) : NULL;
     if (!forecast)

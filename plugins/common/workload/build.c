@@ -75,12 +75,6 @@ static bool has_secret(json_object *value)
     return text && (strstr(text, "\"secret:") || specifiers_find_secret(text));
 }
 
-const char *build_dockerfile(json_object *workload)
-{
-    return json_says(workload, "build", DOCKERFILE) ? "Dockerfile"
-                                                    : json_get_string(json_get_object(workload, "build"), DOCKERFILE);
-}
-
 static int32_t check_build(struct spec *spec, json_object *workload, json_object *asked, const char *language)
 {
     json_object *command = json_get(asked, "command");

@@ -27,22 +27,12 @@ static const struct {
     { "disposable", "disposable" },
 };
 
-static bool names_image(json_object *holder)
-{
-    return json_get(holder, "image") || json_get(holder, "image_archive");
-}
-
 static const char *first_key(json_object *holder)
 {
     for (size_t i = 0; i < ARRAY_COUNT(keys); i++)
         if (json_get(holder, keys[i].key))
             return keys[i].key;
     return NULL;
-}
-
-bool images_has_own(json_object *workload)
-{
-    return build_dockerfile(workload) || names_image(workload);
 }
 
 bool images_are_named(json_object *workload)

@@ -7,6 +7,7 @@
 #ifndef PLUGINS_COMMON_WORKLOAD_H
 #define PLUGINS_COMMON_WORKLOAD_H
 
+#include "common/product/workload.h"
 #include "sdk/kit/balancer.h"
 
 #define WEB "web"
@@ -76,15 +77,11 @@ int32_t static_site_expand(struct spec *spec, json_object *workload);
 
 /* ---- build.c: workload.build: what the node makes of the shipped directory; node/updater/build.py runs it ---- */
 
-/* The path of the Dockerfile that the workload is built from; or NULL. */
-const char *build_dockerfile(json_object *workload);
 /* Adds the workload's `build`, `static` and `keep` to the bootstrap's shipment, and what they need to its packages. */
 int32_t build_plan(struct spec *spec, json_object *workload, json_object *bootstrap);
 
 /* ---- images.c: programs that run in containers (docs/application/images.md) ---- */
 
-/* Whether the workload has an image for the services without one: from a Dockerfile, or a ready one. */
-bool images_has_own(json_object *workload);
 /* Whether the workload or a service has a key that only a container can have. */
 bool images_are_named(json_object *workload);
 /* Otherwise the programs of a Dockerfile have their accounts' ids and the node's network, as before defaults 1.2. */

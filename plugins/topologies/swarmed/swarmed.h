@@ -25,6 +25,8 @@
 #include <memories/plugin.h>
 
 #include "common/base/array.h"
+#include "common/product/notes.h"
+#include "common/product/workload.h"
 #include "plugins/common/server.h"
 #include "plugins/common/tar.h"
 #include "plugins/common/worker.h"
@@ -91,8 +93,7 @@ enum {
 
 /* The node that builds a workload's image, runs its jobs, and has its volumes. */
 #define BUILDER "manager-1"
-/* The volume with a workload's %d and kept paths, and where its containers have that. */
-#define WORKLOAD_VOLUME "memories-workload"
+/* Where a workload's containers have WORKLOAD_VOLUME. */
 #define WORKLOAD_DATA "/memories/data"
 
 /* Where containers have Docker's secrets. */
@@ -101,7 +102,7 @@ enum {
 /* The services of the Memories Server. The database's volume has its name. */
 #define SERVER_API "memories-api"
 #define SERVER_WORKER WORKER_NAME
-#define SERVER_DATABASE "memories-db"
+#define SERVER_DATABASE NOTES_VOLUME
 /* The database is on one of these nodes: see server_database_node. */
 #define SERVER_DATABASE_WORKER "worker-1"
 #define SERVER_DATABASE_MANAGER "manager-1"

@@ -24,11 +24,13 @@ echo "a backup of an earlier release has no tokens: they come from the state dir
 python3 - <<'END'
 import hashlib, json
 line, header, data = open("small.backup", "rb").read().split(b"\n", 2)
-header = {key: value for key, value in json.loads(header).items() if "token" not in key}
+header = {key: value for key, value in json.loads(header).items() if "token" not in key and key != "has_server"}
 rest = json.dumps(header).encode() + b"\n" + data
 open("earlier.backup", "wb").write(line[:-64] + hashlib.sha256(rest).hexdigest().encode() + b"\n" + rest)
 END
-expect 0 memories deploy consensus.yaml --from earlier.backup --name early
+expect 0 memories deploy consensus.yaml --from earlier.backup --name early \
+    --set 'server.gateway.tokens=[{name: ann, right: write, space: "*"}]'
+contains "$err" "ann keeps its value, but gets the right write in all spaces; it had the right write in the space ann"
 equal "$(cat "$MEMORIES_STATE_DIR"/secrets/consensus-*/tokens/ann)" "$of_ann"
 expect 0 memories delete early
 expect 0 memories delete small

@@ -80,7 +80,9 @@ class Files(Case):
         swarmed, there = self.convert(self.pack(), "swarmed", *self.WANTED)
         self.assertEqual(there["files"], 6)
         self.assertEqual(there["left_out"], {"files in the volume other": 1,
-                                             "files in the VOLUMEs of the image of service db": 1})
+                                             "files in the VOLUMEs of the image of service db": 1,
+                                             "files of workload.database in %d/.database": 1,
+                                             "files of workload.cache in %d/.redis": 1})
         with tarfile.open(swarmed) as archive:
             self.assertEqual(archive.getnames()[0], "manager-1/memories-workload")
             self.assertEqual(archive.getnames()[-2:], ["manager-1/media", "manager-1/media/film"])
@@ -136,6 +138,15 @@ class Files(Case):
     def test_files_without_a_place_are_counted(self) -> None:
         _, report = self.convert(self.pack(), "swarmed", "--files")
         self.assertEqual((report["files"], report["left_out"]["files in %d and the kept paths"]), (0, 5))
+
+    def test_a_list_has_the_same_losses(self) -> None:
+        source = self.pack()
+        expected = self.convert(source, "swarmed", *self.WANTED)[1]["left_out"]
+        source.write_bytes(subprocess.check_output(["find", self.data, "!", "-type", "d", "-printf", r"%s %P\0"]))
+        subprocess.run([PROGRAM, "--file", source, "--list", "--from=standalone", "--scratch", self.home, *self.WANTED],
+                       check=True)
+        report = json.loads((self.home / "report.json").read_text())
+        self.assertEqual((report["left_out"], report["files"]), (expected, 11))
 
     def test_a_link_between_volumes_is_refused(self) -> None:
         os.link(self.data / "own", self.data / ".volumes/media/same")
@@ -204,6 +215,29 @@ class Notes(Case):
         standalone, report = self.convert(self.convert(self.pack(), "consensus")[0], "standalone")
         self.assertGreater(report["notes"], 0)
         self.assertEqual(self.export(self.unpack(standalone)), self.export(self.data))
+
+    def test_other_files_are_named(self) -> None:
+        self.fill(5)
+        for name in "export.jsonl", "notes/copy.sql", "notes.aside-1/notes.db", ".memories-released":
+            (self.data / name).parent.mkdir(exist_ok=True)
+            (self.data / name).write_text(name)
+        self.assertEqual(self.convert(self.pack(), "swarmed")[1]["left_out"],
+                         {"other files in the server's data directory": 2,
+                          "files of stores that the server has set aside": 1})
+
+    def test_a_swarm_with_a_server_and_a_workload(self) -> None:
+        self.fill(5)
+        swarmed, _ = self.convert(self.pack(), "swarmed")
+        with tarfile.open(swarmed, "a") as archive:
+            for name in "manager-1/memories-workload/.kept/upload", "worker-2/queue/job", "stray":
+                archive.addfile(tarfile.TarInfo(name))
+
+        others = {"files in the volume queue": 1, "files outside of the volumes": 1}
+        _, report = self.convert(swarmed, "standalone")
+        self.assertEqual((report["notes"], report["left_out"]), (4, {"files in %d and the kept paths": 1, **others}))
+        _, report = self.convert(swarmed, "standalone", "--files", "--data-directory")
+        self.assertEqual((report["files"], report["left_out"]),
+                         (1, {"files with the notes of the Memories Server": 1, **others}))
 
     def test_no_store(self) -> None:
         _, report = self.convert(self.convert(self.pack(), "consensus")[0], "swarmed")

@@ -36,6 +36,13 @@ equal "$(token=$of_ann call PUT /v1/memories/new '{"text": "Sun"}')" 201
 [ "$(revision)" -gt "$last" ] || fail "revision $(revision) follows $last"
 notes=$(all_notes)
 
+echo '{topology: standalone, config: {uses: [wide], update: {watch_s: 0}, workload: {command: [sleep, infinity]}}}' >user.yaml
+expect 0 memories deploy user.yaml --name user
+# shellcheck disable=SC2016 # for the node's shell
+memories run user -- sh -c 'curl -ksSf -m 20 -H "Authorization: Bearer $MEMORIES_SERVER_TOKEN_ANN" "$MEMORIES_SERVER_URL/v1/memories/new"' |
+    finds Sun
+expect 0 memories delete user
+
 move wide again standalone.yaml
 connect again
 equal "$MEMORIES_SERVER_TOKEN_ANN" "$of_ann"
@@ -76,5 +83,15 @@ move shop chain swarmed.yaml
 contains "$err" "2 files with 2 bytes"
 equal "$(visit chain b)" "ab ab a long secret"
 
-move chain stall standalone.yaml
+# A standalone has a server or a workload, so one of them stays behind.
+expect 0 memories update chain --set 'server={}'
+connect chain
+remember hail 'Hail on the maize'
+expect 0 memories backup chain both.backup
+expect 0 memories delete chain
+expect 1 memories deploy standalone.yaml --from both.backup --set workload=null
+contains "$err" "it would lack the files in %d and the kept paths (2)"
+expect 1 memories deploy standalone.yaml --from both.backup
+contains "$err" "it would lack the files with the notes of the Memories Server"
+expect 0 memories deploy standalone.yaml --from both.backup --name stall --allow-data-loss
 equal "$(visit stall c)" "abc abc a long secret"

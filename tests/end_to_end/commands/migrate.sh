@@ -3,6 +3,7 @@
 . "${srcdir:-.}/tests/env.sh"
 . "$srcdir/tests/end_to_end/lib/server.sh"
 . "$srcdir/tests/end_to_end/lib/migration.sh"
+. "$srcdir/tests/end_to_end/lib/full_disk.sh"
 command -v etcd >/dev/null || skip "etcd is not installed"
 
 cd "$test_dir" || exit 1
@@ -31,6 +32,15 @@ expect 3 memories migrate notes three.yaml --set server=null
 contains "$err" "can't take the data"
 expect 1 memories migrate notes three.yaml --set server.gateway.tokens=null
 contains "$err" ann
+expect 0 memories migrate notes three.yaml --dry-run --set 'server.gateway.tokens=[{name: ann, right: write, space: ann}, {name: bob}]'
+contains "$out" "bob keeps its value, but gets the right read in the space default; it had the right write in the space bob"
+echo "$out" | lacks "ann keeps"
+memories exec notes -- touch export.jsonl
+expect 0 memories migrate notes three.yaml --dry-run
+contains "$out" "Leaves Behind: the other files in the server's data directory (1)"
+expect 1 memories migrate notes three.yaml
+contains "$err" "nothing was changed"
+memories exec notes -- rm export.jsonl
 expect 1 memories migrate notes --undo
 contains "$err" "has no migration to undo"
 deployments_are "app standalone running" "notes standalone running"
@@ -53,6 +63,8 @@ spaces_are_served
 end_notes "a migration"
 deployments_are "app standalone running" "notes consensus running" "notes-previous standalone stopped"
 app_reaches_notes
+expect 0 memories plan app app.yaml
+contains "$out$err" "MEMORIES_SERVER_URL is the address of one node"
 
 echo "nothing starts the old one beside it"
 for verb in start heal restart resume 'update --set update.watch_s=1'; do
@@ -73,13 +85,22 @@ equal "$(call GET /v1/memories/later)" 404
 app_reaches_notes
 expect 1 memories start notes-next
 
+echo "notes beyond etcd's quota are found while the old one serves"
+for round in 1 2 3 4 5 6 7 8 9; do equal "$(import_notes ${round}000)" 200; done
+for option in --dry-run --allow-data-loss; do
+    expect 1 memories migrate notes three.yaml --set consensus.quota_mib=8 $option
+    contains "$err" "whose quota is 8 MiB"
+    echo "$err" | lacks "writes pause"
+done
+deployments_are "app standalone running" "notes standalone running" "notes-next consensus stopped"
+
 echo "a second migration works, and outlives both others"
-expect 0 memories migrate notes three.yaml --set consensus.min_nodes=1
+expect 0 memories migrate notes three.yaml --set consensus.min_nodes=1 --set consensus.quota_mib=64
+contains "$err" "converting a copy of the notes"
+echo "$err" | finds "writes.* pause"
 expect 0 memories delete notes-previous notes-next
 spaces_are_served
 app_reaches_notes
 expect 4 memories migrate notes --undo --allow-data-loss
 expect 0 memories restart notes
-is_back() { [ "$(call GET /v1/memories/hail)" = 200 ]; }
-wait_until 30 is_back
 spaces_are_served

@@ -52,6 +52,16 @@ contains "$err" "the migration was rolled back"
 expect 0 memories status plain --exit-code
 expect 0 memories delete plain
 
+echo "files without a place, and a lack of disk space, are found while the old one serves"
+curl -sSf --noproxy '*' -m 20 -d first "$url/"
+expect 0 memories migrate shop swarm.yaml --set workload.keep=null --dry-run
+contains "$out" "Leaves Behind: the files in %d and the kept paths (1)"
+contains "$out" "it lacks uploads"
+memories exec shop -- truncate -s 8T sparse
+expect 1 memories migrate shop swarm.yaml
+contains "$err" "has no room for the data, which pass through it; nothing was stopped"
+memories exec shop -- rm sparse
+
 echo "the swarm has the address, the secret and each acknowledged file"
 begin_load "$url/" --body SERIAL --written "$PWD/acknowledged" --pause 0.2 --patience 5
 expect 0 memories migrate shop swarm.yaml

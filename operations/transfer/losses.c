@@ -1,0 +1,131 @@
+/* losses.c - names what a transfer leaves behind, and what works differently after it; see transfer.h */
+#include "operations/transfer/transfer.h"
+
+#include "common/product/notes.h"
+#include "common/product/transfer.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+#include "operations/backup/backup_tokens.h"
+#include "operations/bootstrap/notes.h"
+
+/* ---- Tokens ---- */
+
+/* The member by which two configurations mean the same token. */
+static const char *key_of(json_object *token)
+{
+    return json_get(token, "sha256") ? "sha256" : "name";
+}
+
+/* after: NULL if the new configuration does not grant it. 0 or non-zero. */
+typedef int token_visitor(const char *title, json_object *before, json_object *after, json_object *result);
+
+static int compare_tokens(struct transfer_side from, struct transfer_side to, token_visitor *visit, json_object *result)
+{
+    if (transfer_content_of(from, to) != TRANSFER_NOTES)
+        return 0;
+
+    AUTO_JSON json_object *had = backup_tokens_granted(from.config), *wanted = backup_tokens_granted(to.config);
+    int failed = !had || !wanted;
+    json_each_while(had, token, !failed) {
+        const char *key = key_of(token), *value = json_get_string_or(token, key, "?");
+        failed = visit(SHORT_TEXT(100, "the token with the %s %.64s", key, value), token, json_find(wanted, key, value),
+                       result);
+    }
+    return failed;
+}
+
+static int add_lost_token(const char *title, json_object *before, json_object *after, json_object *losses)
+{
+    return after ? 0 : json_set_format(losses, title, "%s (server.gateway does not grant it)", title);
+}
+
+/* New string. */
+static char *describe_grant(json_object *token)
+{
+    const char *right = json_get_string_or(token, "right", SERVER_DEFAULT_RIGHT);
+    const char *space = json_get_string_or(token, "space", SERVER_DEFAULT_SPACE);
+    if (text_equals(space, "*"))
+        return text_format("the right %s in all spaces", right);
+    return text_format("the right %s in the space %s", right, space);
+}
+
+static int note_changed_token(const char *title, json_object *before, json_object *after, json_object *notes)
+{
+    AUTO_FREE char *had = describe_grant(before), *gets = describe_grant(after);
+    if (!had || !gets)
+        return MEMORIES_NO_MEMORY;
+    if (!after || text_equals(had, gets))
+        return 0;
+
+    AUTO_FREE char *text = text_format("%s keeps its value, but gets %s; it had %s", title, gets, had);
+    return notes_warn(notes, "config.server.gateway.tokens", text);
+}
+
+/* ---- Losses ---- */
+
+/* Their programs may write these files only when they stop. */
+static int add_stores(json_object *workload, json_object *losses)
+{
+    if (json_get(workload, "database") &&
+        json_set_string(losses, TRANSFER_LOSS_DATABASE,
+                        "the data of workload.database (first move them into a cluster, by `uses`)"))
+        return MEMORIES_NO_MEMORY;
+    return json_get(workload, "cache") ? json_set_string(losses, TRANSFER_LOSS_CACHE, "the keys of workload.cache") : 0;
+}
+
+json_object *transfer_list_losses(struct transfer_side from, struct transfer_side to, bool is_new, json_object *report)
+{
+    AUTO_JSON json_object *losses = json_object_new_object();
+    int failed = !losses;
+    json_each_member(json_get_object(report, "left_out"), kind, count)
+        failed |= json_set_format(losses, kind, "the %s (%" PRId64 ")", kind, json_object_get_int64(count));
+
+    failed |= add_stores(json_get(from.config, "workload"), losses);
+    if (is_new)
+        failed |= compare_tokens(from, to, add_lost_token, losses);
+    return failed ? NULL : STEAL(losses);
+}
+
+json_object *transfer_name_losses(json_object *losses)
+{
+    AUTO_JSON json_object *texts = losses ? json_object_new_array() : NULL;
+    json_each_member(losses, kind, text)
+        if (json_add(texts, json_ref(text)))
+            return NULL;
+    return STEAL(texts);
+}
+
+int transfer_refuse_unannounced(json_object *losses, json_object *announced, memories_error **error)
+{
+    json_each_member(losses, kind, text) {
+        if (json_has_string(announced, kind))
+            continue;
+
+        error_set(error, MEMORIES_CONFLICT, "the new deployment can't take data that were written since the check");
+        error_cause(error, "it would lack %s", json_object_get_string(text));
+        error_hint(error, "give them a place in the configuration, or run the command again, which names them first");
+        return MEMORIES_CONFLICT;
+    }
+    return 0;
+}
+
+/* ---- Changes ---- */
+
+/* The files are there, but nothing leads the programs to them. */
+static int note_unkept(struct transfer_side from, struct transfer_side to, json_object *notes)
+{
+    json_object *kept = json_get_array(json_get(to.config, "workload"), "keep");
+    json_each_string(json_get_array(json_get(from.config, "workload"), "keep"), path) {
+        AUTO_FREE char *text = text_format("it lacks %s, so the programs do not see the files of that path", path);
+        if (!json_has_string(kept, path) && notes_warn(notes, "config.workload.keep", text))
+            return MEMORIES_NO_MEMORY;
+    }
+    return 0;
+}
+
+int transfer_note_changes(struct transfer_side from, struct transfer_side to, bool is_new, json_object *notes)
+{
+    if (transfer_content_of(from, to) == TRANSFER_FILES)
+        return note_unkept(from, to, notes);
+    return is_new ? compare_tokens(from, to, note_changed_token, notes) : 0;
+}
