@@ -42,6 +42,11 @@ bool migration_is_unfinished(json_object *record)
            !record_has_goal(record, "deleted");
 }
 
+bool migration_holds_source(json_object *record)
+{
+    return migration_is_unfinished(record) && is_source(record);
+}
+
 bool migration_has_retired(json_object *record)
 {
     return phase_of(record) == (is_source(record) ? MIGRATION_DONE : MIGRATION_UNDONE) &&

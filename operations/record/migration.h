@@ -30,6 +30,8 @@ int migration_set_phase(json_object *journal, enum migration_phase phase);
 
 /* Whether `resume` has to go on with a migration. */
 bool migration_is_unfinished(json_object *record);
+/* Whether it is the source of such a migration. Its status does not tell: it serves during some of the phases. */
+bool migration_holds_source(json_object *record);
 /* Whether another deployment has taken its place, so that it must stay stopped. */
 bool migration_has_retired(json_object *record);
 /* MEMORIES_CONFLICT if other work could start a second copy, or change what is being copied. */

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "core/base/error.h"
+#include "operations/record/migration.h"
 #include "operations/record/pending.h"
 
 bool record_is_under_way(const char *status)
@@ -16,8 +17,10 @@ bool record_is_under_way(const char *status)
 bool record_is_interrupted(json_object *record)
 {
     const char *status = record_status(record);
-    return status && !record_is_leased(record) &&
-           (record_is_under_way(status) || !strcmp(status, "interrupted") || pending_action_name(record));
+    if (!status || record_is_leased(record))
+        return false;
+    return record_is_under_way(status) || !strcmp(status, "interrupted") || pending_action_name(record) ||
+           migration_holds_source(record);
 }
 
 int record_note_client(json_object *record, const struct secrets *secrets, memories_error **error)

@@ -1,10 +1,11 @@
 #!/bin/sh
-# migrate_crash.sh - `migrate` is killed at commits of its store, under clients that keep writing; `resume` finishes it
+# migrate_crash.sh - `migrate` is killed at commits of its store, under clients that keep writing; `resume` or the agent finishes it
 #
 # Each round ends with --undo, which is killed too. The points are those of core/store/store.h.
 . "${srcdir:-.}/tests/env.sh"
 . "$srcdir/tests/end_to_end/lib/server.sh"
 . "$srcdir/tests/end_to_end/lib/migration.sh"
+. "$srcdir/tests/end_to_end/lib/agent.sh"
 command -v etcd >/dev/null || skip "etcd is not installed"
 
 cd "$test_dir" || exit 1
@@ -23,6 +24,51 @@ killed_at() {
 
 phase() { sqlite3 "$MEMORIES_STATE_DIR/memories.db" "SELECT membership ->> '$.migration.phase' FROM deployments WHERE name = 'notes'"; }
 topology() { memories show notes --json | jq -r .topology; }
+
+# kill_in PHASE ARGUMENT…: at the first point at which both records have it
+kill_in() {
+    wanted=$1 point=0
+    shift
+    until [ "$(phase)" = "$wanted" ] && memories show notes-next >/dev/null 2>&1; do
+        point=$((point + 2))
+        [ "$wanted" != prepare ] || expect 0 memories resume notes
+        killed_at $point "$@"
+        equal "$code" 137
+    done
+}
+
+echo "--allow-data-loss does not cover files that were written after the command had named its losses"
+kill_in prepare migrate notes cluster.yaml --allow-data-loss
+memories exec notes -- touch export.jsonl
+expect 1 memories resume notes
+contains "$err" "it would lack the other files in the server's data directory (1)"
+deployments_are "notes standalone running"
+memories exec notes -- rm export.jsonl
+
+echo "the agent finishes a rollback that was killed"
+kill_in prepare migrate notes cluster.yaml
+kill_in abort migrate notes --undo
+agent_clock 100
+agent_start
+is_rolled_back() { [ "$(phase)" != abort ]; }
+wait_until 60 is_rolled_back
+deployments_are "notes standalone running"
+
+echo "a migration beside the agent, which backs up the old deployment and then the new one"
+backups="backup={every: 10m, to: $test_dir/backups, prove_every: false}"
+is_backed_up() { find backups -name "notes.$(id_of notes).*.backup" | finds .; }
+mkdir backups
+expect 0 memories update notes --set "$backups"
+wait_until 60 is_backed_up
+begin_notes
+expect 0 memories migrate notes cluster.yaml --set "$backups"
+wait_until 60 is_backed_up
+end_notes "a migration beside the agent"
+deployments_are "notes consensus running" "notes-previous standalone stopped"
+expect 0 memories migrate notes --undo --allow-data-loss
+expect 0 memories delete notes-next
+agent_stop
+cat "$agent_log"
 
 step=10
 if is_exhaustive; then step=1; fi
