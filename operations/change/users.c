@@ -19,7 +19,12 @@ int user_update(memories_context *context, json_object *record, memories_error *
     if (!user || session_lock(user, error) || versions_check(user, error) ||
         (!user_is_settled(user->record) && uses_require_rest(user, error)))
         return MEMORIES_FAILED;
+    return user_update_locked(user, error);
+}
 
+int user_update_locked(struct session *user, memories_error **error)
+{
+    memories_context *context = user->context;
     session_keep_design(user);
     AUTO_JSON json_object *config = json_ref(record_config(user->record));
     const struct update update = { .reason = FOR_UPDATE, .config = config, .roll_back = MEMORIES_ROLL_BACK };

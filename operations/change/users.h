@@ -8,5 +8,7 @@
 bool user_is_settled(json_object *record);
 /* Changes nothing else of its design, and rolls it back after a failure. */
 int user_update(memories_context *context, json_object *record, memories_error **error);
+/* The same for one that is locked. It is not so afterwards. */
+int user_update_locked(struct session *user, memories_error **error);
 
 #endif

@@ -1,11 +1,14 @@
 /* backward.c - the phases that lead back to the source, see steps.h */
 #include "core/base/json.h"
+#include "operations/change/users.h"
 #include "operations/migration/steps.h"
 #include "operations/realize/realize.h"
+#include "operations/record/find.h"
 #include "operations/session/events.h"
 #include "operations/session/lease.h"
 #include "operations/session/options.h"
 #include "operations/session/recording.h"
+#include "operations/uses/uses.h"
 
 /* ---- Before the target has taken a write ---- */
 
@@ -55,9 +58,24 @@ int backward_leave(struct migration *migration, memories_error **error)
                          handover_enter(migration, MIGRATION_RETURN, error));
 }
 
+/* A rotation in a deployment that the source uses has passed it over while it was retired. */
+static int renew_passwords(struct migration *migration, memories_error **error)
+{
+    struct session *source = migration->source;
+    json_each_string(json_get(uses_get(record_spec(source->record), "used"), "ids"), id) {
+        AUTO_JSON json_object *used = find_record(source->context, id, NULL);
+        if (!used || uses_has_passwords(source->record, used))
+            continue;
+
+        session_printf(source, MEMORIES_EVENT_PHASE, "migrate", "handing %s its new passwords", source->id);
+        return FIRST_FAILURE(user_update_locked(source, error), handover_lock(migration, error));
+    }
+    return 0;
+}
+
 int backward_return(struct migration *migration, memories_error **error)
 {
-    int failed = handover_restart_source(migration, error);
+    int failed = FIRST_FAILURE(renew_passwords(migration, error), handover_restart_source(migration, error));
     if (failed)
         return failed;
 
