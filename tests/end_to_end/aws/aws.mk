@@ -6,7 +6,7 @@ plain_tests += %D%/agent_signature.sh %D%/balancer.sh %D%/policy.sh %D%/refused.
 system_tests += %D%/balancer_booted.sh %D%/booted.sh %D%/doubt.sh %D%/moto.sh %D%/recover_swarmed.sh %D%/refusals.sh \
 	%D%/schema.sh %D%/simulator.sh %D%/static_ips.sh %D%/swarmed.sh %D%/walk.sh
 system_tests += %D%/trial_booted.sh
-system_tests += %D%/containers_booted.sh %D%/django_booted.sh %D%/full_disk_booted.sh
+system_tests += %D%/containers_booted.sh %D%/django_booted.sh %D%/full_disk_booted.sh %D%/migrate_booted.sh
 
 plain_tests += %D%/user_data.sh
 EXTRA_PROGRAMS += %D%/other-state
