@@ -14,6 +14,7 @@
 /* What the parts of the pause take. */
 struct pace {
     int64_t restart_s;  /* the source stops, and the target starts */
+    int64_t logins_s;   /* that is done on other machines */
     int64_t services_s; /* a cluster's manager starts its services */
     int64_t install_s;  /* a host becomes a node */
     int64_t build_s;    /* an image is built */
@@ -21,9 +22,9 @@ struct pace {
 };
 
 /* With hosts that have their packages, in one data centre with this machine. */
-static const struct pace usual = { 2, 10, 11, 5, 20 << 20, 2000 };
+static const struct pace usual = { 2, 8, 10, 4, 5, 20 << 20, 2000 };
 /* With packages to download, and data that pass a home's link twice. */
-static const struct pace slow = { 20, 40, 60, 120, 2 << 20, 200 };
+static const struct pace slow = { 15, 20, 40, 60, 120, 2 << 20, 200 };
 
 /* It leaves room for a suffix. */
 #define NAME_STEM_MAX 48
@@ -121,6 +122,8 @@ static int64_t estimate_pause_s(const struct session *target, const struct bluep
 {
     int64_t seconds = pace->restart_s + json_get_int(found, "bytes", 0) / pace->bytes_per_s +
                       json_get_int(found, "files", 0) / pace->files_per_s;
+    if (!node_data_are_here(target->provider))
+        seconds += pace->logins_s;
     if (restore_is_live(target->topology))
         seconds += pace->services_s;
     if (json_count(json_get(design->choices, "inherited")) && !node_data_are_here(target->provider))

@@ -68,7 +68,7 @@ deployments_are "notes consensus running" "notes-previous standalone stopped"
 expect 0 memories migrate notes --undo --allow-data-loss
 expect 0 memories delete notes-next
 agent_stop
-cat "$agent_log"
+lacks "^[^ ]* warning: standalone" "$agent_log"
 
 step=10
 if is_exhaustive; then step=1; fi
@@ -102,6 +102,10 @@ while :; do
     deployments_are "notes standalone running" "notes-next consensus stopped"
     spaces_are_served
     expect 0 memories delete notes-next
-    point=$((point + step))
+    case $phases in
+    *finish*) point=$((point + step)) ;;
+    *done) point=$((point - 2)) ;; # the step has passed over that short phase
+    *) point=$((point + step)) ;;
+    esac
 done
 for wanted in copy start finish; do contains "$phases" $wanted; done
