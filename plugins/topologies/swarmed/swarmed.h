@@ -91,8 +91,6 @@ enum {
 #define GATEWAY_VOLUME "memories-certificates"
 #define GATEWAY_STATE "/certificates"
 
-/* The node that builds a workload's image, runs its jobs, and has its volumes. */
-#define BUILDER "manager-1"
 /* Where a workload's containers have WORKLOAD_VOLUME. */
 #define WORKLOAD_DATA "/memories/data"
 
