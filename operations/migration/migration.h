@@ -15,7 +15,7 @@
 /* Whether this deployment can be handed over to such a topology at all. */
 int migration_check_source(struct session *source, const char *topology, memories_error **error);
 /* What the migration to this design would do: the result of memories_migrate for a dry run. It adds to the
- * design's notes, and may read the source's record anew. New reference. */
+ * design's notes, and may read the source's record again. New reference. */
 json_object *migration_forecast(struct session *source, struct session *target, const struct blueprint *design,
                                 memories_error **error);
 

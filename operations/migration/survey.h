@@ -10,7 +10,7 @@
 #include "operations/transfer/transfer.h"
 
 /* The report of converter_survey, with the "losses" of transfer_list_losses. It fails if the data can't fit. A source
- * that was locked is so again afterwards, with its record read anew. New reference. */
+ * that was locked is so afterwards too, with its record read again. New reference. */
 json_object *survey_take(struct session *source, struct session *target, const struct transfer_target *wanted,
                          memories_error **error);
 

@@ -96,7 +96,7 @@ char *memories_migrate(memories_context *context, const char *id, const memories
     if (settle_config(source, config, error) || migration_check_source(source, config->topology, error))
         return NULL;
 
-    AUTO_JSON json_object *predecessor = json_ref(source->record); /* the forecast may read the record anew */
+    AUTO_JSON json_object *predecessor = json_ref(source->record); /* the forecast may read the record again */
     AUTO_BLUEPRINT struct blueprint design = { .secrets = json_ref(record_secrets(predecessor)),
                                                .predecessor = predecessor };
     AUTO_SESSION struct session *target = deploy_design(context, config, &design, error);

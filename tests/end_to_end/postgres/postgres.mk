@@ -16,7 +16,7 @@ plain_tests += %D%/postgis.sh %D%/restorable.sh %D%/upgrade_rollback.sh
 EXTRA_DIST += tests/end_to_end/lib/uses.sh
 plain_tests += %D%/applications.sh %D%/ended_passwords.sh %D%/users.sh %D%/uses_defaults.sh
 plain_tests += %D%/verdict.sh
-system_tests += %D%/uses_cloud.sh %D%/uses_ssh.sh %D%/uses_swarm.sh
+system_tests += %D%/uses_cloud.sh %D%/uses_migrated.sh %D%/uses_ssh.sh %D%/uses_swarm.sh
 system_tests += %D%/drivers.sh
 EXTRA_DIST += %D%/drivers/Ask.java %D%/drivers/ask.js %D%/drivers/ask.py %D%/drivers/ask.rb %D%/drivers/package.json \
 	%D%/drivers/package-lock.json
