@@ -2,8 +2,9 @@
 # images.sh - a new version of a workload on a swarm, beside docker build, save, load and service update by hand
 #
 # Both update three replicas on the same three engines, one at a time. Docker watches the last task for 5 s. memories watches the
-# first and the last: for 2 s each with `watch_s: 0`, and for 10 s each by default. The image has MEGABYTES of dependencies below 5 MB
-# of sources, of which one file changes. The best of RUNS counts; with 0 only the memory is measured.
+# first and the last: for 2 s each with `watch_s: 0`, and for 10 s each by default. So a second update by hand watches for 20 s too.
+# The image has MEGABYTES of dependencies below 5 MB of sources, of which one file changes.
+# The best of RUNS counts; with 0 only the memory is measured.
 # It needs root, docker.io, podman and a root file system (HACKING.md), and ten times the image's size on disk.
 may_fail=yes
 . "${srcdir:-.}/tests/env.sh"
@@ -26,7 +27,7 @@ measured() {
     ms=${figures%%.*} peak_mb=${figures##* }
 }
 
-# ---- The peer: the script `by-hand VERSION` ----
+# ---- The peer: the script `by-hand VERSION [DELAY MONITOR]` ----
 
 # docker_for NODE - writes the script docker-NODE, which is the client for its engine, by the network and with TLS
 docker_for() {
@@ -54,7 +55,8 @@ if [ "\$1" = 0 ]; then
     ./docker-manager-1 service create --detach --no-resolve-image --name by-hand --replicas 3 --endpoint-mode dnsrr \\
         --network memories --stop-signal SIGINT --update-order start-first by-hand:0
 else
-    ./docker-manager-1 service update --quiet --no-resolve-image --image "by-hand:\$1" by-hand
+    ./docker-manager-1 service update --quiet --no-resolve-image --image "by-hand:\$1" \\
+        --update-delay "\$2" --update-monitor "\$3" by-hand
 fi
 END
 chmod +x by-hand
@@ -102,7 +104,7 @@ update() {
 }
 
 grep -v watch_s bench.yaml >default.yaml
-our_ms='' default_ms='' their_ms=''
+our_ms='' default_ms='' their_ms='' watched_ms=''
 for run in $(seq "$runs"); do
     update "$run" bench.yaml
     our_ms=$(least "$our_ms" "$ms")
@@ -111,8 +113,12 @@ for run in $(seq "$runs"); do
 
     sync
     before=$(received)
-    measured ./by-hand "$run"
+    measured ./by-hand "$run" 0s 5s
     their_ms=$(least "$their_ms" "$ms") their_bytes=$(($(received) - before))
+
+    echo "$run-watched" >app/sources/version
+    measured ./by-hand "$run-watched" 5s 10s
+    watched_ms=$(least "$watched_ms" "$ms")
 done
 
 image=$(./docker-worker-1 image ls --quiet memories-workload | head -n 1)
@@ -122,3 +128,4 @@ echo "a worker gets $our_bytes bytes for a changed layer of $changed: $(ratio "$
 echo "an update by hand takes $their_ms ms"
 echo "with watch_s: 0 it takes $our_ms ms: $(ratio "$our_ms" "$their_ms") times"
 echo "with the default it takes $default_ms ms: $(ratio "$default_ms" "$their_ms") times"
+echo "by hand with the same 20 s of watching it takes $watched_ms ms; the default is $(ratio "$default_ms" "$watched_ms") times that"
