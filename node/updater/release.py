@@ -150,9 +150,13 @@ def changes_only_gateway(current: Settings, settings: Settings) -> bool:
     return current.release_key != settings.release_key and key_without_gateway(current) == key_without_gateway(settings)
 
 
+def without_password(value: str) -> str:
+    return re.sub(r"(?i)password=[^&; ]*", "", re.sub(r"(://[^/:@]*):[^@]*@", r"\1@", value))
+
+
 def database_variables(release: Release) -> dict[str, str]:
-    """Those that seem to say which database is used, without the passwords in URLs."""
-    return {name: re.sub(r"(://[^/:@]*):[^@]*@", r"\1@", value) for name, value in release.environment.items()
+    """Those that seem to say which database is used. A swarm has the same rules in services/release_history.c."""
+    return {name: without_password(value) for name, value in release.environment.items()
             if DATABASE_URL.match(value) or DATABASE_VARIABLE.search(name) and not NO_PLACE_VARIABLE.search(name)}
 
 

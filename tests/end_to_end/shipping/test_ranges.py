@@ -8,6 +8,8 @@ from pathlib import Path
 
 from updater.commands import Mask
 from updater.languages import LANGUAGES, TOOLS, installer_for
+from updater.release import database_variables
+from updater.settings import Release
 from updater.tools import demands_of
 from updater.versions import Range
 
@@ -88,6 +90,14 @@ class Tests(unittest.TestCase):
             cuts, mask = sorted(chance.choices(range(len(text)), k=6)), Mask(["abab-c", ""])
             shown = b"".join(mask.apply(text[start:end]) for start, end in zip([0, *cuts], [*cuts, len(text)]))
             self.assertEqual(shown, text.replace(b"abab-c", b"***"))
+
+
+class Databases(unittest.TestCase):
+    def test_a_standalone_tells_another_database_as_a_swarm_does(self):
+        table = Path(os.environ["srcdir"], "tests/unit/plugins/topologies/swarmed/database_changes.json")
+        for name, *values, is_another in json.loads(table.read_text()):
+            before, after = (database_variables(Release([], {name: value})) for value in values)
+            self.assertEqual(before != after, is_another, (name, values))
 
 
 if __name__ == "__main__":

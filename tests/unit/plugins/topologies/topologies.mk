@@ -64,6 +64,7 @@ endif
 %C%_swarmed_test_images_LDADD = $(swarmed_test_libs)
 %C%_swarmed_test_release_LDADD = $(swarmed_test_libs)
 %C%_swarmed_test_release_command_LDADD = $(swarmed_test_libs)
+EXTRA_DIST += %D%/swarmed/database_changes.json
 %C%_swarmed_test_server_LDADD = $(swarmed_test_libs)
 %C%_swarmed_test_status_LDADD = $(swarmed_test_libs)
 %C%_swarmed_test_volumes_LDADD = $(swarmed_test_libs)

@@ -8,6 +8,7 @@
 #include "common/base/json.h"
 #include "common/base/text.h"
 #include "tests/unit/plugins/topologies/swarmed/swarmed_fixture.h"
+#include "tests/unit/plugins/topologies/topology.h"
 
 #define JOB "memories-release"
 #define WORKLOAD(more) "'workload':{'image':'shop@sha256:1','release':['migrate'],'release_timeout_s':60" more "}"
@@ -199,30 +200,37 @@ START_TEST(a_service_from_another_archive_starts_first)
 }
 END_TEST
 
-static const struct {
-    const char *value;
-    bool is_database;
-} places[] = {
-    { "libsql://a", true },  { "pgsql:host=a", true },      { "MySQL+pymysql://a", true }, { "sqlite:a", true },
-    { "jdbc:h2:a", true },   { "/a/shop.SQLite3", true },   { "https://sql:1", false },    { "sql-tools:a", false },
-    { "postgresql", false }, { "my.postgres:5432", false },
-};
+/* [[variable, before, after, whether it is another database]]; shipping/test_ranges.py tries a standalone with them. */
+static json_object *database_changes;
 
-/* As DATABASE_URL in node/updater/release.py has it. */
+static const char *with_variable(json_object *change, size_t column)
+{
+    static char config[512];
+    snprintf(config, sizeof config, WORKLOAD(",'environment':{'%s':'%s'}"), json_string_at(change, 0),
+             json_string_at(change, column));
+    return config;
+}
+
 START_TEST(the_place_of_another_database_makes_it_due)
 {
-    start_job(WORKLOAD(""));
+    json_object *change = json_at(database_changes, _i);
+    start_job(with_variable(change, 1));
     finish_job();
 
-    AUTO_FREE char *config = text_format(WORKLOAD(",'environment':{'PLACE':'%s'}"), places[_i].value);
-    swarmed_plan(1, 1, config);
+    swarmed_plan(1, 1, with_variable(change, 2));
     swarmed_waits(swarmed->converge);
-    ck_assert_msg(!fake_service(JOB) != places[_i].is_database, "%s", places[_i].value);
+    bool is_due = fake_service(JOB);
+    ck_assert_msg(is_due == json_object_get_boolean(json_at(change, 3)), "%s", json_object_to_json_string(change));
 }
 END_TEST
 
 int main(void)
 {
+    database_changes =
+        json_object_from_file(source_path("tests/unit/plugins/topologies/swarmed/database_changes.json"));
+    if (!database_changes)
+        return EXIT_FAILURE;
+
     Suite *suite = suite_create("swarmed_release_command");
     TCase *tests = tcase_create("release_command");
     tcase_add_checked_fixture(tests, set_up, swarmed_tear_down);
@@ -233,12 +241,13 @@ int main(void)
     tcase_add_test(tests, a_command_that_docker_stops_can_not_claim_success);
     tcase_add_test(tests, an_overdue_command_does_not_become_a_success);
     tcase_add_test(tests, a_service_from_another_archive_starts_first);
-    tcase_add_loop_test(tests, the_place_of_another_database_makes_it_due, 0, (int)ARRAY_COUNT(places));
+    tcase_add_loop_test(tests, the_place_of_another_database_makes_it_due, 0, (int)json_count(database_changes));
     suite_add_tcase(suite, tests);
 
     SRunner *runner = srunner_create(suite);
     srunner_run_all(runner, CK_ENV);
     int failed = srunner_ntests_failed(runner);
     srunner_free(runner);
+    json_object_put(database_changes);
     return failed ? EXIT_FAILURE : EXIT_SUCCESS;
 }
