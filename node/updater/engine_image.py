@@ -10,7 +10,7 @@ from .base import Document, Refusal, Tell, remove
 from .engine import Engine, EngineError
 from .engine_kept import add_links, add_missing_places
 from .engine_ready import ReadyImages
-from .engine_volumes import check_declared_volumes, give_volume
+from .engine_volumes import describe_lost_volumes, give_volume
 from .entry import IMAGE
 from .host_image import DIGESTS_FILE, make_host_image
 from .layers import Layer, load_image, read_file
@@ -90,7 +90,8 @@ def check_images(builder: Builder, engine: Engine, ready: ReadyImages, tell: Tel
 
         tell(f"the image of {service['name']}")
         image = built if built and name == builder.image else ready.provide(name)
-        check_declared_volumes(builder, service, image)
+        if problem := describe_lost_volumes(builder, service, image["Config"].get("Volumes")):
+            raise Refusal(422, problem)
         if not writer and IMAGE_DATA in service.get("covered", []):
             writer = image
     return writer

@@ -1,4 +1,4 @@
-"""On a swarm's builder: refuses a VOLUME whose files would be lost, and gives the workload's volume to its user."""
+"""For a swarm's builder: finds each VOLUME whose files would be lost, and gives the workload's volume to its user."""
 from __future__ import annotations
 
 import json
@@ -7,10 +7,11 @@ import re
 import secrets
 from urllib.parse import quote
 
-from .base import Document, require
+from .base import Document, parse
 from .engine import Engine
-from .engine_kept import find_owner, workbench
-from .entry import visit_tree
+from .engine_kept import find_owner, unkept_volumes, workbench
+from .entering import entry_for
+from .entry import read_image_config, visit_tree
 from .node import Node
 from .settings import Builder
 from .volumes import TEMPORARY, absolute
@@ -20,26 +21,38 @@ LINEAGE_LABEL = "memories.lineage"  # see plugins/topologies/swarmed/volumes/vol
 
 # ---- VOLUME; plugins/topologies/swarmed/images/ready_image.c checks those of archives ----
 
-def uncovered_volumes(service: Document, image: Document) -> list[str]:
-    """A mount above a VOLUME does not cover it: Docker would put a volume of the task's own on top."""
-    covered = {*TEMPORARY, *map(absolute, service.get("covered", []))}
-    return sorted(set(map(absolute, image["Config"].get("Volumes") or {})) - covered)
-
-
 def volume_name(service: str, path: str) -> str:
     return service + re.sub(r"[^A-Za-z0-9]", "-", path)
 
 
-def check_declared_volumes(builder: Builder, service: Document, image: Document) -> None:
-    paths, name = uncovered_volumes(service, image), service["name"]
+def describe_lost_volumes(builder: Builder, service: Document, declared: Document | None) -> str:
+    """Empty if there is none. A mount above a VOLUME does not cover it: Docker puts a task's own volume on top."""
+    covered, name = {*TEMPORARY, *map(absolute, service.get("covered", []))}, service["name"]
+    if not (paths := sorted(set(map(absolute, declared or {})) - covered)):
+        return ""
+
     if service["image"] == builder.image:
         remedy = f"keep: {json.dumps(paths)} to the workload"
     else:
         remedy = f"volumes: {json.dumps([f'{volume_name(name, path)}:{path}' for path in paths])} to the service"
+    return (f"the image of service {name} has a VOLUME at {' and '.join(paths)}, whose files a swarm loses with each "
+            f"task; to keep them on one node, add {remedy}; if they need not last, add disposable: {json.dumps(paths)}")
 
-    require(not paths, f"the image of service {name} has a VOLUME at {' and '.join(paths)}, whose files a swarm loses "
-            f"with each task; to keep them on one node, add {remedy}; if they need not last, add "
-            f"disposable: {json.dumps(paths)}")
+
+def foresee_lost_volumes(node: Node, shipment: Document) -> Document:
+    """On a standalone, by its own images: the builder that succeeds it may get this shipment only in the pause."""
+    builder, settings = parse(Builder, shipment["engine"], keep=shipment.get("keep") or []), node.state.settings
+    for service in builder.services:
+        present, container = settings.services.get(service["name"]), settings.containers.get(service["name"])
+        source = container.source if container else ""
+        if not present or not (source or settings.has_image) or service.get("image") != (source or builder.image):
+            continue
+
+        config = read_image_config(entry_for(node, settings, present, False).image)
+        declared = config.get("Volumes") if source else unkept_volumes(builder, config)
+        if problem := describe_lost_volumes(builder, service, declared):
+            return {"message": problem}
+    return {}
 
 
 # ---- The owner of the workload's volume ----

@@ -17,6 +17,7 @@ from .build_report import BuildReport
 from .container_data import report_layers
 from .database import keep_postgresql
 from .engine_jobs import adopt_containers
+from .engine_volumes import foresee_lost_volumes
 from .entry import LAYERS, make_closed_directory
 from .files import put_files
 from .gateway import DrainLease, end_drain, hold, limit_log, prepare_certificates, prepare_control, report_requests
@@ -266,6 +267,8 @@ class Handler:
             reports = report_written(self.node), report_layers(self.node)
             return 200, {key: "; ".join(each[key] for each in reports if key in each)
                          for report in reports for key in report}
+        if request == "PUT /v1/volumes":
+            return 200, foresee_lost_volumes(self.node, json.loads(body.read(1 << 23)))
         if request.startswith("PUT /v1/bundles/"):
             return self.put_bundle(checked(request.partition("/bundles/")[2]), body)
         if request == "PUT /v1/serve":

@@ -36,7 +36,7 @@ static bool may_write(const struct session *session, json_object *node)
 static int add_node(json_object *found, struct session *session, json_object *resources, json_object *node)
 {
     AUTO_ERROR memories_error *problem = NULL;
-    AUTO_JSON json_object *answer = receiver_query(session, resources, node, "written", &problem);
+    AUTO_JSON json_object *answer = receiver_query(session, resources, node, "written", NULL, &problem);
     const char *caches = json_get_string(answer, "caches");
     if (caches && json_add_object(found, JSON_TEXT("name", "caches"), JSON_TEXT("node", json_get_string(node, "name")),
                                   JSON_TEXT("message", caches), JSON_BOOL("transient", true)))
@@ -84,4 +84,20 @@ void written_files_remember(struct session *session)
     AUTO_JSON json_object *resources = session_recorded(session, NULL);
     if (!json_set_new(lineages, STORED, written_files_find(session, resources)))
         lineages_keep(session, lineages, NULL);
+}
+
+int written_files_check_volumes(struct session *session, json_object *successor, memories_error **error)
+{
+    json_object *node = json_at(record_nodes(session->record), 0);
+    json_object *shipment = shipment_of(json_at(json_get_array(successor, "nodes"), 0));
+    if (!shipment_has_engine(shipment) || !shipment_of(node))
+        return 0;
+
+    AUTO_JSON json_object *resources = session_recorded(session, error);
+    if (!resources)
+        return MEMORIES_FAILED;
+
+    AUTO_JSON json_object *answer = receiver_query(session, resources, node, "volumes", shipment, NULL);
+    const char *problem = json_get_string(answer, "message");
+    return problem ? error_set(error, MEMORIES_INVALID, "%s", problem) : 0;
 }

@@ -11,4 +11,8 @@ json_object *written_files_find(struct session *session, json_object *resources)
 /* Before a stop: stores that list if the deployment can be backed up while its nodes are off. Never fails. */
 void written_files_remember(struct session *session);
 
+/* Fails if `successor`, the spec of a swarm, would refuse a VOLUME of the images that run here. A node that can't say
+ * passes: the swarm's builder checks them too, but a migration may reach it only during the pause. */
+int written_files_check_volumes(struct session *session, json_object *successor, memories_error **error);
+
 #endif

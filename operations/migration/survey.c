@@ -17,6 +17,7 @@
 #include "operations/backup/restore_record.h"
 #include "operations/converge/admit.h"
 #include "operations/data/inventory_report.h"
+#include "operations/data/written_files.h"
 #include "operations/node/node_command.h"
 #include "operations/session/events.h"
 #include "operations/transfer/converter.h"
@@ -186,6 +187,9 @@ static int try_quota(const struct survey *survey, json_object *found, memories_e
 
 static json_object *take(const struct survey *survey, memories_error **error)
 {
+    if (written_files_check_volumes(survey->source, survey->wanted->spec, error))
+        return NULL;
+
     AUTO_JSON json_object *found = sort_files(survey, error);
     if (!found)
         return NULL;

@@ -318,6 +318,13 @@ int receiver_offer(const struct receiver *receiver, json_object *settings, json_
     return failed;
 }
 
+int receiver_ask(const struct receiver *receiver, const char *question, json_object *details, json_object **answer,
+                 memories_error **error)
+{
+    AUTO_FREE char *text = details ? json_text(details) : strdup("{}");
+    return text ? put_text(receiver, question, text, 0, answer, error) : error_no_memory(error);
+}
+
 int receiver_order(const struct receiver *receiver, const char *order, json_object **answer, memories_error **error)
 {
     const char *body = strcmp(order, "drain") ? "{}" : "{\"lease_s\":" MEMORIES_STRINGIFY(RECEIVER_DRAIN_LEASE_S) "}";

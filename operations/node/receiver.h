@@ -31,6 +31,9 @@ int receiver_offer(const struct receiver *receiver, json_object *settings, json_
 /* order: "drain", "renew-drain", "serve", "requests" or "hold/SERVICE", for the node's gateway; "jobs" or "overlap".
  * *answer: a new reference. */
 int receiver_order(const struct receiver *receiver, const char *order, json_object **answer, memories_error **error);
+/* The same with a body; details may be NULL. */
+int receiver_ask(const struct receiver *receiver, const char *question, json_object *details, json_object **answer,
+                 memories_error **error);
 
 /* ---- early_offer.c: receiver_offer in a thread, so that a node gets its files while it is another one's turn ---- */
 

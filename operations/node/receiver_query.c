@@ -9,7 +9,7 @@
 #define ANSWER_MS 5000
 
 json_object *receiver_query(struct session *session, json_object *resources, json_object *node, const char *question,
-                            memories_error **error)
+                            json_object *details, memories_error **error)
 {
     json_object *resource = json_find(resources, "node", json_get_string(node, "name"));
     if (resource_state(resource) != RESOURCE_READY)
@@ -24,6 +24,6 @@ json_object *receiver_query(struct session *session, json_object *resources, jso
                                        .timeout_ms = ANSWER_MS };
     json_object *answer = NULL;
     if (receiver.address && !secrets_make_shipper(session->secrets, &shipper, error))
-        receiver_order(&receiver, question, &answer, error);
+        receiver_ask(&receiver, question, details, &answer, error);
     return answer;
 }

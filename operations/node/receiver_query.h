@@ -4,9 +4,9 @@
 
 #include "operations/session/session.h"
 
-/* node: of the spec. question: "jobs" or "written". Waits a few seconds at most. New reference; NULL without an error
- * if the node does not run. */
+/* node: of the spec. question: "jobs", "written", or "volumes" with details. Waits a few seconds at most. New
+ * reference; NULL without an error if the node does not run. */
 json_object *receiver_query(struct session *session, json_object *resources, json_object *node, const char *question,
-                            memories_error **error);
+                            json_object *details, memories_error **error);
 
 #endif

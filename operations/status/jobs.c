@@ -67,7 +67,7 @@ int jobs_report(struct session *session, json_object *resources, json_object *st
     if (!json_count(jobs))
         return 0;
     AUTO_ERROR memories_error *problem = NULL;
-    AUTO_JSON json_object *told = receiver_query(session, resources, node, "jobs", &problem);
+    AUTO_JSON json_object *told = receiver_query(session, resources, node, "jobs", NULL, &problem);
     if (problem && memories_error_code(problem) == MEMORIES_CANCELLED)
         return error_move(error, STEAL(problem));
     AUTO_FREE char *warning =

@@ -69,8 +69,23 @@ cat >>shop.yaml <<'END'
 END
 printf right >password
 
-echo "the VOLUME of an archive is refused before anything exists"
+echo "migrate refuses a Dockerfile's VOLUME before it builds or stops anything"
 build 0
+cat >one.yaml <<'END'
+topology: standalone
+config:
+  defaults: "1.2"
+  update: {watch_s: 0}
+  workload: {directory: app, build: dockerfile, keep: [/uploads], services: {main: {command: [sleep, "600"], stop_timeout_ms: 100}}}
+END
+sed 's/standalone/swarmed/; $a\  swarm: {manager_nodes: 1, worker_nodes: 0}' one.yaml >grown.yaml
+expect 0 memories deploy one.yaml --name one
+expect 3 memories migrate one grown.yaml
+contains "$err" 'add keep: ["/var/rows"] to the workload'
+expect 0 memories migrate one grown.yaml --dry-run --set 'workload.keep=[/uploads, /var/rows]'
+expect 0 memories delete one --yes
+
+echo "the VOLUME of an archive is refused before anything exists"
 expect 3 memories deploy archive.yaml
 contains "$err" 'add volumes: ["main-var-rows:/var/rows"] to the service'
 expect 0 memories deploy archive.yaml --set 'workload.services.main.disposable=[/var/rows]' --json
