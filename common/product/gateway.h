@@ -38,6 +38,10 @@
 #define PROBE_REFUSED "refused"     /* nothing listens at the port */
 #define PROBE_NO_ANSWER "no_answer" /* the program hangs */
 #define PROBE_UNHEALTHY "unhealthy" /* it answers with an error */
+#define PROBE_NO_TARGET "no_target" /* from --targets of a node's gateway: no target of some route works */
+
+/* In a node gateway's answer to its health check: the port of such a route. */
+#define GATEWAY_NO_TARGET_HEADER "Memories-No-Target"
 
 /* For a provider that does not say how long its balancer needs to follow a check. */
 #define GATEWAY_DRAIN_S 30

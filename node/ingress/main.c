@@ -16,33 +16,56 @@ static const char usage[] =
     "\n" INGRESS_USAGE "  --listen ADDRESS     IP address to listen on (default: 127.0.0.1)\n"
     "  --port N             that of /healthz and /status, 0 for any free one (default: 8436)\n"
     "  --check              only end with 0 if the gateway at --listen and --port serves\n"
+    "  --targets            the same, if each of its routes has a working target too\n"
     "  --help               print this text\n"
     "  --version            print the version\n";
+
+/* Prints the code of a failure. */
+static int probe(const char *address, long port, struct problem *problem)
+{
+    struct health_answer answer;
+    char route[HEALTH_HEADER_BYTES];
+    if (socket_probe_health(address, port, &answer, problem))
+        return problem->status;
+    if (!*health_header(&answer, GATEWAY_NO_TARGET_HEADER, route))
+        return 0;
+
+    puts(PROBE_NO_TARGET);
+    return FAIL(problem, "no target of port %s works", route);
+}
 
 int main(int count, char **arguments)
 {
     struct ingress_options options = { .drain_s = GATEWAY_DRAIN_S };
     const char *address = "127.0.0.1";
     long port = GATEWAY_CHECK_PORT;
-    bool only_checks = false;
+    bool only_checks = false, only_probes = false;
     const struct option_rule rules[] = {
         INGRESS_OPTION_RULES(options),
         { "listen", .text = &address },
         { "port", .number = &port, .least = 0, .most = 65535 },
         { "check", .flag = &only_checks },
+        { "targets", .flag = &only_probes },
     };
     const struct command_line line = { GATEWAY_PROGRAM, usage, rules, ARRAY_COUNT(rules), SHIPPED_VERSION, NULL };
     command_line_read(&line, count, arguments);
-    if (!options.file && !only_checks)
+    if (!options.file && !only_checks && !only_probes)
         wrong_usage("--ingress FILE is required");
     command_line_check_address("--listen", address);
     command_line_check_address("--proxy-from", options.proxy_from);
 
     struct problem problem;
     struct health_answer answer;
-    if (only_checks ? !socket_check_health(address, port, &answer, &problem)
-                    : !ingress_run(&options, address, port, &problem))
+    int failed;
+    if (only_probes)
+        failed = probe(address, port, &problem);
+    else if (only_checks)
+        failed = socket_check_health(address, port, &answer, &problem);
+    else
+        failed = ingress_run(&options, address, port, &problem);
+    if (!failed)
         return EXIT_SUCCESS;
+
     wrap_printf(stderr, GATEWAY_PROGRAM ": %s\n", problem.message);
     return EXIT_FAILURE;
 }

@@ -148,11 +148,23 @@ static int answer_advice(struct request *request)
     return 0;
 }
 
+static const struct route_traffic *find_route_without_target(const struct traffic *traffic)
+{
+    for (size_t i = 0; i < traffic->route_count; i++)
+        if (traffic->routes[i].targets && !traffic->routes[i].working)
+            return &traffic->routes[i];
+    return NULL;
+}
+
 static int answer_health(struct request *request)
 {
-    enum state state = read_report(request->context).phase.state;
-    request->status = state == STATE_SERVING ? 200 : 503;
-    buffer_printf(&request->answer, "{\"state\":\"%s\"}", state_name(state));
+    struct report report = read_report(request->context);
+    const struct route_traffic *route = find_route_without_target(&report.traffic);
+    if (route)
+        request_add_header(request, GATEWAY_NO_TARGET_HEADER, "%u", route->port);
+
+    request->status = report.phase.state == STATE_SERVING ? 200 : 503;
+    buffer_printf(&request->answer, "{\"state\":\"%s\"}", state_name(report.phase.state));
     return 0;
 }
 

@@ -401,11 +401,13 @@ static void report_http2(struct session *session, json_object *entries)
     json_object *entry = json_find_true(entries, "lacks_http2");
     bool is_demanded = json_get_bool(json_get(record_config(session->record), "network"), "http2", false);
     const char *operation = record_has_worked(session->record) ? "balance" : "change";
+    const char *whose =
+        json_get(record_spec(session->record), "swarm") ? "; a swarm has the one with which memories was built" : "";
 
     if (entry)
         session_printf(session, is_demanded ? MEMORIES_EVENT_WARNING : MEMORIES_EVENT_PHASE, operation,
-                       "HTTP/2 is off on %s: it needs HAProxy 2.8.15, 3.0.9 or 3.2, as in Debian 13",
-                       json_get_string(entry, "node"));
+                       "HTTP/2 is off on %s: it needs HAProxy 2.8.15, 3.0.9 or 3.2, as in Debian 13%s",
+                       json_get_string(entry, "node"), whose);
 }
 
 static int await_programs(json_object **answer, void *user_data, memories_error **error)

@@ -3,6 +3,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
+#include "plugins/topologies/swarmed/gateways/gateways.h"
 #include "plugins/topologies/swarmed/server/server.h"
 #include "plugins/topologies/swarmed/services/release_command.h"
 #include "plugins/topologies/swarmed/services/services.h"
@@ -295,6 +296,8 @@ static int32_t answer(struct swarm *swarm, const struct api_state *server, json_
     code = failed ? MEMORIES_OK : volumes_report(swarm, document);
     if (!failed && !code)
         code = FIRST_FAILURE(volumes_report_excluded(swarm, document), volumes_report_moves(swarm, document));
+    if (!failed && !code && !json_get_bool(swarm->request, "brief", false))
+        code = route_report(swarm, document);
     return code ? code : plugin_result(swarm->call, failed || swarm->out_of_memory ? NULL : STEAL(document));
 }
 

@@ -7,6 +7,7 @@ plugins_topologies_swarmed_libswarmed_la_SOURCES = \
 	plugins/topologies/swarmed/gateways/gateway_reports.c \
 	plugins/topologies/swarmed/gateways/gateways.c \
 	plugins/topologies/swarmed/gateways/pace.c \
+	plugins/topologies/swarmed/gateways/route.c \
 	plugins/topologies/swarmed/images/images.h \
 	plugins/topologies/swarmed/images/base_image.c \
 	plugins/topologies/swarmed/images/built_image.c \
