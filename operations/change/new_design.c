@@ -106,7 +106,8 @@ static int plan(const struct redesign *redesign, json_object *membership, struct
                                blueprint_begin(session->context, session->topology, session->provider,
                                                &session->environment, &config, membership, blueprint, error));
     if (!failed && (blueprint->is_new_config || is_asked_config(update))) /* an old release has old passwords */
-        failed = uses_read(blueprint, session->context, session->name, &config, error);
+        failed = FIRST_FAILURE(uses_read(blueprint, session->context, session->name, &config, error),
+                               uses_postpone_route(session, blueprint, error));
     if (!failed)
         failed = blueprint_plan_request(&session->environment, &config, blueprint, error);
     if (!failed && update->is_rebuild)

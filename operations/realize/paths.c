@@ -67,7 +67,8 @@ const struct step path_to_running[] = {
     { fetch_bundles, ALWAYS, .after = { NULL } },
     { session_prepare_secrets, ALWAYS, .after = { NULL } },
     { older_state_guard, ALWAYS, .after = { session_prepare_secrets } },
-    { leaving_find, ALWAYS, .after = { older_state_guard } },
+    { uses_note_announced, ALWAYS, .after = { NULL } },
+    { leaving_find, ALWAYS, .after = { older_state_guard, uses_note_announced } },
 
     /* End early, at once or after finishing an interrupted batch. Both steps read pass.has_leaving. */
     { settle_if_rolling, IF_NOT_WAITING | IF_START, .after = { leaving_find, session_prepare_secrets } },

@@ -122,6 +122,11 @@ json_object *session_refresh(struct session *session, memories_error **error)
     return with_tunnels(session, resources, error);
 }
 
+bool session_is_unseen(const struct session *session, json_object *resource)
+{
+    return resource_is_unseen(resource) || json_get_bool(session->command.unseen, resource_key(resource), false);
+}
+
 json_object *session_probe(struct session *session, const char *probe, memories_error **error)
 {
     struct engine reader = session_engine(session);

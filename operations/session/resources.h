@@ -24,6 +24,8 @@ json_object *session_probe(struct session *session, const char *probe, memories_
 /* {node: true} of the nodes that are lost or broken. New reference. */
 json_object *session_find_lost(struct session *session, memories_error **error);
 
+/* Whether the provider could not tell the state of this resource when it was last asked. */
+bool session_is_unseen(const struct session *session, json_object *resource);
 /* Whether the resources were refreshed a few seconds ago, and not marked as stale since. */
 bool session_has_seen(const struct session *session);
 /* Must be called before anything that changes resources, or that waits. */

@@ -15,6 +15,7 @@ void command_state_clear(struct command_state *command)
     json_object_put(command->blank_disks);
     json_object_put(command->checked_successors);
     json_object_put(command->silent_nodes);
+    json_object_put(command->announced);
     json_object_put(command->converged);
     json_object_put(command->stopped);
     json_object_put(command->bootstrapped);

@@ -89,6 +89,9 @@ struct command_state {
     /* Written by converge/older_state.c */
     json_object *silent_nodes; /* {node: true}: the nodes that were asked for their stamp in vain, or NULL */
 
+    /* Written by uses/report.c */
+    json_object *announced; /* {address: true}: those of the nodes that all users have; NULL: there is no user */
+
     /* Written by converge/run.c */
     bool has_run_plans; /* nodes may just have been started */
 

@@ -19,12 +19,14 @@ static json_object *topology_node(const struct session *session, json_object *re
 {
     const char *name = resource_node(resource);
     json_object *outputs = resource_outputs(resource);
-    bool is_unseen = resource_is_unseen(resource) || resource_is_unread(resource) ||
-                     json_get_bool(session->command.unseen, resource_key(resource), false);
+    bool is_unseen = session_is_unseen(session, resource) || resource_is_unread(resource);
+    bool is_unannounced =
+        session->command.announced && !json_get(session->command.announced, json_get_string(outputs, "address"));
     AUTO_JSON json_object *node =
         json_build(JSON_TEXT("name", name), JSON_TEXT("role", json_get_string(json_get_object(by_name, name), "role")),
                    JSON_TEXT("state", resource_state_name(resource)), JSON_TEXT("key", resource_key(resource)));
     if (!node || (is_unseen && json_set_bool(node, "unseen", true)) ||
+        (is_unannounced && json_set_bool(node, "unannounced", true)) ||
         json_set(node, "outputs", outputs ? json_ref(outputs) : json_object_new_object()))
         return NULL;
     return STEAL(node);

@@ -7,6 +7,7 @@
 #include "core/store/resource.h"
 #include "operations/pki/tokens.h"
 #include "operations/record/find.h"
+#include "operations/record/migration.h"
 #include "operations/session/events.h"
 #include "operations/session/resources.h"
 #include "operations/session/session.h"
@@ -27,20 +28,29 @@ static bool has_address(json_object *variables, const char *address)
     return false;
 }
 
-/* Variables for `client_ports` have the balancer's address, or else those of all nodes. */
-static bool has_moved(struct session *other, json_object *variables)
+/* {node: true} of the other's nodes that a user has no address for. Variables for `client_ports` have the balancer's
+ * address, or else those of all nodes. New reference; NULL without memory. */
+static json_object *find_unannounced(struct session *other, json_object *user)
 {
-    AUTO_JSON json_object *resources = session_recorded(other, NULL);
-    bool lacks_node = false;
+    if (!json_get(record_spec(other->record), "client_ports"))
+        return json_object_new_object();
+
+    json_object *used = uses_get(record_spec(user), "used");
+    json_object *variables = json_get(used, json_get(used, "route") ? "route" : "environment");
+    AUTO_JSON json_object *resources = session_recorded(other, NULL), *nodes = json_object_new_object();
+    const char *balancer = NULL;
+    json_each(resources, resource)
+        if (!balancer && session_type_is(other, resource, "is_balancer"))
+            balancer = text_or_null(json_get_string(resource_outputs(resource), "address"));
+
     json_each(resources, resource) {
-        const char *address = json_get_string(resource_outputs(resource), "address");
-        if (!address || !*address)
-            continue;
-        if (session_type_is(other, resource, "is_balancer"))
-            return !has_address(variables, address);
-        lacks_node |= session_type_is(other, resource, "is_node") && !has_address(variables, address);
+        const char *address = balancer ? balancer : json_get_string(resource_outputs(resource), "address");
+        bool is_missing = text_or_null(address) && !has_address(variables, address);
+        if (is_missing && session_type_is(other, resource, "is_node") &&
+            json_set_bool(nodes, resource_node(resource), true))
+            return NULL;
     }
-    return lacks_node;
+    return STEAL(nodes);
 }
 
 /* A token that this machine lacks may still be the same. */
@@ -108,11 +118,8 @@ static const char *find_change(struct session *other, json_object *user, size_t 
     if (lockout)
         return lockout;
 
-    json_object *used = uses_get(record_spec(user), "used");
-    bool is_listed = json_get(record_spec(other->record), "client_ports");
-    return is_listed && has_moved(other, json_get(used, json_get(used, "route") ? "route" : "environment"))
-               ? "has other addresses now"
-               : NULL;
+    AUTO_JSON json_object *unannounced = find_unannounced(other, user);
+    return json_first_entry(unannounced) ? "has other addresses now" : NULL;
 }
 
 /* ---- In the user's status ---- */
@@ -212,6 +219,11 @@ static int report_health(struct session *session, struct session *other, const c
     bool is_database = json_get_bool(record_spec(other->record), "accounts", false);
     AUTO_JSON json_object *answer = session_topology_glance(other, resources, is_database ? STATUS_PARTS : 0);
     json_object *account = json_get(json_get(uses_get(record_spec(session->record), "used"), "accounts"), other->id);
+    AUTO_JSON json_object *unannounced = find_unannounced(other, session->record);
+    if (is_database && json_get(unannounced, json_get_string(answer, "leader"))) {
+        AUTO_FREE char *moved = describe(name, "has its primary at a new address", "update", session->id);
+        return report_outage(session, other->record, moved, status);
+    }
     if (serves_account(answer, json_get_string_or(account, "name", "app")))
         return verdict_note(status, PART_USES, CONDITION_OK, NULL);
 
@@ -300,12 +312,44 @@ static void warn_of_user(struct session *session, json_object *user)
     }
 }
 
+static int add_announced(struct session *session, json_object *unannounced, json_object *addresses)
+{
+    AUTO_JSON json_object *resources = session_recorded(session, NULL);
+    json_each(resources, resource) {
+        const char *address = json_get_string(resource_outputs(resource), "address");
+        bool is_node = address && session_type_is(session, resource, "is_node");
+        if (is_node && !json_get(unannounced, resource_node(resource)) && json_set_bool(addresses, address, true))
+            return MEMORIES_NO_MEMORY;
+    }
+    return 0;
+}
+
+int uses_note_announced(struct session *session, memories_error **error)
+{
+    if (!json_get(record_spec(session->record), "client_ports") || session->options.reason == FOR_DEPLOY)
+        return 0;
+
+    AUTO_JSON json_object *users = uses_find_users(session), *unannounced = json_object_new_object();
+    if (!json_count(users))
+        return 0;
+
+    json_each(users, user) {
+        AUTO_JSON json_object *nodes = find_unannounced(session, user);
+        if (!nodes || (record_has_goal(user, "running") && json_set_all(unannounced, nodes)))
+            return error_no_memory(error);
+    }
+
+    json_replace(&session->command.announced, json_object_new_object());
+    return add_announced(session, unannounced, session->command.announced) ? error_no_memory(error) : 0;
+}
+
 int uses_warn_of_users(struct session *session, memories_error **error)
 {
     if (!json_get(record_spec(session->record), "client_ports") || session->options.reason == FOR_DEPLOY)
         return 0;
     AUTO_JSON json_object *users = uses_find_users(session);
     json_each(users, user)
-        warn_of_user(session, user);
+        if (!migration_has_retired(user))
+            warn_of_user(session, user);
     return 0;
 }

@@ -9,12 +9,16 @@
  * name: of the deployment that is designed, or NULL. */
 int uses_read(struct blueprint *blueprint, memories_context *context, const char *name, const memories_config *config,
               memories_error **error);
+/* After that, for an existing deployment: keeps its route to a database as it is while one of its nodes is lost. */
+int uses_postpone_route(struct session *session, struct blueprint *blueprint, memories_error **error);
 
 /* Steps of the main path: those that are used let the nodes in, and keep an account; all others cease to. */
 int uses_enter(struct session *session, memories_error **error);
 int uses_leave(struct session *session, memories_error **error);
 /* For a session without the lease: ends the rules and accounts of deleted users. A failure is a warning. */
 void uses_revoke_ended(struct session *used);
+/* A step too: notes the addresses that all running users have, so that the topology can prefer a leader there. */
+int uses_note_announced(struct session *session, memories_error **error);
 /* A step too: names the users that a change, a stop or the deletion cuts off. */
 int uses_warn_of_users(struct session *session, memories_error **error);
 /* The records of the deployments that use this one, as far as this machine has them. NULL without memory. */

@@ -7,6 +7,7 @@
 #include "operations/config/config.h"
 #include "operations/record/find.h"
 #include "operations/session/addresses.h"
+#include "operations/session/resources.h"
 #include "operations/uses/uses.h"
 
 #define WHERE "config.uses"
@@ -230,4 +231,36 @@ int uses_read(struct blueprint *blueprint, memories_context *context, const char
     if (failed && error)
         config_locate(config, *error);
     return failed;
+}
+
+static const char *find_unseen_node(struct session *session, json_object *resources)
+{
+    json_each(resources, resource)
+        if (session_is_unseen(session, resource) && session_type_is(session, resource, "is_node"))
+            return resource_node(resource);
+    return NULL;
+}
+
+/* A change of programs waits for all nodes. It would fail the very update that adds a spare host for `heal`. */
+int uses_postpone_route(struct session *session, struct blueprint *blueprint, memories_error **error)
+{
+    json_object *route = json_get(json_get(blueprint->request, "used"), "route");
+    json_object *before = uses_get(record_spec(session->record), "used");
+    json_object *targets = json_get(json_get(before, "route"), "targets");
+    bool uses_same = json_equal(json_get(before, "ids"), json_get(json_get(blueprint->request, "used"), "ids"));
+    if (!route || !targets || !uses_same || json_equal(targets, json_get(route, "targets")))
+        return 0;
+
+    AUTO_JSON json_object *resources = session_refresh(session, NULL);
+    const char *node = find_unseen_node(session, resources);
+    if (!node)
+        return 0;
+
+    AUTO_FREE char *text = text_format("the database has other addresses, which can't be applied while %s is down; "
+                                       "when that node is back or replaced, run: memories update %s",
+                                       node, session->id);
+    if (json_set(json_get(blueprint->request, "used"), "route", json_copy(json_get(before, "route"))) ||
+        notes_warn(blueprint->notes, WHERE, text))
+        return error_no_memory(error);
+    return 0;
 }

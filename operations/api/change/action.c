@@ -12,6 +12,7 @@
 #include "operations/session/recorded_plugin.h"
 #include "operations/session/recording.h"
 #include "operations/session/secrets.h"
+#include "operations/uses/uses.h"
 
 char *memories_actions(memories_context *context, const char *id, memories_error **error)
 {
@@ -62,7 +63,7 @@ char *memories_action(memories_context *context, const char *id, const char *nam
     bool changes = json_get_bool(action, "changes", true);
     if (!order || (changes && session_enter(session, error)) || session_refuse_deleted(session, error) ||
         session_require_running(session, error) || (changes && refuse_pending(session, error)) ||
-        session_refuse_lost_secrets(session, error))
+        session_refuse_lost_secrets(session, error) || (changes && uses_note_announced(session, error)))
         return NULL;
     AUTO_JSON json_object *answer = json_build(JSON_TEXT("deployment_id", session->id), JSON_TEXT("action", name));
     if (!answer || json_set_new(answer, "result", action_begin(session, order, error)))

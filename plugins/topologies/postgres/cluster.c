@@ -38,6 +38,7 @@ int32_t postgres_read(struct postgres *cluster, struct memories_call *call, cons
         node->state = json_get_string(entry, "state");
         node->address = json_get_string(json_get_object(entry, "outputs"), "address");
         node->is_wanted = json_find(json_get_array(spec, "nodes"), "name", node->name);
+        node->is_unannounced = json_get_bool(entry, "unannounced", false);
         if (!node->name || !node->state)
             return plugin_fail(call, MEMORIES_INVALID, NULL, NULL, "a node of the request lacks its name or its state");
     }

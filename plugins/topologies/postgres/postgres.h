@@ -30,6 +30,7 @@ struct node {
     const char *state;    /* of its machine */
     const char *address;  /* as this machine reaches it; NULL if it has none */
     bool is_wanted;       /* the spec has it */
+    bool is_unannounced;  /* an application lacks its address, and would not reach it as the primary */
     json_object *patroni; /* its answer to GET /patroni; NULL without one */
     const char *problem;  /* NULL if it is the primary, or a standby that streams from it */
     bool is_synchronous;  /* commits wait for it, and Patroni may promote it */

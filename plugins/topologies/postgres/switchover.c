@@ -11,6 +11,8 @@ static bool is_better(const struct postgres *cluster, const struct node *node, c
 {
     if (other && postgres_is_damaged(cluster, node) != postgres_is_damaged(cluster, other))
         return postgres_is_damaged(cluster, other);
+    if (other && node->is_unannounced != other->is_unannounced)
+        return other->is_unannounced;
     return !other || (node->is_synchronous && !other->is_synchronous);
 }
 

@@ -38,8 +38,19 @@ different "$(visit)" "$first" "the route leads to the former primary"
 echo "the route learns of a new node, and the application's task stays"
 before=$task
 expect 0 memories update db --set postgres.nodes=4
-expect 0 memories update shop
+
+echo "until then the cluster prefers the nodes that the route has, and a primary elsewhere is an outage"
+leader() { memories status db --json | jq -r .leader; }
+is_reported() { memories status shop | finds "$1"; }
+expect 0 memories restart db
+different "$(leader)" node4 "the restart has left the application without a primary"
 expect 0 memories action db switchover to=node4
+is_reported '^Status: degraded'
+is_reported 'has its primary at a new address; run: memories update'
+wait_until 30 is_reported 'memories-route on .* reaches no primary'
+
+expect 0 memories update shop
+contains "$out" "Status: running"
 visit
 equal "$task" "$before"
 equal "$(sql_in_task 'SELECT count(DISTINCT server) FROM visits')" 3
