@@ -12,7 +12,7 @@ story=$(cd "$(dirname "$0")/../tests/end_to_end/examples/story" && pwd)
 mkdir -p "${1:?usage: fetch-story.sh DIRECTORY}"
 cd "$1"
 image=systemd,systemd-sysv,dbus,openssh-server,sudo,nftables,ca-certificates,iproute2,netbase,procps
-offered='python3 postgresql haproxy lego logrotate pgbackrest restic nodejs curl'
+offered='python3 postgresql haproxy lego logrotate pgbackrest restic nodejs curl docker.io docker-cli iptables etcd-server patroni python3-etcd'
 runtime=nodejs=24
 
 fetch_debian() {

@@ -1,7 +1,8 @@
 #!/bin/sh
 # guide.sh - types the commands of docs/guide on a Debian 13 host, and prints their seconds
 #
-# guide_backups.sh has the chapters on backups and on a team, shipping/guide.sh that on a cloud, and readme.sh that on the server.
+# guide_backups.sh has the chapters on backups and on a team, guide_growing.sh that on growing, shipping/guide.sh that on a cloud,
+# and readme.sh that on the server.
 . "${srcdir:-.}/tests/env.sh"
 . "$srcdir/tests/end_to_end/examples/guide_setup.sh"
 . "$srcdir/tests/end_to_end/lib/load.sh"

@@ -7,12 +7,6 @@
 unset MEMORIES_PASSPHRASE
 PASSPHRASE="what only Ann and Bob know"
 
-# fill_in_keys ID SECRET - prints the chapter's file of keys for the stage's bucket
-fill_in_keys() {
-    sed -n '/^    \(AWS_\|\[default\]\)/,/^$/s/^    //p' "$srcdir/$guide" |
-        sed "/key_id/Is/…/$1/; s/…/$2/; s/s3.example.net/s3.example.org/"
-}
-
 # reach_state PART - follow_to, with a person's keys, and a variable in place of the terminal
 reach_state() {
     mkdir ~/.aws

@@ -41,6 +41,12 @@ begin_guide() {
     offer_npm_versions
 }
 
+# fill_in_keys ID SECRET - prints the chapter's file of keys for the stage's bucket
+fill_in_keys() {
+    sed -n '/^    \(AWS_\|\[default\]\)/,/^$/s/^    //p' "$srcdir/$guide" |
+        sed "/key_id/Is/…/$1/; s/…/$2/; s/s3.example.net/s3.example.org/"
+}
+
 has_certificate() { memories status shop | finds "^$domain  *valid"; }
 has_logo() { curl -fsS "https://$domain/logo" | cmp - "$stage/ann/logo.png"; }
 

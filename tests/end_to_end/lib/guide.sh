@@ -119,3 +119,6 @@ finish_guide() {
     done
     rmdir "$test_dir/steps"
 }
+
+# leave_guide: omits the rest of the page
+leave_guide() { rm -r "$test_dir/steps"; }

@@ -5,7 +5,7 @@
 # bucket at https://s3.example.org, and a CDN for shop.example.org. Pebble and the mirrors of scripts/fetch-story.sh answer to their real
 # names, with a certificate that hosts and laptops trust, so a configuration needs no key for the test's sake.
 #
-#     set_stage                 first of all
+#     set_stage                 first of all; with $stage_hosts hosts, if that is set
 #     on_laptop NAME LINE       runs a shell line in ~/shop, after ~/.profile
 #     laptop_off NAME; laptop_on NAME
 #     cdn_origin N              the CDN goes to host N
@@ -18,6 +18,7 @@
 
 fetched=$MEMORIES_CLIENTS_DIR/story stage=$test_dir/stage
 domain=shop.example.org cdn=198.51.100.10 visitor=192.0.2.7
+: "${stage_hosts:=2}"
 
 # ---- The internet ----
 
@@ -34,7 +35,7 @@ issue_certificate() {
 start_names() {
     names="s3.example.org acme-v02.api.letsencrypt.org $(ls "$stage/served")"
     for name in $names; do set_records a "$name" 10.0.0.1; done
-    for number in 1 2; do set_records a web$number.example.org "$(host_address $number)"; done
+    for number in $(seq "$stage_hosts"); do set_records a "web$number.example.org" "$(host_address "$number")"; done
     set_records a $domain $cdn
     # shellcheck disable=SC2086 # words
     issue_certificate $domain $names
@@ -151,6 +152,8 @@ prepare_host() {
     on_host "$1" 'tee /usr/local/share/ca-certificates/stage.crt >>/etc/ssl/certs/ca-certificates.crt' <"$stage/root.crt"
     cat "$stage"/*/.ssh/id_ed25519.pub | on_host "$1" 'tee /home/admin/.ssh/authorized_keys >/root/.ssh/authorized_keys'
     [ ! -e "$fetched/conda/micromamba" ] || on_host "$1" 'install /dev/stdin /usr/local/bin/micromamba' <"$fetched/conda/micromamba"
+    # systemd-nspawn mounts cgroups of version 1 read-only, and Docker has to create some.
+    on_host "$1" 'findmnt -lnt cgroup -o TARGET | xargs -rn 1 mount -o remount,bind,rw'
     host_harden "$1" 80 443
 }
 
@@ -176,8 +179,8 @@ set_stage() {
     start_services
     offer_programs
     for laptop in ann bob; do create_laptop $laptop; done
-    hosts_start 2
-    for number in 1 2; do prepare_host $number; done
+    hosts_start "$stage_hosts"
+    for number in $(seq "$stage_hosts"); do prepare_host "$number"; done
     for laptop in ann bob; do laptop_on $laptop; done
     cp -R "$fetched/npm/project/." "$stage/ann/shop"
 }
