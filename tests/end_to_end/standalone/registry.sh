@@ -65,6 +65,7 @@ changes image_archive "$PWD/shop.tar" / 2 --set workload.image=null
 changes image_user shop /proc/self/status 'Uid:.1234'
 changes working_dir /data /proc/self/cwd/released 2
 changes volumes '["more:/more"]' /proc/self/mounts ' /more '
+changes disposable '[/cache]' /version 2
 changes entrypoint '[python3, -u, /server.py, "3000"]' /proc/self/cmdline ' -u '
 changes port 81 /proc/self/environ PORT=81 --set 'workload.entrypoint=[python3, /server.py, "81"]'
 expect 0 memories delete a --yes
