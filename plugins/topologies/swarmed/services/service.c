@@ -484,6 +484,35 @@ int32_t services_apply(struct swarm *swarm)
     return apply(swarm, false);
 }
 
+/* As on a standalone, a workload's first deployment fails unless its site serves. pace.c judges the later versions. */
+static int32_t await_first_answer(struct swarm *swarm)
+{
+    json_object *service = json_find_having(json_get(swarm->spec, "services"), "http");
+    if (!json_get_bool(swarm->request, "never_worked", false) || !json_get_int(service, "replicas", 0))
+        return MEMORIES_OK;
+
+    struct verdict verdict;
+    int32_t code = gateway_reports_judge(swarm, service, &verdict);
+    if (code || !verdict.node || verdict.is_served)
+        return code;
+
+    const char *name = json_get_string(service, "name");
+    int64_t patience_ms = pace_patience_ms(swarm, service);
+    swarm_wait(swarm, "waiting for service %s to pass its check", name);
+    if (swarm_waits_for_ms(swarm) < patience_ms)
+        return MEMORIES_OK;
+
+    json_object *port = json_find_int(json_get(service, "balanced_ports"), "published",
+                                      json_get_int(json_get(service, "http"), "port", 0));
+    const char *path = json_get_string(json_get(service, "http"), "check");
+    return plugin_fail(swarm->call, MEMORIES_FAILED, name,
+                       "let it listen on all addresses, at the port in PORT, or name an image's port with `port`; if "
+                       "it needs longer to start, raise workload.health.start_period_s",
+                       "after %lld s no task of service %s %s%s at its port %d", (long long)patience_ms / 1000, name,
+                       path ? "passes the check of " : "accepts connections", path ? path : "",
+                       (int)json_get_int(port, "target", 0));
+}
+
 int32_t services_apply_gateways(struct swarm *swarm)
 {
     if (service_is_put_off(swarm, GATEWAY_SERVICE) && gateways_service(swarm))
@@ -492,7 +521,7 @@ int32_t services_apply_gateways(struct swarm *swarm)
     bool are_leaving = !gateways_service(swarm) && gateways_exist(swarm);
     if (!code && !swarm->waiting && (are_leaving || (swarm->put_off && json_object_object_length(swarm->put_off))))
         swarm_wait(swarm, "the former gateways drain");
-    return code;
+    return code || swarm->waiting ? code : await_first_answer(swarm);
 }
 
 static const char *former_network(const struct swarm *swarm)
