@@ -9,7 +9,7 @@ from functools import partial
 from .base import Document, Refusal, Tell, remove
 from .engine import Engine, EngineError
 from .engine_kept import add_links, add_missing_places
-from .engine_ready import ReadyImages
+from .engine_ready import ReadyImages, pin_port
 from .engine_volumes import describe_lost_volumes, give_volume
 from .entry import IMAGE
 from .host_image import DIGESTS_FILE, make_host_image
@@ -92,6 +92,8 @@ def check_images(builder: Builder, engine: Engine, ready: ReadyImages, tell: Tel
         image = built if built and name == builder.image else ready.provide(name)
         if problem := describe_lost_volumes(builder, service, image["Config"].get("Volumes")):
             raise Refusal(422, problem)
+
+        pin_port(ready.node, ready.settings, service, image)
         if not writer and IMAGE_DATA in service.get("covered", []):
             writer = image
     return writer

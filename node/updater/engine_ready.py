@@ -1,4 +1,7 @@
-"""On a swarm's builder: pins the tags of ready images, and pulls them. The sender passes the pins on to the swarm."""
+"""On a swarm's builder: pins the tags of ready images, which it pulls, and the port of web's image.
+
+The sender passes the pins on to the swarm.
+"""
 from __future__ import annotations
 
 import base64
@@ -7,6 +10,7 @@ import re
 from urllib.parse import quote
 
 from .base import Document, require
+from .container_config import web_port
 from .engine import Engine, EngineError
 from .entering import pin_name
 from .entry import Container
@@ -39,6 +43,17 @@ def resolve_tag(engine: Engine, settings: Settings, name: str) -> str:
         digest = str(json.load(response)["Descriptor"]["digest"])
     require(re.fullmatch(DIGEST, digest), f"Docker has reported no digest of {name}")
     return digest
+
+
+def pin_port(node: Node, settings: Settings, service: Document, image: Document) -> None:
+    """For ports_settle in plugins/topologies/swarmed/plan/workload_ports.c. It replaces that of the previous image."""
+    if not (wanted := service.get("image_port")):
+        return
+
+    port = web_port(Container(usual_port=wanted["usual"]), image["Config"])
+    with node.changing() as state:
+        state.tools = {name: value for name, value in state.tools.items() if not name.startswith("port ")}
+        state.tools[f"port {wanted['usual']} {service['image']} {settings.rebuilt}"] = str(port)
 
 
 class ReadyImages:

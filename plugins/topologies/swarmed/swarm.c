@@ -7,6 +7,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/variadic.h"
+#include "plugins/topologies/swarmed/plan/plan.h"
 #include "plugins/topologies/swarmed/swarmed.h"
 #include "sdk/kit/http.h"
 
@@ -232,7 +233,7 @@ static int32_t read_request(struct swarm *swarm)
         if (code)
             return code;
     }
-    return MEMORIES_OK;
+    return ports_settle(swarm);
 }
 
 int32_t swarm_begin(struct swarm *swarm, struct memories_call *call, const char *request)

@@ -10,6 +10,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/topologies/swarmed/images/images.h"
+#include "plugins/topologies/swarmed/plan/plan.h"
 #include "plugins/topologies/swarmed/services/services.h"
 #include "sdk/kit/http.h"
 
@@ -306,6 +307,7 @@ int32_t workload_image_is_awaited(struct swarm *swarm, bool *is_awaited)
     if (json_get(json_get(swarm->request, "shipped"), BUILDER))
         return MEMORIES_OK;
 
+    *is_awaited = ports_await_builder(swarm);
     json_each(json_get_array(swarm->spec, "services"), other)
         *is_awaited |= image_is_ready(other) && !ready_image_find(swarm, other);
     if (*is_awaited || !service)

@@ -8,6 +8,7 @@
 #include "common/base/text.h"
 #include "common/product/packages.h"
 #include "plugins/topologies/swarmed/images/images.h"
+#include "plugins/topologies/swarmed/plan/plan.h"
 
 json_object *swarm_builder_shipment(json_object *spec)
 {
@@ -120,7 +121,8 @@ static void add_engine_service(const struct workload *workload, json_object *ser
     json_object *service = json_add_new_object(services), *planned = service_of(workload, program);
     const char *image = image_is_archive(planned) ? NULL : json_get_string(planned, "image");
     struct spec *spec = workload->spec;
-    spec->failed |= json_fill(service, JSON_TEXT("name", program_name(program)), JSON_OPTIONAL_TEXT("image", image));
+    spec->failed |= json_fill(service, JSON_TEXT("name", program_name(program)), JSON_OPTIONAL_TEXT("image", image),
+                              JSON_OPTIONAL_REF(IMAGE_PORT, json_get(planned, IMAGE_PORT)));
     storage_list_covered(workload, program, planned, service);
 
     if (json_get(planned, "secrets"))

@@ -91,7 +91,8 @@ static int pin_archive(struct memories_call *call, json_object *request, json_ob
 
     AUTO_JSON json_object *configuration = NULL;
     if (image_pin_archive(call, request, service, result) ||
-        image_read_configuration(call, request, service, &configuration))
+        image_read_configuration(call, request, service, &configuration) ||
+        ports_pin_archive(service, configuration, result))
         return MEMORIES_NO_MEMORY;
     bool is_installed = image_is_archive(service) && !json_get(service, "image_archive");
     if (is_installed && (builtin_pin_architecture(request, service, builtin_archive(request, service), result) ||

@@ -211,8 +211,10 @@ static int32_t add_environment(struct services *services, json_object *service, 
 static int32_t add_asked(struct services *services, json_object *asked, size_t index)
 {
     static const char *const keys[] = { "name", "image", "image_archive", "command", "env", "user", NULL };
-    static const char *const more[] = { "placement", "resources", "volumes", "arguments", "working_dir", "stop_signal", "stop_timeout_ms", NULL };
-    static const char *const of_workload[] = { "of_workload", "built_on", "host_usr", "node_env", "http", NULL };
+    static const char *const more[] = { "placement",   "resources",   "volumes",         "arguments",
+                                        "working_dir", "stop_signal", "stop_timeout_ms", NULL };
+    static const char *const of_workload[] = { "of_workload", "built_on", "host_usr", "node_env",
+                                               "http",        IMAGE_PORT, NULL };
     const char *mode = json_get_string(asked, "mode");
     json_object *service = json_add_new_object(services->list);
     services->spec->failed |= json_take_members(service, asked, keys);
