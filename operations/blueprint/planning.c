@@ -11,6 +11,7 @@
 #include "operations/blueprint/omitted_parts.h"
 #include "operations/blueprint/preserve.h"
 #include "operations/blueprint/rebuild.h"
+#include "operations/blueprint/request.h"
 #include "operations/blueprint/secret_values.h"
 #include "operations/blueprint/steps.h"
 #include "operations/blueprint/used.h"
@@ -113,9 +114,10 @@ int blueprint_ask_topology(const struct plugin *topology, const struct plugin *p
     if (failed)
         return failed;
 
-    failed = FIRST_FAILURE(defaults_store(blueprint->spec, defaults_stored(blueprint->request)),
-                           legacy_translate(blueprint->spec), uses_note(blueprint), login_plan_complete(blueprint),
-                           kept_note(blueprint->request, blueprint->spec));
+    failed = FIRST_FAILURE(
+        defaults_store(blueprint->spec, defaults_stored(blueprint->request)), legacy_translate(blueprint->spec),
+        uses_note(blueprint), login_plan_complete(blueprint), kept_note(blueprint->request, blueprint->spec),
+        json_set_optional_ref(blueprint->spec, INHERITED_PORT, json_get(blueprint->request, INHERITED_PORT)));
     if (failed)
         return error_no_memory(error);
 

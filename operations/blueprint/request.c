@@ -26,9 +26,21 @@ static int add_defaults(json_object *request, json_object *earlier)
     if (json_get(earlier, "port_offset") &&
         json_set_int(request, "port_offset", json_get_int(earlier, "port_offset", 0)))
         return MEMORIES_NO_MEMORY;
+    if (json_set_optional_ref(request, INHERITED_PORT, json_get(earlier, INHERITED_PORT)))
+        return MEMORIES_NO_MEMORY;
 
     json_object *defaults = json_get_object(earlier, "defaults");
     return json_set_new(request, "defaults", defaults ? json_ref(defaults) : json_object_new_object());
+}
+
+/* Clients know the port that was chosen for the predecessor's workload, and its health check has that port. */
+static int inherit_port(json_object *request, json_object *predecessor)
+{
+    json_object *workload = json_get(record_config(predecessor), "workload");
+    if (!workload || json_count(json_get(workload, "ports")))
+        return 0;
+    return json_set_optional_ref(request, INHERITED_PORT,
+                                 json_get(json_get(record_spec(predecessor), "health"), "port"));
 }
 
 static json_object *topology_request(const char *deployment, json_object *config, json_object *membership,
@@ -82,7 +94,8 @@ int plan_request_make(struct blueprint *blueprint, const struct call_environment
     json_object *kept_spec = blueprint->is_new_config ? NULL : blueprint->earlier;
     return FIRST_FAILURE(defaults_store(request, defaults_for(blueprint, config)), preserve_put_counts(request, counts),
                          keep_revision(request, kept_spec), login_plan_decide(blueprint->provider, blueprint),
-                         kept_tell(request, blueprint->kept, blueprint->earlier));
+                         kept_tell(request, blueprint->kept, blueprint->earlier),
+                         inherit_port(request, blueprint->predecessor));
 }
 
 json_object *plan_request_of_record(json_object *record)

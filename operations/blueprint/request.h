@@ -4,6 +4,9 @@
 
 #include "operations/blueprint/blueprint.h"
 
+/* In the request and the spec of a deployment that `migrate` has made: its predecessor's port for the web. */
+#define INHERITED_PORT "inherited_port"
+
 /* Sets blueprint->request for a checked configuration. membership: as for blueprint_plan. counts: of
  * preserve_find_counts. Non-zero: no memory. */
 int plan_request_make(struct blueprint *blueprint, const struct call_environment *environment,

@@ -4,6 +4,7 @@
 #include "operations/backup/restore.h"
 #include "operations/backup/restore_record.h"
 #include "operations/bootstrap/shipment.h"
+#include "operations/migration/endpoints.h"
 #include "operations/migration/migration.h"
 #include "operations/migration/survey.h"
 #include "operations/record/find.h"
@@ -172,16 +173,20 @@ json_object *migration_forecast(struct session *source, struct session *target, 
     if (!found)
         return NULL;
 
+    bool keeps_endpoints;
+    if (endpoints_compare(source->record, design, &keeps_endpoints))
+        return error_null(error);
+
     json_object *inherited = json_get(design->choices, "inherited"), *losses = json_get(found, "losses");
-    AUTO_JSON json_object *forecast =
-        json_build(JSON_TEXT("previous_id", source->id), JSON_OPTIONAL_TEXT("name", record_name(source->record)),
-                   JSON_TEXT("topology", target->topology->name), JSON_REF("data_bytes", json_get(found, "bytes")),
-                   JSON_INT("expected_pause_s", estimate_pause_s(target, design, found, &usual)),
-                   JSON_INT("slow_pause_s", estimate_pause_s(target, design, found, &slow)),
-                   JSON_BOOL("keeps_address", json_count(inherited)), JSON_OPTIONAL_REF("inherited", inherited),
-                   JSON_BOOL("builds_beside", can_build_beside(target, design)),
-                   JSON_BOOL("has_data", stores_data(source, design->spec)),
-                   JSON_NEW("losses", transfer_name_losses(losses)), JSON_NEW("announced", json_keys(losses)));
+    AUTO_JSON json_object *forecast = json_build(
+        JSON_TEXT("previous_id", source->id), JSON_OPTIONAL_TEXT("name", record_name(source->record)),
+        JSON_TEXT("topology", target->topology->name), JSON_REF("data_bytes", json_get(found, "bytes")),
+        JSON_INT("expected_pause_s", estimate_pause_s(target, design, found, &usual)),
+        JSON_INT("slow_pause_s", estimate_pause_s(target, design, found, &slow)),
+        JSON_BOOL("keeps_address", json_count(inherited) && keeps_endpoints), JSON_OPTIONAL_REF("inherited", inherited),
+        JSON_BOOL("builds_beside", can_build_beside(target, design)),
+        JSON_BOOL("has_data", stores_data(source, design->spec)), JSON_NEW("losses", transfer_name_losses(losses)),
+        JSON_NEW("announced", json_keys(losses)));
     if (!forecast || put_users(source, forecast) || put_free_name(source, "previous", forecast, "source_name") ||
         put_free_name(source, "next", forecast, "target_name"))
         return error_null(error);

@@ -188,7 +188,9 @@ static int start_target(struct migration *migration, memories_error **error)
         return failed;
 
     int64_t pause_ms = clock_now_ms() - json_get_int(migration->journal, "paused_at_ms", 0);
-    return json_set_int(migration->journal, "pause_ms", pause_ms) ? error_no_memory(error) : 0;
+    failed = json_fill(migration->journal, JSON_INT("pause_ms", pause_ms),
+                       JSON_TEXT("status", record_status(migration->target->record)));
+    return failed ? error_no_memory(error) : 0;
 }
 
 /* A source that is not in the way is only held so far: to switch its machines off would prolong the pause. */
@@ -239,6 +241,20 @@ static void say_address_changes(const struct migration *migration)
                    previous ? previous : migration->source->id, uses_name_of(target->record));
 }
 
+static void say_pause(const struct migration *migration, const char *status)
+{
+    struct session *target = migration->target;
+    const char *name = uses_name_of(target->record);
+    double pause_s = (double)json_get_int(migration->journal, "pause_ms", 0) / 1000;
+    if (text_equals(status, "running"))
+        session_printf(target, MEMORIES_EVENT_WARNING, "migrate", "%s serves again; writes paused for %.1f s", name,
+                       pause_s);
+    else
+        session_printf(target, MEMORIES_EVENT_WARNING, "migrate",
+                       "%s has taken over after %.1f s, but is %s; look with: memories status %s", name, pause_s,
+                       status, name);
+}
+
 int forward_finish(struct migration *migration, memories_error **error)
 {
     struct session *target = migration->target;
@@ -246,12 +262,17 @@ int forward_finish(struct migration *migration, memories_error **error)
     if (failed)
         return failed;
 
-    session_printf(target, MEMORIES_EVENT_WARNING, "migrate", "%s serves again; writes paused for %.1f s",
-                   uses_name_of(target->record), (double)json_get_int(migration->journal, "pause_ms", 0) / 1000);
+    const char *status = json_get_string_or(migration->journal, "status", "running");
+    say_pause(migration, status);
     if (migration->source)
         say_address_changes(migration);
 
     handover_update_users(target, json_get_string(migration->journal, "source"));
     handover_settle_stopped(migration->source);
-    return handover_enter(migration, MIGRATION_DONE, error);
+    failed = handover_enter(migration, MIGRATION_DONE, error);
+    if (failed)
+        return failed;
+
+    /* The store has "running" for a degraded deployment too. */
+    return record_set_status(target->record, status) ? error_no_memory(error) : 0;
 }

@@ -1,5 +1,6 @@
 operations_sources += \
 	%D%/backward.c \
+	%D%/endpoints.c %D%/endpoints.h \
 	%D%/forecast.c \
 	%D%/forward.c \
 	%D%/handover.c \

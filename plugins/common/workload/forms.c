@@ -127,7 +127,7 @@ static int32_t serve_web(struct spec *spec, json_object *workload, json_object *
     else if (!typed && (!port || mentions_port(spec, program)))
         spec->failed |= json_set_bool(program, "takes_port", true);
     if (!port && json_get(workload, ON_CLUSTER))
-        port = WEB_PORT;
+        port = (int)json_get_int(spec->request, "inherited_port", WEB_PORT);
     else if (!port)
         port = forms_choose_port(spec, WEB_PORT, LOCAL_PORT_FIRST, LOCAL_PORT_COUNT);
 

@@ -21,18 +21,18 @@ class Handler(http.server.BaseHTTPRequestHandler):
         self.send_header("Content-Length", str(len(text)))
         self.end_headers()
         self.wfile.write(text.encode())
-http.server.ThreadingHTTPServer((sys.argv[1], 8080), Handler).serve_forever()
+http.server.ThreadingHTTPServer((sys.argv[1], int(sys.argv[2])), Handler).serve_forever()
 END
 cat >one.yaml <<'END'
 topology: standalone
 config:
   isolation: namespace
   update: {watch_s: 0}
-  workload: {directory: app, command: python3 web.py %a, ports: [8080], keep: [uploads], environment: {KEY: "secret:key"}}
+  workload: {directory: app, command: python3 web.py %a $PORT, keep: [uploads], environment: {KEY: "secret:key"}}
 END
 sed 's/standalone/swarmed/; $a\  swarm: {manager_nodes: 1, worker_nodes: 0}' one.yaml >swarm.yaml
 expect 0 memories deploy one.yaml --name shop --json
-url=http://$(echo "$out" | jq -r .public_ip):8080
+url=$(echo "$out" | jq -r '.endpoints[0]')
 get() { curl -sSf --noproxy '*' -m 20 "$url$1"; }
 key=$(get /)
 
@@ -50,7 +50,19 @@ contains "$err" "building the new deployment beside the old one"
 contains "$err" "the release command"
 contains "$err" "the migration was rolled back"
 expect 0 memories status plain --exit-code
+
+echo "a swarm of which one of its own services fails the check is not called running"
+expect 0 memories migrate plain swarm.yaml --set workload.keep=null --set 'network.load_balancer={hold_s: 2, ports: [81]}' \
+    --set 'services=[{name: deaf, image: memories-server, ports: [{published: 81, target: 9}]}]'
+contains "$out" "Status: degraded"
+echo "$err" | lacks "serves again"
 expect 0 memories delete plain
+expect 0 memories delete plain-previous
+
+echo "another port is a change of the address"
+expect 0 memories migrate shop swarm.yaml --set 'workload.ports=[81]' --dry-run
+contains "$out" "Address: changes"
+contains "$out" "clients of port ${url##*:} have to change: the new deployment serves at port 81"
 
 echo "files without a place, and a lack of disk space, are found while the old one serves"
 curl -sSf --noproxy '*' -m 20 -d first "$url/"
@@ -66,8 +78,10 @@ echo "the swarm has the address, the secret and each acknowledged file"
 begin_load "$url/" --body SERIAL --written "$PWD/acknowledged" --pause 0.2 --patience 5
 expect 0 memories migrate shop swarm.yaml
 echo "$err"
+contains "$out" "Address: kept"
 end_load "a migration"
 has_all_uploads
+expect 0 memories update shop swarm.yaml --set workload.environment.A=b
 equal "$(get /)" "$key"
 curl -sSf --noproxy '*' -m 20 -d later "$url/"
 
