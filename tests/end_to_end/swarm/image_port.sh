@@ -46,7 +46,6 @@ save 9000 'EXPOSE 7001 7000 53/udp'
 fails_with "no task of service web accepts connections at its port 7000" \
     memories deploy shop.yaml --name deaf --set 'workload={image_archive: shop.tar, stop_timeout_ms: 100}'
 contains "$err" "my PORT is 7000"
-memories delete deaf --yes || :
 
 echo "an archive"
 save 3000 'EXPOSE 1000 3000' 'ENV PORT=5000'

@@ -11,7 +11,8 @@
 #include "tests/unit/plugins/topologies/topology.h"
 
 #define JOB "memories-release"
-#define WORKLOAD(more) "'workload':{'image':'shop@sha256:1','release':['migrate'],'release_timeout_s':60" more "}"
+#define WORKLOAD(more) \
+    "'workload':{'image':'shop@sha256:1','port':8080,'release':['migrate'],'release_timeout_s':60" more "}"
 
 #define STARTED "2026-01-01T10:00:00Z"
 #define OVERDUE "2026-01-01T10:02:00Z"
