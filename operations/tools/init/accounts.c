@@ -19,6 +19,7 @@ struct accounts {
     json_object *in_force; /* {name of a variable: the value that it has unless `environment` sets it} */
     json_object *prefixes; /* {"SHOP": {name: true}} of all variables */
     const char *runs;      /* the text of all commands and scripts that the workload starts */
+    const char *composes;  /* the text of all Compose files */
     bool has_database;
 };
 
@@ -86,6 +87,17 @@ static bool is_mounted(const struct accounts *accounts, const char *path)
     return false;
 }
 
+static bool is_volume_of_store(const struct accounts *accounts, const char *path)
+{
+    json_each_member(json_get(accounts->project->workload, "services"), name, service) {
+        json_each_string(json_get(service, "image") ? json_get(service, "volumes") : NULL, volume) {
+            if (text_equals(text_after(volume + strcspn(volume, ":"), ":"), path))
+                return true;
+        }
+    }
+    return false;
+}
+
 static void account_for_path(const struct accounts *accounts, const struct item *item)
 {
     struct project *project = accounts->project;
@@ -105,7 +117,12 @@ static void account_for_path(const struct accounts *accounts, const struct item 
     if (is_incidental && (holds_kept(accounts, path) || image_holds_code(project, path) ||
                           rules_match(project, path, "{system_path}|{reproducible_folder}")))
         return;
-    if (is_incidental && rules_hold(project, "$declares_volumes") && !rules_match(project, path, "{data_name}"))
+    if (item->source == SOURCE_EXAMPLE && is_volume_of_store(accounts, path))
+        return;
+
+    bool is_weak =
+        !rules_match(project, path, "{data_name}") || rules_match(project, item->file, "{not_for_production}");
+    if (is_incidental && is_weak && rules_hold(project, "$declares_volumes"))
         return; /* the authors have chosen others as volumes */
     topics_add(project, TOPIC_DIRECTORY, item->file, show(project, path), NULL);
 }
@@ -135,12 +152,17 @@ static void account_for_command(const struct accounts *accounts, const struct it
     bool is_taken =
         text_equals(item->file, project->declared->compose.file) && rules_hold(project, "$image_takes_compose");
     const char *described = project_format(project, "%s %s", syntax_last_name(item->file), item->name);
-    bool is_server = rules_match(project, described, "\\.service | (server|serve)( |$)") &&
+    const char *schedule = text_or_null(item->remark);
+    bool is_server = !schedule && rules_match(project, described, "{server_command}") &&
                      !rules_match(project, described, "{process_name}|{setup_command}");
-    bool has_cron = strstr(item->name, "* *") && strstr(accounts->runs, "cron");
-    if (!is_taken && !is_server && !has_cron && !is_run(accounts, item->name))
-        topics_add(project, TOPIC_COMMAND, item->file, project_format(project, "`%s`", show(project, item->name)),
-                   NULL);
+    bool has_cron = rules_match(project, item->name, "{cron_line}") && strstr(accounts->runs, "cron");
+    bool has_tables = rules_match(project, item->name, "{schema_command}") &&
+                      rules_match(project, accounts->runs, "migrat|db:prepare");
+    if (is_taken || is_server || has_cron || has_tables || is_run(accounts, item->name))
+        return;
+
+    topics_add(project, TOPIC_COMMAND, item->file, project_format(project, "`%s`", show(project, item->name)),
+               schedule ? show(project, schedule) : NULL);
 }
 
 static void account_for_server(const struct accounts *accounts, const struct item *item)
@@ -204,7 +226,8 @@ static bool account_for_secret(const struct accounts *accounts, const struct set
 
     if (setting->is_set) {
         if (text_equals(text_after(setting->value, "secret:"), item->name) &&
-            (rules_match(project, item->remark, "{key_form}") || rules_match(project, item->value, "{key_form}")))
+            (variables_names_form(project, item->name, item->remark) ||
+             variables_names_form(project, item->name, item->value)))
             report(accounts, setting, TOPIC_KEY_FORM, NULL);
         return true;
     }
@@ -254,6 +277,9 @@ static bool account_for_place(const struct accounts *accounts, const struct sett
         return true;
     }
     if (rules_match(project, sample, "/s?bin/") || (path && (is_kept(accounts, path) || is_mounted(accounts, path))))
+        return true;
+    if (text_equals(path, accounts->dockerfile->workdir) && rules_match(project, setting->name, "_HOME$") &&
+        rules_hold(project, "$declares_volumes"))
         return true;
     if (path && !is_for_data &&
         (holds_kept(accounts, resolve(accounts, path)) || image_holds_code(project, resolve(accounts, path)) ||
@@ -307,7 +333,8 @@ static bool account_for_database(const struct accounts *accounts, const struct s
         bool is_server = is_url || rules_match(project, setting->name, "(HOST|HOSTNAME|URL|URI|DSN|STRING)$");
         bool is_declared =
             item->source != SOURCE_MENTION && rules_match(project, setting->name, "(USER|USERNAME|NAME)$");
-        if ((is_server || is_declared) && !rules_hold(project, "$is_embedded"))
+        bool is_option = item->source == SOURCE_MENTION && rules_hold(project, "$may_keep_sqlite");
+        if ((is_server || is_declared) && !is_option && !rules_hold(project, "$is_embedded"))
             report(accounts, setting, TOPIC_SERVER, NULL);
     } else if (!strcmp(item->name, "DATABASE_URL") && json_get(project->workload, "database")) {
         if (rules_match(project, item->value, "^(jdbc:postgres|postgres(ql)?\\+)"))
@@ -318,6 +345,26 @@ static bool account_for_database(const struct accounts *accounts, const struct s
                 !json_get(project->names, "DATABASE_URL"))) {
         report(accounts, setting, TOPIC_DATABASE, NULL);
     }
+    return true;
+}
+
+/* A variable that switches a login on or names the first account, as X_USER does beside X_PASSWORD. */
+static bool account_for_login(const struct accounts *accounts, const struct setting *setting)
+{
+    struct project *project = accounts->project;
+    const char *name = setting->item.name;
+    const char *end = strrchr(name, '_');
+    if (!end || setting->is_set || strcmp(name, setting->name) || rules_match(project, name, "{foreign_name}"))
+        return false;
+
+    const char *password = project_format(project, "%.*s_PASSWORD", (int)(end - name), name);
+    json_object *kin = json_get(accounts->prefixes, project_format(project, "%.*s", (int)strcspn(name, "_"), name));
+    bool is_user = rules_match(project, end, "^_(USER|USERNAME|NAME|EMAIL|LOGIN)$") && json_get(kin, password) &&
+                   rules_match(project, password, "{login_password}");
+    if (!is_user && (text_or_null(setting->value) || !rules_match(project, name, "{login_name}")))
+        return false;
+
+    report(accounts, setting, TOPIC_ACCESS, text_or_null(setting->value) ?: "not set");
     return true;
 }
 
@@ -365,6 +412,11 @@ static bool account_for_address(const struct accounts *accounts, const struct se
         !(is_named || (is_example && rules_match(project, name, "(URL|URI|DOMAIN|ORIGINS?|HOST|HOSTNAME)$"))))
         return false;
 
+    bool is_for_bundler = setting->item.source == SOURCE_MENTION && !strcmp(setting->name, "PUBLIC_URL") &&
+                          rules_match(project, setting->item.file, "^(client|frontend|ui)/");
+    if (is_for_bundler || variables_is_internal(project, setting->item.name))
+        return true;
+
     /* A key such as `url` can be for anything, so its value has to show what it is. */
     bool is_variable = !strcmp(setting->name, setting->item.name);
     bool is_open = is_variable || is_example || !rules_match(project, sample, "[:/]") ||
@@ -374,12 +426,20 @@ static bool account_for_address(const struct accounts *accounts, const struct se
     return true;
 }
 
+/* A variable of an example that only fills in a Compose file. What it gives there is an item of its own. */
+static bool is_for_compose(const struct accounts *accounts, const struct item *item)
+{
+    struct project *project = accounts->project;
+    return item->source >= SOURCE_EXAMPLE && !json_get(project->names, item->name) &&
+           strstr(accounts->composes, project_format(project, "${%s", item->name));
+}
+
 static void account_for_setting(const struct accounts *accounts, const struct item *item)
 {
     struct project *project = accounts->project;
     struct setting setting = { *item, .name = settings_normalize(project, item->name) };
     bool is_variable = !strcmp(item->name, setting.name);
-    if (rules_match(project, item->name, "{system_name}|{harmless_name}") ||
+    if (rules_match(project, item->name, "{system_name}|{harmless_name}") || is_for_compose(accounts, item) ||
         (json_get(project->workload, "cache") && !strcmp(item->name, "REDIS_URL")))
         return;
 
@@ -399,8 +459,8 @@ static void account_for_setting(const struct accounts *accounts, const struct it
         report(accounts, &setting, TOPIC_REQUIRED, NULL);
 
     if (account_for_secret(accounts, &setting) || account_for_place(accounts, &setting) ||
-        account_for_database(accounts, &setting) || account_for_access(accounts, &setting) ||
-        account_for_address(accounts, &setting))
+        account_for_database(accounts, &setting) || account_for_login(accounts, &setting) ||
+        account_for_access(accounts, &setting) || account_for_address(accounts, &setting))
         return;
     if (item->source == SOURCE_RECIPE && !setting.value && !rules_hold(project, "$image_takes_compose"))
         report(accounts, &setting, TOPIC_OPTION, NULL);
@@ -452,6 +512,12 @@ static struct accounts open_accounts(struct project *project)
     AUTO_FREE char *workload = json_text(project->workload);
     project->no_memory |= !workload;
     accounts.runs = project_format(project, "%s\n%s", started, workload ?: "");
+
+    json_object *texts = project_new_array(project);
+    json_each(rules_hold(project, "$image_takes_compose") ? rules_find_all(project, "{all_compose_files}") : NULL,
+              match)
+        project->no_memory |= json_add_string(texts, project_read_source(project, json_get_string(match, "file"))) != 0;
+    accounts.composes = syntax_join(project, texts, "\n", SIZE_MAX);
 
     json_each_member(project->declared->items, key, entry) {
         struct item item = inventory_item(entry);

@@ -135,10 +135,7 @@ static bool carry_bound_files(const struct carrier *carrier, json_object *mount,
         return true;
     }
     if (*source && (is_read_only || image_mounts_file(project, target))) {
-        project_ask(project, file,
-                    "it mounts %s, which is not in this directory; if it is needed, ship it and add "
-                    "\"%%p/FILE:%s\" to `volumes`",
-                    source, target);
+        topics_add(project, TOPIC_FILE, file, target, project_format(project, "from %s", source));
         return true;
     }
     return false;
@@ -265,6 +262,9 @@ static const char *carry_store_variables(const struct carrier *carrier, const ch
         const char *value = json_get_string(variable, "value");
         bool is_secret =
             variables_sounds_secret(project, name) && !rules_match(project, value, "^(yes|no|true|false)$");
+        if (!*value && json_get(variable, "missing") && rules_match(project, name, "_(USER|USERNAME|DB|DATABASE)$"))
+            topics_add(project, TOPIC_REQUIRED, carrier->compose->file, name,
+                       project_format(project, "for the service %s; the application needs the same", label));
         if ((json_get(variable, "is_example") && !is_for_image(project, name, image)) || (!is_secret && !*value))
             continue;
 
@@ -309,8 +309,9 @@ static const char *redirect(struct project *project, const char *value, const ch
 
     int user_end = (int)(login - value + strcspn(login, ":@"));
     const char *own = project_format(project, "%.*s", (int)(sign - value) - user_end, value + user_end);
+    own = *own && strstr(command, own + 1) ? own : "";
     if (!secret)
-        return project_format(project, "%.*s%s@%s", user_end, value, *own && strstr(command, own + 1) ? own : "", rest);
+        return project_format(project, "%.*s%s%s%s", user_end, value, own, *own || *login != ':' ? "@" : "", rest);
     if (text_begins_with(login, "root:"))
         secret = project_format(project, "%s-root", label_of(project, host));
     return project_format(project, "%.*s:%%{secret:%s:url}@%s", user_end, value, secret, rest);
@@ -336,13 +337,17 @@ static bool is_for_store(struct project *project, const char *key, const char *n
     return false;
 }
 
-/* Gives the store's new secrets to the application's variables that had its passwords. */
+/* Gives the store's new secrets to the application's variables that had its passwords, or have none yet. */
 static void share_secrets(const struct carrier *carrier, const char *name, json_object *store, json_object *references,
-                          json_object *secrets)
+                          json_object *secrets, const char *login)
 {
     struct project *project = carrier->project;
     json_each_member(carrier->variables, key, variable) {
         const char *secret = json_get_string(secrets, identity_of(project, key, variable));
+        bool is_open =
+            json_get(variable, "missing") && rules_match(project, key, "_PASS(WORD)?$") && !strstr(key, "ROOT");
+        if (!secret && is_open && is_for_store(project, key, name, store, references))
+            secret = login;
         if (!secret || !variables_sounds_secret(project, key))
             continue;
         if (json_get(variable, "missing") || is_for_store(project, key, name, store, references))
@@ -363,7 +368,7 @@ static void carry_store(const struct carrier *carrier, const char *name, json_ob
         carry_command(carrier, from, to);
     json_object *secrets = project_new_object(project);
     const char *secret = carry_store_variables(carrier, label, from, to, secrets);
-    share_secrets(carrier, name, to, references, secrets);
+    share_secrets(carrier, name, to, references, secrets, secret);
 
     int count = 0;
     json_each(composition_mounts(project, carrier->compose, from), mount) {
@@ -393,9 +398,56 @@ static void carry_store(const struct carrier *carrier, const char *name, json_ob
 
     if (rules_match(project, image, "{database_image}") && json_get(project->names, "DB_HOST"))
         settle(carrier, "DB_HOST", label);
-    else
+    else if (!rules_hold(project,
+                         project_format(project, "{shipped_settings} ~ (//|\\$\\{\\w+:-?)%s(:[0-9]+)?[}/]", label)))
         project_ask(project, file, "no variable leads to %s; see that the application looks for it at the host %s",
                     name, label);
+}
+
+/* Whether a variable belongs to those that lead to a store. */
+static bool concerns_store(struct project *project, const char *key, const char *image, json_object *references)
+{
+    json_each_string(references, reference) {
+        const char *end = strrchr(reference, '_');
+        if (end && !strncmp(key, reference, (size_t)(end - reference) + 1))
+            return true;
+    }
+    return rules_match(project, image, "{database_image}") &&
+           rules_match(project, key, "^PG|(^|_)(DB|DATABASE|POSTGRES|MYSQL)_");
+}
+
+/* Values that are copied, although what they depend on may be missing. store: NULL if the node provides it. */
+static void ask_for_premises(const struct carrier *carrier, const char *store, const char *image,
+                             json_object *references)
+{
+    struct project *project = carrier->project;
+    json_each_member(carrier->variables, key, variable) {
+        if (json_get(variable, "is_example") || !concerns_store(project, key, image, references))
+            continue;
+
+        const char *line = project_format(project, "%s=%s", key, json_get_string_or(variable, "value", ""));
+        const char *premise = NULL;
+        if (rules_match(project, line, "{tls_setting}"))
+            premise = project_format(project, "TLS at %s, with a certificate that the application trusts",
+                                     store ?: "the node's store");
+        else if (store && rules_match(project, line, "^\\w*BUCKET(_NAME)?=."))
+            premise = project_format(project, "a bucket in %s, which init does not create", store);
+        else if (!store && rules_match(project, key, "{database_part}") && !json_says(variable, "value", "app"))
+            premise = "a role or name other than the node's, which is app";
+
+        if (premise)
+            topics_add(project, TOPIC_STORE, carrier->compose->file, key, premise);
+    }
+}
+
+static void provide_store(const struct carrier *carrier, const char *name, json_object *service,
+                          json_object *references)
+{
+    const char *image = composition_image(carrier->project, carrier->compose, service);
+    bool is_replaced = replace_by_node(carrier, image, references);
+    ask_for_premises(carrier, is_replaced ? NULL : label_of(carrier->project, name), image, references);
+    if (!is_replaced)
+        carry_store(carrier, name, service, references);
 }
 
 static bool depends_on(json_object *service, const char *name)
@@ -443,8 +495,8 @@ static void carry_other(const struct carrier *carrier, const char *name, json_ob
     else if (!is_needed)
         project_ask(project, compose->file,
                     "%s is not deployed; if it is needed, add it to `services` with `image: %s`", name, image);
-    else if (!replace_by_node(carrier, image, references))
-        carry_store(carrier, name, service, references);
+    else
+        provide_store(carrier, name, service, references);
 
     if (rules_match(project, image, "{tool_image}")) {
         json_each_string(references, key) {

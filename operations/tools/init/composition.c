@@ -224,16 +224,30 @@ static void read_example(struct project *project, struct composition *compose, c
 /* The application and its database only have to agree on these names. */
 static void name_database(struct project *project, struct composition *compose, const char *text)
 {
-    json_object *names = project_keep(project, json_keys(compose->values));
+    json_object *names = project_new_array(project);
+    json_each_member(compose->values, known, value)
+        project->no_memory |= rules_match(project, known, "{database_part}") && json_add_string(names, known);
+
     for (const char *at = text; (at = strstr(at, "${"));) {
         at += strlen("${");
         const char *name = project_format(project, "%.*s", (int)strspn(at, WORD_CHARACTERS), at);
         bool has_default = strstr(text, project_format(project, "${%s:-", name));
-        project->no_memory |= !has_default && json_add_string(names, name);
+        if (has_default)
+            continue;
+
+        /* Either the variable itself or the one that it fills tells what it is for. */
+        const char *line = at;
+        while (line > text && line[-1] != '\n' && at - line < HEADING_BYTES)
+            line--;
+        line += strspn(line, " -\"'");
+        const char *key = project_format(project, "%.*s", (int)strspn(line, WORD_CHARACTERS), line);
+        bool is_whole = line + strlen(key) + strspn(line + strlen(key), ":= \"'${") == at;
+        if (rules_match(project, name, "{database_part}") || (is_whole && rules_match(project, key, "{database_part}")))
+            project->no_memory |= json_add_string(names, name) != 0;
     }
 
     json_each_string(names, name) {
-        if (rules_match(project, name, "{database_part}") && !text_or_null(json_get_string(compose->values, name)))
+        if (!text_or_null(json_get_string(compose->values, name)))
             project->no_memory |= json_set_string(compose->values, name, "app") != 0;
     }
 }

@@ -40,7 +40,11 @@ static const char *find_script(struct project *project, const char *path)
     const char *program = project_format(project, "bin/%s", path);
     if (rules_match(project, path, "^({project_names})$") && project_has(project, program))
         return program;
-    json_each_string(strchr(syntax_last_name(path), '.') || strstr(path, "entry") ? project->paths : NULL, known) {
+    bool is_telling = strchr(syntax_last_name(path), '.') || strstr(path, "entry");
+    const char *overlay = project_format(project, "rel/overlays/bin/%s", syntax_last_name(path));
+    if (strstr(path, "bin/") && project_has(project, overlay))
+        return overlay; /* of a release of Elixir */
+    json_each_string(is_telling ? project->paths : NULL, known) {
         if (!strcmp(syntax_last_name(known), syntax_last_name(path)))
             return known;
     }

@@ -37,7 +37,7 @@ void image_keep(struct project *project, const char *file, const char *path)
     bool looks_like_file = strchr(syntax_last_name(path) + 1, '.') && !rules_match(project, path, "{file_name}");
     json_object *keep = json_ensure_array(project->workload, "keep");
     project->no_memory |= json_add_format(keep, "%s%s", path, looks_like_file ? "/" : "") != 0;
-    project_say(project, file, "%s outlasts updates, and is in backups", path);
+    project_say(project, file, "it declares %s, which is therefore in `keep` and in backups", path);
 }
 
 /* ---- The port ---- */
@@ -131,22 +131,32 @@ static void add_procfile(struct project *project, const struct declared *declare
         project_ask(project, "Procfile", "release is left out, since the image's ENTRYPOINT would not run it");
 }
 
-/* Without other volumes, those of the first manual or manifest that has any. */
-static void keep_documented(struct project *project, const struct declared *declared)
+/* Whether `keep` has a directory of the same name. Only one of the two may be current, and init can't tell which. */
+static bool has_namesake(struct project *project, const char *path)
 {
-    if (json_get(project->workload, "keep") || json_count(declared->dockerfile.volumes))
+    json_each_string(json_get(project->workload, "keep"), kept) {
+        if (!strcmp(syntax_last_name(kept), syntax_last_name(path)))
+            return true;
+    }
+    return false;
+}
+
+/* Without other volumes, those of the first file that declares any, and their namesakes in the others. */
+static void keep_documented(struct project *project, const struct declared *declared, bool is_built)
+{
+    if (json_get(project->workload, "keep") || (is_built && json_count(declared->dockerfile.volumes)))
         return;
 
     const char *first = NULL;
     json_each_member(declared->items, key, entry) {
         struct item item = inventory_item(entry);
-        bool is_certain = item.source == SOURCE_RECIPE || text_equals(item.file, "README.md");
-        if (item.kind != ITEM_MOUNT || !is_certain || (first && strcmp(first, item.file)) ||
-            image_mounts_file(project, item.name) ||
+        bool is_certain = item.source <= SOURCE_RECIPE || text_equals(item.file, "README.md");
+        bool is_other = first && strcmp(first, item.file) && !has_namesake(project, item.name);
+        if (item.kind != ITEM_MOUNT || !is_certain || is_other || image_mounts_file(project, item.name) ||
             rules_match(project, item.name, "{path_of_others}|{reproducible_folder}") ||
             image_is_passing(project, item.name) || image_holds_code(project, item.name))
             continue;
-        first = item.file;
+        first = first ?: item.file;
         image_keep(project, item.file, item.name);
     }
 
@@ -220,7 +230,7 @@ void guess_image(struct project *project)
     if (is_built && json_get(declared->processes, "services"))
         add_procfile(project, declared);
 
-    keep_documented(project, declared);
+    keep_documented(project, declared, is_built);
     note_documented(project, declared);
     project_state(project, "declares_volumes", rules_hold(project, "$keep $volumes") ? "yes" : NULL);
     if (is_built)

@@ -208,6 +208,20 @@ static void add_compose_file(struct project *project, const char *file)
 
 /* ---- Other files ---- */
 
+/* When the timer beside a unit of systemd starts it; NULL if there is none. */
+static const char *find_schedule(struct project *project, const char *file)
+{
+    if (!rules_match(project, file, "\\.service$"))
+        return NULL;
+
+    const char *timer = project_format(project, "%.*s.timer", (int)(strrchr(file, '.') - file), file);
+    json_each(settings_read(project, project_read_source(project, timer)), setting) {
+        if (rules_match(project, json_get_string(setting, "key"), "^On(Calendar|Unit)"))
+            return json_get_string(setting, "value");
+    }
+    return NULL;
+}
+
 /* A unit of systemd, a Procfile, Helm's values, or the manifest of Kubernetes or of a platform. */
 static void add_manifest(struct project *project, const char *file)
 {
@@ -225,16 +239,34 @@ static void add_manifest(struct project *project, const char *file)
 
         bool is_command = rules_match(project, name, "{command_key}") || strstr(file, "Procfile");
         if (is_command && !strstr(value, "{{") && strcmp(key, "web"))
-            inventory_add(project, (struct item){ ITEM_COMMAND, SOURCE_RECIPE, file, .name = value });
+            inventory_add(project, (struct item){ ITEM_COMMAND, SOURCE_RECIPE, file, .name = value,
+                                                  .remark = find_schedule(project, file) });
         if (rules_match(project, name, "{mount_key}") && rules_match(project, value, "^/{path}$"))
             inventory_add(project, (struct item){ ITEM_MOUNT, source, file, .name = syntax_path(project, "/", value) });
     }
 }
 
+/* The settings of the profile that the image activates, which go before those of the file. */
+static json_object *read_profile(struct project *project, const char *file)
+{
+    if (!rules_match(project, file, "(^|/)application\\.[a-z]+$") || !rules_hold(project, "$image") ||
+        !rules_hold(project, "{dockerfile} {compose_file} ~i profiles.active[=: ]+{q}?(?<profile>[a-z]+)"))
+        return NULL;
+
+    const char *ending = strrchr(file, '.');
+    const char *profile = json_get_string(project->variables, "profile");
+    const char *other = project_format(project, "%.*s-%s%s", (int)(ending - file), file, profile, ending);
+    return settings_read(project, project_read_source(project, other));
+}
+
 static void add_settings(struct project *project, const char *file, enum item_source source)
 {
+    json_object *profile = read_profile(project, file);
     bool is_code = rules_match(project, file, "\\.(py|rb|php|[cm]?[jt]s|go|rs|exs)$");
     json_each(settings_read(project, project_read_source(project, file)), setting) {
+        if (json_find(profile, "name", json_get_string(setting, "name")))
+            continue;
+
         const char *value = json_get_string(setting, "value");
         bool is_literal = json_get_bool(setting, "is_quoted", false) || (is_variable(json_get_string(setting, "key")) &&
                                                                          rules_match(project, value, "^(true|false)$"));
@@ -257,8 +289,16 @@ static void add_variables(struct project *project, const char *file)
 
 static void add_example_of_settings(struct project *project, const char *file)
 {
-    if (!strstr(file, "compose"))
-        add_settings(project, file, SOURCE_EXAMPLE);
+    if (strstr(file, "compose"))
+        return;
+    add_settings(project, file, SOURCE_EXAMPLE);
+
+    /* Its comments may name the variables that override it. */
+    const char *text = project_read_source(project, file);
+    for (const char *line; (line = project_next_line(project, &text));) {
+        if ((*line == '#' || *line == ';') && strcasestr(line, "variable"))
+            inventory_add_mentions(project, file, line);
+    }
 }
 
 static void add_shipped_settings(struct project *project, const char *file)
@@ -300,6 +340,7 @@ void inventory_take(struct project *project)
         add_each(project, "{other_dockerfiles}", add_other_dockerfile);
     add_each(project, "{all_compose_files}", add_compose_file);
     add_each(project, "{all_manuals} {manuals_of_settings}", inventory_add_manual);
+    add_each(project, "{crontabs}", inventory_add_manual);
     add_each(project, "{examples} {other_examples}", add_variables);
     add_each(project, "{examples_of_settings}", add_example_of_settings);
     add_each(project, "{shipped_settings}", add_shipped_settings);

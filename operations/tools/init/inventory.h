@@ -12,8 +12,8 @@ enum item_kind {
     ITEM_SETTING,   /* a variable, or a key in a file of settings */
     ITEM_MOUNT,     /* name: the path in the container */
     ITEM_DIRECTORY, /* that the image creates, or gives to its user */
-    ITEM_COMMAND,
-    ITEM_SERVER, /* another service; name: its image */
+    ITEM_COMMAND,   /* remark: its schedule */
+    ITEM_SERVER,    /* another service; name: its image */
 };
 
 /* What a declaration says about the application as it will run, from most to least. */

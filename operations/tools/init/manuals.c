@@ -125,7 +125,7 @@ void inventory_add_line(struct project *project, const char *file, const char *l
 
     if (*line == '-' && rules_match(project, line, "^(-|-v|--volume) +{q}?[^ :=]+:/[^/]"))
         add_mount(manual, line, SOURCE_EXAMPLE);
-    if (strstr(line, "* *") && rules_match(project, line, "^([0-9*/,-]+ +){5}[[:alpha:]/]"))
+    if (strchr(DIGITS "*@", *line) && rules_match(project, line, "{cron_line}"))
         inventory_add(project, (struct item){ ITEM_COMMAND, SOURCE_RECIPE, manual->file, .name = line });
     inventory_add_mentions(project, manual->file, line);
 }

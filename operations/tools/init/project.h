@@ -105,6 +105,8 @@ enum topic {
     TOPIC_PLACE,
     TOPIC_DATABASE,
     TOPIC_SERVER,
+    TOPIC_STORE,
+    TOPIC_TOOL,
     TOPIC_FILE,
     TOPIC_WRITTEN_KEY,
     TOPIC_OWN_KEY,
@@ -163,6 +165,10 @@ bool variables_sounds_secret(struct project *project, const char *name);
 bool variables_is_own_key(struct project *project, const char *name);
 /* Whether a switch for logins or for development has the value that suits a public site. */
 bool variables_is_closed(struct project *project, const char *name, const char *value);
+/* Whether a remark asks for a form of key that 32 random letters and digits may not have. */
+bool variables_names_form(struct project *project, const char *name, const char *remark);
+/* Whether an address is one by which the application's parts reach each other. */
+bool variables_is_internal(struct project *project, const char *name);
 /* Whether another party gives it out. */
 bool variables_is_foreign_key(struct project *project, const char *name);
 /* Without a prefix that is the project's name, or that many of its variables have. */

@@ -77,7 +77,7 @@ static json_object *read_line(struct project *project, const char *line)
     const char *name = skip_to_name(line);
     size_t length = strspn(name, WORD_CHARACTERS ".-");
     const char *rest = isalpha((unsigned char)*name) && length < NAME_BYTES_MAX ? skip_sign(name + length) : NULL;
-    if (!rest || strlen(rest) > VALUE_BYTES_MAX)
+    if (!rest || name[length - 1] == '.' || strlen(rest) > VALUE_BYTES_MAX)
         return NULL;
 
     return project_keep(project, json_build(JSON_TEXT("key", project_format(project, "%.*s", (int)length, name)),

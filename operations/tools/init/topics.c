@@ -9,12 +9,15 @@ static const struct {
     const char *name, *text;
 } topics[TOPIC_COUNT] = {
     [TOPIC_REQUIRED] = { "required", "these variables seem to be required; set them in `environment`" },
-    [TOPIC_DIRECTORY] = { "directory", "these directories end with each update; add those with data to `keep`" },
+    [TOPIC_DIRECTORY] = { "directory", "these directories may end with each update; add those with data to `keep`" },
     [TOPIC_PLACE] = { "place", "these settings may say where data go; see that each leads into a directory of `keep`" },
     [TOPIC_DATABASE] = { "database", "these settings may not lead to the database that it gets; set the host, role, "
                                      "name and kind in those that it uses" },
     [TOPIC_SERVER] = { "server", "it gets no server for these; if it needs one, add `database: postgresql`, "
                                  "`cache: redis` or a service with its `image`, and set what leads there" },
+    [TOPIC_STORE] = { "store", "these settings depend on what a store may lack; provide that, or change them" },
+    [TOPIC_TOOL] = { "tool", "the authors also use these tools, which this build may lack; add those that it needs to "
+                             "`build.tools` or `packages`, or take a Dockerfile with --use" },
     [TOPIC_FILE] = { "file", "the authors provide for these files, and the application does not get them; write those "
                              "that it needs and ship them, for an image with \"%p/FILE:PATH\" in `volumes`" },
     [TOPIC_WRITTEN_KEY] = { "written key", "these keys and passwords have a value that all readers of the project "
@@ -23,10 +26,11 @@ static const struct {
                                    "random value, unless you deploy with --secret NAME=FILE" },
     [TOPIC_KEY_FORM] = { "key form", "these keys get 32 random letters and digits; if they need another form, such as "
                                      "a hash or 64 hexadecimal digits, deploy with --secret NAME=FILE" },
-    [TOPIC_ACCESS] = { "access", "these settings may leave the site open to everybody, or in a mode for development; "
-                                 "choose their values" },
+    [TOPIC_ACCESS] = { "access", "the site is public from its first minute, and init can't tell who gets in or gets "
+                                 "the first account; check what it has found on logins, accounts and modes" },
     [TOPIC_ADDRESS] = { "address", "these settings seem to need the site's public address" },
-    [TOPIC_COMMAND] = { "command", "nothing runs these commands of the authors; add those that it needs to `services`, "
+    [TOPIC_COMMAND] = { "command", "init has found nothing that runs these commands of the authors; add those that it "
+                                   "needs to `services`, "
                                    "`release` or `jobs`, or run them once with `memories run`" },
     [TOPIC_PORT] = { "port", "these ports are closed; if the site is on one, name it as `port`, and for another that "
                              "is needed, give web `publish: [\"OUTER:PORT\"]`" },
@@ -39,12 +43,21 @@ static const struct {
 
 void topics_add(struct project *project, enum topic topic, const char *file, const char *name, const char *detail)
 {
+    /* A password for visitors belongs beside the variables that switch its login on. */
+    if (topic == TOPIC_OWN_KEY && rules_match(project, name, "{login_password}")) {
+        topic = TOPIC_ACCESS;
+        detail = "not set";
+    }
+
     json_object *known = json_get(project->unsettled, name);
     if (known && json_object_get_int(json_get(known, "topic")) <= (int)topic)
         return;
 
     if (topic == TOPIC_WRITTEN_KEY && variables_is_own_key(project, settings_normalize(project, name)))
         project_state(project, "has_open_key", "yes");
+
+    if (topic == TOPIC_ACCESS)
+        project_state(project, "has_sign_of_access", "yes");
 
     if (topic == TOPIC_DIRECTORY && rules_match(project, name, "{data_name}"))
         project_state(project, "has_open_data", "yes");

@@ -58,7 +58,7 @@ void variables_note_default(struct project *project, const char *name, const cha
 {
     json_object *entry = json_get(project->names, name);
     project->no_memory |= entry && !json_get(entry, "default") && json_set_string(entry, "default", value);
-    if (text_begins_with(value, "http://localhost") && !text_or_null(json_get_string(entry, "value")))
+    if (rules_match(project, value, "^http://localhost([^:]|:.|$)") && !text_or_null(json_get_string(entry, "value")))
         project->no_memory |= entry && json_set_string(entry, "value", value);
 }
 
@@ -198,6 +198,26 @@ bool variables_is_closed(struct project *project, const char *name, const char *
     return opens ? is_off : is_on;
 }
 
+bool variables_names_form(struct project *project, const char *name, const char *remark)
+{
+    /* For a signing key, a command that makes a random one is only advice. */
+    if (rules_match(project, name, "{cipher_key}") || !rules_match(project, remark, "openssl rand"))
+        return rules_match(project, remark, "{key_form}|\\bhex|base64");
+    return rules_match(project, remark, "{key_form}");
+}
+
+bool variables_is_internal(struct project *project, const char *name)
+{
+    const char *remark = json_get_string(json_get(project->names, name), "remark");
+    if (rules_match(project, name, "(^|_)(PUBLIC|EXTERNAL)_"))
+        return false;
+    if (rules_match(project, name, "(^|_)(INTERNAL|PRIVATE|LOCAL_(\\w+_)?URL)(_|$)"))
+        return true;
+    if (rules_match(project, remark, "\\binternal") && !rules_match(project, remark, "public|external"))
+        return true;
+    return json_get(project->names, project_format(project, "PUBLIC_%s", name)) && strstr(name, "SERVER_");
+}
+
 /* What `database` offers for a name like DB_HOST, or NULL. */
 static const char *find_database_value(const char *name)
 {
@@ -260,7 +280,8 @@ static void decide_secret(const struct variable *variable)
         project_set_variable(project, name, as_secret(variable), UNUSED_VALUE);
         project_say(project, variable->file, "%s is a secret: random, unless you deploy with --secret %s=FILE", name,
                     name);
-        if (rules_match(project, variable->remark, "{key_form}") || rules_match(project, name, "{cipher_key}"))
+        bool is_unexplained = !text_or_null(variable->remark) && rules_match(project, name, "{cipher_key}");
+        if (is_unexplained || variables_names_form(project, name, variable->remark))
             ask(variable, TOPIC_KEY_FORM);
     } else {
         bool is_expected =
@@ -279,7 +300,8 @@ static void decide_secret(const struct variable *variable)
 static bool is_own_address(const struct variable *variable)
 {
     struct project *project = variable->project;
-    if (!rules_match(project, variables_without_prefix(project, variable->name), "{address_name}"))
+    if (!rules_match(project, variables_without_prefix(project, variable->name), "{address_name}") ||
+        variables_is_internal(project, variable->name))
         return false;
     if (variable->is_listed && rules_match(project, variable->name, "^(BASE|SITE)_URL$") &&
         rules_match(project, variable->value, "^[[:alnum:].-]+$"))
