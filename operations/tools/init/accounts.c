@@ -414,7 +414,8 @@ static bool account_for_address(const struct accounts *accounts, const struct se
 
     bool is_for_bundler = setting->item.source == SOURCE_MENTION && !strcmp(setting->name, "PUBLIC_URL") &&
                           rules_match(project, setting->item.file, "^(client|frontend|ui)/");
-    if (is_for_bundler || variables_is_internal(project, setting->item.name))
+    bool is_download = setting->item.source == SOURCE_IN_FORCE && rules_match(project, sample, "/(releases|download)/");
+    if (is_for_bundler || is_download || variables_is_internal(project, setting->item.name))
         return true;
 
     /* A key such as `url` can be for anything, so its value has to show what it is. */
