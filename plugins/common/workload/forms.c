@@ -8,7 +8,6 @@
 #include "common/base/fnv.h"
 #include "common/base/json.h"
 
-#define WEB_PORT 8080
 #define HTTP_PORT 80
 #define HTTPS_PORT 443
 /* Below the ports of gateways, and those that the kernel hands out. */

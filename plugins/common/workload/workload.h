@@ -11,6 +11,7 @@
 #include "sdk/kit/balancer.h"
 
 #define WEB "web"
+#define WEB_PORT 8080
 /* In place of a command: that of the image. */
 #define IMAGE_COMMAND "CMD"
 /* The member of a program in its long form that images.c adds. */

@@ -72,8 +72,7 @@ static int add_peers(const struct swarm *swarm, json_object *document)
            json_add(json_set_new_array(peers, "signs_of_life"), json_object_new_int64(engine_port));
 }
 
-/* fault: why the swarm is degraded although nothing is left to wait for; or NULL. */
-static int32_t answer(struct swarm *swarm, const char *fault)
+static int32_t answer(struct swarm *swarm)
 {
     tasks_note_ending(swarm);
 
@@ -91,8 +90,8 @@ static int32_t answer(struct swarm *swarm, const char *fault)
         return plugin_result(swarm->call, failed ? NULL : STEAL(document));
     }
     failed |= json_set_optional_ref(document, "stopped", swarm->stopped);
-    if (fault)
-        failed |= json_fill(document, JSON_BOOL("degraded", true), JSON_TEXT("degraded_reason", fault));
+    if (swarm->fault)
+        failed |= json_fill(document, JSON_BOOL("degraded", true), JSON_TEXT("degraded_reason", swarm->fault));
     json_object *result = json_set_new_object(document, "result");
     failed |= add_names(swarm, result, "manager_nodes", "manager");
     failed |= add_names(swarm, result, "worker_nodes", "worker");
@@ -145,6 +144,8 @@ static int32_t set_services(struct swarm *swarm)
         code = files_sweep(swarm);
     if (!code && !swarm->waiting)
         code = api_await(swarm);
+    if (!code && !swarm->waiting)
+        code = route_await(swarm);
     return code || swarm->waiting ? code : backup_sweep(swarm);
 }
 
@@ -244,10 +245,5 @@ int32_t swarmed_converge(struct memories_call *call, const char *request)
         return volumes_tell_way_back(&swarm);
     for (converge_step *const *step = choose_steps(swarm.request); !code && !swarm.waiting && *step; step++)
         code = (*step)(&swarm);
-
-    const char *fault = NULL;
-    if (!code && !swarm.waiting && !json_get_bool(swarm.request, "release_data", false) &&
-        !json_get(swarm.request, "stopped"))
-        code = route_await(&swarm, &fault);
-    return code ? code : answer(&swarm, fault);
+    return code ? code : answer(&swarm);
 }

@@ -176,6 +176,7 @@ struct swarm {
     json_object *stopped;      /* {service: true} that were removed for a backup; owned, or NULL */
     json_object *progress;     /* for the answer, see swarm_note_progress; owned, or NULL */
     int64_t former_tasks;      /* that paced updates have yet to replace */
+    const char *fault;         /* why the result is degraded although nothing is left to wait for; or NULL */
     const char *builtin_image; /* the id that image_of has chosen for it; NULL: none yet */
     const char *gateway_image; /* the same for the gateways */
     const char *route_image;   /* and for those to a used deployment, which never need lego */

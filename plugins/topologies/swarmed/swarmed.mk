@@ -30,6 +30,7 @@ plugins_topologies_swarmed_libswarmed_la_SOURCES = \
 	plugins/topologies/swarmed/nodes/wind_down.c \
 	plugins/topologies/swarmed/plan/plan.h \
 	plugins/topologies/swarmed/plan/builder.c \
+	plugins/topologies/swarmed/plan/image_port.c \
 	plugins/topologies/swarmed/plan/pin.c \
 	plugins/topologies/swarmed/plan/plan.c \
 	plugins/topologies/swarmed/plan/plan_engine.c \

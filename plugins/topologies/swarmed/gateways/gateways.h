@@ -72,8 +72,8 @@ int32_t gateway_reports_judge(struct swarm *swarm, json_object *service, struct 
 
 /* route.c: adds a condition to a status if a task of the route reaches no primary. */
 int32_t route_report(struct swarm *swarm, json_object *document);
-/* At the end of converge: waits a while for all tasks to reach one. *fault: why one still does not; or NULL. */
-int32_t route_await(struct swarm *swarm, const char **fault);
+/* A step of converge: waits a while for all tasks to reach one, and then sets swarm->fault. */
+int32_t route_await(struct swarm *swarm);
 
 /* pace.c: makes a definition that is to replace the listed service that of a paced update, if the gateways can judge
  * it; or the slot waits. */

@@ -38,10 +38,10 @@ static int32_t find_fault(struct swarm *swarm, const char **fault)
     return code;
 }
 
-int32_t route_await(struct swarm *swarm, const char **fault)
+int32_t route_await(struct swarm *swarm)
 {
-    int32_t code = find_fault(swarm, fault);
-    if (code || !*fault)
+    int32_t code = find_fault(swarm, &swarm->fault);
+    if (code || !swarm->fault)
         return code;
 
     swarm_wait(swarm, "waiting until " GATEWAY_ROUTE_HOST " reaches the database");
@@ -49,7 +49,7 @@ int32_t route_await(struct swarm *swarm, const char **fault)
         return MEMORIES_OK;
 
     swarm->waiting = NULL;
-    plugin_log(swarm->call, MEMORIES_LOG_WARNING, "%s", *fault);
+    plugin_log(swarm->call, MEMORIES_LOG_WARNING, "%s", swarm->fault);
     return MEMORIES_OK;
 }
 
