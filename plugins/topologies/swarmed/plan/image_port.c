@@ -2,12 +2,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/base/array.h"
+#include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
 #include "plugins/common/workload/workload.h"
 #include "plugins/topologies/swarmed/plan/plan.h"
-#include "plugins/topologies/swarmed/swarmed.h"
 
 /* Of "80" or "80/tcp"; otherwise 0. */
 static int64_t read_tcp_port(const char *text)
