@@ -79,6 +79,9 @@ static int give_up(const struct watch *watch, json_object *program, memories_err
     if (json_says(program, "state", "halted"))
         error_deployment_hint(error, "restart it with: memories heal %s, or: memories restart %s --node %s", id, id,
                               node);
+    else if (program_lacks_disk_space(program))
+        error_deployment_hint(error, "a disk of %s was full; free some space there, and run: memories resume %s", node,
+                              id);
     else if (!watch->is_new && json_get(programs_signs_of_damage(watch->session), json_get_string(program, "name")))
         error_deployment_hint(error,
                               "look with: memories logs %s --node %s; if the fault is this node's alone, replace it "

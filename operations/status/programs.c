@@ -202,6 +202,11 @@ bool program_has_damaged_data(struct session *session, json_object *resources, j
            !mark_damaged(session, programs) && json_get_bool(program, "damaged", false);
 }
 
+bool program_lacks_disk_space(json_object *program)
+{
+    return strcasestr(json_get_string_or(program, "last_lines", ""), "no space left on device");
+}
+
 /* ---- In a status ---- */
 
 static bool only_waits(json_object *program)

@@ -41,6 +41,8 @@ json_object *programs_signs_of_damage(const struct session *session);
 /* Whether it keeps ending with such a sign in its last lines; it then gets "damaged". One of a node's own systemd has
  * to have its lines already. */
 bool program_has_damaged_data(struct session *session, json_object *resources, json_object *program);
+/* By its last lines, if it has them. */
+bool program_lacks_disk_space(json_object *program);
 
 /* Adds the programs that are in trouble or have not started to a status document, as "programs". Their members are not
  * healthy then, and the whole is not running. */
