@@ -16,7 +16,11 @@ bool user_is_settled(json_object *user)
 int user_update(memories_context *context, json_object *record, memories_error **error)
 {
     AUTO_SESSION struct session *user = session_for_record(context, record, error);
-    if (!user || session_lock(user, error) || versions_check(user, error) ||
+    if (!user)
+        return MEMORIES_FAILED;
+
+    session_act_on_behalf(user); /* the revision that a watchdog or the agent demands is the used deployment's */
+    if (session_lock(user, error) || versions_check(user, error) ||
         (!user_is_settled(user->record) && uses_require_rest(user, error)))
         return MEMORIES_FAILED;
     return user_update_locked(user, error);

@@ -129,6 +129,15 @@ static int change_rule(struct session *other, const struct pass *pass, memories_
     return failed;
 }
 
+/* After a migration, both deployments have the account. */
+static bool is_shared(json_object *spec, json_object *account)
+{
+    json_each_member(uses_get(spec, "accounts"), user, other)
+        if (json_says(other, "name", json_get_string(account, "name")))
+            return true;
+    return false;
+}
+
 /* It is on record only when it works. One that is stopped follows its record when it starts. */
 static int change_account(struct session *other, const struct pass *pass, memories_error **error)
 {
@@ -143,7 +152,7 @@ static int change_account(struct session *other, const struct pass *pass, memori
 
     if (record_has_goal(other->record, "running") && uses_tell_topology(other, spec, pass->user, error))
         return MEMORIES_FAILED;
-    if (!pass->account)
+    if (!pass->account && !is_shared(spec, previous))
         session_printf(other, MEMORIES_EVENT_WARNING, "note", "the data of %s stay in %s, see: memories action %s",
                        pass->user, uses_name_of(other->record), uses_name_of(other->record));
     return session_update(other, STEAL(changes), error);

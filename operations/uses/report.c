@@ -145,7 +145,11 @@ static int judge(struct session *session, size_t index, json_object *entry)
         return warn(entry, "has a record that can't be read", "show", id);
     if (!text_equals(record_id(record), id) || record_has_goal(record, "deleted"))
         return warn(entry, "is not on record any more, so deploy or recover it first", "update", session->id);
+    if (migration_has_retired(record))
+        return warn(entry, "has been replaced by a migration", "update", session->id);
     bool runs = record_has_goal(session->record, "running");
+    if (runs && migration_is_unfinished(record) && record_has_goal(record, "stopped"))
+        return warn(entry, "is in a migration that is not finished", "resume", id);
     if (record_has_goal(record, "stopped"))
         return runs && warn(entry, "is stopped", "start", id);
     AUTO_SESSION struct session *other = session_for_record(session->context, record, NULL);
