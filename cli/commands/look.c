@@ -84,8 +84,16 @@ static int print_audit(const struct program *program, json_object *audit)
     return print_table(program, table);
 }
 
-static void print_interrupted(const char *id)
+static void print_interrupted(const char *id, json_object *json)
 {
+    if (json_get_bool(json, "migrating", false)) {
+        wrap_printf(stdout,
+                    "Interrupted: \"memories resume %s\" finishes the migration, \"memories migrate %s --undo\" goes "
+                    "back to the old deployment\n",
+                    id, id);
+        return;
+    }
+
     wrap_printf(stdout,
                 "Interrupted: \"memories resume %s\" finishes what was begun, \"memories delete %s\" deletes the "
                 "deployment with all its data\n",
@@ -123,9 +131,9 @@ static int print_details(const struct program *program, const memories_deploymen
     print_field("Provider", memories_deployment_provider(deployment));
     print_field("Created", memories_deployment_created_at(deployment));
     print_field("Status", memories_deployment_status(deployment));
-    if (!strcmp(memories_deployment_status(deployment), "interrupted"))
-        print_interrupted(memories_deployment_id(deployment));
     AUTO_JSON json_object *json = document_read(program, memories_deployment_json(deployment));
+    if (!strcmp(memories_deployment_status(deployment), "interrupted"))
+        print_interrupted(memories_deployment_id(deployment), json);
     print_field("Pending Action", json_get_string(json, "pending_action"));
     if (json_get_string(json_object_object_get(json, "holder"), "reason"))
         print_holder(json);
@@ -398,6 +406,7 @@ static int print_status(struct program *program, json_object *json)
         "worker_count",
         "holder",
         "interrupted",
+        "migrating",
         "alerts",
         "warnings",
         "load_balancer",
@@ -429,7 +438,7 @@ static int print_status(struct program *program, json_object *json)
     print_field("Status", json_get_string(json, "status"));
     print_field("Message", json_get_string(json, "message"));
     if (json_object_object_get_ex(json, "interrupted", NULL))
-        print_interrupted(json_get_string(json, "deployment_id"));
+        print_interrupted(json_get_string(json, "deployment_id"), json);
     print_field("Capacity", json_get_string(json_get(json, "room"), "message"));
     print_holder(json);
     print_warnings(json);

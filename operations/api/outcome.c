@@ -7,6 +7,7 @@
 #include "core/store/resource.h"
 #include "operations/backup/restore_record.h"
 #include "operations/record/defaults.h"
+#include "operations/record/migration.h"
 #include "operations/record/names.h"
 #include "operations/record/pending.h"
 #include "operations/record/record.h"
@@ -65,7 +66,8 @@ memories_deployment *outcome_of(json_object *record, memories_error **error)
 int outcome_put_work(json_object *target, json_object *record)
 {
     return json_fill(target, JSON_OPTIONAL_TEXT("pending_action", pending_action_name(record)),
-                     JSON_OPTIONAL_REF("holder", record_holder(record)));
+                     JSON_OPTIONAL_REF("holder", record_holder(record))) ||
+           (migration_is_unfinished(record) && json_set_bool(target, "migrating", true));
 }
 
 json_object *outcome_summary(json_object *record, const char *status)

@@ -9,7 +9,8 @@
 /* The answer of deploy, update, start, stop, resume and delete: {"deployment_id", "name", "type", "provider", "status",
  * "created_at", …the topology's result, "notes"}. */
 memories_deployment *outcome_of(json_object *record, memories_error **error);
-/* Adds "holder" if a process works on the deployment: {"pid", "user", "host", "since"}; and "pending_action". */
+/* Adds "holder" if a process works on the deployment: {"pid", "user", "host", "since"}; "pending_action"; and
+ * "migrating". */
 int outcome_put_work(json_object *target, json_object *record);
 /* {"id", "type", "provider", "status", "created_at"}, and "name" if it has one. New reference. */
 json_object *outcome_summary(json_object *record, const char *status);

@@ -90,6 +90,8 @@ static int write_data(struct session *session, struct backup_output *output, mem
     AUTO_JSON json_object *request = session_refreshed_request(session, "backup", error);
     if (!request)
         return MEMORIES_FAILED;
+    if (output->is_final && json_set_bool(request, "final", true))
+        return error_no_memory(error);
     struct call_environment environment = session_transfer_environment(session);
     environment.on_log = NULL;
     environment.on_stream = on_data;

@@ -54,6 +54,7 @@ struct backup_output {
     bool needs_team;  /* it has secrets that the team's passphrase opens */
     bool is_empty;    /* the deployment has no data */
     bool is_private;  /* the caller sets it for a file that it removes again, which protects no data */
+    bool is_final;    /* the caller sets it if the deployment will not serve again: the topology then ends all writes */
     bool is_complete; /* the file is on disk under its name, or ready to be sent */
 };
 

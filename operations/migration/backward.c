@@ -1,6 +1,10 @@
 /* backward.c - the phases that lead back to the source, see steps.h */
+#include "core/base/file.h"
 #include "core/base/json.h"
+#include "operations/backup/backup_output.h"
+#include "operations/backup/restore.h"
 #include "operations/change/users.h"
+#include "operations/converge/converge.h"
 #include "operations/migration/steps.h"
 #include "operations/realize/realize.h"
 #include "operations/record/find.h"
@@ -43,8 +47,10 @@ int backward_abort(struct migration *migration, memories_error **error)
         return failed;
     delete_target(migration);
 
-    failed =
-        FIRST_FAILURE(handover_lock(migration, error), session_set_pending(source, PENDING_MIGRATION, NULL, error));
+    const char *failure = json_get_string(migration->journal, "failure");
+    AUTO_JSON json_object *rest = failure ? json_build(JSON_TEXT("failure", failure)) : NULL;
+    failed = FIRST_FAILURE(handover_lock(migration, error),
+                           session_set_pending(source, PENDING_MIGRATION, json_ref(rest), error));
     if (!failed)
         json_object_object_del(migration->journal, "phase");
     return failed;
@@ -52,9 +58,53 @@ int backward_abort(struct migration *migration, memories_error **error)
 
 /* ---- Later: the target stays, stopped, with its data ---- */
 
+/* The target takes no write after the one that the file has last. */
+static int write_last_backup(struct session *target, const char *path, memories_error **error)
+{
+    const struct memories_backup_options options = MEMORIES_BACKUP_OPTIONS_INIT;
+    AUTO_BACKUP_OUTPUT struct backup_output output;
+    session_set_reason(target, FOR_RESUME);
+    int failed = backup_output_open(&output, target, path, &options, error);
+    output.is_final = true;
+    if (!failed && restore_is_live(target->topology))
+        failed = session_quiesce(target, error);
+    return failed ? failed : backup_data_read(target, NULL, &output, error);
+}
+
+/* A retired deployment can't be started, so only a file makes its writes reachable. One that is too broken for a backup
+ * must not keep the source from serving. */
+static int save_writes(struct migration *migration, memories_error **error)
+{
+    struct session *target = migration->target;
+    if (!target || !json_get_bool(migration->journal, "has_writes", false) || json_get(migration->journal, "backup"))
+        return 0;
+
+    AUTO_FREE char *directory = text_format("%s/undone", target->context->state_dir);
+    AUTO_FREE char *path = directory ? text_format("%s/%s.backup", directory, target->id) : NULL;
+    if (!path)
+        return error_no_memory(error);
+
+    AUTO_ERROR memories_error *problem = NULL;
+    session_printf(target, MEMORIES_EVENT_PHASE, "migrate", "saving the data of %s", target->id);
+    int failed = FIRST_FAILURE(directory_make(directory, 0700, &problem), write_last_backup(target, path, &problem));
+    if (failed == MEMORIES_CANCELLED)
+        return error_move(error, STEAL(problem));
+    if (failed) {
+        session_printf(target, MEMORIES_EVENT_WARNING, "loss",
+                       "no backup has the writes that %s has taken; they are only on its disks: %s", target->id,
+                       memories_error_message(problem));
+        return 0;
+    }
+
+    if (json_set_string(migration->journal, "backup", path))
+        return error_no_memory(error);
+    return handover_enter(migration, MIGRATION_LEAVE, error);
+}
+
 int backward_leave(struct migration *migration, memories_error **error)
 {
-    return FIRST_FAILURE(migration->target ? handover_vacate(migration, migration->target, error) : 0,
+    return FIRST_FAILURE(save_writes(migration, error),
+                         migration->target ? handover_vacate(migration, migration->target, error) : 0,
                          handover_enter(migration, MIGRATION_RETURN, error));
 }
 
@@ -83,6 +133,13 @@ int backward_return(struct migration *migration, memories_error **error)
                    "%s has the tokens, secrets and certificate authority of the time before the migration; replace "
                    "again those that you have replaced since",
                    migration->source->id);
+    const char *backup = json_get_string(migration->journal, "backup");
+    if (backup)
+        session_printf(
+            migration->source, MEMORIES_EVENT_WARNING, "migrate",
+            "the writes since the migration are in a backup; to read them: memories deploy --from %s --name NEW",
+            backup);
+
     handover_update_users(migration->source, json_get_string(migration->journal, "target"));
     handover_settle_stopped(migration->target);
     return handover_enter(migration, MIGRATION_UNDONE, error);

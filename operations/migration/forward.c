@@ -22,6 +22,7 @@
 #include "operations/session/recording.h"
 #include "operations/session/resources.h"
 #include "operations/session/secrets.h"
+#include "operations/session/topology_request.h"
 #include "operations/uses/uses.h"
 
 /* ---- While the source serves ---- */
@@ -201,6 +202,14 @@ int forward_start(struct migration *migration, memories_error **error)
                          start_target(migration, error), handover_enter(migration, MIGRATION_FINISH, error));
 }
 
+/* Before the phase FINISH no other command can remove a service. So one that is absent has never had the data. */
+static bool is_unserved(struct session *target)
+{
+    AUTO_JSON json_object *resources = session_recorded(target, NULL);
+    AUTO_JSON json_object *status = resources ? session_topology_glance(target, resources, STATUS_FOR_MIGRATION) : NULL;
+    return json_get_bool(status, "unserved", false);
+}
+
 /* Both restore methods start the programs in their phase "check". */
 bool forward_may_have_writes(const struct migration *migration)
 {
@@ -211,7 +220,9 @@ bool forward_may_have_writes(const struct migration *migration)
         return false;
 
     json_object *record = migration->target->record;
-    return !pending_is_restoring(record, "wanted") && !pending_is_restoring(record, "put");
+    if (pending_is_restoring(record, "wanted") || pending_is_restoring(record, "put"))
+        return false;
+    return phase != MIGRATION_START || !is_unserved(migration->target);
 }
 
 /* ---- When the target serves ---- */

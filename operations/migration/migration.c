@@ -1,10 +1,12 @@
 /* migration.c - opens the two deployments, takes the phases in turn, and handles a failure; see migration.h */
 #include "core/base/json.h"
+#include "operations/backup/restore.h"
 #include "operations/converge/admit.h"
 #include "operations/migration/steps.h"
 #include "operations/node/watchdog.h"
 #include "operations/record/find.h"
 #include "operations/session/events.h"
+#include "operations/session/filter.h"
 #include "operations/session/lease.h"
 #include "operations/session/options.h"
 #include "operations/session/recording.h"
@@ -49,18 +51,27 @@ static void drop_advice(memories_error *error)
     }
 }
 
-/* Neither Ctrl-C nor the time limit may leave the clients without a server. */
+/* The journal has the cause until a user has seen it. If this process is killed, the next one passes it on. */
+static int begin_rollback(struct migration *migration, const memories_error *cause, memories_error **error)
+{
+    struct session *source = migration->source;
+    const char *detail = memories_error_cause(cause);
+    AUTO_FREE char *message =
+        text_format("%s%s%s", memories_error_message(cause), detail ? ": " : "", detail ? detail : "");
+    if (message)
+        json_set_string(migration->journal, "failure", filter_text(source, message));
+
+    int failed = handover_enter(migration, MIGRATION_ABORT, error);
+    if (!source->context->purpose.remark)
+        json_object_object_del(migration->journal, "failure");
+    return failed;
+}
+
 static void roll_back(struct migration *migration, int code, memories_error **error)
 {
     struct session *source = migration->source;
-    context_hold_cancel(source->context);
-    session_set_timeout(source, 0);
-    if (migration->target)
-        session_adopt_limit(migration->target);
-
     AUTO_ERROR memories_error *problem = NULL;
-    int failed = FIRST_FAILURE(handover_enter(migration, MIGRATION_ABORT, &problem), take_phases(migration, &problem));
-    context_release_cancel(source->context);
+    int failed = FIRST_FAILURE(begin_rollback(migration, *error, &problem), take_phases(migration, &problem));
     drop_advice(*error);
 
     memories_error *outcome = NULL;
@@ -74,29 +85,47 @@ static void roll_back(struct migration *migration, int code, memories_error **er
     error_chain(error, STEAL(problem));
 }
 
+/* The advice has the id, so that nothing adds the usual one for a failed deployment, which is to delete it. */
 static void leave_to_user(struct migration *migration, int code, memories_error **error)
 {
-    const char *name = uses_name_of(migration->target->record);
+    struct session *target = migration->target;
     if (phase_of(migration) == MIGRATION_START)
         handover_enter(migration, MIGRATION_FINISH, NULL); /* if that fails, `resume` repeats the phase */
 
+    /* A pending restore bars `update`. A live one has nothing left to do in this phase. */
+    if (target->lease && restore_is_live(target->topology) && pending_is_restoring(target->record, "check"))
+        restore_end(target, NULL);
+
+    const char *id = target->id;
+    bool has_writes = forward_may_have_writes(migration);
+    bool takes_update = !pending_get(target->record, PENDING_RESTORING);
+    AUTO_FREE char *update = takes_update ? text_format(", if necessary with `memories update %s FILE`", id) : NULL;
     memories_error *outcome = NULL;
-    error_set(&outcome, code, "the migration is not rolled back, since %s may have taken writes", name);
+    error_set(&outcome, code, "the migration is not rolled back, since %s may have taken writes",
+              uses_name_of(target->record));
     error_hint(&outcome,
-               "remove the cause, if necessary by `memories update`, and run: memories resume %s; or go back with: "
-               "memories migrate %s --undo --allow-data-loss",
-               name, name);
+               "go back with: memories migrate %s --undo%s; or remove the cause%s, and finish with: memories resume %s",
+               id, has_writes ? " --allow-data-loss" : "", update ? update : "", id);
     error_chain(error, outcome);
 }
 
+/* Neither Ctrl-C nor the time limit may leave the clients without a server. */
 static void handle_failure(struct migration *migration, int code, memories_error **error)
 {
-    if (code == MEMORIES_BUSY || !migration->source || phase_of(migration) > MIGRATION_FINISH)
+    struct session *source = migration->source;
+    if (code == MEMORIES_BUSY || !source || phase_of(migration) > MIGRATION_FINISH)
         return;
+
+    context_hold_cancel(source->context);
+    session_set_timeout(source, 0);
+    if (migration->target)
+        session_adopt_limit(migration->target);
+
     if (is_before_finish(migration) && !forward_may_have_writes(migration))
         roll_back(migration, code, error);
     else if (migration->target)
         leave_to_user(migration, code, error);
+    context_release_cancel(source->context);
 }
 
 /* Returns the record of the deployment that serves. */
@@ -192,7 +221,7 @@ static int open_recorded(struct migration *migration, struct session *session, s
         return failed;
 
     json_object *journal = pending_get(session->record, PENDING_MIGRATION);
-    if (!journal)
+    if (migration_phase_of(journal) == MIGRATION_NONE)
         return 0;
     failed = open_partner(session, partner, error);
     if (failed)
@@ -208,7 +237,8 @@ static int open_recorded(struct migration *migration, struct session *session, s
 
 static int refuse_without_source(const struct migration *migration, memories_error **error)
 {
-    return error_with_hint(error, MEMORIES_NOT_FOUND, "if you need its data, deploy a backup: memories deploy --from",
+    return error_with_hint(error, MEMORIES_NOT_FOUND,
+                           "if you need its data, deploy a backup: memories deploy --from FILE --name NEW",
                            "%s, from which %s was migrated, is deleted", json_get_string(migration->journal, "source"),
                            migration->target->id);
 }
@@ -243,6 +273,23 @@ json_object *migration_resume(struct session *session, memories_error **error)
     return run(&migration, error);
 }
 
+int migration_report_failure(struct session *session, memories_error **error)
+{
+    if (!migration_failure(session->record) || session->context->purpose.remark)
+        return 0;
+
+    int failed = session->lease ? 0 : session_lock(session, error);
+    if (failed || !migration_failure(session->record))
+        return failed;
+
+    error_set(error, MEMORIES_FAILED, "the interrupted migration was rolled back; %s serves as before",
+              uses_name_of(session->record));
+    error_cause(error, "%s", migration_failure(session->record));
+    error_hint(error, "fix the cause, and run again: memories migrate %s FILE", session->id);
+    session_set_pending(session, PENDING_MIGRATION, NULL, NULL);
+    return MEMORIES_FAILED;
+}
+
 static int turn_back(struct migration *migration, uint32_t flags, memories_error **error)
 {
     enum migration_phase phase = phase_of(migration);
@@ -257,9 +304,12 @@ static int turn_back(struct migration *migration, uint32_t flags, memories_error
     bool loses_writes = forward_may_have_writes(migration);
     if (loses_writes && !(flags & MEMORIES_ALLOW_DATA_LOSS))
         return error_with_hint(error, MEMORIES_CONFLICT,
-                               "add --allow-data-loss; they stay in that deployment, which is stopped and not deleted",
+                               "add --allow-data-loss; if that deployment runs, they are saved in a backup first",
                                "%s lacks the writes that %s has taken since the migration", migration->source->id,
                                migration->target->id);
+
+    if (loses_writes && json_set_bool(migration->journal, "has_writes", true))
+        return error_no_memory(error);
 
     bool is_abort = is_before_finish(migration) && !loses_writes;
     return handover_enter(migration, is_abort ? MIGRATION_ABORT : MIGRATION_LEAVE, error);

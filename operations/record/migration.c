@@ -53,14 +53,23 @@ bool migration_has_retired(json_object *record)
            !record_has_goal(record, "deleted");
 }
 
+const char *migration_failure(json_object *record)
+{
+    if (phase_of(record) != MIGRATION_NONE)
+        return NULL;
+    return json_get_string(pending_get(record, PENDING_MIGRATION), "failure");
+}
+
 static int refuse_retired(json_object *record, memories_error **error)
 {
     json_object *journal = pending_get(record, PENDING_MIGRATION);
-    const char *id = record_id(record);
+    const char *id = record_id(record), *backup = json_get_string(journal, "backup");
     error_set(error, MEMORIES_CONFLICT, "%s has to stay stopped: %s has taken its place", id,
               json_get_string(journal, is_source(record) ? "target" : "source"));
     if (is_source(record))
         error_hint(error, "to go back to it, run: memories migrate %s --undo", id);
+    else if (backup)
+        error_hint(error, "to read its data, run: memories deploy --from %s --name NEW", backup);
     else
         error_hint(error, "delete it when you no longer need its data: memories delete %s", id);
     return MEMORIES_CONFLICT;

@@ -34,6 +34,8 @@ bool migration_is_unfinished(json_object *record);
 bool migration_holds_source(json_object *record);
 /* Whether another deployment has taken its place, so that it must stay stopped. */
 bool migration_has_retired(json_object *record);
+/* Why its last migration was rolled back, if no user has been told; or NULL. Borrowed. */
+const char *migration_failure(json_object *record);
 /* MEMORIES_CONFLICT if other work could start a second copy, or change what is being copied. */
 int migration_refuse_work(json_object *record, memories_error **error);
 

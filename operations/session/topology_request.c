@@ -129,6 +129,7 @@ json_object *session_topology_ask(struct session *session, json_object *resource
         (depth & STATUS_PARTS && json_set_bool(request, "check_parts", true)) ||
         (depth & STATUS_VERIFY && json_set_bool(request, "verify", true)) ||
         (depth & STATUS_FOR_BACKUP && json_set_bool(request, "for_backup", true)) ||
+        (depth & STATUS_FOR_MIGRATION && json_set_bool(request, "for_migration", true)) ||
         (depth & STATUS_HELD && json_set_bool(request, "held", true)) ||
         (depth & STATUS_THOROUGH && json_set_bool(request, "thorough", true)))
         return error_null(error);

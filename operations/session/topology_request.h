@@ -32,6 +32,7 @@ enum status_depth {
     STATUS_PARTS = 1 << 3,
     STATUS_FOR_BACKUP = 1 << 4,
     STATUS_HELD = 1 << 5,
+    STATUS_FOR_MIGRATION = 1 << 6,
 };
 /* The same, with some of these. user: the deployment that asks for its variables, or NULL. */
 json_object *session_topology_ask(struct session *session, json_object *resources, json_object *programs,

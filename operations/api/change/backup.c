@@ -215,6 +215,18 @@ static int refuse_unable(const struct session *session, memories_error **error)
                            "topology %s can't make backups", session->topology->name);
 }
 
+/* A retired deployment stays stopped, so only its files on this machine can be read. */
+static int pass_if_retired(struct session *session, memories_error **error)
+{
+    if (!migration_has_retired(session->record))
+        return 0;
+    if (!restore_has_files(session->topology) || !halts_machines(session))
+        return migration_refuse_work(session->record, error);
+
+    session_pass_migration(session);
+    return 0;
+}
+
 char *memories_backup(memories_context *context, const char *id, const char *file,
                       const struct memories_backup_options *options, memories_error **error)
 {
@@ -232,8 +244,8 @@ char *memories_backup(memories_context *context, const char *id, const char *fil
     AUTO_SESSION struct session *session = session_find(context, id, error);
     if (!session || refuse_unable(session, error))
         return NULL;
-    if (migration_has_retired(session->record)) /* the backup of a stopped deployment starts nothing */
-        session_pass_migration(session);
+    if (pass_if_retired(session, error))
+        return NULL;
     if (!context->purpose.remark) /* a lease would outdate its revision; such a program has asked for the status */
         session_admit_reader(session);
     return back_up(session, file, &known, error);

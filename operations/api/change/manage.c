@@ -219,9 +219,13 @@ static memories_deployment *change_goal(memories_context *context, const char *i
         say_which_is_deleted(session, id);
     if (change->reason == FOR_RESUME && migration_is_unfinished(session->record)) {
         AUTO_JSON json_object *serving = migration_resume(session, error);
-        return serving ? outcome_of(serving, error) : NULL;
+        return serving && !migration_report_failure(session, error) ? outcome_of(serving, error) : NULL;
     }
-    return carry_out(session, change, flags, error) ? NULL : outcome_of(session->record, error);
+
+    int failed = carry_out(session, change, flags, error);
+    if (!failed && change->reason == FOR_RESUME)
+        failed = migration_report_failure(session, error);
+    return failed ? NULL : outcome_of(session->record, error);
 }
 
 memories_deployment *memories_stop(memories_context *context, const char *id, uint32_t flags, memories_error **error)

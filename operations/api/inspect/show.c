@@ -17,6 +17,7 @@
 #include "operations/logs/service_tail.h"
 #include "operations/realize/assess.h"
 #include "operations/record/find.h"
+#include "operations/record/migration.h"
 #include "operations/session/addresses.h"
 #include "operations/session/filter.h"
 #include "operations/session/recorded_plugin.h"
@@ -203,6 +204,9 @@ static int add_work(json_object *status, json_object *record)
         failed = json_set_bool(status, "untried", true);
     if (!failed && record_is_interrupted(record))
         failed = json_set_bool(status, "interrupted", true);
+    if (!failed && migration_failure(record))
+        failed = json_add_format(json_ensure_array(status, "warnings"), "an interrupted migration was rolled back: %s",
+                                 migration_failure(record));
     return failed;
 }
 

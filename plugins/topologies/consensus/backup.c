@@ -1,4 +1,5 @@
 /* backup.c - chooses the member whose keys are saved, and takes its snapshot or names its database */
+#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -191,6 +192,19 @@ static int warn_of_corruption(const struct cluster *cluster, const struct member
                            cluster->deployment, member->name);
 }
 
+/* With this alarm etcd stores nothing more. `converge` disarms it in a cluster that is restored from the snapshot. */
+static int32_t end_writes(struct cluster *cluster, const struct member *member)
+{
+    const struct memories_http_response *response;
+    const char *body = plugin_format(
+        cluster->call, "{\"action\":\"ACTIVATE\",\"memberID\":\"%" PRIu64 "\",\"alarm\":\"NOSPACE\"}", member->id);
+    int32_t code = cluster_post(cluster, member, "/v3/maintenance/alarm", body, &response);
+    if (!code && response->status != 200)
+        plugin_log(cluster->call, MEMORIES_LOG_WARNING,
+                   "%s could not be closed to writes, so the backup may lack the latest ones", cluster->deployment);
+    return code;
+}
+
 int32_t consensus_backup(struct memories_call *call, const char *request)
 {
     AUTO_CLUSTER struct cluster cluster;
@@ -209,6 +223,8 @@ int32_t consensus_backup(struct memories_call *call, const char *request)
     const char *why_whole = NULL;
     if (cluster.spokesman && !data_are_lost(&cluster))
         code = cluster_note_compaction(&cluster);
+    if (!code && cluster.spokesman && json_get_bool(cluster.request, "final", false))
+        code = end_writes(&cluster, member);
     if (!code)
         code = purge_covers_backups(&cluster) ? snapshot_send_compacted(&cluster, member, &why_whole)
                                               : snapshot_send(&cluster, member);

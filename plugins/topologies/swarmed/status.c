@@ -3,6 +3,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
+#include "common/base/text.h"
 #include "plugins/topologies/swarmed/gateways/gateways.h"
 #include "plugins/topologies/swarmed/server/server.h"
 #include "plugins/topologies/swarmed/services/release_command.h"
@@ -263,6 +264,32 @@ static int add_server(struct swarm *swarm, json_object *document, const struct a
                          server_add_environment(swarm->call, swarm->spec, authority, document));
 }
 
+/* The route and the release command take no requests. A service that precedes the command, such as a database, gets
+ * none without the application, unless it publishes a port. */
+static bool may_serve_clients(const struct swarm *swarm, json_object *listed)
+{
+    if (text_equals(service_name(listed), RELEASE_SERVICE))
+        return false;
+
+    json_object *service = service_of_spec(swarm, service_name(listed));
+    if (service_is_route(service))
+        return false;
+    return !json_get(swarm->spec, "release") || !release_command_may_need(swarm, service) ||
+           json_count(json_get(service, "ports"));
+}
+
+/* Jobs run only beside their service. */
+static int add_unserved(const struct swarm *swarm, json_object *document)
+{
+    if (!json_get_bool(swarm->request, "for_migration", false) || !swarm->services_listed)
+        return 0;
+
+    json_each(swarm->services_listed, listed)
+        if (may_serve_clients(swarm, listed))
+            return 0;
+    return json_set_bool(document, "unserved", true);
+}
+
 static int32_t answer(struct swarm *swarm, const struct api_state *server, json_object *hung)
 {
     AUTO_JSON json_object *document = json_object_new_object();
@@ -286,6 +313,7 @@ static int32_t answer(struct swarm *swarm, const struct api_state *server, json_
     if (!swarm->services_listed && count.stopped < swarm->count)
         failed |= json_set_bool(document, "services_unknown", true);
     failed |= json_count(hung) ? json_set(document, "hung", json_ref(hung)) : 0;
+    failed |= add_unserved(swarm, document);
     failed |= warn_of_versions(swarm, document);
     failed |= warn_of_names(swarm, document);
     failed |= add_environment(swarm, document);

@@ -6,6 +6,7 @@
 . "$srcdir/tests/end_to_end/lib/full_disk.sh"
 command -v etcd >/dev/null || skip "etcd is not installed"
 
+description=$(realpath "$srcdir/plugins/topologies/consensus/consensus.json")
 cd "$test_dir" || exit 1
 echo "{name: notes, topology: standalone, config: {$server}}" >one.yaml
 echo "{name: notes, topology: consensus, config: {$server}}" >three.yaml
@@ -58,6 +59,7 @@ echo "the consensus answers at the same address, to the same tokens, under the s
 begin_notes
 expect 0 memories migrate notes three.yaml
 contains "$err" "writes will pause for about"
+contains "$out" "Endpoint: $MEMORIES_SERVER_URL"
 echo "$err" | finds "writes paused for"
 spaces_are_served
 end_notes "a migration"
@@ -65,6 +67,11 @@ deployments_are "app standalone running" "notes consensus running" "notes-previo
 app_reaches_notes
 expect 0 memories plan app app.yaml
 contains "$out$err" "MEMORIES_SERVER_URL is the address of one node"
+
+echo "a start from a snapshot is no sign of damage"
+grep -rh "backend from snapshot" "$MEMORIES_STATE_DIR"/local/*/nodes/*/log >recovered
+jq -r '.signs_of_damage.etcd[]' "$description" >signs
+lacks -F -f signs recovered
 
 echo "nothing starts the old one beside it"
 for verb in start heal restart resume 'update --set update.watch_s=1'; do
@@ -74,16 +81,34 @@ for verb in start heal restart resume 'update --set update.watch_s=1'; do
 done
 expect 0 memories backup notes-previous previous.backup
 
-echo "going back leaves later writes in the stopped consensus"
+echo "going back saves later writes, up to the last one, in a backup"
 remember later 'Written to the cluster'
 expect 1 memories migrate notes --undo
 contains "$err" "lacks the writes"
+LOAD_PAUSE_S=0.02 begin_notes
 expect 0 memories migrate notes --undo --allow-data-loss
+end_load "going back"
+saved=$MEMORIES_STATE_DIR/undone/$(memories show notes-next --json | jq -r .deployment_id).backup
+contains "$err" "memories deploy --from $saved"
 deployments_are "app standalone running" "notes standalone running" "notes-next consensus stopped"
 spaces_are_served
 equal "$(call GET /v1/memories/later)" 404
 app_reaches_notes
 expect 1 memories start notes-next
+expect 1 memories backup notes-next next.backup
+contains "$err" "memories deploy --from $saved"
+expect 0 memories deploy --from "$saved" --name saved
+equal "$(call GET "/v1/memories?space=$space&f=jsonl")" 200
+jq -r .text answer | sort >returned # what the old one has taken since
+sort written | comm -23 - returned >clustered
+mv clustered written
+(
+    connect saved
+    each_note_is_there_once
+    equal "$(call GET /v1/memories/later)" 200
+    remember again 'Written to the copy'
+)
+expect 0 memories delete saved
 
 echo "notes beyond etcd's quota are found while the old one serves"
 for round in 1 2 3 4 5 6 7 8 9; do equal "$(import_notes ${round}000)" 200; done

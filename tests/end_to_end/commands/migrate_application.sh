@@ -91,11 +91,29 @@ expect 0 memories migrate shop --undo --allow-data-loss
 contains "$err" "of the time before the migration"
 get /uploads | lacks later
 equal "$(get /)" "$key"
+expect 0 memories deploy --from "$MEMORIES_STATE_DIR"/undone/*.backup --name saved --json
+curl -sSf --noproxy '*' -m 20 "http://$(memories services saved --json | jq -r '.. | .addresses? // empty | .[0] // empty' | sed -n 1p)/uploads" | finds later
+expect 0 memories delete saved shop-next
+
+echo "a failing release is rolled back also with kept files"
+expect 1 memories migrate shop swarm.yaml --set 'workload.release=["false"]'
+contains "$err" "the migration was rolled back"
+equal "$(get /)" "$key"
+
+echo "after a service has had the files, the advice works"
+expect 1 memories migrate shop swarm.yaml --set 'workload.command=false'
+contains "$err" "the migration is not rolled back"
+contains "$err" "memories update"
+echo "$err" | lacks "memories delete"
+expect 0 memories status shop-previous
+contains "$out" "--undo"
+echo "$out" | lacks "memories delete"
 
 echo "a migration is not finished by a new deployment that is stopped"
-expect 0 memories delete shop-next
-expect 1 memories migrate shop swarm.yaml --set 'workload.release=["false"]'
-contains "$err" "the migration is not rolled back"
 expect 0 memories stop shop
 expect 1 memories resume shop
 contains "$err" "start it first: memories start shop"
+expect 1 memories start shop
+expect 0 memories update shop swarm.yaml
+expect 0 memories resume shop
+get /uploads | finds first

@@ -45,6 +45,49 @@ contains "$err" "it would lack the other files in the server's data directory (1
 deployments_are "notes standalone running"
 memories exec notes -- rm export.jsonl
 
+# kill_in_pause COMMAND… - kills it when the old deployment has stopped; its watchdog goes on
+kill_in_pause() {
+    rm -f progress
+    mkfifo progress
+    "$@" 2>progress &
+    grep -q "reading the data" progress
+    kill -KILL $! || :
+    wait $! || :
+}
+
+echo "a rollback by the watchdog is reported"
+kill_in prepare migrate notes cluster.yaml
+memories exec notes -- touch export.jsonl
+expect 1 "$MEMORIES_LIBEXEC_DIR/memories-watchdog" "$(id_of notes)" 0 finish "$MEMORIES_STATE_DIR" ""
+expect 0 memories status notes
+contains "$out" "an interrupted migration was rolled back"
+expect 1 memories resume notes
+contains "$err" "the interrupted migration was rolled back"
+contains "$err" "it would lack the other files"
+expect 0 memories resume notes
+memories exec notes -- rm export.jsonl
+
+echo "the watchdog updates the users"
+echo '{name: app, topology: standalone, config: {uses: [notes], update: {watch_s: 0}, workload: {command: [sleep, infinity]}}}' >app.yaml
+expect 0 memories deploy app.yaml
+kill_in_pause memories migrate notes cluster.yaml
+is_done() { [ "$(phase)" = "done" ]; }
+wait_until 120 is_done
+equal "$(memories status app --json | jq -r '.uses[0].deployment_id')" "$(id_of notes)"
+
+echo "a user that has not followed is advised to"
+point=0
+until [ "$(memories show app --json | jq -r .status)" = interrupted ]; do
+    point=$((point + 1))
+    killed_at $point stop app
+    equal "$code" 137
+done
+expect 0 memories migrate notes --undo --allow-data-loss
+expect 0 memories status app
+contains "$out" "has been replaced by a migration; run: memories update $(id_of app)"
+expect 0 memories delete app
+expect 0 memories delete notes-next
+
 echo "the agent finishes a rollback that was killed"
 kill_in prepare migrate notes cluster.yaml
 kill_in abort migrate notes --undo
