@@ -3,10 +3,25 @@
 #define COMMON_PRODUCT_WORKLOAD_H
 
 #include "common/base/json.h"
+#include "common/base/text.h"
 
 /* A swarm's node that builds the workload, and its volume with %d and the kept paths. */
 #define BUILDER "manager-1"
 #define WORKLOAD_VOLUME "memories-workload"
+/* %d in a swarm's containers. */
+#define WORKLOAD_DATA "/memories/data"
+/* Below %d: the kept paths, and a standalone's volumes. */
+#define WORKLOAD_KEPT ".kept"
+#define WORKLOAD_VOLUMES ".volumes"
+
+/* The rest of a path that is `top` or lies below it, without a slash before it; or NULL. */
+static inline const char *workload_path_within(const char *path, const char *top)
+{
+    const char *rest = text_after(path, top);
+    if (!rest || (*rest && *rest != '/'))
+        return NULL;
+    return *rest ? rest + 1 : rest;
+}
 
 /* The path of the Dockerfile that config.workload is built from; or NULL. */
 static inline const char *build_dockerfile(json_object *workload)

@@ -25,8 +25,8 @@ struct archive_command {
     const char *words[20];
 };
 struct archive_command archive_command(const char *file, const char *directory, const char *exclusion);
-/* The words of a command that lists what such an archive would have, but for directories: "BYTES NAME" and a NUL for
- * each. left_out: one more path within the directory, or NULL. */
+/* The words of a command that lists what such an archive would have, with sockets and without directories. Each entry
+ * is "TYPE BYTES NAME" and a link's target, both ended by a NUL. left_out: one more path in the directory, or NULL. */
 struct archive_command archive_list_command(const char *directory, const char *left_out);
 /* Runs a tar command, on this machine or through a login, whose own failure has the exit code lost_code (0: none).
  * changes: NULL if files must not change while they are read; otherwise an array, which gets a text for those that did.

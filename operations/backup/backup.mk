@@ -16,4 +16,5 @@ operations_sources += \
 	%D%/restore.c %D%/restore.h \
 	%D%/restore_files.c \
 	%D%/restore_live.c \
-	%D%/restore_record.c %D%/restore_record.h
+	%D%/restore_record.c %D%/restore_record.h \
+	%D%/surroundings.c %D%/surroundings.h

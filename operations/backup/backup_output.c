@@ -13,6 +13,7 @@
 #include "operations/archive/bundles.h"
 #include "operations/backup/backup_secrets.h"
 #include "operations/backup/backup_tokens.h"
+#include "operations/backup/surroundings.h"
 #include "operations/bootstrap/shipment.h"
 #include "operations/data/coverage.h"
 #include "operations/data/data_check.h"
@@ -45,6 +46,7 @@ static json_object *make_header(const struct backup_output *output, bool is_seal
     if (json_set_bool(header, "has_server", has_server))
         return error_null(error);
     if (backup_output_put_header(session, header, error) ||
+        surroundings_put(session, output->lineage.omitted, header, error) ||
         (has_server &&
          backup_tokens_put(session->context, session->id, record_config(session->record), header, error)) ||
         (!is_sealed && backup_secrets_seal(session, header, error)))

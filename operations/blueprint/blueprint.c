@@ -17,6 +17,7 @@
 #include "operations/blueprint/secret_values.h"
 #include "operations/bootstrap/notes.h"
 #include "operations/config/config.h"
+#include "operations/record/pending.h"
 #include "operations/record/record.h"
 #include "operations/record/software.h"
 
@@ -36,6 +37,7 @@ void blueprint_clear(struct blueprint *blueprint)
     json_object_put(blueprint->machine);
     json_object_put(blueprint->baseline);
     json_object_put(blueprint->planned);
+    json_object_put(blueprint->pins);
     *blueprint = (struct blueprint){ 0 };
 }
 
@@ -164,6 +166,8 @@ json_object *blueprint_new_record(const struct blueprint *blueprint, const char 
         record_set_created_at_ms(record, now) || record_set_updated_at_ms(record, now) ||
         record_set_generation(record, 1) || record_set_config(record, json_ref(config->config)) ||
         blueprint_put(blueprint, record) || software_put(record, record, blueprint->topology, blueprint->provider))
+        return NULL;
+    if (json_first_entry(blueprint->pins) && pending_put(record, record, PENDING_TOOLS, json_ref(blueprint->pins)))
         return NULL;
     return STEAL(record);
 }

@@ -51,6 +51,7 @@ struct blueprint {
     json_object *baseline, *planned; /* with it: the topology's answers to the recorded request, and to this one */
     /* Borrowed. The caller sets the record of the deployment whose place a new one takes; or NULL. */
     json_object *predecessor;
+    json_object *pins; /* of ready images, which a new record gets from a backup or its predecessor; or NULL */
     /* What blueprint_plan was given, to plan again with other ports. */
     const memories_context *context;
     const struct plugin *topology, *provider;

@@ -38,7 +38,8 @@ static int add_node(json_object *found, struct session *session, json_object *re
     AUTO_ERROR memories_error *problem = NULL;
     AUTO_JSON json_object *answer = receiver_query(session, resources, node, "written", NULL, &problem);
     const char *caches = json_get_string(answer, "caches");
-    if (caches && json_add_object(found, JSON_TEXT("name", "caches"), JSON_TEXT("node", json_get_string(node, "name")),
+    const char *name = shipment_has_containers(shipment_of(node)) ? WRITTEN_IN_CONTAINERS : "caches";
+    if (caches && json_add_object(found, JSON_TEXT("name", name), JSON_TEXT("node", json_get_string(node, "name")),
                                   JSON_TEXT("message", caches), JSON_BOOL("transient", true)))
         return MEMORIES_NO_MEMORY;
 

@@ -4,6 +4,9 @@
 
 #include "operations/session/session.h"
 
+/* The name of the entry with "transient" if the node has containers: nothing tells whether their files are caches. */
+#define WRITTEN_IN_CONTAINERS "files in containers"
+
 /* [{"name", "node", "message"}] for each node that has such files, and with "unchecked" for each that can't say. Caches
  * have an entry with "transient". New reference; NULL without memory. */
 json_object *written_files_find(struct session *session, json_object *resources);

@@ -15,6 +15,7 @@
 #include "operations/backup/node_data.h"
 #include "operations/backup/restore.h"
 #include "operations/backup/restore_record.h"
+#include "operations/backup/surroundings.h"
 #include "operations/converge/admit.h"
 #include "operations/data/inventory_report.h"
 #include "operations/data/written_files.h"
@@ -74,15 +75,17 @@ static int list_files(struct session *source, const char *path, memories_error *
     return failed ? error_move(error, STEAL(problem)) : 0;
 }
 
-static json_object *sort_files(const struct survey *survey, memories_error **error)
+static json_object *sort_files(const struct survey *survey, json_object *surroundings, memories_error **error)
 {
     struct session *source = survey->source;
     const struct transfer_target *wanted = survey->wanted;
-    const struct transfer_side from =
+    struct transfer_side from =
         transfer_side_of_spec(source->topology->name, record_config(source->record), record_spec(source->record));
     const struct transfer_side to = transfer_side_of_spec(survey->target->topology->name, wanted->config, wanted->spec);
+    from.surroundings = surroundings;
+
     AUTO_FREE char *path = text_format("%s/files", survey->directory);
-    AUTO_JSON json_object *options = converter_options(transfer_content_of(from, to), wanted);
+    AUTO_JSON json_object *options = converter_options(from, to, wanted->spec);
     if (!path || !options)
         return error_null(error);
     if (list_files(source, path, error))
@@ -99,28 +102,22 @@ static json_object *sort_files(const struct survey *survey, memories_error **err
 
 int survey_add_omitted(json_object *omitted, json_object *losses)
 {
-    json_each(omitted, item) {
-        if (json_get(item, "deployment_id") || !json_get(item, "excluded"))
-            continue;
-
-        AUTO_FREE char *text = inventory_describe(item);
-        if (!text || json_set_string(losses, json_get_string(item, "name"), text))
-            return MEMORIES_NO_MEMORY;
-    }
-    return 0;
+    return surroundings_name_omitted(omitted, losses);
 }
 
-static int add_omitted(struct session *source, json_object *losses, memories_error **error)
+/* As a backup's header would have them. Caches, and data of which the node can't tell, get a warning. */
+static int find_surroundings(struct session *source, json_object *surroundings, memories_error **error)
 {
     struct backup_lineage lineage;
-    int failed = backup_lineage_find(&lineage, source, error);
-    if (!failed && survey_add_omitted(lineage.omitted, losses))
-        failed = error_no_memory(error);
+    int failed = FIRST_FAILURE(backup_lineage_find(&lineage, source, error),
+                               surroundings_put(source, lineage.omitted, surroundings, error));
 
     json_each_while(lineage.omitted, item, !failed) {
-        AUTO_FREE char *text = json_get(item, "unchecked") ? inventory_describe(item) : NULL;
-        if (text && !json_get(item, "deployment_id"))
-            session_printf(source, MEMORIES_EVENT_WARNING, "migrate", "this may stay behind: %s", text);
+        bool is_loss = json_get(json_get(surroundings, "omitted"), json_get_string(item, "name"));
+        AUTO_FREE char *text = is_loss || json_get(item, "deployment_id") ? NULL : inventory_describe(item);
+        if (text)
+            session_printf(source, MEMORIES_EVENT_WARNING, "migrate", "this %s behind: %s",
+                           json_get(item, "unchecked") ? "may stay" : "stays", text);
     }
     backup_lineage_clear(&lineage);
     return failed;
@@ -190,12 +187,17 @@ static json_object *take(const struct survey *survey, memories_error **error)
     if (written_files_check_volumes(survey->source, survey->wanted->spec, error))
         return NULL;
 
-    AUTO_JSON json_object *found = sort_files(survey, error);
+    AUTO_JSON json_object *surroundings = json_object_new_object();
+    if (!surroundings)
+        return error_null(error);
+    if (find_surroundings(survey->source, surroundings, error))
+        return NULL;
+
+    AUTO_JSON json_object *found = sort_files(survey, surroundings, error);
     if (!found)
         return NULL;
 
-    int failed = FIRST_FAILURE(add_omitted(survey->source, json_get(found, "losses"), error),
-                               require_disk_space(survey, found, error), try_quota(survey, found, error));
+    int failed = FIRST_FAILURE(require_disk_space(survey, found, error), try_quota(survey, found, error));
     return failed ? NULL : STEAL(found);
 }
 

@@ -1,9 +1,8 @@
 /* compatibility.c - what can pass from one configuration to another, see transfer.h */
 #include "operations/transfer/transfer.h"
 
-#include <string.h>
-
 #include "core/base/json.h"
+#include "operations/blueprint/used.h"
 
 static bool is_topology(struct transfer_side side, const char *name)
 {
@@ -17,7 +16,7 @@ static bool has_workload(struct transfer_side side)
 
 struct transfer_side transfer_side_of_spec(const char *topology, json_object *config, json_object *spec)
 {
-    return (struct transfer_side){ topology, config, json_get(spec, "own_program") };
+    return (struct transfer_side){ topology, config, json_get(spec, "own_program"), .used = uses_get(spec, "used") };
 }
 
 /* The rules of the topologies of 1.1.0 and earlier, whose backups do not tell it. */
@@ -34,7 +33,9 @@ static bool older_backup_has_server(struct transfer_side side)
 struct transfer_side transfer_side_of_backup(json_object *header)
 {
     struct transfer_side side = { .topology = json_get_string_or(header, "topology", "unknown"),
-                                  .config = json_get(header, "config") };
+                                  .config = json_get(header, "config"),
+                                  .used = json_get_object(header, "used"),
+                                  .surroundings = header };
     side.has_server = json_get_bool(header, "has_server", older_backup_has_server(side));
     return side;
 }
@@ -44,39 +45,4 @@ enum transfer_content transfer_content_of(struct transfer_side from, struct tran
     if (from.has_server && to.has_server)
         return TRANSFER_NOTES;
     return has_workload(from) && has_workload(to) ? TRANSFER_FILES : TRANSFER_NOTHING;
-}
-
-/* ---- Volumes ---- */
-
-/* A volume is "NAME:/PATH". */
-static int add_volumes(json_object *names, json_object *owner)
-{
-    json_each_string(json_get_array(owner, "volumes"), volume) {
-        AUTO_FREE char *name = strndup(volume, strcspn(volume, ":"));
-        if (!name || (*name && !json_has_string(names, name) && json_add_string(names, name)))
-            return MEMORIES_NO_MEMORY;
-    }
-    return 0;
-}
-
-/* Services are a list or a mapping. */
-static int add_volumes_of_services(json_object *names, json_object *owner)
-{
-    int failed = 0;
-    json_each(json_get_array(owner, "services"), listed)
-        failed |= add_volumes(names, listed);
-    json_each_member(json_get_object(owner, "services"), name, mapped)
-        failed |= add_volumes(names, mapped);
-    return failed;
-}
-
-json_object *transfer_workload_volumes(json_object *config)
-{
-    json_object *workload = json_get(config, "workload");
-    AUTO_JSON json_object *names = json_object_new_array();
-    if (!names || add_volumes(names, workload) || add_volumes_of_services(names, workload))
-        return NULL;
-
-    json_sort_strings(names);
-    return STEAL(names);
 }

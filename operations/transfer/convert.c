@@ -100,7 +100,8 @@ static int warn_of_changes(const struct conversion *conversion, memories_error *
 /* Without what refers to the former data or nodes: their lineages, and the bundles that they have worked with. */
 static json_object *make_header(const struct conversion *conversion, memories_error **error)
 {
-    static const char *const dropped[] = { "data", "losses", "emptied", "gone", "bundles", "archive_origin" };
+    static const char *const dropped[] = { "data",    "losses",         "emptied", "gone",
+                                           "bundles", "archive_origin", "omitted", "data_directory" };
     AUTO_JSON json_object *header = json_copy(conversion->file->header);
     if (json_set_string(header, "topology", conversion->to.topology))
         return error_null(error);
@@ -240,7 +241,7 @@ memories_backup_file *transfer_convert(struct session *session, const struct tra
     if (json_get(whole, "config"))
         from.config = json_get(whole, "config");
 
-    AUTO_JSON json_object *options = converter_options(transfer_content_of(from, to), target);
+    AUTO_JSON json_object *options = converter_options(from, to, target->spec);
     AUTO_BACKUP_SOURCE memories_backup_file *converted =
         options ? backup_source_new(source->name, source->parent, error) : error_null(error);
     const struct conversion conversion = { session, target, source, &file, from, to, options };

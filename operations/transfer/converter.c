@@ -2,14 +2,17 @@
 #include "operations/transfer/converter.h"
 
 #include <errno.h>
+#include <string.h>
 
 #include "common/base/child.h"
+#include "common/base/json_walk.h"
 #include "common/product/installation.h"
 #include "common/product/transfer.h"
 #include "common/product/workload.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
 #include "operations/archive/source.h"
+#include "operations/transfer/places.h"
 
 #define REPORT_BYTES_MAX (1u << 20)
 
@@ -24,20 +27,35 @@ static bool has_data_directory(json_object *spec)
     return !json_get(spec, "services");
 }
 
-json_object *converter_options(enum transfer_content content, const struct transfer_target *target)
+static int names_data(json_object *text, void *unused)
+{
+    for (const char *at = json_object_get_string(text); (at = strchr(at, '%')) && at[1]; at += 2)
+        if (at[1] == 'd')
+            return true;
+    return false;
+}
+
+/* A standalone's programs also have %d as their home. A swarm may have it only for its kept paths. */
+static bool sees_only_kept(json_object *config, json_object *spec)
+{
+    return json_get(spec, "services") && !json_each_text(json_get(config, "workload"), NULL, names_data, NULL);
+}
+
+json_object *converter_options(struct transfer_side from, struct transfer_side to, json_object *spec)
 {
     AUTO_JSON json_object *options = json_object_new_array();
-    if (content == TRANSFER_NOTES)
+    if (transfer_content_of(from, to) == TRANSFER_NOTES)
         return STEAL(options);
 
-    AUTO_JSON json_object *volumes = transfer_workload_volumes(target->config);
-    int failed = !volumes || json_add_string(options, "--files");
-    if (has_data_directory(target->spec))
+    const char *directory = json_get_string_or(from.surroundings, "data_directory", WORKLOAD_DATA);
+    int failed = json_add_string(options, "--files") || json_add_format(options, "--previous-data=%s", directory) ||
+                 places_add_options(from, to, options);
+    if (has_data_directory(spec))
         failed |= json_add_string(options, "--data-directory");
-    if (images_has_own(json_get(target->config, "workload")))
+    if (sees_only_kept(to.config, spec))
+        failed |= json_add_string(options, "--only-kept");
+    if (images_has_own(json_get(to.config, "workload")))
         failed |= json_add_string(options, "--in-container");
-    json_each_string(volumes, name)
-        failed |= json_add_format(options, "--volume=%s", name);
     return failed ? NULL : STEAL(options);
 }
 

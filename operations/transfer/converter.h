@@ -5,8 +5,8 @@
 #include "operations/archive/writer.h"
 #include "operations/transfer/transfer.h"
 
-/* The options that say what the target takes. New reference; NULL without memory. */
-json_object *converter_options(enum transfer_content content, const struct transfer_target *target);
+/* The options that say what the target, which has this spec, takes. New reference; NULL without memory. */
+json_object *converter_options(struct transfer_side from, struct transfer_side to, json_object *spec);
 
 /* Counts the data of a backup, and returns the report. With a writer, that gets them for the session's topology. New
  * reference. */

@@ -6,7 +6,9 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/backup/backup_tokens.h"
+#include "operations/blueprint/used.h"
 #include "operations/bootstrap/notes.h"
+#include "operations/transfer/places.h"
 
 /* ---- Tokens ---- */
 
@@ -61,6 +63,44 @@ static int note_changed_token(const char *title, json_object *before, json_objec
     return notes_warn(notes, "config.server.gateway.tokens", text);
 }
 
+/* ---- Used deployments ---- */
+
+/* The id of the entry of `uses` with this name, or with this id, which may be NULL; or NULL. */
+static const char *find_used(json_object *used, const char *name, const char *id)
+{
+    json_object *names = json_get_array(used, "names"), *ids = json_get_array(used, "ids");
+    for (size_t i = 0; i < json_count(ids); i++)
+        if (text_equals(json_string_at(names, i), name) || text_equals(json_string_at(ids, i), id))
+            return json_string_at(ids, i);
+    return NULL;
+}
+
+/* NULL if it has none, or if that is unknown. */
+static const char *database_in(json_object *used, const char *id)
+{
+    return id ? json_get_string(json_get(json_get(used, "accounts"), id), "name") : NULL;
+}
+
+/* A backup of 1.1.0 or earlier has only the configuration's entry. */
+static int add_lost_use(struct transfer_side from, struct transfer_side to, json_object *entry, json_object *losses)
+{
+    const char *name = uses_entry_name(entry), *id = find_used(from.used, name, NULL);
+    const char *new_id = find_used(to.used, name, id), *gets = database_in(to.used, new_id);
+    const char *had = from.used ? database_in(from.used, id) : json_get_string(entry, "database");
+    AUTO_FREE char *kind = text_format("the use of %s", name);
+    if (!kind)
+        return MEMORIES_NO_MEMORY;
+
+    if (!new_id)
+        return json_set_format(losses, kind, "%s, whose data stay there: add it to `uses`", kind);
+    if (!had || text_equals(had, gets))
+        return 0;
+    return json_set_format(losses, kind,
+                           "the database %s of %s, since the application would get %s: write uses: [{name: %s, "
+                           "database: %s}]",
+                           had, name, gets ? gets : "none", name, had);
+}
+
 /* ---- Losses ---- */
 
 /* Their programs may write these files only when they stop. */
@@ -73,16 +113,30 @@ static int add_stores(json_object *workload, json_object *losses)
     return json_get(workload, "cache") ? json_set_string(losses, TRANSFER_LOSS_CACHE, "the keys of workload.cache") : 0;
 }
 
+static int add_left_out(json_object *report, json_object *losses)
+{
+    int failed = 0;
+    json_each_member(json_get_object(report, "left_out"), kind, count) {
+        const char *advice = json_get_string(json_get(report, "advice"), kind);
+        failed |= json_set_format(losses, kind, "the %s (%" PRId64 ")%s%s", kind, json_object_get_int64(count),
+                                  advice ? ": " : "", advice ? advice : "");
+    }
+    return failed;
+}
+
 json_object *transfer_list_losses(struct transfer_side from, struct transfer_side to, bool is_new, json_object *report)
 {
     AUTO_JSON json_object *losses = json_object_new_object();
-    int failed = !losses;
-    json_each_member(json_get_object(report, "left_out"), kind, count)
-        failed |= json_set_format(losses, kind, "the %s (%" PRId64 ")", kind, json_object_get_int64(count));
+    int failed = !losses || add_left_out(report, losses) || add_stores(json_get(from.config, "workload"), losses) ||
+                 json_set_all(losses, json_get_object(from.surroundings, "omitted"));
+    if (transfer_content_of(from, to) == TRANSFER_FILES)
+        failed |= places_add_losses(from, to, losses);
 
-    failed |= add_stores(json_get(from.config, "workload"), losses);
+    /* A deployment that exists keeps its own tokens and databases. */
     if (is_new)
         failed |= compare_tokens(from, to, add_lost_token, losses);
+    json_each_while(json_get_array(from.config, "uses"), entry, is_new)
+        failed |= add_lost_use(from, to, entry, losses);
     return failed ? NULL : STEAL(losses);
 }
 
@@ -111,21 +165,9 @@ int transfer_refuse_unannounced(json_object *losses, json_object *announced, mem
 
 /* ---- Changes ---- */
 
-/* The files are there, but nothing leads the programs to them. */
-static int note_unkept(struct transfer_side from, struct transfer_side to, json_object *notes)
-{
-    json_object *kept = json_get_array(json_get(to.config, "workload"), "keep");
-    json_each_string(json_get_array(json_get(from.config, "workload"), "keep"), path) {
-        AUTO_FREE char *text = text_format("it lacks %s, so the programs do not see the files of that path", path);
-        if (!json_has_string(kept, path) && notes_warn(notes, "config.workload.keep", text))
-            return MEMORIES_NO_MEMORY;
-    }
-    return 0;
-}
-
 int transfer_note_changes(struct transfer_side from, struct transfer_side to, bool is_new, json_object *notes)
 {
     if (transfer_content_of(from, to) == TRANSFER_FILES)
-        return note_unkept(from, to, notes);
+        return places_note_unkept(from, to, notes);
     return is_new ? compare_tokens(from, to, note_changed_token, notes) : 0;
 }

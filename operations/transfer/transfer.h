@@ -15,6 +15,8 @@ struct transfer_side {
     const char *topology;
     json_object *config;
     bool has_server;
+    json_object *used;         /* "used" of operations/blueprint/used.h; or NULL */
+    json_object *surroundings; /* of a source: see operations/backup/surroundings.h */
 };
 
 struct transfer_target {
@@ -32,8 +34,6 @@ struct transfer_side transfer_side_of_spec(const char *topology, json_object *co
 struct transfer_side transfer_side_of_backup(json_object *header);
 /* What both sides have: the Memories Server, or a workload. */
 enum transfer_content transfer_content_of(struct transfer_side from, struct transfer_side to);
-/* The names of the volumes of a workload and its services, sorted. New reference; NULL without memory. */
-json_object *transfer_workload_volumes(json_object *config);
 
 /* ---- losses.c: what stays behind, or changes ---- */
 

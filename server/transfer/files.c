@@ -14,7 +14,6 @@
 #include "common/product/workload.h"
 #include "server/transfer/members.h"
 
-#define KEPT ".kept"
 #define DATA_DIRECTORY_MODE 0750
 /* The user of an image that a swarm builds by a language's recipe. */
 #define RECIPE_USER 65532
@@ -37,7 +36,7 @@ static bool is_taken(const struct location *location, const void *context)
         return text_is_among(location->place, transfer->volumes.items, transfer->volumes.count);
 
     return transfer->has_data_directory && !member_is_record(location) && !member_store_kind(location) &&
-           strcmp(location->path, VOLUMES);
+           strcmp(location->path, WORKLOAD_VOLUMES);
 }
 
 static int find_container_user(const struct pax_member *member, void *context, struct problem *problem)
@@ -61,7 +60,7 @@ static char *name_in_target(const struct pass *pass, const char *path, bool is_d
     if (pass->transfer->to == SWARMED)
         return text_format(BUILDER "/%s/%s%s", pass->place, path, end);
     if (strcmp(pass->place, WORKLOAD_VOLUME))
-        return text_format("./" VOLUMES "/%s/%s%s", pass->place, path, end);
+        return text_format("./" WORKLOAD_VOLUMES "/%s/%s%s", pass->place, path, end);
     return text_format("./%s%s", path, end);
 }
 
@@ -90,7 +89,7 @@ static void set_owner_in_swarm(const struct pass *pass, struct pax_member *membe
 static void set_owner_on_standalone(const struct pass *pass, const char *path, struct pax_member *member)
 {
     bool is_in_volume = strcmp(pass->place, WORKLOAD_VOLUME);
-    if (is_in_volume || (pass->transfer->is_in_container && text_begins_with(path, KEPT "/"))) {
+    if (is_in_volume || (pass->transfer->is_in_container && text_begins_with(path, WORKLOAD_KEPT "/"))) {
         member->user += CONTAINER_FIRST_ID;
         member->group += CONTAINER_FIRST_ID;
     } else if (!*path) {
@@ -127,7 +126,7 @@ static int take_member(const struct pax_member *member, void *context, struct pr
 {
     struct pass *pass = context;
     const struct location location = member_locate(pass->transfer, member->name);
-    if (strcmp(location.place, pass->place) || !is_taken(&location, pass->transfer))
+    if (strcmp(location.place, pass->place) || !is_taken(&location, pass->transfer) || member_is_special(member))
         return 0;
 
     if (!*location.path && pass->has_root)

@@ -20,19 +20,23 @@ static const char usage[] =
     "  --offset N           where they begin (default: 0)\n"
     "  --from TOPOLOGY      whose data they are: standalone, consensus or swarmed\n"
     "  --to TOPOLOGY        write them to standard output as the data of this one\n"
-    "  --list               FILE only lists the files, each as BYTES NAME and a NUL: report those without a place\n"
+    "  --list               FILE only lists the files, as by find -printf '%y %s %P\\0%l\\0'; it gets only a report\n"
     "  --scratch DIRECTORY  an empty directory, which also gets " TRANSFER_REPORT "\n"
     "\n"
     "A workload's files, in place of notes:\n"
     "  --files              take these\n"
     "  --data-directory     the target has a place for %d\n"
     "  --volume NAME        the target has this volume; may be repeated\n"
+    "  --move NAME:PATH     that volume gets this directory of a standalone's %d; may be repeated\n"
+    "  --keep PATHS         the target keeps these, a JSON array\n"
+    "  --only-kept          its programs see no other files of %d\n"
+    "  --previous-data PATH where the source had %d\n"
     "  --in-container       the workload is an image, and not built by a recipe\n"
     "  --help               print this text\n"
     "  --version            print the version\n";
 
 struct options {
-    const char *file;
+    const char *file, *keep;
     long offset;
 };
 
@@ -63,6 +67,10 @@ static void read_options(int count, char **arguments, struct options *options, s
         { "files", .flag = &transfer->takes_files },
         { "data-directory", .flag = &transfer->has_data_directory },
         { "volume", .values = &transfer->volumes },
+        { "move", .values = &transfer->moves },
+        { "keep", .text = &options->keep },
+        { "only-kept", .flag = &transfer->sees_only_kept },
+        { "previous-data", .text = &transfer->previous_data },
         { "in-container", .flag = &transfer->is_in_container },
     };
     const struct command_line line = { TRANSFER_PROGRAM, usage, rules, ARRAY_COUNT(rules), PACKAGE_VERSION, NULL };
@@ -98,6 +106,10 @@ static int run(const struct options *options, struct transfer *transfer, struct 
     if (options->offset > info.st_size)
         return FAIL(problem, "--offset: %s is shorter", options->file);
     transfer->source = (struct source){ file, (uint64_t)options->offset, (uint64_t)(info.st_size - options->offset) };
+
+    AUTO_JSON json_object *keep = transfer->keep = json_tokener_parse(options->keep ? options->keep : "[]");
+    if (!json_object_is_type(keep, json_type_array))
+        return FAIL(problem, "--keep: expected a JSON array");
 
     AUTO_JSON json_object *report = transfer->report = json_object_new_object();
     if (!report)

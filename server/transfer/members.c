@@ -4,6 +4,7 @@
  *     place          standalone         swarmed
  *     %d             ./                 NODE/memories-workload/
  *     volume NAME    ./.volumes/NAME/   NODE/NAME/
+ *     a moved one    ./PATH/            NODE/NAME/
  *     the notes      ./                 NODE/memories-db/
  */
 #include "server/transfer/members.h"
@@ -16,6 +17,7 @@
 #include "common/product/notes.h"
 #include "common/product/transfer.h"
 #include "common/product/workload.h"
+#include "server/transfer/unseen.h"
 
 /* ---- Places ---- */
 
@@ -28,14 +30,47 @@ static struct location split(const char *name)
     return location;
 }
 
+/* The deepest directory counts, as with mounts. The path is NULL if none has the name. */
+static struct location locate_moved(const struct transfer *transfer, const char *name)
+{
+    struct location best = { 0 };
+    for (size_t i = 0; i < transfer->moves.count; i++) {
+        const char *move = transfer->moves.items[i], *colon = strchr(move, ':');
+        const char *path = colon ? workload_path_within(name, colon + 1) : NULL;
+        if (!path || (best.path && path <= best.path))
+            continue;
+
+        best.path = path;
+        snprintf(best.place, sizeof best.place, "%.*s", (int)(colon - move), move);
+    }
+    return best;
+}
+
+/* A standalone may still have the files of an earlier volume whose name a moved directory gets. */
+static struct location locate_in_volumes(const struct transfer *transfer, const char *name)
+{
+    struct location location = split(name);
+    int length = (int)strcspn(name, "/");
+    for (size_t i = 0; i < transfer->moves.count; i++) {
+        const char *rest = text_after(transfer->moves.items[i], location.place);
+        if (rest && *rest == ':')
+            snprintf(location.place, sizeof location.place, "%.*s that no service mounts", length, name);
+    }
+    return location;
+}
+
 struct location member_locate(const struct transfer *transfer, const char *name)
 {
-    const char *in_node = strchr(name, '/'), *in_volumes = text_after(name, VOLUMES "/");
+    const char *in_node = strchr(name, '/'), *in_volumes = text_after(name, WORKLOAD_VOLUMES "/");
     if (transfer->from == SWARMED)
         return in_node ? split(in_node + 1) : (struct location){ "", name };
     if (!transfer->takes_files)
         return (struct location){ NOTES_VOLUME, name };
-    return in_volumes ? split(in_volumes) : (struct location){ WORKLOAD_VOLUME, name };
+
+    const struct location moved = locate_moved(transfer, name);
+    if (moved.path)
+        return moved;
+    return in_volumes ? locate_in_volumes(transfer, in_volumes) : (struct location){ WORKLOAD_VOLUME, name };
 }
 
 bool member_is_record(const struct location *location)
@@ -54,9 +89,43 @@ const char *member_store_kind(const struct location *location)
     return !strcmp(first.place, ".redis") ? TRANSFER_LOSS_CACHE : NULL;
 }
 
+bool member_is_special(const struct pax_member *member)
+{
+    return member->kind == PAX_SOCKET || member->kind == PAX_CHARACTER_DEVICE || member->kind == PAX_BLOCK_DEVICE;
+}
+
 /* ---- Walks ---- */
 
-/* Each entry is "BYTES NAME", and ends with a NUL. */
+/* type: as find prints it. */
+static char kind_of_type(char type)
+{
+    switch (type) {
+    case 'l':
+        return PAX_SYMBOLIC_LINK;
+    case 'c':
+        return PAX_CHARACTER_DEVICE;
+    case 'b':
+        return PAX_BLOCK_DEVICE;
+    case 's':
+        return PAX_SOCKET;
+    default:
+        return PAX_FILE;
+    }
+}
+
+/* entry: "TYPE BYTES NAME" */
+static bool read_entry(const char *entry, const char *link, struct pax_member *member)
+{
+    if (!*entry || entry[1] != ' ')
+        return false;
+
+    char *end;
+    *member = (struct pax_member){ .kind = kind_of_type(*entry), .bytes = strtoull(entry + 2, &end, 10), .link = link };
+    member->name = end + 1;
+    return *end == ' ';
+}
+
+/* A NUL ends each entry, and the target of a link that follows it. */
 static int walk_list(const struct source *source, pax_visitor *visit, void *context, struct problem *problem)
 {
     int copy = dup(source->fd);
@@ -66,12 +135,11 @@ static int walk_list(const struct source *source, pax_visitor *visit, void *cont
     rewind(list);
 
     int status = 0;
-    AUTO_FREE char *entry = NULL;
-    for (size_t room = 0; !status && getdelim(&entry, &room, '\0', list) > 0;) {
-        char *end;
-        struct pax_member member = { .kind = PAX_FILE, .bytes = strtoull(entry, &end, 10) };
-        member.name = end + 1;
-        status = *end == ' ' ? visit(&member, context, problem) : FAIL(problem, "the list of files is damaged");
+    AUTO_FREE char *entry = NULL, *link = NULL;
+    for (size_t room = 0, link_room = 0; !status && getdelim(&entry, &room, '\0', list) > 0;) {
+        struct pax_member member;
+        bool is_sound = getdelim(&link, &link_room, '\0', list) > 0 && read_entry(entry, link, &member);
+        status = is_sound ? visit(&member, context, problem) : FAIL(problem, "the list of files is damaged");
     }
 
     if (!status && !feof(list))
@@ -118,10 +186,24 @@ static const char *name_kind(const struct transfer *transfer, const struct locat
     return text;
 }
 
+/* NULL if the configuration can't help. */
+static const char *advise(const struct transfer *transfer, const struct location *location)
+{
+    if (!transfer->takes_files || !*location->place || !strcmp(location->place, NOTES_VOLUME))
+        return NULL;
+    if (member_store_kind(location))
+        return NULL;
+    if (!strcmp(location->place, WORKLOAD_VOLUME))
+        return "add workload.keep, or use %d";
+    if (*location->place == '.')
+        return "give that service a new volume at the path of each VOLUME";
+    return "give the workload a volume of that name";
+}
+
 static int enter_member(const struct pax_member *member, void *context, struct problem *problem)
 {
     struct account *account = context;
-    if (member->kind == PAX_DIRECTORY)
+    if (member->kind == PAX_DIRECTORY || (member->kind == PAX_SOCKET && !account->transfer->takes_files))
         return 0;
 
     const struct location location = member_locate(account->transfer, member->name);
@@ -131,12 +213,12 @@ static int enter_member(const struct pax_member *member, void *context, struct p
         return 0;
     if (account->is_taken(&location, account->context)) {
         account->taken_bytes += (int64_t)member->bytes;
-        return 0;
+        return account->transfer->takes_files ? unseen_account(account->transfer, member, &location, problem) : 0;
     }
 
     char text[PLACE_BYTES + 64];
-    return transfer_leave_out(account->transfer, name_kind(account->transfer, &location, text, sizeof text), 1,
-                              problem);
+    const char *kind = name_kind(account->transfer, &location, text, sizeof text);
+    return transfer_advise(account->transfer, kind, advise(account->transfer, &location), problem);
 }
 
 int members_account(struct transfer *transfer, member_test *is_taken, const void *context, struct problem *problem)

@@ -8,8 +8,6 @@
 
 #include "server/transfer/pax.h"
 
-/* In a standalone's %d. */
-#define VOLUMES ".volumes"
 #define PLACE_BYTES 256
 
 /* Where a member belongs, whatever the topology. */
@@ -23,6 +21,9 @@ struct location member_locate(const struct transfer *transfer, const char *name)
 bool member_is_record(const struct location *location);
 /* The kind of loss if it belongs to workload.database or workload.cache, which no other topology has; or NULL. */
 const char *member_store_kind(const struct location *location);
+
+/* A socket or a device: neither has content, and a swarm takes none. */
+bool member_is_special(const struct pax_member *member);
 
 /* As pax_walk, but the source may be a list. */
 int members_walk(const struct transfer *transfer, pax_visitor *visit, void *context, struct problem *problem);

@@ -14,7 +14,16 @@
 
 #define PAX_BLOCK_BYTES 512
 
-enum pax_kind { PAX_FILE = '0', PAX_HARD_LINK = '1', PAX_DIRECTORY = '5', PAX_EXTENSION = 'x' };
+enum pax_kind {
+    PAX_FILE = '0',
+    PAX_HARD_LINK = '1',
+    PAX_SYMBOLIC_LINK = '2',
+    PAX_CHARACTER_DEVICE = '3',
+    PAX_BLOCK_DEVICE = '4',
+    PAX_DIRECTORY = '5',
+    PAX_SOCKET = 's', /* only in a list */
+    PAX_EXTENSION = 'x'
+};
 
 /* Numbers are octal digits. */
 struct pax_header {

@@ -32,8 +32,19 @@ int transfer_leave_out(struct transfer *transfer, const char *kind, int64_t coun
         return problem_no_memory(problem);
 
     if (!json_get(kinds, kind) && json_object_object_length(kinds) >= LEFT_OUT_KINDS_MAX)
-        kind = "files in further volumes";
+        kind = "files in further places";
     return json_set_int(kinds, kind, json_get_int(kinds, kind, 0) + count) ? problem_no_memory(problem) : 0;
+}
+
+int transfer_advise(struct transfer *transfer, const char *kind, const char *advice, struct problem *problem)
+{
+    if (transfer_leave_out(transfer, kind, 1, problem))
+        return problem->status;
+    if (!advice || json_get_int(json_get(transfer->report, "left_out"), kind, 0) != 1)
+        return 0;
+
+    json_object *all = json_ensure_object(transfer->report, "advice");
+    return json_set_string(all, kind, advice) ? problem_no_memory(problem) : 0;
 }
 
 int transfer_path(const struct transfer *transfer, const char *name, char path[PATH_MAX], struct problem *problem)

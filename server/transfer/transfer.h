@@ -35,6 +35,10 @@ struct transfer {
     bool has_data_directory;      /* the target has a place for %d */
     bool is_in_container;         /* the workload is an image, and not built by a recipe */
     struct option_values volumes; /* the names of the target's other volumes */
+    struct option_values moves;   /* "VOLUME:PATH": a directory of a standalone's %d becomes one of them */
+    json_object *keep;            /* the target's kept paths, without a slash at either end */
+    bool sees_only_kept;          /* its programs do not name %d */
+    const char *previous_data;    /* the path of the source's %d; or NULL */
 };
 
 /* ---- transfer.c ---- */
@@ -44,6 +48,8 @@ int source_read(const struct source *source, void *into, size_t count, uint64_t 
 int output_write(FILE *output, const void *bytes, size_t count, struct problem *problem);
 /* Adds to the number of things of this kind that are not transferred. kind: a plural, as "files in the volume x". */
 int transfer_leave_out(struct transfer *transfer, const char *kind, int64_t count, struct problem *problem);
+/* As that, for one thing. The report has the advice for the first one of each kind. */
+int transfer_advise(struct transfer *transfer, const char *kind, const char *advice, struct problem *problem);
 /* The path of a name in the scratch directory. */
 int transfer_path(const struct transfer *transfer, const char *name, char path[PATH_MAX], struct problem *problem);
 

@@ -7,7 +7,8 @@ server_memories_transfer_SOURCES = \
 	%D%/notes_tar.c \
 	%D%/pax.h %D%/pax_read.c %D%/pax_write.c \
 	%D%/snapshot.h %D%/snapshot_read.c %D%/snapshot_write.c \
-	%D%/transfer.c %D%/transfer.h
+	%D%/transfer.c %D%/transfer.h \
+	%D%/unseen.c %D%/unseen.h
 server_memories_transfer_CFLAGS = $(server_cflags)
 server_memories_transfer_LDADD = $(server_libs)
 

@@ -17,6 +17,7 @@
 #include "operations/backup/offsite.h"
 #include "operations/backup/restore.h"
 #include "operations/backup/restore_record.h"
+#include "operations/backup/surroundings.h"
 #include "operations/blueprint/rebuild.h"
 #include "operations/bootstrap/bootstrap.h"
 #include "operations/config/config.h"
@@ -148,6 +149,19 @@ static int keep_rebuild_of_backup(memories_config *config, memories_error **erro
     return rebuild_keep(config->config, json_get(file.header, "config")) ? error_no_memory(error) : 0;
 }
 
+/* The new deployment runs the ready images that have served with its data, wherever their tags point now. */
+static int inherit_pins(const memories_config *config, struct blueprint *blueprint, memories_error **error)
+{
+    AUTO_BACKUP_FILE struct backup_file file = { .fd = -1 };
+    int failed = config->backup ? backup_source_read(config->backup_file, &file, error) : 0;
+    if (failed)
+        return failed;
+
+    json_object *of_predecessor = pending_get(blueprint->predecessor, PENDING_TOOLS);
+    blueprint->pins = surroundings_select_pins(config->backup ? json_get_object(file.header, "pins") : of_predecessor);
+    return blueprint->pins ? 0 : error_no_memory(error);
+}
+
 /* The caller's configuration as a new deployment gets it: with the values that it refers to, and its backup open. */
 static memories_config *complete(memories_context *context, const memories_config *given, memories_error **error)
 {
@@ -200,7 +214,8 @@ static int plan_new(memories_context *context, const char *id, const struct plug
         FIRST_FAILURE(blueprint_begin(context, topology, provider, &environment, config, NULL, blueprint, error),
                       uses_read(blueprint, context, config->name, config, error),
                       blueprint_plan_request(&environment, config, blueprint, error),
-                      offsite_check_config(context, topology, provider, config->config, error));
+                      offsite_check_config(context, topology, provider, config->config, error),
+                      inherit_pins(config, blueprint, error));
 
     if (!failed && config->backup)
         failed = backup_secrets_adopt(context, id, config, blueprint->secrets, error);
@@ -209,7 +224,8 @@ static int plan_new(memories_context *context, const char *id, const struct plug
 
 /* Designs a new deployment: a session and a blueprint, under an id that is free, which the provider checks too. The
  * configuration is checked before the provider is opened, because opening it may need credentials. */
-static struct session *design(memories_context *context, memories_config *config, uint32_t flags, struct blueprint *blueprint, memories_error **error)
+static struct session *design(memories_context *context, memories_config *config, uint32_t flags,
+                              struct blueprint *blueprint, memories_error **error)
 {
     const struct plugin *topology, *provider;
     if (load_pair(context, config, &topology, &provider, error) ||
@@ -234,6 +250,8 @@ static struct session *design(memories_context *context, memories_config *config
 struct session *deploy_design(memories_context *context, memories_config *config, struct blueprint *blueprint,
                               memories_error **error)
 {
+    if (blueprint->predecessor && rebuild_keep(config->config, record_config(blueprint->predecessor)))
+        return error_null(error);
     return export_fill(context, config, error) ? NULL : design(context, config, 0, blueprint, error);
 }
 
@@ -322,7 +340,8 @@ memories_deployment *memories_deploy(memories_context *context, const memories_c
 {
     PACKING(context, PACK_TO_KEEP);
     packing_remember_secrets(context, given);
-    const uint32_t used = MEMORIES_KEEP_ON_FAILURE | MEMORIES_TAKE_OVER_ARCHIVE | MEMORIES_LEAVE_ARCHIVE | MEMORIES_ALLOW_DATA_LOSS;
+    const uint32_t used =
+        MEMORIES_KEEP_ON_FAILURE | MEMORIES_TAKE_OVER_ARCHIVE | MEMORIES_LEAVE_ARCHIVE | MEMORIES_ALLOW_DATA_LOSS;
     AUTO_CONFIG memories_config *config =
         context_begin_change(context, flags, used, error) ? NULL : complete(context, given, error);
     if (!config)

@@ -91,9 +91,6 @@ enum {
 #define GATEWAY_VOLUME "memories-certificates"
 #define GATEWAY_STATE "/certificates"
 
-/* Where a workload's containers have WORKLOAD_VOLUME. */
-#define WORKLOAD_DATA "/memories/data"
-
 /* Where containers have Docker's secrets. */
 #define SECRETS_DIRECTORY "/run/secrets/"
 

@@ -6,5 +6,5 @@ sanitized_tests += %D%/inventory.sh %D%/kept_loss.sh %D%/node_mounts.sh %D%/sile
 
 # Into another topology.
 sanitized_tests += %D%/transfer.sh %D%/transfer_formats.sh
-system_tests += %D%/transfer_swarmed.sh
+system_tests += %D%/transfer_image.sh %D%/transfer_swarmed.sh
 EXTRA_DIST += %D%/transfer_formats.py tests/end_to_end/lib/transfer.sh

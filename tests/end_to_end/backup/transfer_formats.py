@@ -3,6 +3,7 @@ import json
 import os
 import random
 import sqlite3
+import stat
 import subprocess
 import tarfile
 import tempfile
@@ -16,6 +17,10 @@ from harness import Server
 PROGRAM = os.environ["MEMORIES_LIBEXEC_DIR"] + "/memories-transfer"
 FIRST_ID, RECIPE_USER = 2001000000, 65532
 LONG = "uploads/" + "ü" * 120
+
+
+def keep(*further: str) -> str:
+    return "--keep=" + json.dumps(["uploads", "holes", "hard", "soft", *further])
 
 
 class Case(unittest.TestCase):
@@ -59,7 +64,7 @@ class Case(unittest.TestCase):
 
 
 class Files(Case):
-    WANTED = "--files", "--data-directory", "--volume=media"
+    WANTED = "--files", "--data-directory", "--volume=media", keep()
 
     def setUp(self) -> None:
         super().setUp()
@@ -75,6 +80,67 @@ class Files(Case):
         os.link(self.data / ".kept" / LONG, self.data / ".kept/hard")
         os.symlink("./" + LONG + "/", self.data / ".kept/soft")
         os.chmod(self.data / "own", 0o604)
+
+    def survey(self, *options: str) -> Any:
+        source = self.home / "list"
+        with open(source, "wb") as file:
+            subprocess.run(["find", self.data, "!", "-type", "d", "-printf", r"%y %s %P\0%l\0"], stdout=file,
+                           check=True)
+        subprocess.run([PROGRAM, "--file", source, "--list", "--from=standalone", "--scratch", self.home, *self.WANTED,
+                        *options], check=True)
+        return json.loads((self.home / "report.json").read_text())
+
+    def further_losses(self, names: list[str], *options: str) -> dict[str, int]:
+        """Of these new files, beside those that all tests have. A list and an archive have to agree."""
+        usual = self.convert(self.pack(), "swarmed", *self.WANTED)[1]["left_out"]
+        for name in names:
+            name, _, target = name.partition(" -> ")
+            (self.data / name).parent.mkdir(parents=True, exist_ok=True)
+            if target:
+                (self.data / name).symlink_to(target)
+            else:
+                (self.data / name).write_text(name)
+
+        self.result, report = self.convert(self.pack(), "swarmed", *self.WANTED, *options)
+        self.assertEqual(self.survey(*options)["left_out"], report["left_out"])
+        self.assertEqual(self.convert(self.result, "swarmed", *self.WANTED, *options)[1]["digest"], report["digest"])
+        return {kind: count for kind, count in report["left_out"].items() if kind not in usual}
+
+    def arrived(self) -> list[str]:
+        with tarfile.open(self.result) as archive:
+            return [name.removeprefix("manager-1/") for name in archive.getnames()]
+
+    def test_files_that_keep_lacks(self) -> None:
+        names = ".kept/a.db", ".kept/a.db-wal", ".kept/uploads-old/x", ".kept/app/store/x", ".kept/srv/up/x"
+        self.assertEqual(self.further_losses([*names], keep("a.db", "store", "a/../up")),
+                         {"paths to the files in %d/.kept/uploads-old": 1, "paths to the files in %d/.kept/app": 1})
+        self.assertIn("memories-workload/.kept/app/store/x", self.arrived())
+        self.assertEqual(self.further_losses([], "--only-kept")["paths to the files in %d"], 1)
+
+    def test_directories_become_volumes(self) -> None:
+        options = ["--volume=rows", "--move=rows:.kept/var/rows", "--volume=deep", "--move=deep:.kept/var/rows/deep",
+                   "--volume=db", "--move=db:.volumes/.db/var"]
+        names = ".kept/var/rows/a", ".kept/var/rows/deep/b", ".kept/var/rows2/c", ".volumes/rows/earlier"
+        self.assertEqual(self.further_losses([*names], *options),
+                         {"paths to the files in %d/.kept/var": 1,
+                          "files in the volume rows that no service mounts": 1})
+        self.assertEqual(self.arrived()[-6:], ["rows", "rows/a", "deep", "deep/b", "db", "db/x"])
+
+    def test_links_that_would_dangle(self) -> None:
+        names = "a -> /old/data/own", "b -> /old/code/x", "c -> /usr/bin/sh", ".volumes/media/d -> /run/socket"
+        kind = "targets of absolute links"
+        self.assertEqual(self.further_losses([*names], "--previous-data=/old/data"), {kind: 2})
+        self.assertEqual(self.survey("--previous-data=/old/data", "--in-container")["left_out"][kind], 1)
+
+    def test_special_files(self) -> None:
+        os.mknod(self.data / "socket", stat.S_IFSOCK)
+        self.assertEqual(self.survey()["left_out"]["sockets and devices"], 1)
+
+        source = self.pack()
+        subprocess.run(["tar", "-rf", source, "--format=pax", "-C", "/dev", "./null"], check=True)
+        self.result, report = self.convert(source, "swarmed", *self.WANTED)
+        self.assertEqual(report["left_out"]["sockets and devices"], 1)
+        self.assertNotIn("memories-workload/null", self.arrived())
 
     def test_there_and_back(self) -> None:
         swarmed, there = self.convert(self.pack(), "swarmed", *self.WANTED)
@@ -142,10 +208,7 @@ class Files(Case):
     def test_a_list_has_the_same_losses(self) -> None:
         source = self.pack()
         expected = self.convert(source, "swarmed", *self.WANTED)[1]["left_out"]
-        source.write_bytes(subprocess.check_output(["find", self.data, "!", "-type", "d", "-printf", r"%s %P\0"]))
-        subprocess.run([PROGRAM, "--file", source, "--list", "--from=standalone", "--scratch", self.home, *self.WANTED],
-                       check=True)
-        report = json.loads((self.home / "report.json").read_text())
+        report = self.survey()
         self.assertEqual((report["left_out"], report["files"]), (expected, 11))
 
     def test_a_link_between_volumes_is_refused(self) -> None:
@@ -235,7 +298,7 @@ class Notes(Case):
         others = {"files in the volume queue": 1, "files outside of the volumes": 1}
         _, report = self.convert(swarmed, "standalone")
         self.assertEqual((report["notes"], report["left_out"]), (4, {"files in %d and the kept paths": 1, **others}))
-        _, report = self.convert(swarmed, "standalone", "--files", "--data-directory")
+        _, report = self.convert(swarmed, "standalone", "--files", "--data-directory", keep("upload"))
         self.assertEqual((report["files"], report["left_out"]),
                          (1, {"files with the notes of the Memories Server": 1, **others}))
 

@@ -79,8 +79,33 @@ printf 'a long secret' >key
 expect 0 memories deploy standalone.yaml --name shop --secret key=key
 equal "$(visit shop a)" "a a a long secret"
 
+# is_named TEXT [OPTION…] - both ways to a swarm name this beforehand
+is_named() {
+    text=$1
+    shift
+    expect 0 memories migrate shop swarmed.yaml --dry-run "$@"
+    echo "$out" | grep 'Leaves Behind' | finds -F "$text"
+    expect 0 memories backup shop shop.backup
+    expect 1 memories deploy swarmed.yaml --from shop.backup --name chain "$@"
+    contains "$err" "$text"
+}
+is_named "the paths to the files in %d/.kept/uploads (1)" --set 'workload.keep=[store]'
+is_named "the paths to the files in %d (1)" --set workload.environment.DATA=/tmp
+expect 0 memories migrate shop swarmed.yaml --dry-run --set 'workload.keep=[./uploads/]'
+echo "$out" | lacks "Leaves Behind"
+
+# shellcheck disable=SC2016 # for the node's shell
+memories run shop -- sh -c 'ln -s "$DATA/list" uploads/link && echo text >letter.txt'
+is_named "links such as .kept/uploads/link"
+is_named "letter.txt"
+memories run shop -- python3 -c 'import os, stat; os.mknod("uploads/socket", stat.S_IFSOCK)'
+expect 1 memories migrate shop swarmed.yaml
+contains "$err" "the sockets and devices (1)"
+memories run shop -- sh -c 'rm uploads/link uploads/socket letter.txt && mkfifo uploads/pipe'
+
 move shop chain swarmed.yaml
-contains "$err" "2 files with 2 bytes"
+contains "$err" "3 files with 2 bytes"
+memories run chain -- test -p uploads/pipe
 equal "$(visit chain b)" "ab ab a long secret"
 
 # A standalone has a server or a workload, so one of them stays behind.
@@ -90,7 +115,7 @@ remember hail 'Hail on the maize'
 expect 0 memories backup chain both.backup
 expect 0 memories delete chain
 expect 1 memories deploy standalone.yaml --from both.backup --set workload=null
-contains "$err" "it would lack the files in %d and the kept paths (2)"
+contains "$err" "it would lack the files in %d and the kept paths (3)"
 expect 1 memories deploy standalone.yaml --from both.backup
 contains "$err" "it would lack the files with the notes of the Memories Server"
 expect 0 memories deploy standalone.yaml --from both.backup --name stall --allow-data-loss

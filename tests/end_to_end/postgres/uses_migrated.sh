@@ -25,6 +25,15 @@ has_orders() {
 expect 0 memories deploy db.yaml
 expect 0 memories deploy one.yaml
 sql_of shop 'CREATE TABLE orders AS SELECT 1'
+
+expect 1 memories migrate shop swarm.yaml --set uses=null
+contains "$err" "the use of db, whose data stay there"
+expect 0 memories migrate shop swarm.yaml --set 'uses=[{name: db, database: shpo}]' --dry-run
+contains "$out" "Leaves Behind: the database shop of db, since the application would get shpo"
+expect 0 memories backup shop shop.backup
+expect 1 memories deploy swarm.yaml --from shop.backup --name other
+contains "$err" "write uses: [{name: db, database: shop}]"
+
 expect 0 memories migrate shop swarm.yaml
 has_orders
 previous=$password
