@@ -56,6 +56,12 @@ static int account_kept(struct transfer *transfer, const char *path, struct prob
         problem);
 }
 
+/* A standalone's programs have %d as their home, where their tools leave these. */
+static bool is_cache(const char *path)
+{
+    return workload_path_within(path, ".cache") || workload_path_within(path, ".npm");
+}
+
 /* ---- Links ---- */
 
 /* An image has the same paths in both topologies. Without one, the programs saw the node's own. */
@@ -99,7 +105,7 @@ int unseen_account(struct transfer *transfer, const struct pax_member *member, c
     const char *kept = text_after(location->path, WORKLOAD_KEPT "/");
     if (kept)
         return account_kept(transfer, kept, problem);
-    if (!transfer->sees_only_kept)
+    if (!transfer->sees_only_kept || is_cache(location->path))
         return 0;
     return transfer_advise(transfer, "paths to the files in %d",
                            SHORT_TEXT(TEXT_BYTES,

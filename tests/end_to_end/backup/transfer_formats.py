@@ -115,7 +115,7 @@ class Files(Case):
         self.assertEqual(self.further_losses([*names], keep("a.db", "store", "a/../up")),
                          {"paths to the files in %d/.kept/uploads-old": 1, "paths to the files in %d/.kept/app": 1})
         self.assertIn("memories-workload/.kept/app/store/x", self.arrived())
-        self.assertEqual(self.further_losses([], "--only-kept")["paths to the files in %d"], 1)
+        self.assertEqual(self.further_losses([".npm/_logs/a"], "--only-kept")["paths to the files in %d"], 1)
 
     def test_directories_become_volumes(self) -> None:
         options = ["--volume=rows", "--move=rows:.kept/var/rows", "--volume=deep", "--move=deep:.kept/var/rows/deep",
