@@ -35,3 +35,4 @@ heal_shop manager-1
 shop_serves 2 2 3 4
 end_orders "a lost host"
 releases_were "1 2"
+host_boot 1 # it has a node of the database to delete
