@@ -1,4 +1,4 @@
-/* recount.c - counts the transferred notes on the running server, see transfer.h */
+/* recount.c - finds the running server, and counts the transferred notes on it, see transfer.h */
 #include "operations/transfer/transfer.h"
 
 #include "common/base/buffer.h"
@@ -10,6 +10,8 @@
 #include "operations/session/addresses.h"
 #include "operations/session/cancel.h"
 #include "operations/session/events.h"
+#include "operations/session/resources.h"
+#include "operations/session/topology_request.h"
 #include "operations/session/wait.h"
 
 /* A swarm's replica may be a moment behind. */
@@ -154,4 +156,15 @@ int transfer_recount(struct session *session, memories_error **error)
     if (!server || !token)
         return pass_uncounted(session, server ? "this machine has no token for all spaces" : "it has no address");
     return compare(session, server, token, wanted, error);
+}
+
+int transfer_name_server(struct session *session, json_object *record)
+{
+    if (!json_get(record_spec(record), "memories_server"))
+        return 0;
+
+    AUTO_JSON json_object *resources = session_recorded(session, NULL);
+    AUTO_JSON json_object *status = resources ? session_topology_glance(session, resources, 0) : NULL;
+    const char *url = json_get_string(json_get(status, "environment"), "MEMORIES_SERVER_URL");
+    return url ? json_add_string(json_set_new_array(record_result(record), "endpoints"), url) : 0;
 }

@@ -68,5 +68,8 @@ int transfer_adopt_tokens(struct session *session, memories_error **error);
 
 /* A step: compares the notes of each space on the running server with those of the backup. */
 int transfer_recount(struct session *session, memories_error **error);
+/* Replaces the endpoints in a record's result, which are those of etcd or Docker, by the server's. Nothing is stored.
+ * 0 or non-zero. */
+int transfer_name_server(struct session *session, json_object *record);
 
 #endif

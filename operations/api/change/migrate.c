@@ -9,8 +9,7 @@
 #include "operations/packing/packing.h"
 #include "operations/session/events.h"
 #include "operations/session/recording.h"
-#include "operations/session/resources.h"
-#include "operations/session/topology_request.h"
+#include "operations/transfer/transfer.h"
 
 /* The new deployment has the name and the environment of the one that it replaces. */
 static int settle_config(const struct session *source, memories_config *config, memories_error **error)
@@ -37,18 +36,6 @@ static int refuse_losses(const struct session *source, json_object *losses, memo
     error_cause(error, "%s", list ? list : "");
     error_hint(error, "change the configuration, or add --allow-data-loss; the old deployment keeps its data");
     return MEMORIES_CONFLICT;
-}
-
-/* A cluster's own endpoints are those of etcd or Docker, which the server's clients do not use. */
-static int put_server_endpoint(struct session *target, json_object *serving)
-{
-    if (!json_get(record_spec(serving), "memories_server"))
-        return 0;
-
-    AUTO_JSON json_object *resources = session_recorded(target, NULL);
-    AUTO_JSON json_object *status = resources ? session_topology_glance(target, resources, 0) : NULL;
-    const char *url = json_get_string(json_get(status, "environment"), "MEMORIES_SERVER_URL");
-    return url ? json_add_string(json_set_new_array(record_result(serving), "endpoints"), url) : 0;
 }
 
 /* serving: the record of the new deployment; NULL for a dry run. */
@@ -92,7 +79,8 @@ static char *carry_out(struct session *source, struct session *target, const mem
     AUTO_JSON json_object *serving = migration_begin(source, target, record, forecast, error);
     if (!serving)
         return NULL;
-    return put_server_endpoint(target, serving) ? error_null(error) : describe(forecast, design->notes, serving, error);
+    return transfer_name_server(target, serving) ? error_null(error)
+                                                 : describe(forecast, design->notes, serving, error);
 }
 
 char *memories_migrate(memories_context *context, const char *id, const memories_config *given, uint32_t flags,
