@@ -210,6 +210,15 @@ static void report(const struct accounts *accounts, const struct setting *settin
                text_or_null(detail) ? show(project, detail) : NULL);
 }
 
+static bool is_set_for_store(const struct accounts *accounts, const char *name)
+{
+    json_each_member(json_get(accounts->project->workload, "services"), label, service) {
+        if (json_get(service, "image") && json_get(json_get(service, "environment"), name))
+            return true;
+    }
+    return false;
+}
+
 /* This function and the following ones return whether the setting is of their class. */
 static bool account_for_secret(const struct accounts *accounts, const struct setting *setting)
 {
@@ -232,16 +241,27 @@ static bool account_for_secret(const struct accounts *accounts, const struct set
         return true;
     }
 
+    if (!json_get(project->names, item->name) && is_set_for_store(accounts, item->name))
+        return true;
+
     bool is_foreign = variables_is_foreign_key(project, setting->name);
     bool is_own = !is_foreign && rules_match(project, setting->name, "{own_secret}");
     bool has_value = *item->value && !rules_match(project, item->value, "^(null|none|nil|~)$");
     bool is_variable = !strcmp(item->name, setting->name);
 
-    if (!is_foreign && has_value && (item->source == SOURCE_IN_FORCE || (is_own && !is_variable)))
+    bool is_for_database = rules_match(project, item->name, "{database_password}");
+    bool has_default =
+        has_value && item->source == SOURCE_IN_FORCE && (!is_foreign || (is_variable && !is_for_database));
+
+    /* The code may have a default that init does not see. */
+    bool is_used = json_get(project->names, item->name) || (has_value && is_variable);
+    bool may_be_own = item->source == SOURCE_RECIPE || (is_used && !rules_match(project, item->name, "{issued_key}"));
+
+    if (has_default || (is_own && has_value && !is_variable))
         report(accounts, setting, TOPIC_WRITTEN_KEY, NULL);
-    else if (is_own || (!is_foreign && item->source == SOURCE_RECIPE))
+    else if (is_own || (!is_foreign && may_be_own))
         report(accounts, setting, TOPIC_OWN_KEY, NULL);
-    else if (item->source == SOURCE_RECIPE && has_value && !rules_match(project, item->name, "{database_password}"))
+    else if (item->source == SOURCE_RECIPE && has_value && !is_for_database)
         report(accounts, setting, TOPIC_OPTION, NULL);
     return true;
 }
@@ -262,7 +282,8 @@ static bool account_for_place(const struct accounts *accounts, const struct sett
     const char *path = text_or_null(setting->value);
     if (path && is_database_file && strchr(path, ':')) {
         path = strrchr(path, ':') + 1;
-        path = text_begins_with(item->value, "sqlite") ? text_after(path, "///") ?: path : path;
+        if (text_begins_with(item->value, "sqlite"))
+            path = text_after(path, "///") ?: path;
     }
 
     /* A path whose name does not tell what it is for has to be in a recipe or in the image. */
@@ -361,6 +382,7 @@ static bool account_for_login(const struct accounts *accounts, const struct sett
     json_object *kin = json_get(accounts->prefixes, project_format(project, "%.*s", (int)strcspn(name, "_"), name));
     bool is_user = rules_match(project, end, "^_(USER|USERNAME|NAME|EMAIL|LOGIN)$") && json_get(kin, password) &&
                    rules_match(project, password, "{login_password}");
+    is_user |= rules_match(project, name, "{fixed_user}");
     if (!is_user && (text_or_null(setting->value) || !rules_match(project, name, "{login_name}")))
         return false;
 

@@ -113,7 +113,7 @@ static void search_text(struct search *search, const char *text, const char *fil
             search->project->no_memory |= !part || json_set_string(match, search->names[i], part);
             is_usable &= part && is_plain(part);
         }
-        AUTO_FREE char *folder = file ? strndup(file, strrchr(file, '/') ? strrchr(file, '/') + 1 - file : 0) : NULL;
+        AUTO_FREE char *folder = file ? strndup(file, (size_t)(syntax_last_name(file) - file)) : NULL;
         search->project->no_memory |=
             (file && (!folder || json_set_string(match, "file", file) || json_set_string(match, "folder", folder))) ||
             (is_usable && json_add(search->matches, json_ref(match)));
@@ -129,9 +129,10 @@ static void search_member(struct search *search, json_object *value, const char 
     for (char *rest = keys, *key; (key = strsep(&rest, ".")) && *key;)
         value =
             strcmp(key, "*") || !json_first_entry(value) ? json_get(value, key) : lh_entry_v(json_first_entry(value));
-    AUTO_JSON json_object *names = json_object_is_type(value, json_type_object) ? json_keys(value)
-                                   : json_count(value)                          ? json_ref(value)
-                                                                                : NULL;
+    AUTO_JSON json_object *names = json_count(value) ? json_ref(value) : NULL;
+    if (json_object_is_type(value, json_type_object))
+        names = json_keys(value);
+
     AUTO_FREE char *lines = names ? json_join(names, NULL, "\n", SIZE_MAX) : NULL;
     search->project->no_memory |= !keys || (names && !lines);
     search_text(search, names ? lines : json_object_get_string(value), file);
@@ -150,7 +151,10 @@ static size_t search_file(struct search *search, const char *file, const char *m
         return count;
     }
     for (size_t i = 0, column = 0; text && text[i]; i++) { /* regexec's time grows with the square of a line's length */
-        text[i] = ++column > LINE_BYTES_MAX ? '\n' : text[i] & 0x80 ? '?' : text[i];
+        if (++column > LINE_BYTES_MAX)
+            text[i] = '\n';
+        else if (text[i] & 0x80)
+            text[i] = '?';
         column *= text[i] != '\n';
     }
     search_text(search, text ? text : "", file);

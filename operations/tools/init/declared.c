@@ -271,7 +271,6 @@ static void state_dockerfile(struct project *project, const struct declared *dec
     project_state(project, "unfit", reason);
     project_state(project, "flaw", reason ? flaw : NULL);
     project_state(project, "base", dockerfile->base);
-    project_state(project, "workdir", dockerfile->workdir);
     project_state(project, "novelties", syntax_join(project, dockerfile->novelties, ", ", SIZE_MAX));
     project_state(project, "copied", syntax_join(project, dockerfile->sources, "\n", SIZE_MAX));
     project_state(project, "volumes", syntax_join(project, dockerfile->volumes, "\n", SIZE_MAX));

@@ -41,7 +41,7 @@ struct declared {
     struct composition compose;
     json_object *processes; /* the workload that the Procfile gives */
     json_object *items;     /* see inventory.h */
-    json_object *ports;     /* [text] that any recipe publishes */
+    json_object *ports;     /* [text] that the first recipe with any publishes */
 };
 
 /* ---- dockerfile.c ---- */
@@ -76,6 +76,11 @@ json_object *composition_ports(struct project *project, const struct composition
 /* ---- compose_workload.c: adds the volumes, variables, processes and stores of the Compose file ---- */
 
 void carry_compose(struct project *project, const struct declared *declared);
+
+/* ---- port.c ---- */
+
+/* is_built: the image is that of the Dockerfile. */
+void guess_port(struct project *project, bool is_built);
 
 /* ---- image.c ---- */
 

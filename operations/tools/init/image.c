@@ -1,12 +1,7 @@
-/* image.c - the workload of an image: its port, its processes, and the files that its build needs */
-#include <stdlib.h>
+/* image.c - the workload of an image: its processes, and what it keeps */
 #include <string.h>
-#include <sys/stat.h>
 
-#include "operations/bundle/ignore.h"
 #include "operations/tools/init/inventory.h"
-
-#define PORT_MAX 65535
 
 void image_add_process(struct project *project, const char *name, json_object *command)
 {
@@ -38,71 +33,6 @@ void image_keep(struct project *project, const char *file, const char *path)
     json_object *keep = json_ensure_array(project->workload, "keep");
     project->no_memory |= json_add_format(keep, "%s%s", path, looks_like_file ? "/" : "") != 0;
     project_say(project, file, "it declares %s, which is therefore in `keep` and in backups", path);
-}
-
-/* ---- The port ---- */
-
-static const char *choose_port(json_object *ports)
-{
-    static const char *const usual[] = { "80", "8080", "3000", "8000", NULL };
-    for (const char *const *port = usual; *port; port++) {
-        if (json_has_string(ports, *port))
-            return *port;
-    }
-    json_each_string(ports, other) {
-        if (strcmp(other, "443") && strcmp(other, "8443") && strcmp(other, "22"))
-            return other;
-    }
-    return NULL;
-}
-
-static void set_port(struct project *project, const char *file, const char *port)
-{
-    long number = strtol(port, NULL, 10);
-    if (number < 1 || number > PORT_MAX || json_get(project->workload, "port"))
-        return;
-    project->no_memory |= json_set_int(project->workload, "port", number) != 0;
-    project_say(project, file, "web listens on port %s", port);
-}
-
-static void add_port(struct project *project, const struct declared *declared, bool is_built)
-{
-    const struct composition *compose = &declared->compose;
-    json_object *exposed = is_built ? declared->dockerfile.ports : NULL;
-    json_object *service = compose->is_for_development ? NULL : json_get(compose->services, compose->main ?: "");
-    json_object *ports = composition_ports(project, compose, service);
-    const char *port = choose_port(ports);
-
-    if (port && (json_count(exposed) != 1 || !json_has_string(exposed, port)))
-        set_port(project, compose->file, port);
-    const char *check = composition_text(project, compose, json_get(json_get(service, "healthcheck"), "test"));
-    const char *check_file = *check ? compose->file : declared->dockerfile.file;
-    check = declared_follow(project, text_or_null(check) ?: declared->dockerfile.health_check);
-    json_each_string(!port && json_count(exposed) > 1 ? exposed : NULL, checked) {
-        if (rules_match(project, check, project_format(project, ":%s\\b", checked)))
-            set_port(project, declared->dockerfile.file, checked);
-    }
-    if (!port && json_count(exposed) > 1 && choose_port(exposed))
-        set_port(project, declared->dockerfile.file, choose_port(exposed));
-
-    const char *web = json_object_get_string(json_get(project->workload, "port")) ?: choose_port(exposed);
-    json_each_string(json_count(ports) ? ports : exposed, other) {
-        if (!text_equals(other, web) && !rules_match(project, other, "^(80|443|8443)$"))
-            topics_add(project, TOPIC_PORT, json_count(ports) ? compose->file : declared->dockerfile.file, other, NULL);
-    }
-
-    if (port && json_count(exposed) && !json_has_string(exposed, port))
-        project_ask(project, compose->file,
-                    "it gives web the port %s, but %s exposes %s; see which of the two files is "
-                    "current, also for the command and volumes",
-                    port, declared->dockerfile.file, syntax_join(project, exposed, ", ", SIZE_MAX));
-
-    bool is_known = port || json_count(exposed) || json_get(declared->dockerfile.environment, "PORT");
-    project_state(project, "has_port", is_known ? "yes" : NULL);
-    project_state(project, "documented_port", choose_port(declared->ports));
-    project_state(project, "web_port", web);
-    project_state(project, "health_check", check);
-    project_state(project, "health_file", check_file);
 }
 
 /* ---- Processes ---- */
@@ -224,7 +154,7 @@ void guess_image(struct project *project)
     const struct declared *declared = project->declared;
     bool is_built = rules_hold(project, "$image_is_built");
 
-    add_port(project, declared, is_built);
+    guess_port(project, is_built);
     if (rules_hold(project, "$compose_main"))
         carry_compose(project, declared);
     if (is_built && json_get(declared->processes, "services"))
@@ -263,91 +193,4 @@ void finish_image(struct project *project)
             json_set(all, name, is_short ? json_ref(command) : past_entrypoint(project, service)) != 0;
     }
     project->no_memory |= json_set(project->workload, "services", json_ref(all)) != 0;
-}
-
-/* ---- What is shipped ---- */
-
-/* The path, or the highest directory above it, that the lines leave out; or NULL. */
-static const char *find_ignored(struct project *project, const char *lines, const char *path)
-{
-    struct ignore *ignore = ignore_parse(NULL, lines, strlen(lines), NULL);
-    const char *found = NULL;
-    for (const char *end = path; ignore && !found && *end;) {
-        end += 1 + strcspn(end + 1, "/");
-        const char *part = project_format(project, "%.*s", (int)(end - path), path);
-        if (ignore_matches(ignore, part, !project_has(project, part)))
-            found = part;
-    }
-    ignore_free(ignore);
-    return found;
-}
-
-/* In a .dockerignore each pattern starts at the top. */
-static const char *read_dockerignore(struct project *project, const char *dockerfile)
-{
-    const char *own = project_format(project, "%s.dockerignore", dockerfile);
-    const char *text = project_read_source(project, project_has(project, own) ? own : ".dockerignore");
-    json_object *lines = project_new_array(project);
-    for (const char *line; (line = project_next_line(project, &text));) {
-        if (*line == '!')
-            return ""; /* its exceptions can reach into a directory that is left out */
-        project->no_memory |= *line && *line != '#' && json_add_format(lines, "/%s", line + (*line == '/'));
-    }
-    return syntax_join(project, lines, "\n", SIZE_MAX);
-}
-
-/* git ships a file that it tracks although its patterns name it. Only the user knows whether it has secrets. */
-static void ask_for_ignored_files(struct project *project, const char *lines)
-{
-    json_object *asked = project_new_object(project);
-    json_each(rules_find_all(project, "$started ~ (?<name>{path}/{path}\\.[a-z]+)"), match) {
-        const char *path = declared_find_by_ending(project, json_get_string(match, "name"));
-        if (!path || json_get(asked, path) || !find_ignored(project, lines, path))
-            continue;
-
-        project->no_memory |= json_set_bool(asked, path, true) != 0;
-        project_ask(project, path, "the image's scripts use it, but it is not shipped; add !/%s to " IGNORE_FILE, path);
-    }
-}
-
-const char *image_add_exceptions(struct project *project, const char *lines)
-{
-    const struct dockerfile *dockerfile = &project->declared->dockerfile;
-    const char *dockerignore = read_dockerignore(project, dockerfile->file);
-    bool is_theirs = project_has(project, IGNORE_FILE);
-    const char *all = is_theirs ? project_read(project, IGNORE_FILE) : lines;
-
-    json_each_string(dockerfile->sources, source) {
-        const char *path = syntax_fixed_part(project, source);
-        if (!rules_match(project, path, "^{path}$") || !strcmp(path, "."))
-            continue;
-
-        if (rules_match(project, path, "^\\.git(/|$)")) {
-            project_ask(project, dockerfile->file, "it copies .git, which is never shipped; remove that step");
-            continue;
-        }
-        if (rules_match(project, path, "{secret_file}")) {
-            project_ask(project, dockerfile->file,
-                        "it copies %s, which is not shipped; remove that step, or add !/%s to " IGNORE_FILE, path,
-                        path);
-            continue;
-        }
-        if (find_ignored(project, dockerignore, path))
-            project_ask(project, dockerfile->file, "it copies %s, which .dockerignore leaves out", path);
-
-        const char *ignored = find_ignored(project, all, path);
-        if (!ignored)
-            continue;
-        if (is_theirs) {
-            project_ask(project, dockerfile->file, "it copies %s; add !/%s to " IGNORE_FILE, path, ignored);
-            continue;
-        }
-
-        all = project_format(project, "%s!/%s\n", all, ignored);
-        if (strcmp(ignored, path))
-            all = project_format(project, "%s!/%s\n", all, path);
-    }
-
-    ask_for_ignored_files(project, all);
-    return all;
 }

@@ -10,7 +10,6 @@
 
 #include "common/base/io.h"
 #include "core/base/argument.h"
-#include "operations/bundle/ignore.h"
 #include "operations/config/config.h"
 #include "operations/config/rules.h"
 #include "operations/context/context.h"
@@ -20,8 +19,6 @@
 #define CONFIGURATION "memories.yaml"
 /* Leaves room for the name of an environment. */
 #define NAME_BYTES_MAX 40
-/* An ignore file may have twice as much. */
-#define NESTED_BYTES_MAX (32u << 10)
 
 /* It follows the last key of `config`. */
 #define ARCHIVE_PROPOSAL                                                                                 \
@@ -51,39 +48,6 @@ static const char *guess_name(struct project *project, const char *directory)
     return length ? project_format(project, "%.*s", length - (name[length - 1] == '-'), name) : "app";
 }
 
-/* The lines of each .gitignore below the top, as the top would have them. */
-static const char *nested_ignore_lines(struct project *project)
-{
-    const char *all = "";
-    json_object *files = rules_find_all(project, "**/.gitignore");
-    for (size_t i = 0; i < json_count(files); i++) {
-        const char *file = json_get_string(json_at(files, i), "file"), *text = project_read(project, file);
-        for (const char *line; strlen(all) < NESTED_BYTES_MAX && (line = project_next_line(project, &text));) {
-            const char *pattern = line + (*line == '!'), *slash = strchr(pattern, '/');
-            if (*pattern && *line != '#')
-                all = project_format(project, "%s%s/%s%s%s\n", all, *line == '!' ? "!" : "",
-                                     json_get_string(json_at(files, i), "folder"), slash && slash[1] ? "" : "**/",
-                                     pattern + (*pattern == '/'));
-        }
-        if (strlen(all) >= NESTED_BYTES_MAX)
-            project_say(project, file, "not all of it is in " IGNORE_FILE ", which would be too long");
-    }
-    return all;
-}
-
-static void add_ignore_file(struct project *project)
-{
-    const char *lines = project_format(
-        project, "# What is not shipped to the node, in the notation of .gitignore\n%s\n%s/" CONFIGURATION "\n%s",
-        rules_hold(project, "$copies_gitignore") ? project_read(project, ".gitignore") : "",
-        nested_ignore_lines(project), json_get_string(project->variables, "ignored") ?: "");
-    if (rules_hold(project, "$image_is_built"))
-        lines = image_add_exceptions(project, lines);
-
-    if (!project_add_file(project, IGNORE_FILE, lines))
-        project_say(project, IGNORE_FILE, "it is used as it is; see that it names .env and other files with secrets");
-}
-
 /* These two return the configuration, which the project owns, or NULL. */
 
 static json_object *of_workload(struct project *project)
@@ -93,13 +57,13 @@ static json_object *of_workload(struct project *project)
                                          "static",       "services", "ports",    "health",  NULL };
     guess_variables(project);
     guess_gaps(project);
-    topics_pose(project);
     if (rules_hold(project, "$image"))
         finish_image(project);
     if (!json_get(project->workload, "image") || rules_hold(project, "$mounts_files")) {
         project_set(project, NULL, "directory", ".");
-        add_ignore_file(project);
+        guess_shipping(project);
     }
+    topics_pose(project);
 
     json_object *file = project_keep(project, json_object_new_object());
     json_object *config = json_set_new_object(file, "config");

@@ -6,14 +6,17 @@ operations_sources += \
 	%D%/declared.c %D%/declared.h \
 	%D%/django.c \
 	%D%/dockerfile.c \
+	%D%/git.c \
 	%D%/image.c \
 	%D%/init.c \
 	%D%/inventory.c %D%/inventory.h \
 	%D%/manuals.c \
+	%D%/port.c \
 	%D%/procfile.c \
 	%D%/project.c %D%/project.h \
 	%D%/rules.c \
 	%D%/settings.c \
+	%D%/shipping.c \
 	%D%/sources.c \
 	%D%/syntax.c \
 	%D%/topics.c \

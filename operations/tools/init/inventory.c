@@ -37,6 +37,11 @@ struct item inventory_item(json_object *entry)
     };
 }
 
+void inventory_add_ports(struct project *project, json_object *ports)
+{
+    project->no_memory |= !json_count(project->declared->ports) && json_add_all(project->declared->ports, ports);
+}
+
 static bool is_variable(const char *name)
 {
     return isupper((unsigned char)*name) && !name[strspn(name, UPPER_CASE DIGITS "_")];
@@ -83,6 +88,11 @@ static void add_directories(struct project *project, const char *file, const cha
 /* The variables that the image's scripts read, with their defaults. */
 static void add_script(struct project *project, const char *file, const char *script)
 {
+    json_object *assigned = project_new_object(project);
+    json_each(settings_read(project, script), setting)
+        project->no_memory |=
+            json_set(assigned, json_get_string(setting, "key"), json_ref(json_get(setting, "value"))) != 0;
+
     for (const char *at = script; (at = strchr(at, '$'));) {
         at += strspn(at, "${");
         int length = (int)strspn(at, WORD_CHARACTERS);
@@ -93,6 +103,8 @@ static void add_script(struct project *project, const char *file, const char *sc
 
         if (fallback) {
             const char *value = project_format(project, "%.*s", (int)strcspn(fallback, "}\n"), fallback);
+            if (*value == '$')
+                value = json_get_string_or(assigned, value + strspn(value, "${"), value);
             inventory_add(project, (struct item){ ITEM_SETTING, SOURCE_IN_FORCE, file, .name = name, .value = value });
         } else if (!strstr(script, project_format(project, "%s=", name))) {
             inventory_add(project, (struct item){ ITEM_SETTING, SOURCE_MENTION, file, .name = name });
@@ -167,7 +179,7 @@ static void add_own_service(struct project *project, const struct composition *c
     const char *command = composition_text(project, compose, json_get(service, "command"));
     bool is_main = !strcmp(name, compose->main);
     if (is_for_production && is_main)
-        project->no_memory |= json_add_all(project->declared->ports, composition_ports(project, compose, service)) != 0;
+        inventory_add_ports(project, composition_ports(project, compose, service));
     if (is_for_production || (!is_main && rules_match(project, name, "{process_name}")))
         inventory_add(project, (struct item){ ITEM_COMMAND, SOURCE_RECIPE, file, .name = command });
 }

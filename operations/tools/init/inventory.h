@@ -37,6 +37,8 @@ struct item {
 void inventory_take(struct project *project);
 void inventory_add(struct project *project, struct item item);
 struct item inventory_item(json_object *entry);
+/* Only those of the first recipe count: later ones are variants, as for TLS. */
+void inventory_add_ports(struct project *project, json_object *ports);
 /* The volumes, variables, commands and stores of a Compose file. */
 void inventory_add_composition(struct project *project, const struct composition *compose);
 /* A file of settings that the application gets as a volume. */

@@ -96,7 +96,7 @@ static void read_docker_line(const struct manual *manual, const char *arguments,
 
     if (rules_match(project, json_string_at(operands, 0), "{store_image}|{proxy_image}|{tool_image}"))
         return;
-    project->no_memory |= json_add_all(project->declared->ports, ports) != 0;
+    inventory_add_ports(project, ports);
     json_each_string(mounts, mount)
         add_mount(manual, mount, SOURCE_RECIPE);
     json_each_string(variables, variable)
@@ -115,7 +115,7 @@ void inventory_add_line(struct project *project, const char *file, const char *l
     if (strstr(line, "docker") || strstr(line, "podman")) {
         const char *verb = strstr(line, " run ") ?: strstr(line, " exec ") ?: strstr(line, " create ");
         if (verb && rules_match(project, line,
-                                "^[$>` ]*(sudo )?(docker|podman)([ -]compose.*| container)? (run|exec|create) ")) {
+                                "^[$%>` ]*(sudo )?(docker|podman)([ -]compose.*| container)? (run|exec|create) ")) {
             const char *arguments = strchr(verb + 1, ' ');
             read_docker_line(manual, project_format(project, "%.*s", (int)strcspn(arguments, "`"), arguments),
                              text_begins_with(verb, " exec"));

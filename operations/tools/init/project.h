@@ -107,6 +107,7 @@ enum topic {
     TOPIC_SERVER,
     TOPIC_STORE,
     TOPIC_TOOL,
+    TOPIC_IGNORED,
     TOPIC_FILE,
     TOPIC_WRITTEN_KEY,
     TOPIC_OWN_KEY,
@@ -143,8 +144,13 @@ const char *settings_normalize(struct project *project, const char *name);
 
 /* When all services are known. */
 void finish_image(struct project *project);
-/* The lines of an ignore file, with exceptions for what the Dockerfile copies. */
-const char *image_add_exceptions(struct project *project, const char *lines);
+
+/* ---- shipping.c and git.c ---- */
+
+/* Adds the ignore file. */
+void guess_shipping(struct project *project);
+/* The paths that git tracks; NULL unless the directory is a repository's top, and its index has the usual format. */
+json_object *git_list_files(struct project *project);
 
 /* ---- variables.c: first all are noted and collected, and then guessed ---- */
 

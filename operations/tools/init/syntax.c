@@ -88,7 +88,7 @@ const char *syntax_substitute(struct project *project, const char *text, json_ob
 
 const char *syntax_path(struct project *project, const char *folder, const char *path)
 {
-    const char *whole = *path == '/' ? path : project_format(project, "%s/%s", *folder ? folder : ".", path);
+    const char *whole = *path == '/' ? path : project_format(project, "%s/%s", text_or_null(folder) ?: ".", path);
     char result[TEXT_BYTES_MAX] = "";
     size_t length = 0;
 

@@ -18,6 +18,9 @@ static const struct {
     [TOPIC_STORE] = { "store", "these settings depend on what a store may lack; provide that, or change them" },
     [TOPIC_TOOL] = { "tool", "the authors also use these tools, which this build may lack; add those that it needs to "
                              "`build.tools` or `packages`, or take a Dockerfile with --use" },
+    [TOPIC_IGNORED] = { "ignored",
+                        "the application may need these files, which .memoriesignore leaves out; write those "
+                        "that it needs, and add a line !/FILE for each" },
     [TOPIC_FILE] = { "file", "the authors provide for these files, and the application does not get them; write those "
                              "that it needs and ship them, for an image with \"%p/FILE:PATH\" in `volumes`" },
     [TOPIC_WRITTEN_KEY] = { "written key", "these keys and passwords have a value that all readers of the project "
@@ -34,7 +37,8 @@ static const struct {
                                    "`release` or `jobs`, or run them once with `memories run`" },
     [TOPIC_PORT] = { "port", "these ports are closed; if the site is on one, name it as `port`, and for another that "
                              "is needed, give web `publish: [\"OUTER:PORT\"]`" },
-    [TOPIC_FOREIGN_KEY] = { "foreign key", "only you have these keys; uncomment those that you use, and deploy with "
+    [TOPIC_FOREIGN_KEY] = { "foreign key", "these keys are not set, and may be those of other services; uncomment "
+                                           "those that it needs, and deploy with "
                                            "--secret NAME=FILE" },
     [TOPIC_TAKEN] = { "taken", "these settings have the authors' values; see that they suit your site" },
     [TOPIC_OPTION] = { "option", "the authors' instructions have these variables, which are not set; set those that "

@@ -356,8 +356,9 @@ static bool decide_store(const struct variable *variable)
         return false;
     if (rules_match(project, name, "^(DATABASE_URL|PG(HOST|USER|DATABASE|PORT|PASSWORD))$"))
         return true;
-    if (!variable->is_declared && rules_match(project, name, "^(DB|DATABASE|POSTGRES)_PASS(WORD)?$") &&
-        !variable->is_required) {
+
+    bool is_password = rules_match(project, name, "^(DB|DATABASE|POSTGRES)_PASS(WORD)?$");
+    if (is_password && !variable->is_declared && !variable->is_required) {
         comment(variable, "");
         return true;
     }
@@ -365,7 +366,7 @@ static bool decide_store(const struct variable *variable)
     const char *value = variable->is_listed || variable->is_required || !rules_hold(project, "$known ~ ^DATABASE_URL=")
                             ? find_database_value(name)
                             : NULL;
-    if (rules_match(project, name, "^(DB|DATABASE|POSTGRES)_PASS(WORD)?$"))
+    if (is_password)
         value = UNUSED_VALUE; /* the socket asks for none */
     if (!strcmp(name, "POSTGRES_URL") ||
         (variable->is_listed && text_begins_with(variable->value, "postgres") && strstr(variable->value, "://")))

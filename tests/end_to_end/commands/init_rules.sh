@@ -57,6 +57,22 @@ printf '%s\n' 'FROM debian' 'COPY . .' 'EXPOSE 80' 'CMD /shop' >Dockerfile
 writes
 contains "$result" "keep: [/orders]"
 
+project committed
+mkdir -p themes/plain
+touch index.html about.html notes.html 'themes/plain/a b.css' themes/mine.css .env.local site.key
+printf '%s\n' '*.html' themes/ '.env*' '*.key' >.gitignore
+if command -v git >/dev/null; then
+    git init -q .
+    git add -f index.html themes/plain .env.local site.key
+    git add -fN about.html
+    writes
+    equal "$(echo "$result" | sed -n '/^ignore [!/].*\(html\|themes\|local\|key\)/s/^ignore //p' | tr '\n' ' ')" \
+        '!/about.html !/index.html !/themes /themes/* !/themes/plain /themes/plain/* !/themes/plain/a?b.css '
+    truncate -s 100 .git/index
+    writes
+    contains "$result" "init can't tell whether these files are committed"
+fi
+
 project odd-names
 echo 'app = Flask(__name__)' | tee '$(reboot).py' '%d.py' >./-x.py
 echo flask >requirements.txt
