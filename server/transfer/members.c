@@ -191,6 +191,8 @@ static const char *advise(const struct transfer *transfer, const struct location
 {
     if (!transfer->takes_files || !*location->place || !strcmp(location->place, NOTES_VOLUME))
         return NULL;
+    if (text_equals(member_store_kind(location), TRANSFER_LOSS_DATABASE))
+        return "if they have moved to a cluster, remove them with `memories exec ID -- rm -r .database/live`";
     if (member_store_kind(location))
         return NULL;
     if (!strcmp(location->place, WORKLOAD_VOLUME))
