@@ -8,6 +8,7 @@
 #include "operations/backup/node_data.h"
 #include "operations/backup/restore.h"
 #include "operations/backup/restore_record.h"
+#include "operations/backup/surroundings.h"
 #include "operations/converge/run.h"
 #include "operations/migration/steps.h"
 #include "operations/migration/survey.h"
@@ -119,7 +120,7 @@ static int halt_source(struct migration *migration, memories_error **error)
 static int refuse_new_omissions(const struct migration *migration, json_object *omitted, memories_error **error)
 {
     AUTO_JSON json_object *losses = json_object_new_object();
-    if (survey_add_omitted(omitted, losses))
+    if (surroundings_name_omitted(omitted, losses))
         return error_no_memory(error);
     return transfer_refuse_unannounced(losses, json_get(migration->journal, "announced"), error);
 }

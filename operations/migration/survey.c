@@ -100,11 +100,6 @@ static json_object *sort_files(const struct survey *survey, json_object *surroun
 
 /* ---- Data that no backup has ---- */
 
-int survey_add_omitted(json_object *omitted, json_object *losses)
-{
-    return surroundings_name_omitted(omitted, losses);
-}
-
 /* As a backup's header would have them. Caches, and data of which the node can't tell, get a warning. */
 static int find_surroundings(struct session *source, json_object *surroundings, memories_error **error)
 {

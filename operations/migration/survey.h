@@ -14,8 +14,6 @@
 json_object *survey_take(struct session *source, struct session *target, const struct transfer_target *wanted,
                          memories_error **error);
 
-/* Adds to `losses` the items of backup_lineage.omitted that are the source's own. 0 or non-zero. */
-int survey_add_omitted(json_object *omitted, json_object *losses);
 /* transfer_convert for a backup of the source that was written to `path`. New reference. */
 memories_backup_file *survey_convert(struct session *source, struct session *target,
                                      const struct transfer_target *wanted, const char *path, memories_error **error);
