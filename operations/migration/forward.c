@@ -263,7 +263,7 @@ static void say_pause(const struct migration *migration, const char *status)
                        pause_s);
     else
         session_printf(target, MEMORIES_EVENT_WARNING, "migrate",
-                       "%s has taken over after %.1f s, but is %s; look with: memories status %s", name, pause_s,
+                       "%s has taken over after %.1f s, but is %s; for details, run: memories status %s", name, pause_s,
                        status, name);
 }
 

@@ -35,10 +35,15 @@ static int names_data(json_object *text, void *unused)
     return false;
 }
 
+bool converter_names_data(json_object *config)
+{
+    return json_each_text(json_get(config, "workload"), NULL, names_data, NULL);
+}
+
 /* A standalone's programs also have %d as their home. A swarm may have it only for its kept paths. */
 static bool sees_only_kept(json_object *config, json_object *spec)
 {
-    return json_get(spec, "services") && !json_each_text(json_get(config, "workload"), NULL, names_data, NULL);
+    return json_get(spec, "services") && !converter_names_data(config);
 }
 
 json_object *converter_options(struct transfer_side from, struct transfer_side to, json_object *spec)

@@ -5,6 +5,8 @@
 #include "operations/archive/writer.h"
 #include "operations/transfer/transfer.h"
 
+/* Whether a text of the configuration's workload has %d. */
+bool converter_names_data(json_object *config);
 /* The options that say what the target, which has this spec, takes. New reference; NULL without memory. */
 json_object *converter_options(struct transfer_side from, struct transfer_side to, json_object *spec);
 

@@ -3,11 +3,13 @@
 
 #include "common/product/notes.h"
 #include "common/product/transfer.h"
+#include "common/product/workload.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/backup/backup_tokens.h"
 #include "operations/blueprint/used.h"
 #include "operations/bootstrap/notes.h"
+#include "operations/transfer/converter.h"
 #include "operations/transfer/places.h"
 
 /* ---- Tokens ---- */
@@ -165,9 +167,22 @@ int transfer_refuse_unannounced(json_object *losses, json_object *announced, mem
 
 /* ---- Changes ---- */
 
+/* Nothing tells which files of %d a program has written to its home. Without %d, all of them count as losses. */
+static int note_home(struct transfer_side from, struct transfer_side to, json_object *notes)
+{
+    json_object *workload = json_get(to.config, "workload");
+    if (!text_equals(from.topology, "standalone") || images_has_own(workload) || !converter_names_data(to.config) ||
+        json_get(json_get(workload, "environment"), "HOME"))
+        return 0;
+
+    return notes_warn(
+        notes, "config.workload.environment",
+        "HOME was %d, and is /tmp on a swarm; if the programs keep files in their home, set HOME: \"%d\"");
+}
+
 int transfer_note_changes(struct transfer_side from, struct transfer_side to, bool is_new, json_object *notes)
 {
     if (transfer_content_of(from, to) == TRANSFER_FILES)
-        return places_note_unkept(from, to, notes);
+        return FIRST_FAILURE(places_note_unkept(from, to, notes), note_home(from, to, notes));
     return is_new ? compare_tokens(from, to, note_changed_token, notes) : 0;
 }

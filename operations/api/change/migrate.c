@@ -34,7 +34,8 @@ static int refuse_losses(const struct session *source, json_object *losses, memo
     error_set(error, MEMORIES_CONFLICT, "the new deployment can't take all that %s has; nothing was changed",
               source->id);
     error_cause(error, "%s", list ? list : "");
-    error_hint(error, "change the configuration, or add --allow-data-loss; the old deployment keeps its data");
+    error_hint(error, "change the configuration, or add --allow-data-loss; the old deployment keeps its data, except "
+                      "what a container has written outside of its volumes");
     return MEMORIES_CONFLICT;
 }
 

@@ -92,6 +92,7 @@ is_named() {
 is_named "the paths to the files in %d/.kept/uploads (1)" --set 'workload.keep=[store]'
 is_named "the paths to the files in %d (1)" --set workload.environment.DATA=/tmp
 expect 0 memories migrate shop swarmed.yaml --dry-run --set 'workload.keep=[./uploads/]'
+contains "$out" 'set HOME: "%d"'
 echo "$out" | lacks "Leaves Behind"
 
 # shellcheck disable=SC2016 # for the node's shell
