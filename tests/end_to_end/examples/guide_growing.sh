@@ -83,3 +83,5 @@ on_host "$(primary_host)" 'nft add table inet shut; nft "add chain inet shut inp
 wait_until 60 eval 'memories status shop | finds "reaches no primary of the database.*docker_gwbridge"'
 expect 0 memories update shop memories.yaml
 contains "$out" "Status: degraded"
+
+expect 0 memories delete shop-previous --forget # it was on the lost host
