@@ -104,8 +104,8 @@ static void leave_to_user(struct migration *migration, int code, memories_error 
     error_set(&outcome, code, "the migration is not rolled back, since %s may have taken writes",
               uses_name_of(target->record));
     error_hint(&outcome,
-               "go back with: memories migrate %s --undo%s; or remove the cause%s, and finish with: memories resume %s",
-               id, has_writes ? " --allow-data-loss" : "", update ? update : "", id);
+               "go back with: memories migrate %s %s; or remove the cause%s, and finish with: memories resume %s", id,
+               has_writes ? "--undo --allow-data-loss" : "--undo", update ? update : "", id);
     error_chain(error, outcome);
 }
 
