@@ -56,6 +56,19 @@ equal "$task" "$before"
 equal "$(sql_in_task 'SELECT count(DISTINCT server) FROM visits')" 3
 memories status shop 2>&1 | lacks "uses as"
 
+echo "a route that hangs is a fault"
+id=$(memories status shop --json | jq -r .deployment_id)
+secrets=$MEMORIES_STATE_DIR/secrets/$id
+route=$(services | jq -c '.[] | select(.name == "memories-route") | .tasks[0]')
+host=$(echo "$route" | jq -r .node)
+container=$(echo "$route" | jq -r .container)
+engine "$host" "/containers/$container/pause" -X POST --fail
+memories status shop >paused.txt
+engine "$host" "/containers/$container/unpause" -X POST --fail
+finds '^Status: degraded' <paused.txt
+finds "memories-route on $host does not answer" <paused.txt
+wait_until 60 is_running
+
 echo "the route goes with the key"
 memories services shop | finds memories-route
 expect 0 memories update shop --set uses=null

@@ -31,28 +31,6 @@ struct tasks {
 
 /* ---- Finding them ---- */
 
-/* The probes of releases up to 1.1 print no code. */
-static bool older_probe_reports_hang(const char *message)
-{
-    return strstr(message, ": no answer from ") && !strstr(message, "refused");
-}
-
-/* Docker answers 409 for a paused container and for one that has ended; only its message differs. */
-static bool docker_reports_pause(const char *message)
-{
-    return strstr(message, " is paused");
-}
-
-/* A program that answers that it is not well, or does not listen yet, does not hang. */
-static bool task_hangs(const struct container_run *probed)
-{
-    if (!probed->problem)
-        return false;
-    if (probed->failure_output)
-        return text_equals(probed->failure_output, PROBE_NO_ANSWER);
-    return docker_reports_pause(probed->problem) || older_probe_reports_hang(probed->problem);
-}
-
 /* *runs: one for each task. */
 static int32_t probe(struct swarm *swarm, const char *service, const struct tasks *tasks, struct container_run **runs)
 {
@@ -84,7 +62,7 @@ static int32_t keep_hung(struct swarm *swarm, const char *service, struct tasks 
         swarm->gateways = NULL; /* what they have said before does not count */
     int32_t code = are_gateways ? gateway_reports_read(swarm) : probe(swarm, service, tasks, &runs);
     for (size_t i = 0; !code && i < tasks->count; i++)
-        if (are_gateways ? gateway_hangs(swarm, &tasks->items[i]) : task_hangs(&runs[i]))
+        if (are_gateways ? gateway_hangs(swarm, &tasks->items[i]) : container_probe_shows_hang(&runs[i]))
             tasks->items[kept++] = tasks->items[i];
     tasks->count = kept;
     return code;

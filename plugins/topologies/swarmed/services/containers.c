@@ -8,6 +8,8 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
+#include "common/base/text.h"
+#include "common/product/gateway.h"
 #include "plugins/topologies/swarmed/services/services.h"
 #include "sdk/kit/http.h"
 #include "sdk/kit/plugin.h"
@@ -203,4 +205,27 @@ int32_t containers_run(struct swarm *swarm, const struct container *containers, 
         return plugin_no_memory(swarm->call);
     memset(runs, 0, count * sizeof *runs);
     return execute(&(struct execution){ swarm, containers, runs, ids, count, timeout_ms }, text);
+}
+
+/* ---- Probes ---- */
+
+/* The probes of releases up to 1.1 print no code. */
+static bool older_probe_reports_hang(const char *message)
+{
+    return strstr(message, ": no answer from ") && !strstr(message, "refused");
+}
+
+/* Docker answers 409 for a paused container and for one that has ended; only its message differs. */
+static bool docker_reports_pause(const char *message)
+{
+    return strstr(message, " is paused");
+}
+
+bool container_probe_shows_hang(const struct container_run *probed)
+{
+    if (!probed->problem)
+        return false;
+    if (probed->failure_output)
+        return text_equals(probed->failure_output, PROBE_NO_ANSWER);
+    return docker_reports_pause(probed->problem) || older_probe_reports_hang(probed->problem);
 }

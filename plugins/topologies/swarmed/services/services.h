@@ -167,5 +167,7 @@ struct container_run {
 /* Runs a program in all the containers at once. `words` ends with NULL. */
 int32_t containers_run(struct swarm *swarm, const struct container *containers, size_t count, const char *const *words,
                        uint32_t timeout_ms, struct container_run *runs);
+/* For a run of one of our probes. A program that answers that it is not well, or does not listen yet, does not hang. */
+bool container_probe_shows_hang(const struct container_run *probed);
 
 #endif
