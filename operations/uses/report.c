@@ -29,15 +29,15 @@ static bool has_address(json_object *variables, const char *address)
 }
 
 /* {node: true} of the other's nodes that a user has no address for. Variables for `client_ports` have the balancer's
- * address, or else those of all nodes. New reference; NULL without memory. */
-static json_object *find_unannounced(struct session *other, json_object *user)
+ * address, or else those of all nodes. resources: the other's. New reference; NULL without memory. */
+static json_object *find_unannounced(struct session *other, json_object *resources, json_object *user)
 {
     if (!json_get(record_spec(other->record), "client_ports"))
         return json_object_new_object();
 
     json_object *used = uses_get(record_spec(user), "used");
     json_object *variables = json_get(used, json_get(used, "route") ? "route" : "environment");
-    AUTO_JSON json_object *resources = session_recorded(other, NULL), *nodes = json_object_new_object();
+    AUTO_JSON json_object *nodes = json_object_new_object();
     const char *balancer = NULL;
     json_each(resources, resource)
         if (!balancer && session_type_is(other, resource, "is_balancer"))
@@ -118,7 +118,8 @@ static const char *find_change(struct session *other, json_object *user, size_t 
     if (lockout)
         return lockout;
 
-    AUTO_JSON json_object *unannounced = find_unannounced(other, user);
+    AUTO_JSON json_object *resources = session_recorded(other, NULL);
+    AUTO_JSON json_object *unannounced = find_unannounced(other, resources, user);
     return json_first_entry(unannounced) ? "has other addresses now" : NULL;
 }
 
@@ -223,8 +224,8 @@ static int report_health(struct session *session, struct session *other, const c
     bool is_database = json_get_bool(record_spec(other->record), "accounts", false);
     AUTO_JSON json_object *answer = session_topology_glance(other, resources, is_database ? STATUS_PARTS : 0);
     json_object *account = json_get(json_get(uses_get(record_spec(session->record), "used"), "accounts"), other->id);
-    AUTO_JSON json_object *unannounced = find_unannounced(other, session->record);
-    if (is_database && json_get(unannounced, json_get_string(answer, "leader"))) {
+    AUTO_JSON json_object *unannounced = is_database ? find_unannounced(other, resources, session->record) : NULL;
+    if (json_get(unannounced, json_get_string(answer, "leader"))) {
         AUTO_FREE char *moved = describe(name, "has its primary at a new address", "update", session->id);
         return report_outage(session, other->record, moved, status);
     }
@@ -316,9 +317,9 @@ static void warn_of_user(struct session *session, json_object *user)
     }
 }
 
-static int add_announced(struct session *session, json_object *unannounced, json_object *addresses)
+static int add_announced(struct session *session, json_object *resources, json_object *unannounced)
 {
-    AUTO_JSON json_object *resources = session_recorded(session, NULL);
+    json_object *addresses = session->command.announced;
     json_each(resources, resource) {
         const char *address = json_get_string(resource_outputs(resource), "address");
         bool is_node = address && session_type_is(session, resource, "is_node");
@@ -337,14 +338,15 @@ int uses_note_announced(struct session *session, memories_error **error)
     if (!json_count(users))
         return 0;
 
+    AUTO_JSON json_object *resources = session_recorded(session, NULL);
     json_each(users, user) {
-        AUTO_JSON json_object *nodes = find_unannounced(session, user);
+        AUTO_JSON json_object *nodes = find_unannounced(session, resources, user);
         if (!nodes || (record_has_goal(user, "running") && json_set_all(unannounced, nodes)))
             return error_no_memory(error);
     }
 
     json_replace(&session->command.announced, json_object_new_object());
-    return add_announced(session, unannounced, session->command.announced) ? error_no_memory(error) : 0;
+    return add_announced(session, resources, unannounced) ? error_no_memory(error) : 0;
 }
 
 int uses_warn_of_users(struct session *session, memories_error **error)
