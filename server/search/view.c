@@ -8,6 +8,7 @@
 
 #include <sys/param.h>
 
+#include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "server/index/segment/facets.h"
 #include "server/index/snapshot.h"
@@ -16,6 +17,7 @@
 #include "server/store/select.h"
 
 #define NOTES_PER_ROW 512 /* one row of the store's indexes is read for so many notes */
+#define PLACES_PER_SLOT 4 /* so many are tested in the index of places in the time of one slot's bounds */
 
 /* ---- Filtering ---- */
 
@@ -26,28 +28,25 @@ struct sieve {
     bool may_defer;
 };
 
-/* Whether so few notes pass one of the conditions that the store has named them. It would have to read notes for their
- * zones, which the facets have at hand. */
+/* Whether so few notes pass the period that the store has named them. It would have to read notes for their zones,
+ * which the facets have at hand. */
 static bool select_few(const struct snapshot *snapshot, struct reader *reader, const struct filter *filter,
                        struct selection *few)
 {
-    size_t budget = reader ? snapshot_notes(snapshot) / NOTES_PER_ROW : 0;
+    size_t budget = reader && filter->period ? snapshot_notes(snapshot) / NOTES_PER_ROW : 0;
+    if (!budget)
+        return false;
+
     double likely = 0;
-    for (const struct part *part = snapshot->parts; budget && part < snapshot->parts + snapshot->count; part++)
-        if ((likely += facet_test_of(part_segment(part), filter).share * (double)part_notes(part)) >
-            3.0 * (double)budget)
-            return false;
-    if (budget && filter->period) {
-        int offset_minutes = 0;
-        for (size_t i = 0; i < snapshot->count; i++)
-            offset_minutes = MAX(offset_minutes, part_segment(&snapshot->parts[i])->summary.offset_minutes);
-        struct period outer = period_bounds(filter->period, offset_minutes).outer;
-        if (select_within(&reader->database, &(struct filter){ filter->space, .period = &outer }, budget, few))
-            return true;
-        selection_clear(few);
+    int offset_minutes = 0;
+    array_each(snapshot->parts, snapshot->count, part) {
+        const struct segment *segment = part_segment(part);
+        likely += facet_test_of(segment, &(struct filter){ .period = filter->period }).share * (double)part_notes(part);
+        offset_minutes = MAX(offset_minutes, segment->summary.offset_minutes);
     }
-    return budget && filter->box &&
-           select_within(&reader->database, &(struct filter){ filter->space, .box = filter->box }, budget, few);
+    struct period outer = period_bounds(filter->period, offset_minutes).outer;
+    return likely <= 3.0 * (double)budget &&
+           select_within(&reader->database, &(struct filter){ filter->space, .period = &outer }, budget, few);
 }
 
 static void mark_selected(const struct segment *segment, const struct selection *selection, uint64_t *slots)
@@ -84,6 +83,27 @@ bool view_admits(const struct view_part *part, struct reader *reader, uint32_t s
     const struct facet_test *test = part->deferred;
     return !test || (facet_test_passes(test, slot) &&
                      (!test->filter->box || is_in_box(reader, part->segment, test->filter->box, slot)));
+}
+
+static int keep_in_box(struct reader *reader, const struct box *box, const struct segment *segment, uint64_t *slots,
+                       struct problem *problem)
+{
+    uint32_t count = segment->summary.count;
+    size_t words = bits_words(count);
+    AUTO_FREE uint64_t *within = calloc(2 * words, sizeof *within);
+    if (!within)
+        return problem_no_memory(problem);
+    uint64_t *doubtful = within + words;
+    if (!places_mark(segment, box, PLACES_PER_SLOT * bits_count(slots, count), within, doubtful)) {
+        bits_copy(doubtful, slots, count);
+        facets_keep(segment, &(struct filter){ .box = box }, doubtful);
+    }
+
+    FOR_EACH_SLOT(slot, doubtful, count)
+        if (bits_has(slots, slot) && is_in_box(reader, segment, box, slot))
+            bits_add(within, slot);
+    keep_marked(slots, within, words);
+    return database_problem(&reader->database, problem);
 }
 
 static int keep_passing(const struct sieve *sieve, const struct segment *segment, uint64_t *slots,
@@ -132,16 +152,15 @@ static int keep_passing(const struct sieve *sieve, const struct segment *segment
             return problem_no_memory(problem);
         keep_marked(slots, marks, words);
     }
-    facets_keep(segment, sieve->filter, slots);
+    struct filter times = *sieve->filter;
+    const struct box *box = STEAL(times.box);
+    facets_keep(segment, &times, slots);
+    if (box && keep_in_box(sieve->reader, box, segment, slots, problem))
+        return problem->status;
     for (size_t i = 0; i < sieve->filter->clause_count; i++)
         if (keep_by_clause(sieve->reader, &sieve->filter->clauses[i], segment, slots, problem))
             return problem->status;
-    if (!sieve->filter->box)
-        return 0;
-    FOR_EACH_SLOT(slot, slots, segment->summary.count)
-        if (!is_in_box(sieve->reader, segment, sieve->filter->box, slot))
-            bits_remove(slots, slot);
-    return database_problem(&sieve->reader->database, problem);
+    return 0;
 }
 
 static int sift(const struct sieve *sieve, struct view_part *part, struct arena *arena, struct problem *problem)

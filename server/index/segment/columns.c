@@ -174,6 +174,7 @@ void columns_merge(const struct source *sources, size_t count, struct segment_su
     copy_column(&merging, SECTION_BOUNDS, sizeof(struct bounds));
     sink_begin(sink, SECTION_EXTENTS);
     facets_write_extents(sources, count, sink);
+    places_write(sources, count, summary->count, sink);
     if (!write_lengths(&merging) || !write_by_number(&merging) || !write_by_fingerprint(&merging))
         sink_fail(sink, ENOMEM);
 }

@@ -34,6 +34,14 @@ static struct bounds bounds_around(const struct box *box)
                             -round_down(-box->north) };
 }
 
+void bounds_of_box(const struct box *box, struct bounds parts[2])
+{
+    struct box boxes[2];
+    size_t count = box ? box_split(box, boxes) : 0;
+    for (size_t i = 0; i < 2; i++)
+        parts[i] = i < count ? bounds_around(&boxes[i]) : no_bounds;
+}
+
 static struct bounds bounds_of(const char *place)
 {
     struct box parts[2];
@@ -74,9 +82,12 @@ static void extend(struct extent *extent, const struct segment *segment, uint32_
     widen(&extent->ends, period->ends_us);
     widen(&extent->created, writings->begins_us);
     widen(&extent->updated, writings->ends_us);
-    struct bounds *all = &extent->bounds;
-    *all = (struct bounds){ MIN(all->west, own->west), MIN(all->south, own->south), MAX(all->east, own->east),
-                            MAX(all->north, own->north) };
+    extent->bounds = bounds_unite(extent->bounds, *own);
+}
+
+size_t facets_extents_bytes(uint32_t slots)
+{
+    return (slots / EXTENT_SLOTS + 1) * sizeof(struct extent);
 }
 
 void facets_write_extents(const struct source *sources, size_t count, struct sink *sink)
@@ -172,11 +183,6 @@ static void keep_written(const struct run *run, const struct period *period, boo
     KEEP_IF(run, i, period_has_writing(period, is_last_writing ? own[i].ends_us : own[i].begins_us));
 }
 
-static bool bounds_meet(const struct bounds *a, const struct bounds *b)
-{
-    return (a->east >= b->west) & (a->west <= b->east) & (a->north >= b->south) & (a->south <= b->north);
-}
-
 static void keep_near(const struct run *run, const struct bounds parts[2], bool has_two_parts)
 {
     const struct bounds *all = &run->extent->bounds, *own;
@@ -190,12 +196,10 @@ static void keep_near(const struct run *run, const struct bounds parts[2], bool 
 
 static struct facet_test unsampled_test(const struct segment *segment, const struct filter *filter)
 {
-    struct facet_test test = { segment, filter, .parts = { no_bounds, no_bounds } };
+    struct facet_test test = { segment, .filter = filter };
     if (filter->period)
         test.times = period_bounds(filter->period, segment->summary.offset_minutes);
-    struct box boxes[2];
-    for (size_t i = 0, count = filter->box ? box_split(filter->box, boxes) : 0; i < count; i++)
-        test.parts[i] = bounds_around(&boxes[i]);
+    bounds_of_box(filter->box, test.parts);
     return test;
 }
 
@@ -258,10 +262,6 @@ void facets_keep(const struct segment *segment, const struct filter *filter, uin
 
 bool facets_is_within(const struct segment *segment, const struct box *box, uint32_t slot)
 {
-    const struct bounds *bounds =
-        SECTION_ITEMS(&segment->sections[SECTION_BOUNDS], struct bounds, slot, 1) ?: &no_bounds;
-    bool is_east = bounds->west >= box->west, is_west = bounds->east <= box->east;
-    bool crosses_180 = box->west > box->east;
-    return (crosses_180 ? is_east || is_west : is_east && is_west) && bounds->south >= box->south &&
-           bounds->north <= box->north;
+    const struct bounds *bounds = SECTION_ITEMS(&segment->sections[SECTION_BOUNDS], struct bounds, slot, 1);
+    return bounds_are_within(bounds ?: &no_bounds, box);
 }

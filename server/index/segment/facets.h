@@ -2,6 +2,8 @@
 #ifndef SERVER_INDEX_FACETS_H
 #define SERVER_INDEX_FACETS_H
 
+#include <sys/param.h>
+
 #include "server/index/segment/sink.h"
 #include "server/notes/filter.h"
 
@@ -19,6 +21,27 @@ struct stored_zones {
 struct bounds {
     float west, south, east, north;
 };
+
+static inline struct bounds bounds_unite(struct bounds a, struct bounds b)
+{
+    return (struct bounds){ MIN(a.west, b.west), MIN(a.south, b.south), MAX(a.east, b.east), MAX(a.north, b.north) };
+}
+
+static inline bool bounds_meet(const struct bounds *a, const struct bounds *b)
+{
+    return (a->east >= b->west) & (a->west <= b->east) & (a->north >= b->south) & (a->south <= b->north);
+}
+
+static inline bool bounds_are_within(const struct bounds *bounds, const struct box *box)
+{
+    bool is_east = bounds->west >= box->west, is_west = bounds->east <= box->east;
+    bool crosses_180 = box->west > box->east;
+    return (crosses_180 ? is_east || is_west : is_east && is_west) && bounds->south >= box->south &&
+           bounds->north <= box->north;
+}
+
+/* The second is empty unless the box crosses 180°; both are for NULL. */
+void bounds_of_box(const struct box *box, struct bounds parts[2]);
 
 /* One note's item of each column. A period or bounds that it lacks begin behind their end. */
 struct facets {
@@ -48,6 +71,7 @@ static inline int64_t facets_time_us(const struct segment *segment, uint32_t slo
 
 /* The least and greatest values of each run of slots, by which a filter takes or leaves it as a whole. */
 void facets_write_extents(const struct source *sources, size_t count, struct sink *sink);
+size_t facets_extents_bytes(uint32_t slots);
 
 /* Keeps those of these slots that pass the filter's times, and that may pass its box: only a place's bounds are here.
  */
@@ -58,7 +82,7 @@ struct facet_test {
     const struct segment *segment;
     const struct filter *filter;
     struct period_bounds times;
-    struct bounds parts[2]; /* of the box; the second is empty unless the box crosses 180° */
+    struct bounds parts[2]; /* of the box */
     float share; /* of the segment's notes that pass, by a sample; 0 without these conditions, and in a small one */
 };
 
@@ -69,5 +93,15 @@ void facet_test_prefetch(const struct facet_test *test, uint32_t slot);
 
 /* Whether the bounds alone show that the place meets the box. */
 bool facets_is_within(const struct segment *segment, const struct box *box, uint32_t slot);
+
+/* ---- places.c: an index of a large segment's places ---- */
+
+/* Follows the extents in their section. The new segment has so many slots. */
+void places_write(const struct source *sources, size_t count, uint32_t slots, struct sink *sink);
+
+/* Marks the slots whose bounds lie within the box, and those whose bounds only meet it. False, without marks, if the
+ * segment has no such index, or more than so many places would have to be tested. */
+bool places_mark(const struct segment *segment, const struct box *box, size_t tests_max, uint64_t *within,
+                 uint64_t *doubtful);
 
 #endif

@@ -465,6 +465,53 @@ START_TEST(a_large_space_is_searched_to_its_end)
 }
 END_TEST
 
+/* On a grid of quarter degrees, so that many lie on the edge of a box. Some are lines, whose bounds say too little. */
+static const char *invent_place(char *text, size_t room)
+{
+    double x = (double)random_below(&seed, 1400) / 4 - 179, y = (double)random_below(&seed, 160) / 4 - 20;
+    size_t kind = random_below(&seed, 8);
+    if (kind == 1)
+        snprintf(text, room, "{\"type\":\"LineString\",\"coordinates\":[[%g,%g],[%g,%g]]}", x, y, x + 9, y + 7);
+    else
+        snprintf(text, room, "{\"type\":\"Point\",\"coordinates\":[%g,%g]}", x, y);
+    return kind ? text : NULL;
+}
+
+/* A third of them cross 180°. */
+static struct box invent_box(int round)
+{
+    double width = (double)random_below(&seed, 80) / 4, south = (double)random_below(&seed, 160) / 4 - 25;
+    double west = round % 3 ? (double)random_below(&seed, 1300) / 4 - 180 : 165;
+    return (struct box){ west, south, round % 3 ? west + width : width - 180, south + 2 * width };
+}
+
+START_TEST(the_index_of_places_finds_what_testing_each_finds)
+{
+    static char ids[MANY_NOTES][12], places[MANY_NOTES][96];
+    static struct change changes[MANY_NOTES];
+    for (size_t i = 0; i < MANY_NOTES; i++) {
+        snprintf(ids[i], sizeof ids[i], "%zu", i);
+        changes[i].note = (struct note){ "s", ids[i], "x", invent_place(places[i], sizeof places[i]), .model = "" };
+    }
+    commit(changes, MANY_NOTES);
+
+    for (int round = 0; round < SAMPLE_SIZE(60); round++) {
+        struct box box = invent_box(round);
+        struct answer answer = ask((struct query){ .filter.box = &box, .limit = NOTES });
+        size_t count = 0;
+        for (int id = MANY_NOTES - 1; id >= 0; id--)
+            if (changes[id].note.place && place_meets(changes[id].note.place, &box))
+                ck_assert_int_eq(answer.hits[count++].id, id);
+        ck_assert_uint_eq(answer.count, count);
+
+        struct change *deleted = &changes[answer.hits[0].id];
+        deleted->note.place = NULL;
+        deleted->is_deletion = true;
+        commit(deleted, 1);
+    }
+}
+END_TEST
+
 START_TEST(a_reset_forgets_all)
 {
     change_some();
@@ -658,6 +705,7 @@ int main(void)
     tcase_add_test(tests, scores_do_not_depend_on_what_was_replaced);
     tcase_add_test(tests, a_copy_in_another_order_gives_the_same_answers);
     tcase_add_test(tests, a_large_space_is_searched_to_its_end);
+    tcase_add_test(tests, the_index_of_places_finds_what_testing_each_finds);
     tcase_add_test(tests, a_reset_forgets_all);
     tcase_add_test(tests, a_neighbour_is_no_hit);
     tcase_add_test(tests, a_vector_that_stands_out_beats_weak_words);
