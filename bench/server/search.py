@@ -1,6 +1,7 @@
 """Measures the Memories Server's search beside indexes that are made for nothing else."""
 import argparse
 import contextlib
+import functools
 import json
 import os
 import shutil
@@ -18,15 +19,17 @@ from copies import COPIES, measure_recall, read_halves, variants
 from libraries import Fts5, cached, scan, vector_of
 from memories_server import MemoriesServer, line_of
 from postgres import Pgvector, Postgres
+from ranker import Ranker
 from text_peers import Xapian
 from trials import Answers, Trial, interleave, recall, tune_ef
 from vector_peers import Faiss, Hnswlib
 from workload import DIMENSIONS, STOP_WORDS, VERSION, Query, Workload, numpy
 
-PARTS = ["vector", "filters", "exact", "text", "hybrid", "start", "copies"]
+PARTS = ["vector", "filters", "exact", "text", "hybrid", "ratios", "start", "copies"]
 QUERIES_MAX = 500
 SCANNING_SHARE, FTS5_SHARE = 10, 25  # slow searches get one in so many of the queries
 RESTARTS = 9
+SMALL_SPACES = [200, 2000]  # notes
 FILTERS: dict[str, dict[str, Any]] = {
     "in a period of 50 %": {"period": 0.5},
     "in a period of 10 %": {"period": 0.1},
@@ -45,6 +48,14 @@ XAPIAN, FAISS = "by text, Xapian", "by vector, FAISS"
 METHOD = """
 CPU is the mean for a search, with a server's HTTP and its reading of ten notes, but without its client. Latencies
 include the client, which is in Python. Libraries are called within that client, and give only ids."""
+
+
+Searcher = Contender | Ranker | Hnswlib | Faiss | Fts5 | Xapian
+
+
+def trial_of(contender: Searcher, queries: list[Query]) -> Trial:
+    clock = contender.processor_s if isinstance(contender, Contender | Ranker) else time.thread_time
+    return Trial(list(map(contender.prepare, queries)), clock)
 
 
 def heading(*columns: str) -> None:
@@ -110,8 +121,8 @@ class Benchmark:
 
     # ---- Contenders ----
 
-    def started(self, directory: Path) -> MemoriesServer:
-        server = MemoriesServer(directory, self.options.program)
+    def started(self, directory: Path, program: str | None = None) -> MemoriesServer:
+        server = MemoriesServer(directory, program or self.options.program)
         self.stack.callback(server.stop)
         server.start()
         return server
@@ -139,6 +150,12 @@ class Benchmark:
         postgres.build_hnsw()
         return postgres
 
+    @functools.cached_property
+    def faiss(self) -> tuple[Faiss, str]:
+        """With the name of its best settings."""
+        faiss = Faiss(self.workload, self.vector_cache)
+        return faiss, faiss.tune(list(map(faiss.prepare, self.queries(vector=True))), self.truth())
+
     # ---- Searches ----
 
     def queries(self, share: int = 1, **kind: Any) -> list[Query]:
@@ -152,10 +169,8 @@ class Benchmark:
 
         return list(json.loads(cached(self.vector_cache / f"truth-{len(FILTERS)}.json", build).read_text())[name])
 
-    def add(self, name: str, contender: Contender | Hnswlib | Faiss | Fts5 | Xapian, queries: list[Query],
-            truth: Answers | None = None) -> None:
-        clock = contender.processor_s if isinstance(contender, Contender) else time.thread_time
-        self.trials[name] = Trial(list(map(contender.prepare, queries)), clock)
+    def add(self, name: str, contender: Searcher, queries: list[Query], truth: Answers | None = None) -> None:
+        self.trials[name] = trial_of(contender, queries)
         if truth:
             self.truths[name] = truth
 
@@ -172,9 +187,9 @@ class Benchmark:
             hnswlib = Hnswlib(self.workload, self.vector_cache)
             self.add(HNSWLIB, hnswlib, self.queries(vector=True), self.truth())
             self.remarks[HNSWLIB] = f", ef {tune_ef(hnswlib.set_ef, self.trials[HNSWLIB].calls, self.truth())}"
-            faiss = Faiss(self.workload, self.vector_cache)
+            faiss, settings = self.faiss
             self.add(FAISS, faiss, self.queries(vector=True), self.truth())
-            self.remarks[FAISS] = ", " + faiss.tune(self.trials[FAISS].calls, self.truth())
+            self.remarks[FAISS] = ", " + settings
         if postgres:
             self.add_pgvector("by vector", postgres, self.queries(vector=True), self.truth())
         for name, conditions in FILTERS.items() if "filters" in parts else []:
@@ -238,6 +253,46 @@ class Benchmark:
                 shutil.rmtree(server.directory)
             row(name, *cells)
 
+    # ---- Ratios ----
+
+    def compare(self, name: str, trials: list[Trial], truths: list[Answers] | None = None) -> None:
+        interleave(trials, self.options.passes)
+        recalls = [f"{recall(trial.answers, truth):.4f}" for trial, truth in zip(trials, truths or [])] or ["", ""]
+        own_ms, other_ms = (trial.cpu_ms() for trial in trials)
+        row(name, own_ms, recalls[0], other_ms, recalls[1], f"{own_ms / other_ms:.2f}")
+
+    def compare_small_space(self, count: int) -> None:
+        workload, trials = Workload(count, self.options.locomo), []
+        for name, program in ("own", self.options.program), ("release", self.options.release):
+            server = self.started(self.scratch / f"{name}-{count}", program)
+            server.import_lines(line_of(note, True) for note in workload.notes())
+            server.search(Query(text="ready"))
+            server.settle()
+            trials.append(trial_of(server, self.queries(text=True)))
+        self.compare(f"by text in a space of {count:,} notes; the earlier release", trials)
+
+    def measure_ratios(self) -> None:
+        (faiss, settings), box = self.faiss, "in a box of 1 %"
+        queries, truths = self.queries(vector=True, is_exact=False), [self.truth()] * 2
+        heading("one search; the other", "CPU, ms", "recall@10", "the other's CPU, ms", "recall@10", "ratio")
+
+        self.server.stop()
+        ranker = Ranker(self.options.ranker, self.server.directory)
+        with contextlib.closing(ranker):
+            self.compare("ranking by vector, without HTTP; FAISS",
+                         [trial_of(ranker, queries), trial_of(faiss, queries)], truths)
+
+        self.server.start()
+        self.server.search(Query(text="ready"))
+        self.server.settle()
+        self.compare("the whole request; FAISS", [trial_of(self.server, queries), trial_of(faiss, queries)], truths)
+        in_box = self.queries(vector=True, is_exact=False, **FILTERS[box])
+        self.compare(f"by vector {box}; no filter", [trial_of(self.server, in_box), trial_of(self.server, queries)],
+                     [self.truth(box), self.truth()])
+        for count in SMALL_SPACES if self.options.release else []:
+            self.compare_small_space(count)
+        print(f"\nThe searches of each row take turns. FAISS has {settings}.")
+
     # ---- Starting ----
 
     def measure_restarts(self) -> None:
@@ -255,6 +310,8 @@ class Benchmark:
 def parse_options() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("program", help="memories-server")
+    parser.add_argument("--ranker", type=Path, help="built from rank.c")
+    parser.add_argument("--release", help="memories-server of an earlier release, for the part `ratios`")
     parser.add_argument("--notes", type=int, default=200000)
     parser.add_argument("--queries", type=int, default=QUERIES_MAX, help="of the fast kinds; at most %(default)s")
     parser.add_argument("--passes", type=int, default=3, help="through the queries")
@@ -281,8 +338,10 @@ def main() -> None:
     print(f"{options.notes:,} notes of {DIMENSIONS} numbers, with {'real' if options.locomo else 'invented'} texts")
     with contextlib.ExitStack() as stack:
         benchmark = Benchmark(options, stack)
-        if set(options.only) - {"start", "copies"}:
+        if set(options.only) - {"ratios", "start", "copies"}:
             benchmark.measure_searches(set(options.only))
+        if "ratios" in options.only and not options.alone:
+            benchmark.measure_ratios()
         if "start" in options.only:
             benchmark.measure_restarts()
         if "copies" in options.only:

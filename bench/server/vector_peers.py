@@ -11,7 +11,7 @@ from typing import Any
 
 from contender import LIMIT, Call
 from libraries import cached, vector_of
-from trials import PEER_RECALL, Answers, recall, tune_ef
+from trials import PEER_RECALL, Answers, Trial, interleave, recall, tune_ef
 from workload import DIMENSIONS, Query, Workload, note_id, numpy, require, skip
 
 HNSW_M, HNSW_EF_CONSTRUCTION = 32, 100
@@ -20,6 +20,7 @@ HNSW_M, HNSW_EF_CONSTRUCTION = 32, 100
 FAISS_INDEXES = ["IVF{lists},PQ192x4fs", "PCAR128,IVF{lists},PQ64x4fs", "PCAR128,IVF{lists},PQ128x4fs"]
 FAISS_RERANKED = [5, 10, 20]  # times the limit
 FAISS_TRAINED_PER_LIST = 40
+FAISS_TIMED_PASSES = 3
 
 
 class Hnswlib:
@@ -97,10 +98,10 @@ class Faiss:
             for reranked in FAISS_RERANKED:
                 self.use(index, reranked)
                 probes = tune_ef(self.set_probes, calls, truth)
-                began_s = time.thread_time()
-                answers = [call() for call in calls]
-                cpu_ms = (time.thread_time() - began_s) * 1000 / len(calls)
-                if recall(answers, truth) >= PEER_RECALL:
+                trial = Trial(calls, time.thread_time)
+                interleave([trial], FAISS_TIMED_PASSES)
+                cpu_ms = trial.cpu_ms()
+                if recall(trial.answers, truth) >= PEER_RECALL:
                     print(f"{description}, k_factor {reranked}, nprobe {probes}: {cpu_ms:.2f} ms", file=sys.stderr)
                     choices.append((cpu_ms, description, reranked, probes))
         if not choices:
