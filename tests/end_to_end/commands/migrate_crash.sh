@@ -110,6 +110,7 @@ end_notes "a migration beside the agent"
 deployments_are "notes consensus running" "notes-previous standalone stopped"
 expect 0 memories migrate notes --undo --allow-data-loss
 expect 0 memories delete notes-next
+expect 0 memories update notes --set backup=null # the agent's end would interrupt a backup
 agent_stop
 lacks "^[^ ]* warning: standalone" "$agent_log"
 
