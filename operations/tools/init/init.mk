@@ -1,5 +1,7 @@
 operations_sources += \
 	%D%/accounts.c \
+	%D%/carrier.h \
+	%D%/compose_stores.c \
 	%D%/compose_workload.c \
 	%D%/composition.c \
 	%D%/conditions.c \

@@ -1,0 +1,271 @@
+/* compose_stores.c - the stores of a Compose file become those of the node, or services with new passwords */
+#include <string.h>
+
+#include "operations/tools/init/carrier.h"
+
+/* What two variables with the same password share. */
+static const char *identity_of(struct project *project, const char *name, json_object *variable)
+{
+    const char *value = text_or_null(json_get_string(variable, "value"));
+    const char *missing = json_get_string(variable, "missing");
+    return value && !missing ? value : project_format(project, "$%s", missing ?: name);
+}
+
+/* A value is final once it has specifiers. */
+static void settle(const struct carrier *carrier, const char *name, const char *value)
+{
+    project_set(carrier->project, "environment", name, value);
+    json_object_object_del(carrier->variables, name);
+}
+
+/* The node's own database or cache serves an application that takes only its URL. */
+static bool replace_by_node(const struct carrier *carrier, const char *image, json_object *references)
+{
+    struct project *project = carrier->project;
+    const char *name = json_count(references) == 1 ? json_string_at(references, 0) : "";
+    const char *url = json_get_string(json_get(carrier->variables, name), "value");
+
+    /* Where Compose shows no way to a store, the code may. */
+    bool is_postgres = rules_match(project, image, "(^|/)postgres(:|$)");
+    const char *usual = is_postgres ? "DATABASE_URL" : "REDIS_URL";
+    if (!json_count(references) && json_get(project->names, usual)) {
+        name = usual;
+        url = "postgresql://";
+    }
+
+    /* The node's URL has the longer scheme, which an application with a parser of its own may refuse. */
+    bool takes_url = rules_match(project, url, "^postgresql://") ||
+                     (rules_match(project, url, "^postgres://") && rules_hold(project, "{takes_any_scheme}"));
+
+    if (!strcmp(name, "DATABASE_URL") && is_postgres && takes_url) {
+        project_set(project, NULL, "database", "postgresql");
+        if (strstr(url, "sslmode=disable"))
+            project_set(project, "environment", "PGSSLMODE", "disable");
+    } else if (!strcmp(name, "REDIS_URL") && rules_match(project, image, "(^|/)(redis|valkey)(:|$)")) {
+        project_set(project, NULL, "cache", "redis");
+    } else {
+        return false;
+    }
+
+    project_say(project, carrier->compose->file, "the node provides %s in place of the image %s", name, image);
+    json_object_object_del(carrier->variables, name);
+    return true;
+}
+
+/* Of a file of variables that all services share, those that begin as the image's name does. */
+static bool is_for_image(struct project *project, const char *name, const char *image)
+{
+    const char *prefix = project_format(project, "%.*s", (int)strcspn(name, "_"), name);
+    if (strstr(name, "_URL"))
+        return false;
+    if (!strcmp(prefix, "POSTGRES"))
+        return rules_match(project, image, "{postgres_image}");
+    if (!strcmp(prefix, "MYSQL"))
+        return rules_match(project, image, "mysql|mariadb");
+    return strlen(prefix) > 3 && strcmp(prefix, "REDIS") && strcasestr(image, prefix);
+}
+
+/* Returns the name of the secret that the application logs in with, or NULL. secrets: gets {identity: its name}. */
+static const char *carry_store_variables(const struct carrier *carrier, const char *label, json_object *from,
+                                         json_object *to, json_object *secrets)
+{
+    struct project *project = carrier->project;
+    const char *image = json_get_string(to, "image");
+    json_object *variables = carrier_read_variables(carrier, from);
+    const char *login = NULL;
+
+    if (rules_match(project, image, "{postgres_image}") && !json_get(variables, "POSTGRES_HOST_AUTH_METHOD") &&
+        !json_get(variables, "POSTGRES_PASSWORD"))
+        project->no_memory |= json_set_new(variables, "POSTGRES_PASSWORD", json_build(JSON_TEXT("value", ""))) != 0;
+
+    json_each_member(variables, name, variable) {
+        const char *value = json_get_string(variable, "value");
+        bool is_secret =
+            variables_sounds_secret(project, name) && !rules_match(project, value, "^(yes|no|true|false)$");
+        if (!*value && json_get(variable, "missing") && rules_match(project, name, "_(USER|USERNAME|DB|DATABASE)$"))
+            topics_add(project, TOPIC_REQUIRED, carrier->compose->file, name,
+                       project_format(project, "for the service %s; the application needs the same", label));
+        if ((json_get(variable, "is_example") && !is_for_image(project, name, image)) || (!is_secret && !*value))
+            continue;
+
+        value = project_escape(project, value);
+        if (is_secret) {
+            const char *identity = identity_of(project, name, variable);
+            bool is_root = strstr(name, "ROOT");
+            const char *secret = project_format(project, "%s-%s", label, is_root ? "root" : "password");
+            if (!is_root || !json_get(secrets, identity))
+                project->no_memory |= json_set_string(secrets, identity, secret) != 0;
+            if (!is_root || !login)
+                login = secret;
+            value = project_format(project, "secret:%s", secret);
+        }
+        project->no_memory |= json_set_string(json_ensure_object(to, "environment"), name, value) != 0;
+    }
+    return login;
+}
+
+/* With the host's new name, and the secret in place of a URL's password. A password that the store's command has stays.
+ */
+static const char *redirect(struct project *project, const char *value, const char *host, const char *secret,
+                            const char *command)
+{
+    value = project_escape(project, value);
+    const char *scheme_end = strstr(value, "://");
+    const char *login = scheme_end ? scheme_end + strlen("://") : value;
+    const char *sign = strrchr(login, '@');
+    const char *found = strstr(sign ?: login, host);
+    if (!found)
+        return value;
+
+    const char *rest = project_format(project, "%s%s", carrier_label(project, host), found + strlen(host));
+    const char *password = strcasestr(rest, "password=");
+    if (password && secret) {
+        password += strlen("password=");
+        rest = project_format(project, "%.*s%%{secret:%s}%s", (int)(password - rest), rest, secret,
+                              password + strcspn(password, "; &"));
+    }
+    if (!sign)
+        return project_format(project, "%.*s%s", (int)(found - value), value, rest);
+
+    int user_end = (int)(login - value + strcspn(login, ":@"));
+    const char *own = project_format(project, "%.*s", (int)(sign - value) - user_end, value + user_end);
+    own = *own && strstr(command, own + 1) ? own : "";
+    if (!secret)
+        return project_format(project, "%.*s%s%s%s", user_end, value, own, *own || *login != ':' ? "@" : "", rest);
+    if (text_begins_with(login, "root:"))
+        secret = project_format(project, "%s-root", carrier_label(project, host));
+    return project_format(project, "%.*s:%%{secret:%s:url}@%s", user_end, value, secret, rest);
+}
+
+/* Equal examples do not make two passwords one. So the variable's name has to tie it to the store as well. */
+static bool is_for_store(struct project *project, const char *key, const char *name, json_object *store,
+                         json_object *references)
+{
+    if (json_get(json_get(store, "environment"), key) || strcasestr(key, name))
+        return true;
+    if (rules_match(project, json_get_string(store, "image"), "{database_image}") &&
+        rules_match(project, key, "{database_password}"))
+        return true;
+
+    /* DB_HOST leads to the store, so DB_PASSWORD is for it. */
+    json_each_string(references, reference) {
+        const char *end = strrchr(reference, '_');
+        if (end && !strncmp(key, reference, (size_t)(end - reference) + 1) && !variables_is_own_key(project, key) &&
+            !rules_match(project, key + (end - reference), "^_.*_"))
+            return true;
+    }
+    return false;
+}
+
+/* Gives the store's new secrets to the application's variables that had its passwords, or have none yet. */
+static void share_secrets(const struct carrier *carrier, const char *name, json_object *store, json_object *references,
+                          json_object *secrets, const char *login)
+{
+    struct project *project = carrier->project;
+    json_each_member(carrier->variables, key, variable) {
+        const char *secret = json_get_string(secrets, identity_of(project, key, variable));
+        bool is_open =
+            json_get(variable, "missing") && rules_match(project, key, "_PASS(WORD)?$") && !strstr(key, "ROOT");
+        if (!secret && is_open && is_for_store(project, key, name, store, references))
+            secret = login;
+        if (!secret || !variables_sounds_secret(project, key))
+            continue;
+        if (json_get(variable, "missing") || is_for_store(project, key, name, store, references))
+            settle(carrier, key, project_format(project, "secret:%s", secret));
+    }
+}
+
+static void carry_store(const struct carrier *carrier, const char *name, json_object *from, json_object *references)
+{
+    struct project *project = carrier->project;
+    const char *file = carrier->compose->file;
+    const char *image = composition_image(project, carrier->compose, from);
+    const char *label = carrier_label(project, name);
+    json_object *to = project_keep(project, json_build(JSON_TEXT("image", image)));
+
+    /* Only the application reaches a store, so it can do without a password that its command would show. */
+    if (!strstr(carrier_text(carrier, json_get(from, "command")), "requirepass"))
+        carry_command(carrier, from, to);
+    json_object *secrets = project_new_object(project);
+    const char *secret = carry_store_variables(carrier, label, from, to, secrets);
+    share_secrets(carrier, name, to, references, secrets, secret);
+
+    int count = 0;
+    json_each(composition_mounts(project, carrier->compose, from), mount) {
+        if (carry_bound_files(carrier, mount, to))
+            continue;
+        json_object *volumes = json_ensure_array(to, "volumes");
+        const char *number = count++ ? project_format(project, "-%d", count) : "";
+        project->no_memory |= json_add_format(volumes, "%s%s:%s", label, number, json_get_string(mount, "target")) != 0;
+    }
+
+    const char *command = json_object_get_string(json_get(to, "command")) ?: "";
+    json_each_string(references, key) {
+        const char *value = json_get_string(json_get(carrier->variables, key), "value");
+        if (value)
+            settle(carrier, key, redirect(project, value, name, secret, command));
+    }
+
+    image_add_process(project, label, to);
+    project_say(project, file, "%s runs beside it, from the image %s", label, image);
+    if (rules_match(project, image, "{database_image}")) {
+        project_state(project, "database_service", label);
+        project_state(project, "database_secret", secret);
+    }
+    carrier_ask_for_rest(carrier, name, from);
+    if (json_count(references))
+        return;
+
+    if (rules_match(project, image, "{database_image}") && json_get(project->names, "DB_HOST"))
+        settle(carrier, "DB_HOST", label);
+    else if (!rules_hold(project,
+                         project_format(project, "{shipped_settings} ~ (//|\\$\\{\\w+:-?)%s(:[0-9]+)?[}/]", label)))
+        project_ask(project, file, "no variable leads to %s; see that the application looks for it at the host %s",
+                    name, label);
+}
+
+/* Whether a variable belongs to those that lead to a store. */
+static bool concerns_store(struct project *project, const char *key, const char *image, json_object *references)
+{
+    json_each_string(references, reference) {
+        const char *end = strrchr(reference, '_');
+        if (end && !strncmp(key, reference, (size_t)(end - reference) + 1))
+            return true;
+    }
+    return rules_match(project, image, "{database_image}") &&
+           rules_match(project, key, "^PG|(^|_)(DB|DATABASE|POSTGRES|MYSQL)_");
+}
+
+/* Values that are copied, although what they depend on may be missing. store: NULL if the node provides it. */
+static void ask_for_premises(const struct carrier *carrier, const char *store, const char *image,
+                             json_object *references)
+{
+    struct project *project = carrier->project;
+    json_each_member(carrier->variables, key, variable) {
+        if (json_get(variable, "is_example") || !concerns_store(project, key, image, references))
+            continue;
+
+        const char *line = project_format(project, "%s=%s", key, json_get_string_or(variable, "value", ""));
+        const char *premise = NULL;
+        if (rules_match(project, line, "{tls_setting}"))
+            premise = project_format(project, "TLS at %s, with a certificate that the application trusts",
+                                     store ?: "the node's store");
+        else if (store && rules_match(project, line, "^\\w*BUCKET(_NAME)?=."))
+            premise = project_format(project, "a bucket in %s, which init does not create", store);
+        else if (!store && rules_match(project, key, "{database_part}") && !json_says(variable, "value", "app"))
+            premise = "a role or name other than the node's, which is app";
+
+        if (premise)
+            topics_add(project, TOPIC_STORE, carrier->compose->file, key, premise);
+    }
+}
+
+void carrier_provide_store(const struct carrier *carrier, const char *name, json_object *service,
+                           json_object *references)
+{
+    const char *image = composition_image(carrier->project, carrier->compose, service);
+    bool is_replaced = replace_by_node(carrier, image, references);
+    ask_for_premises(carrier, is_replaced ? NULL : carrier_label(carrier->project, name), image, references);
+    if (!is_replaced)
+        carry_store(carrier, name, service, references);
+}
