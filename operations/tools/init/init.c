@@ -168,6 +168,7 @@ static int guess(const struct init *init, struct project *project, memories_erro
         return MEMORIES_INVALID;
     project->domain = json_get_string(json_get(project_keep(project, json_ref(given->config)), "network"), "domain");
     project->name = guess_name(project, init->path);
+    project->path = init->path;
     project->use = init->options.use;
     project_state(project, "domain", project->domain);
 

@@ -20,7 +20,8 @@
 #define ALL_SOURCES_BYTES_MAX (64u << 20)
 
 struct project {
-    int directory; /* owned; the names of files are relative to it */
+    int directory;    /* owned; the names of files are relative to it */
+    const char *path; /* of that directory, absolute */
     json_object *workload;
     json_object *files;               /* {name: content} of those to be written */
     json_object *guesses, *decisions; /* [{"file", "text"}] */
@@ -149,7 +150,7 @@ void finish_image(struct project *project);
 
 /* Adds the ignore file. */
 void guess_shipping(struct project *project);
-/* The paths that git tracks; NULL unless the directory is a repository's top, and its index has the usual format. */
+/* The paths that git tracks; NULL if there are none, or git can't tell. */
 json_object *git_list_files(struct project *project);
 
 /* ---- variables.c: first all are noted and collected, and then guessed ---- */

@@ -65,7 +65,10 @@ if command -v git >/dev/null; then
     git init -q .
     git add -f index.html themes/plain .env.local site.key
     git add -fN about.html
+    git update-index --index-version 4
+    git config core.fsmonitor 'touch monitored'
     writes
+    [ ! -e monitored ]
     equal "$(echo "$result" | sed -n '/^ignore [!/].*\(html\|themes\|local\|key\)/s/^ignore //p' | tr '\n' ' ')" \
         '!/about.html !/index.html !/themes /themes/* !/themes/plain /themes/plain/* !/themes/plain/a?b.css '
     truncate -s 100 .git/index
