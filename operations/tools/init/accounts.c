@@ -44,6 +44,13 @@ static const char *show(struct project *project, const char *text)
     return project_format(project, "%.*s%s", length, text, text[length] ? "..." : "");
 }
 
+/* With the item's line, or else with `detail`. */
+static void report_item(struct project *project, const struct item *item, enum topic topic, const char *name,
+                        const char *detail)
+{
+    topics_add(project, topic, item->file, name, item->line ? project_format(project, "line %d", item->line) : detail);
+}
+
 /* ---- Directories and files ---- */
 
 static const char *resolve(const struct accounts *accounts, const char *path)
@@ -110,10 +117,14 @@ static void account_for_path(const struct accounts *accounts, const struct item 
             topics_add(project, TOPIC_FILE, item->file, show(project, path), NULL);
         return;
     }
-    if (is_kept(accounts, path) || is_kept_by_name(accounts, path) || rules_match(project, path, "{passing_folder}"))
+
+    /* Without an image, the code's directory is read-only even for logs and caches. */
+    bool is_beside_code = !accounts->is_image && item->kind == ITEM_DIRECTORY && *path != '/';
+    if (is_kept(accounts, path) || is_kept_by_name(accounts, path) ||
+        (!is_beside_code && rules_match(project, path, "{passing_folder}")))
         return;
 
-    bool is_incidental = item->kind == ITEM_DIRECTORY || item->source == SOURCE_EXAMPLE;
+    bool is_incidental = !is_beside_code && (item->kind == ITEM_DIRECTORY || item->source == SOURCE_EXAMPLE);
     if (is_incidental && (holds_kept(accounts, path) || image_holds_code(project, path) ||
                           rules_match(project, path, "{system_path}|{reproducible_folder}")))
         return;
@@ -124,7 +135,7 @@ static void account_for_path(const struct accounts *accounts, const struct item 
         !rules_match(project, path, "{data_name}") || rules_match(project, item->file, "{not_for_production}");
     if (is_incidental && is_weak && rules_hold(project, "$declares_volumes"))
         return; /* the authors have chosen others as volumes */
-    topics_add(project, TOPIC_DIRECTORY, item->file, show(project, path), NULL);
+    report_item(project, item, TOPIC_DIRECTORY, show(project, path), NULL);
 }
 
 /* ---- Commands and servers ---- */
@@ -155,14 +166,21 @@ static void account_for_command(const struct accounts *accounts, const struct it
     const char *schedule = text_or_null(item->remark);
     bool is_server = !schedule && rules_match(project, described, "{server_command}") &&
                      !rules_match(project, described, "{process_name}|{setup_command}");
-    bool has_cron = rules_match(project, item->name, "{cron_line}") && strstr(accounts->runs, "cron");
+    is_server |= item->source == SOURCE_IN_FORCE; /* the command of a Dockerfile that is not used */
+    bool is_timer = item->kind == ITEM_TIMER || rules_match(project, item->name, "{cron_line}");
     bool has_tables = rules_match(project, item->name, "{schema_command}") &&
                       rules_match(project, accounts->runs, "migrat|db:prepare");
-    if (is_taken || is_server || has_cron || has_tables || is_run(accounts, item->name))
+    if (is_taken || has_tables || rules_match(project, item->name, "^/usr/sbin/") ||
+        (is_server && !rules_hold(project, "$guesses_command")) ||
+        (is_timer ? rules_hold(project, "$runs_timers") : is_run(accounts, item->name)))
         return;
 
-    topics_add(project, TOPIC_COMMAND, item->file, project_format(project, "`%s`", show(project, item->name)),
-               schedule ? show(project, schedule) : NULL);
+    if (rules_match(project, item->name, "{account_command}"))
+        project_state(project, "has_first_account", "yes");
+
+    enum topic topic = is_server ? TOPIC_START : TOPIC_COMMAND;
+    report_item(project, item, is_timer ? TOPIC_TIMER : topic,
+                project_format(project, "`%s`", show(project, item->name)), schedule ? show(project, schedule) : NULL);
 }
 
 static void account_for_server(const struct accounts *accounts, const struct item *item)
@@ -259,7 +277,7 @@ static bool account_for_secret(const struct accounts *accounts, const struct set
 
     if (has_default || (is_own && has_value && !is_variable))
         report(accounts, setting, TOPIC_WRITTEN_KEY, NULL);
-    else if (is_own || (!is_foreign && may_be_own))
+    else if ((is_own || (!is_foreign && may_be_own)) && rules_match(project, setting->name, "{secret_ending}"))
         report(accounts, setting, TOPIC_OWN_KEY, NULL);
     else if (item->source == SOURCE_RECIPE && has_value && !is_for_database)
         report(accounts, setting, TOPIC_OPTION, NULL);
@@ -273,8 +291,10 @@ static bool account_for_place(const struct accounts *accounts, const struct sett
     const char *sample = setting->value ?: item->value;
     bool is_database_file =
         rules_match(project, sample, "{database_file}") && (setting->value || !accounts->has_database);
-    bool is_place = rules_match(project, setting->name, "{place_name}") &&
-                    !rules_match(project, setting->name, "{passing_name}|{foreign_place}");
+    bool is_place =
+        rules_match(project, setting->name, "{place_name}") &&
+        !rules_match(project, setting->name, "{passing_name}|{foreign_place}") &&
+        (!rules_match(project, setting->name, "BASE_?PATH$") || rules_match(project, setting->name, "{data_name}"));
     bool leads_to_kept = item->source == SOURCE_RECIPE && *item->value == '/' && is_kept(accounts, item->value);
     if (!is_database_file && !leads_to_kept && (!is_place || rules_match(project, sample, "://|^(true|false|/)$")))
         return false;
@@ -282,8 +302,11 @@ static bool account_for_place(const struct accounts *accounts, const struct sett
     const char *path = text_or_null(setting->value);
     if (path && is_database_file && strchr(path, ':')) {
         path = strrchr(path, ':') + 1;
-        if (text_begins_with(item->value, "sqlite"))
-            path = text_after(path, "///") ?: path;
+        path = text_after(path, "//") ?: path;
+
+        /* Libraries differ on whether the third slash of sqlite:/// begins an absolute path. */
+        if (text_begins_with(item->value, "sqlite") && *path == '/' && !is_kept(accounts, path))
+            path++;
     }
 
     /* A path whose name does not tell what it is for has to be in a recipe or in the image. */
@@ -354,8 +377,7 @@ static bool account_for_database(const struct accounts *accounts, const struct s
         bool is_server = is_url || rules_match(project, setting->name, "(HOST|HOSTNAME|URL|URI|DSN|STRING)$");
         bool is_declared =
             item->source != SOURCE_MENTION && rules_match(project, setting->name, "(USER|USERNAME|NAME)$");
-        bool is_option = item->source == SOURCE_MENTION && rules_hold(project, "$may_keep_sqlite");
-        if ((is_server || is_declared) && !is_option && !rules_hold(project, "$is_embedded"))
+        if ((is_server || is_declared) && !rules_hold(project, "$is_embedded"))
             report(accounts, setting, TOPIC_SERVER, NULL);
     } else if (!strcmp(item->name, "DATABASE_URL") && json_get(project->workload, "database")) {
         if (rules_match(project, item->value, "^(jdbc:postgres|postgres(ql)?\\+)"))
@@ -475,6 +497,9 @@ static void account_for_setting(const struct accounts *accounts, const struct it
     if (!setting.value && !is_variable)
         setting.value = item->value;
 
+    if (!setting.value && rules_match(project, setting.name, "{mail_server}"))
+        project_state(project, "unset_mail", item->name);
+
     bool is_demanded =
         item->source == SOURCE_EXAMPLE && rules_match(project, item->remark, "\\b(required|mandatory)\\b") &&
         !rules_match(project, item->remark, "optional|not required|required (if|when|for|only)|=.*(true|false)$");
@@ -535,6 +560,7 @@ static struct accounts open_accounts(struct project *project)
     AUTO_FREE char *workload = json_text(project->workload);
     project->no_memory |= !workload;
     accounts.runs = project_format(project, "%s\n%s", started, workload ?: "");
+    project_state(project, "runs_timers", rules_match(project, accounts.runs, "{timer_program}") ? "yes" : NULL);
 
     json_object *texts = project_new_array(project);
     json_each(rules_hold(project, "$image_takes_compose") ? rules_find_all(project, "{all_compose_files}") : NULL,
@@ -547,7 +573,7 @@ static struct accounts open_accounts(struct project *project)
         if (item.kind == ITEM_SETTING)
             note_setting(&accounts, &item);
     }
-    if (rules_hold(project, "$environment.DATA_DIR $environment.DATABASE_URL $image_takes_compose"))
+    if (rules_hold(project, "$environment.DATA_DIR $environment.DATABASE_URL $image_takes_compose $keeps_sqlite"))
         project_state(project, "is_embedded", "yes");
     return accounts;
 }
@@ -556,11 +582,11 @@ static void account_for_item(const struct accounts *accounts, const struct item 
 {
     if (item->kind == ITEM_SETTING)
         account_for_setting(accounts, item);
-    else if (item->kind == ITEM_COMMAND)
+    else if (item->kind == ITEM_COMMAND || item->kind == ITEM_TIMER)
         account_for_command(accounts, item);
     else if (item->kind == ITEM_SERVER)
         account_for_server(accounts, item);
-    else
+    else if (item->kind != ITEM_SENTENCE)
         account_for_path(accounts, item);
 }
 

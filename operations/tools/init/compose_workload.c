@@ -211,7 +211,9 @@ static void carry_other(const struct carrier *carrier, const char *name, json_ob
                     name, name);
     else if (rules_match(project, image, "{proxy_image}"))
         project_say(project, compose->file, "%s is left out; the node's gateway takes its place", name);
-    else if (rules_match(project, image, "{tool_image}") || (json_get(service, "profiles") && !json_count(references)))
+    else if (rules_match(project, image, "{tool_image}") ||
+             (!is_needed && rules_match(project, name, "{development_name}")) ||
+             (json_get(service, "profiles") && !json_count(references)))
         project_say(project, compose->file, "%s is left out, as a tool or an option", name);
     else if (json_get(service, "build") || !*image)
         project_ask(project, compose->file,

@@ -27,6 +27,7 @@ struct search {
     bool has_regex;
     regex_t regex;
     const char *names[GROUPS_MAX]; /* of its groups */
+    const char *text, *lines;      /* of a file: what is searched, and the same before long lines were broken */
 };
 
 /* Only such text gets from a project into a variable, so none needs quoting: for sh, a specifier or a pattern. */
@@ -96,6 +97,14 @@ static bool compile(struct search *search, const char *pattern, int flags)
     return search->has_regex;
 }
 
+static int note_line(const struct search *search, json_object *match, const char *at)
+{
+    int number = 1;
+    for (const char *passed = search->lines; passed < search->lines + (at - search->text); passed++)
+        number += *passed == '\n';
+    return json_set_format(match, "line_number", "%d", number);
+}
+
 /* file: where the text is from, or NULL. */
 static void search_text(struct search *search, const char *text, const char *file)
 {
@@ -116,6 +125,7 @@ static void search_text(struct search *search, const char *text, const char *fil
         AUTO_FREE char *folder = file ? strndup(file, (size_t)(syntax_last_name(file) - file)) : NULL;
         search->project->no_memory |=
             (file && (!folder || json_set_string(match, "file", file) || json_set_string(match, "folder", folder))) ||
+            (search->lines && note_line(search, match, text + groups[0].rm_so)) ||
             (is_usable && json_add(search->matches, json_ref(match)));
         text = groups[0].rm_eo ? text + groups[0].rm_eo : NULL;
     }
@@ -150,6 +160,7 @@ static size_t search_file(struct search *search, const char *file, const char *m
         search_member(search, json_object_is_type(document, json_type_object) ? document : NULL, member, file);
         return count;
     }
+    AUTO_FREE char *lines = text ? strdup(text) : NULL;
     for (size_t i = 0, column = 0; text && text[i]; i++) { /* regexec's time grows with the square of a line's length */
         if (++column > LINE_BYTES_MAX)
             text[i] = '\n';
@@ -157,7 +168,11 @@ static size_t search_file(struct search *search, const char *file, const char *m
             text[i] = '?';
         column *= text[i] != '\n';
     }
+
+    search->text = text;
+    search->lines = lines;
     search_text(search, text ? text : "", file);
+    search->lines = NULL;
     return count;
 }
 

@@ -5,6 +5,7 @@
 #include <sys/stat.h>
 
 #define SCRIPTS_MAX 12
+#define SOURCES_SHOWN 8
 #define WORDS_MAX 1000
 #define LINE_BYTES_MAX 1000
 
@@ -109,13 +110,16 @@ static json_object *main_service(const struct declared *declared)
     return json_get(declared->compose.services, declared->compose.main ?: "");
 }
 
-static const char *find_missing_source(struct project *project, const struct dockerfile *dockerfile, const char *folder)
+/* NULL if none is missing. */
+static const char *list_missing_sources(struct project *project, const struct dockerfile *dockerfile,
+                                        const char *folder)
 {
+    json_object *missing = project_new_array(project);
     json_each_string(dockerfile->sources, source) {
         if (strcmp(source, ".git") && !declared_exists(project, syntax_path(project, folder, source)))
-            return source;
+            project->no_memory |= !json_has_string(missing, source) && json_add_string(missing, source);
     }
-    return NULL;
+    return json_count(missing) ? syntax_join(project, missing, ", ", SOURCES_SHOWN) : NULL;
 }
 
 /* Compose's, or else the image's. */
@@ -202,8 +206,8 @@ static const char *find_flaw(struct project *project, const struct declared *dec
         return "it starts LiteFS, which needs FUSE";
 
     const char *folder = syntax_folder(project, dockerfile->file);
-    const char *missing = find_missing_source(project, dockerfile, "");
-    if (missing && !find_missing_source(project, dockerfile, folder))
+    const char *missing = list_missing_sources(project, dockerfile, "");
+    if (missing && !list_missing_sources(project, dockerfile, folder))
         return project_format(project, "its context is %s, not this directory", folder);
 
     *flaw = "artefact";

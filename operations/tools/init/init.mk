@@ -11,6 +11,7 @@ operations_sources += \
 	%D%/git.c \
 	%D%/image.c \
 	%D%/init.c \
+	%D%/instructions.c \
 	%D%/inventory.c %D%/inventory.h \
 	%D%/manuals.c \
 	%D%/port.c \

@@ -18,11 +18,11 @@ void inventory_add(struct project *project, struct item item)
         return;
 
     const char *remark = project_format(project, "%.*s", REMARK_BYTES_MAX, item.remark ?: "");
-    project->no_memory |=
-        json_set_new(items, key,
-                     json_build(JSON_INT("kind", item.kind), JSON_INT("source", item.source),
-                                JSON_TEXT("file", item.file), JSON_TEXT("name", item.name),
-                                JSON_TEXT("value", item.value ?: ""), JSON_TEXT("remark", remark))) != 0;
+    project->no_memory |= json_set_new(items, key,
+                                       json_build(JSON_INT("kind", item.kind), JSON_INT("source", item.source),
+                                                  JSON_TEXT("file", item.file), JSON_TEXT("name", item.name),
+                                                  JSON_TEXT("value", item.value ?: ""), JSON_TEXT("remark", remark),
+                                                  JSON_INT("line", item.line))) != 0;
 }
 
 struct item inventory_item(json_object *entry)
@@ -34,6 +34,7 @@ struct item inventory_item(json_object *entry)
         .name = json_get_string(entry, "name"),
         .value = json_get_string(entry, "value"),
         .remark = json_get_string(entry, "remark"),
+        .line = json_object_get_int(json_get(entry, "line")),
     };
 }
 
@@ -146,6 +147,14 @@ static void add_dockerfile(struct project *project, const struct dockerfile *doc
     add_script(project, file, json_get_string_or(project->variables, "started", ""));
 }
 
+/* A program without arguments is taken for the one that the build makes, whatever its name. */
+static void add_unused_command(struct project *project, const struct dockerfile *dockerfile)
+{
+    const char *command = text_or_null(dockerfile->command) ?: dockerfile->entrypoint;
+    if (rules_match(project, command, " |\\.sh$|entry|^serve"))
+        inventory_add(project, (struct item){ ITEM_COMMAND, SOURCE_IN_FORCE, dockerfile->file, .name = command });
+}
+
 static void add_other_dockerfile(struct project *project, const char *file)
 {
     struct dockerfile dockerfile = dockerfile_read(project, file, NULL);
@@ -203,7 +212,7 @@ void inventory_add_composition(struct project *project, const struct composition
 
 static void add_compose_file(struct project *project, const char *file)
 {
-    if (rules_match(project, file, "{side_declaration}"))
+    if (rules_match(project, file, "{side_declaration}|(^|/)tests?[-_][^/]*/"))
         return;
     const char *text = project_read_source(project, file);
     struct composition compose = composition_read(project, file, text);
@@ -348,10 +357,13 @@ void inventory_take(struct project *project)
 
     if (declared->dockerfile.file)
         add_dockerfile(project, &declared->dockerfile, rules_hold(project, "$image"));
+    if (rules_hold(project, "$guesses_command") && rules_hold(project, "!$flaw ~ development|stage"))
+        add_unused_command(project, &declared->dockerfile);
     if (!rules_hold(project, "$image_is_built"))
         add_each(project, "{other_dockerfiles}", add_other_dockerfile);
     add_each(project, "{all_compose_files}", add_compose_file);
     add_each(project, "{all_manuals} {manuals_of_settings}", inventory_add_manual);
+    add_each(project, "{all_manuals} {manuals_of_timers}", inventory_add_instructions);
     add_each(project, "{crontabs}", inventory_add_manual);
     add_each(project, "{examples} {other_examples}", add_variables);
     add_each(project, "{examples_of_settings}", add_example_of_settings);

@@ -14,6 +14,8 @@ enum item_kind {
     ITEM_DIRECTORY, /* that the image creates, or gives to its user */
     ITEM_COMMAND,   /* remark: its schedule */
     ITEM_SERVER,    /* another service; name: its image */
+    ITEM_TIMER,     /* a URL or command that something has to call regularly */
+    ITEM_SENTENCE,  /* of a manual; SOURCE_EXAMPLE if it stands among the steps of an installation */
 };
 
 /* What a declaration says about the application as it will run, from most to least. */
@@ -29,6 +31,7 @@ struct item {
     enum item_source source;
     const char *file, *name;
     const char *value, *remark; /* may be NULL in what is added; "" in what is read */
+    int line;                   /* 0 if it is not known */
 };
 
 /* ---- inventory.c ---- */
@@ -50,5 +53,11 @@ void inventory_add_mentions(struct project *project, const char *file, const cha
 
 void inventory_add_manual(struct project *project, const char *file);
 void inventory_add_line(struct project *project, const char *file, const char *line);
+
+/* ---- instructions.c ---- */
+
+void inventory_add_instructions(struct project *project, const char *file);
+/* After all other decisions, since a sentence is covered if these name what it names. */
+void account_for_sentences(struct project *project);
 
 #endif

@@ -93,6 +93,7 @@ static void use(struct project *project, const char *name)
         { "declared workload", guess_image },
         { "inventory", inventory_take },
         { "accounts", account_for_inventory },
+        { "sentences", account_for_sentences },
         { "Django", guess_django },
         { "names of variables", collect_variables },
         { "known variables", state_variables },

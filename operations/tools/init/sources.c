@@ -1,11 +1,11 @@
-/* sources.c - finds the variables that a project's code reads, and signing keys that are written in it */
+/* sources.c - finds the variables that a project's code reads, its signing keys, and the directories that it creates */
 #include <ctype.h>
 #include <fnmatch.h>
 #include <string.h>
 
 #include "common/base/cleanup.h"
 #include "common/base/fs.h"
-#include "operations/tools/init/project.h"
+#include "operations/tools/init/inventory.h"
 
 #define LINE_BYTES_MAX 300
 #define LOOKBEHIND_BYTES 24
@@ -146,6 +146,39 @@ static void note_literal_key(const struct source *source, const char *word)
         json_add_object(project->literal_keys, JSON_TEXT("file", source->file), JSON_TEXT("name", name)) != 0;
 }
 
+/* call: a function such as mkdir. Only a path that is written out counts, also after the project's root. */
+static void note_directory(const struct source *source, const char *call)
+{
+    struct project *project = source->project;
+    const char *rest = project_format(project, "%.*s", (int)strnlen(call, LINE_BYTES_MAX), call);
+    rest = project_format(project, "%.*s", (int)strcspn(rest, "\n"), rest);
+    if (!rules_match(project, rest, "{created_directory}") || rules_match(project, source->file, "{build_script}"))
+        return;
+
+    const char *literal = rest + strcspn(rest, "\"'`") + 1;
+    const char *path = project_format(project, "%.*s", (int)strspn(literal, WORD_CHARACTERS "./-"), literal);
+    const char *folder =
+        rules_hold(project, "$image") ? text_or_null(project->declared->dockerfile.workdir) ?: "/" : "";
+    if (rules_hold(project, "$image") && !project->declared->dockerfile.file && *path != '/')
+        return; /* its working directory is not known */
+
+    int line = 1;
+    for (const char *at = source->text; at < call; at++)
+        line += *at == '\n';
+    inventory_add(project, (struct item){ ITEM_DIRECTORY, SOURCE_IN_FORCE, source->file,
+                                          .name = syntax_path(project, folder, path), .line = line });
+}
+
+static bool may_create_directory(const char *word)
+{
+    static const char *const beginnings[] = { "mkdir", "makedirs", "create_dir", "createDirector", "ensureDir" };
+    for (size_t i = 0; i < ARRAY_COUNT(beginnings); i++) {
+        if (!strncasecmp(word, beginnings[i], strlen(beginnings[i])))
+            return true;
+    }
+    return false;
+}
+
 static bool may_name_key(const char *word, const char *end)
 {
     static const char *const endings[] = { "secret", "secret_key", "secretkey", "secret_key_base", "secret_token" };
@@ -168,6 +201,11 @@ static size_t scan(const struct source *source)
         if (length > 1 && isupper((unsigned char)*word) && strspn(word, UPPER_CASE DIGITS "_") == length &&
             is_read(source, word, at)) {
             note_variable(source, word, at);
+            finds++;
+        }
+
+        if (may_create_directory(word)) {
+            note_directory(source, word);
             finds++;
         }
 

@@ -9,13 +9,18 @@ static const struct {
     const char *name, *text;
 } topics[TOPIC_COUNT] = {
     [TOPIC_REQUIRED] = { "required", "these variables seem to be required; set them in `environment`" },
-    [TOPIC_DIRECTORY] = { "directory", "these directories may end with each update; add those with data to `keep`" },
+    [TOPIC_DIRECTORY] = { "directory", "it may write to these directories, which are read-only or end with each "
+                                       "update; add those with data to `keep`" },
     [TOPIC_PLACE] = { "place", "these settings may say where data go; see that each leads into a directory of `keep`" },
     [TOPIC_DATABASE] = { "database", "these settings may not lead to the database that it gets; set the host, role, "
                                      "name and kind in those that it uses" },
     [TOPIC_SERVER] = { "server", "it gets no server for these; if it needs one, add `database: postgresql`, "
                                  "`cache: redis` or a service with its `image`, and set what leads there" },
     [TOPIC_STORE] = { "store", "these settings depend on what a store may lack; provide that, or change them" },
+    [TOPIC_FRONT_END] = { "front end",
+                          "these front ends are not built; for those that the application serves, give `build` "
+                          "the `tools` { node: project }, and a `command` that runs npm install && npm run build in "
+                          "their directories" },
     [TOPIC_TOOL] = { "tool", "the authors also use these tools, which this build may lack; add those that it needs to "
                              "`build.tools` or `packages`, or take a Dockerfile with --use" },
     [TOPIC_IGNORED] = { "ignored",
@@ -29,9 +34,14 @@ static const struct {
                                    "random value, unless you deploy with --secret NAME=FILE" },
     [TOPIC_KEY_FORM] = { "key form", "these keys get 32 random letters and digits; if they need another form, such as "
                                      "a hash or 64 hexadecimal digits, deploy with --secret NAME=FILE" },
-    [TOPIC_ACCESS] = { "access", "the site is public from its first minute, and init can't tell who gets in or gets "
-                                 "the first account; check what it has found on logins, accounts and modes" },
+    [TOPIC_ACCESS] = { "access", "the site is public from its first minute; take the first account at once, replace "
+                                 "default passwords, and close what is open" },
     [TOPIC_ADDRESS] = { "address", "these settings seem to need the site's public address" },
+    [TOPIC_START] = { "start", "the command of web is a guess, and the authors start the application in another way; "
+                               "if it needs their arguments or steps, correct `services`" },
+    [TOPIC_TIMER] = { "timer", "the authors have cron call these, and here nothing does; add those that it needs to "
+                               "`jobs`, a URL with curl" },
+    [TOPIC_STEP] = { "step", "memories.yaml does not seem to cover these steps of the authors' instructions" },
     [TOPIC_COMMAND] = { "command", "init has found nothing that runs these commands of the authors; add those that it "
                                    "needs to `services`, "
                                    "`release` or `jobs`, or run them once with `memories run`" },
@@ -62,6 +72,9 @@ void topics_add(struct project *project, enum topic topic, const char *file, con
 
     if (topic == TOPIC_ACCESS)
         project_state(project, "has_sign_of_access", "yes");
+
+    if ((topic == TOPIC_WRITTEN_KEY || topic == TOPIC_OWN_KEY) && rules_match(project, name, "^PASSWORD$|ADMIN"))
+        project_state(project, "has_first_account", "yes");
 
     if (topic == TOPIC_DIRECTORY && rules_match(project, name, "{data_name}"))
         project_state(project, "has_open_data", "yes");
