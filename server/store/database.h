@@ -62,5 +62,7 @@ int database_problem(const struct database *database, struct problem *problem);
 /* From now on, the pages that this connection writes to the database file have zeros in their gaps. Those in its cache
  * and in the log, which has checksums, stay as they are. Returns a code of SQLite. */
 int gaps_clear_on_write(sqlite3 *sqlite);
+/* How much of a page of the file could hold further rows of the size that it has. */
+size_t gaps_vacant_bytes(const uint8_t *page, size_t page_bytes);
 
 #endif

@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/file.h>
+#include <sys/param.h>
 #include <sys/stat.h>
 #include <time.h>
 
@@ -122,7 +123,6 @@ static int find_file(const struct files *files, size_t which, struct stat *file)
 
 void files_note_places(struct files *files)
 {
-    files->database_bytes = files_bytes(files, DATABASE_FILE);
     for (size_t i = 0; i < SQLITE_FILES; i++) {
         struct stat file;
         if (find_file(files, i, &file))
@@ -132,10 +132,21 @@ void files_note_places(struct files *files)
     }
 }
 
+/* The log may have more pages than the file, or a transaction that cuts some off. */
+void files_note_size(struct files *files, struct database *database)
+{
+    if (database->failure)
+        return;
+    int64_t bytes = database_run(database, "PRAGMA page_size", "") * database_run(database, "PRAGMA page_count", "");
+    int64_t present_bytes = files_bytes(files, DATABASE_FILE);
+    database_roll_back(database);
+    files->least_bytes = MAX(files->least_bytes, MIN(bytes, present_bytes));
+}
+
 static void check_place(struct files *files, size_t which)
 {
     struct stat file;
-    off_t bytes_before = files->database_bytes;
+    int64_t least_before = files->least_bytes; /* the writer may change it and the file meanwhile */
     if (find_file(files, which, &file)) {
         if (errno == ENOENT || errno == ENOTDIR)
             files->are_displaced = true;
@@ -143,10 +154,8 @@ static void check_place(struct files *files, size_t which)
     }
     if (file.st_dev != files->places[which].device || file.st_ino != files->places[which].inode)
         files->are_displaced = true;
-    else if (which == 0 && file.st_size < bytes_before)
+    else if (which == 0 && file.st_size < least_before && file.st_size < files->least_bytes)
         files->are_overwritten = true;
-    else if (which == 0)
-        files->database_bytes = file.st_size;
 }
 
 bool files_are_in_place(struct files *files)
@@ -165,8 +174,8 @@ static int fill_new_file(const char *path, enum store_role role, struct problem 
     struct state state = { 0 };
     database_open(&database, path, SQLITE_OPEN_READWRITE);
     /* Vectors of the usual lengths leave a quarter of a smaller page empty. */
-    database_script(&database,
-                    "PRAGMA page_size = 8192; PRAGMA journal_mode = MEMORY; PRAGMA synchronous = FULL; BEGIN");
+    database_script(&database, "PRAGMA page_size = 8192; PRAGMA journal_mode = MEMORY; PRAGMA synchronous = FULL;"
+                               "PRAGMA auto_vacuum = INCREMENTAL; BEGIN");
     schema_create(&database);
     if (role == STORE_PRIMARY)
         history_begin(&database, &state);
@@ -266,9 +275,8 @@ static void configure(struct database *database, enum store_role role)
     sqlite3_reset(row);
     /* With NORMAL a power failure takes the last transactions, but leaves the file sound. */
     database_script(database, role == STORE_PRIMARY ? "PRAGMA synchronous = FULL" : "PRAGMA synchronous = NORMAL");
-    /* The cache holds an import's commit. If that spills, SQLite reads it back from the log to mend the checksums. */
-    database_script(database, "PRAGMA secure_delete = ON; PRAGMA temp_store = MEMORY; PRAGMA cache_size = -24576;"
-                              "SELECT * FROM state"); /* opens the log */
+    database_script(database, "PRAGMA secure_delete = ON;" WRITER_MEMORY_PRAGMAS);
+    database_script(database, "SELECT * FROM state"); /* opens the log */
     if (database->failure)
         return;
     /* The next start may find the disk full, and needs these files to read. */

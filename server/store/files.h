@@ -18,6 +18,10 @@
 #define SUSPECT_FILE "suspect"          /* see checker.c */
 #define CHECKED_AT_ONCE_BYTES (4 << 20) /* a few milliseconds */
 
+/* The cache holds an import's commit. If that spills, SQLite reads it back from the log to mend the checksums. */
+#define WRITER_MEMORY_PRAGMAS "PRAGMA temp_store = MEMORY; PRAGMA cache_size = -24576;"
+#define AUTO_VACUUM_INCREMENTAL 2
+
 struct files {
     int directory; /* open and locked; or -1 */
     int freeze;    /* see freeze.c; or -1 */
@@ -28,7 +32,7 @@ struct files {
         dev_t device;
         ino_t inode; /* 0: the file is not watched */
     } places[SQLITE_FILES];
-    _Atomic off_t database_bytes; /* when it was last seen; SQLite never shrinks it */
+    _Atomic int64_t least_bytes;  /* of the database; the writer sets it to 0 before it lets SQLite shrink that */
     _Atomic bool are_displaced;   /* the names lead to other files, or to none */
     _Atomic bool are_overwritten; /* the open files themselves have lost their content */
 };
@@ -47,6 +51,8 @@ int files_open_database(struct files *files, enum store_role role, struct databa
 
 /* Once the database is open: notes which files it has. */
 void files_note_places(struct files *files);
+/* For the writer, at first and when the log is empty: raises `least_bytes`. */
+void files_note_size(struct files *files, struct database *database);
 /* Whether a server that starts would find those. It stays false. Any thread may ask. */
 bool files_are_in_place(struct files *files);
 

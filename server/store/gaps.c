@@ -12,8 +12,8 @@
 #define PAGES_MAX (1u << 24)
 
 enum { INDEX_INTERIOR = 2, INDEX_LEAF = 10, TABLE_LEAF = 13 }; /* the types of pages that hold values */
-enum { CELL_COUNT_AT = 3, CELLS_START_AT = 5, LEAF_HEADER_BYTES = 8, INTERIOR_HEADER_BYTES = 12 };
-enum { PAGE_SIZE_AT = 16, PAGE_COUNT_AT = 28, AUTO_VACUUM_AT = 52, FILE_HEADER_BYTES = 100 };
+enum { FREEBLOCK_AT = 1, CELL_COUNT_AT = 3, CELLS_START_AT = 5, LEAF_HEADER_BYTES = 8, INTERIOR_HEADER_BYTES = 12 };
+enum { PAGE_SIZE_AT = 16, PAGE_COUNT_AT = 28, FILE_HEADER_BYTES = 100 };
 
 struct shim {
     sqlite3_io_methods methods; /* first, so that the file leads here */
@@ -28,18 +28,20 @@ static uint32_t big_endian(const uint8_t *bytes, size_t count)
     return number;
 }
 
-/* Whether a page's first byte tells its type. It does not if somebody has turned on auto_vacuum, with its maps. */
+/* Whether a page's first byte tells its type. */
 static bool are_types_certain(sqlite3_file *file)
 {
     uint8_t header[FILE_HEADER_BYTES];
     return !file->pMethods->xRead(file, header, sizeof header, 0) &&
-           big_endian(header + PAGE_SIZE_AT, 2) == PAGE_BYTES && big_endian(header + PAGE_COUNT_AT, 4) < PAGES_MAX &&
-           !big_endian(header + AUTO_VACUUM_AT, 4);
+           big_endian(header + PAGE_SIZE_AT, 2) == PAGE_BYTES && big_endian(header + PAGE_COUNT_AT, 4) < PAGES_MAX;
 }
 
 static bool find_stale_gap(const uint8_t *page, size_t *start, size_t *end)
 {
     if (page[0] != INDEX_INTERIOR && page[0] != INDEX_LEAF && page[0] != TABLE_LEAF)
+        return false;
+    /* A pointer map whose first entry is a free page begins like this too: with the type 2, and the page number 0. */
+    if (page[0] == INDEX_INTERIOR && !big_endian(page + CELL_COUNT_AT, 2))
         return false;
     *start = page[0] == INDEX_INTERIOR ? INTERIOR_HEADER_BYTES : LEAF_HEADER_BYTES;
     *start += 2 * (size_t)big_endian(page + CELL_COUNT_AT, 2);
@@ -49,6 +51,26 @@ static bool find_stale_gap(const uint8_t *page, size_t *start, size_t *end)
     while (*start < *end && !page[*start])
         ++*start;
     return *start < *end;
+}
+
+size_t gaps_vacant_bytes(const uint8_t *page, size_t page_bytes)
+{
+    size_t cells = big_endian(page + CELL_COUNT_AT, 2), used = page_bytes - big_endian(page + CELLS_START_AT, 2);
+    if ((page[0] != INDEX_LEAF && page[0] != TABLE_LEAF) || !cells)
+        return 0;
+
+    /* Each freeblock has the offset of the next one, which is greater, and its own size. */
+    for (size_t at = big_endian(page + FREEBLOCK_AT, 2), last = 0; at > last && at + 4 <= page_bytes;) {
+        used -= big_endian(page + at + 2, 2);
+        last = at;
+        at = big_endian(page + at, 2);
+    }
+    used += 2 * cells;
+    if (used < cells || used > page_bytes - LEAF_HEADER_BYTES)
+        return 0;
+
+    size_t cell_bytes = used / cells;
+    return (page_bytes - LEAF_HEADER_BYTES - used) / cell_bytes * cell_bytes;
 }
 
 static int shim_write(sqlite3_file *file, const void *bytes, int count, sqlite3_int64 offset)

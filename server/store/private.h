@@ -40,7 +40,7 @@ void checker_stop(struct store *store);
 
 struct room {
     struct database *database; /* the writer's; it has no transaction open in any of these calls */
-    const struct files *files;
+    struct files *files;
     int64_t reserve_bytes;
     bool needs_reserve, is_growth_barred;
     int wal_pages, wal_pages_max; /* at the maximum the log is copied to the database */
@@ -48,7 +48,7 @@ struct room {
     _Atomic bool has_long_reader; /* the checker, for which no write waits; its thread sets this */
 };
 
-void room_open(struct room *room, struct database *database, const struct files *files, enum store_role role);
+void room_open(struct room *room, struct database *database, struct files *files, enum store_role role);
 /* Comes before the database is closed. */
 void room_close(struct room *room);
 
@@ -60,6 +60,26 @@ void room_after_commit(struct room *room);
 bool room_make(struct room *room, bool adds_notes);
 /* Tries to leave nothing of deleted notes in the log. Returns whether it has. */
 bool room_wipe_log(struct room *room);
+/* Whether the database has all that was committed, and the next transaction begins the log again. */
+bool room_empty_log(struct room *room);
+/* How many bytes have to become free on the disk before the database may grow again. */
+int64_t room_shortfall(struct room *room);
+
+/* ---- shrink.c: gives the disk space of deleted notes back ---- */
+
+#define WIPE_DELAY_MS 2000 /* from a deletion to the wiping of the log, and to shrinking */
+
+struct shrinking {
+    bool is_cutting, is_reported;
+    int64_t notes;          /* at the last step */
+    int64_t removals;       /* of all time, when the pages were last sampled */
+    double misjudged_waste; /* the share of the file that the last rewrite was expected to gain, and has not */
+    int64_t unhindered_ms;  /* in a rewrite: when no write has last been waiting */
+    int64_t backoff_ms, rest_until_ms;
+};
+
+/* For the writer, between transactions. Returns in how many milliseconds to come again; 0: after the next deletion. */
+int64_t shrink_step(struct store *store);
 
 /* ---- pages.c: the database file, mapped once for all readers ---- */
 
@@ -89,6 +109,8 @@ struct writer {
     bool has_own_history; /* a primary has begun one since its start */
     int64_t deletions_kept;
     int64_t wipe_at_ms; /* when to rid the log of deleted notes; 0: it has none */
+    struct shrinking shrinking;
+    int64_t shrink_at_ms; /* or 0 */
 };
 
 struct store {

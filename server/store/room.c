@@ -35,7 +35,7 @@ static int note_wal_pages(void *context, sqlite3 *sqlite, const char *name, int 
     return SQLITE_OK;
 }
 
-void room_open(struct room *room, struct database *database, const struct files *files, enum store_role role)
+void room_open(struct room *room, struct database *database, struct files *files, enum store_role role)
 {
     int64_t bytes = choose_reserve_bytes(files->directory), page_bytes = database_run(database, "PRAGMA page_size", "");
     *room = (struct room){ .database = database,
@@ -81,6 +81,14 @@ void room_fill_reserve(struct room *room)
         room->needs_reserve = !take_reserve(room);
 }
 
+int64_t room_shortfall(struct room *room)
+{
+    room_fill_reserve(room);
+    if (!room->needs_reserve)
+        return 0;
+    return room->reserve_bytes - files_bytes(room->files, RESERVE_FILE) + room->reserve_bytes / 2;
+}
+
 void room_before_transaction(struct room *room, bool adds_notes)
 {
     bool bars_growth = adds_notes && room->needs_reserve;
@@ -109,6 +117,8 @@ static bool checkpoint(struct room *room, int mode, int patience_ms)
         sqlite3_sleep(READER_PAUSE_MS);
     sqlite3_busy_timeout(sqlite, DATABASE_PATIENCE_MS);
     freeze_end_checkpoint(room->files);
+    if (code == SQLITE_OK && mode != SQLITE_CHECKPOINT_PASSIVE)
+        files_note_size(room->files, room->database);
     return code == SQLITE_OK;
 }
 
@@ -135,6 +145,11 @@ bool room_make(struct room *room, bool adds_notes)
     room->needs_reserve |= has_given;
     checkpoint(room, SQLITE_CHECKPOINT_RESTART, READER_PATIENCE_MS); /* the log keeps its blocks */
     return has_given;
+}
+
+bool room_empty_log(struct room *room)
+{
+    return checkpoint(room, SQLITE_CHECKPOINT_RESTART, READER_PATIENCE_MS / 10);
 }
 
 bool room_wipe_log(struct room *room)

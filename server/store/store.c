@@ -34,6 +34,7 @@ static int watch_files(struct store *store, struct problem *problem)
 {
     AUTO_READER struct reader *reader = NULL;
     files_note_places(&store->files);
+    files_note_size(&store->files, &store->writer.database);
     return reader_borrow(store, &reader, problem);
 }
 

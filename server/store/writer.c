@@ -8,8 +8,7 @@
 #include "common/base/condition.h"
 #include "server/store/rows.h"
 
-#define GROUP_CHANGES_MAX 500 /* in one transaction, unless a single job has more */
-#define WIPE_DELAY_MS 2000
+#define GROUP_CHANGES_MAX 500    /* in one transaction, unless a single job has more */
 #define CHECKED_LOG_GROWTH_MAX 8 /* times its usual limit, while the checker keeps it from being emptied */
 
 static bool adds_notes(const struct job *group)
@@ -37,6 +36,12 @@ static bool removes_notes(const struct transaction *transaction)
     return transaction->is_reset;
 }
 
+/* Of two times; 0 is none. */
+static int64_t earlier(int64_t one_ms, int64_t other_ms)
+{
+    return one_ms && (!other_ms || one_ms < other_ms) ? one_ms : other_ms;
+}
+
 static void commit(struct store *store, struct transaction *transaction)
 {
     struct writer *writer = &store->writer;
@@ -52,8 +57,11 @@ static void commit(struct store *store, struct transaction *transaction)
     bool is_committed = !writer->database.failure;
     if (is_committed) {
         writer->has_own_history = transaction->has_own_history;
-        if (!writer->wipe_at_ms && removes_notes(transaction))
-            writer->wipe_at_ms = clock_monotonic_ms() + WIPE_DELAY_MS;
+        if (removes_notes(transaction)) {
+            int64_t soon_ms = clock_monotonic_ms() + WIPE_DELAY_MS;
+            writer->wipe_at_ms = earlier(writer->wipe_at_ms, soon_ms);
+            writer->shrink_at_ms = earlier(writer->shrink_at_ms, soon_ms);
+        }
         if (store->observe)
             store->observe(&(struct commit){ transaction->state.generation, transaction->is_reset, transaction->effects,
                                              transaction->effect_count },
@@ -132,7 +140,7 @@ static void run_group(struct store *store, struct job *group)
     }
 }
 
-/* These three are called with the lock. */
+/* These four are called with the lock. */
 
 static struct job *take_group(struct store *store)
 {
@@ -171,21 +179,31 @@ static void wipe_log(struct store *store)
     pthread_mutex_lock(&store->lock);
 }
 
+static void shrink(struct store *store)
+{
+    pthread_mutex_unlock(&store->lock);
+    int64_t pause_ms = shrink_step(store);
+    store->writer.shrink_at_ms = pause_ms ? clock_monotonic_ms() + pause_ms : 0;
+    pthread_mutex_lock(&store->lock);
+}
+
 static void *serve(void *context)
 {
     struct store *store = context;
     const struct writer *writer = &store->writer;
     LOCK_SCOPE(&store->lock);
     while (store->first_job || !store->is_closing) {
-        int64_t now_ms = clock_monotonic_ms(), wipe_in_ms = writer->wipe_at_ms - now_ms;
-        bool must_wipe = writer->wipe_at_ms && wipe_in_ms <= 0;
-        store->writing_since_ms = must_wipe || store->first_job ? now_ms : 0;
-        if (must_wipe) {
+        int64_t now_ms = clock_monotonic_ms(), due_ms = earlier(writer->wipe_at_ms, writer->shrink_at_ms);
+        bool is_due = due_ms && due_ms <= now_ms;
+        store->writing_since_ms = is_due || store->first_job ? now_ms : 0;
+        if (is_due && due_ms == writer->wipe_at_ms) {
             wipe_log(store);
+        } else if (is_due) {
+            shrink(store);
         } else if (store->first_job) {
             serve_group(store);
-        } else if (writer->wipe_at_ms) {
-            condition_wait(&store->job_added, &store->lock, wipe_in_ms);
+        } else if (due_ms) {
+            condition_wait(&store->job_added, &store->lock, due_ms - now_ms);
         } else {
             pthread_cond_wait(&store->job_added, &store->lock);
         }
@@ -199,6 +217,7 @@ int writer_start(struct store *store)
     writer->deletions_kept = DELETIONS_KEPT;
     if (files_bytes(&store->files, WAL_FILE)) /* a server that was killed may have left deleted notes there */
         writer->wipe_at_ms = clock_monotonic_ms() + WIPE_DELAY_MS;
+    writer->shrink_at_ms = clock_monotonic_ms() + WIPE_DELAY_MS;
 
     /* Signals are for other threads. With SIGXFSZ blocked, a file that grows too large is an error like a full disk. */
     sigset_t all, before;
