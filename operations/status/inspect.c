@@ -92,7 +92,7 @@ json_object *inspect_status_with(struct session *session, json_object *resources
     if (failed || members_doubt_stop(session, resources, status) || verdict_begin(status) ||
         alerts_put(status, json_get_array(report, "alerts")) ||
         alerts_put_silent(status, record_spec(session->record), silent) ||
-        members_doubt(session, resources, silent, status))
+        members_doubt(session, resources, silent, status) || host_changes_report(status, session->id, programs))
         failed = error_no_memory(error);
     else
         failed = programs_judge_status(session, resources, programs, status, error);

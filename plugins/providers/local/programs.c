@@ -1,7 +1,9 @@
 /* programs.c - the slot `programs`: the states of the nodes' services, as their supervisors report them */
 #include <string.h>
+#include <time.h>
 
 #include "common/base/cleanup.h"
+#include "common/base/clock.h"
 #include "common/base/json.h"
 #include "common/product/gateway.h"
 #include "plugins/providers/local/local.h"
@@ -10,6 +12,7 @@
 
 #define STATUS_TIMEOUT_MS 2000
 #define LINES_MAX 100
+#define MEMORY_KILL_SHOWN_MS 3600000 /* as on nodes with systemd */
 
 /* With JSON logs, such as those of etcd, a panic repeats only the message of the entry that has its cause. */
 static char *find_crash(const char *path)
@@ -32,6 +35,20 @@ static char *read_last_lines(const char *directory, const char *service, const c
     return cause && !strstr(last, cause) ? text_format("%s\n...\n%s", cause, last) : STEAL(last);
 }
 
+static int add_memory_kill(json_object *program, json_object *service)
+{
+    int64_t killed_ms = json_get_int(service, "memory_kill_ms", 0);
+    struct tm killed;
+    if (clock_now_ms() - killed_ms > MEMORY_KILL_SHOWN_MS || !gmtime_r(&(time_t){ killed_ms / 1000 }, &killed))
+        return 0;
+
+    AUTO_FREE char *text = text_format("the kernel has killed a process of %s for lack of memory, last at %02d:%02d "
+                                       "UTC; give the node more memory, or have it use less",
+                                       json_get_string(service, "name"), killed.tm_hour, killed.tm_min);
+    return !text || json_add_object(json_ensure_array(program, "host_changes"), JSON_TEXT("kind", "memory"),
+                                    JSON_TEXT("text", text));
+}
+
 static int add_program(json_object *programs, const char *node, const char *directory, json_object *service,
                        size_t lines)
 {
@@ -45,7 +62,7 @@ static int add_program(json_object *programs, const char *node, const char *dire
         failed |= json_set_string(program, "state", "waiting") | json_set_bool(program, "launcher", true);
     AUTO_FREE char *said =
         lines && name ? read_last_lines(directory, name, json_get_string(service, "exit"), lines) : NULL;
-    return failed | json_set_string(program, "last_lines", said);
+    return failed | json_set_string(program, "last_lines", said) | add_memory_kill(program, service);
 }
 
 /* A command that has failed keeps the services from starting, so it counts as a program. */

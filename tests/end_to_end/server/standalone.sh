@@ -22,6 +22,27 @@ expect 0 memories status one --json
 case $out in *warnings* | *"$first"*) fail "a warning, or the token: $out" ;; esac
 lacks -rF "$first" trace "$MEMORIES_STATE_DIR"/memories* "$MEMORIES_STATE_DIR/local" || fail "these have the token"
 
+echo "the server follows its node's limit of memory, and status tells of a kill by the kernel"
+group=/sys/fs/cgroup/memory/$(cut -d ' ' -f 3 "$(find "$MEMORIES_STATE_DIR/local" -path '*/node1/lock')")
+has_budget() { [ "$(call GET /metrics)" = 200 ] && grep -qx "memories_memory_budget_bytes $1" "$test_dir/answer"; }
+if [ -w "$group/memory.limit_in_bytes" ]; then
+    echo 0 >"$group/memory.swappiness"
+    echo 512M >"$group/memory.limit_in_bytes"
+    wait_until 10 has_budget 536870912
+
+    while read -r pid; do
+        if grep -qsx memories-server "/proc/$pid/comm"; then echo 1000 >"/proc/$pid/oom_score_adj"; fi
+    done <"$group/cgroup.procs"
+    # shellcheck disable=SC2016 # for the inner shell
+    expect 137 sh -c 'echo $$ >"$0" && exec python3 -c "b\" \" * 600_000_000"' "$group/cgroup.procs"
+    wait_until 30 has_budget 536870912
+    expect 0 memories status one
+    contains "$out$err" "node1: the kernel has killed a process of memories-server for lack of memory"
+    echo -1 >"$group/memory.limit_in_bytes"
+else
+    skip_part "the node has no memory cgroup of version 1"
+fi
+
 echo "tokens come and go"
 own=$(printf made-by-myself | sha256sum | cut -d ' ' -f 1)
 with_gateway 0 "{tokens: [{name: field-app, right: write, space: ann}, {sha256: '$own'}]}"

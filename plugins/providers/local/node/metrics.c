@@ -73,6 +73,12 @@ static int64_t memory_bytes(const struct metrics *metrics)
     return usage > idle && idle > 0 ? usage - idle : usage;
 }
 
+int64_t metrics_memory_kills(const struct metrics *metrics)
+{
+    const struct cgroup_meters *meters = metrics->meters;
+    return group_value(meters->memory, meters->memory_unified ? "memory.events" : "memory.oom_control", "oom_kill");
+}
+
 /* Sums the lines of /proc/net/dev: "  eth0: RX_BYTES packets errs drop fifo frame compressed multicast TX_BYTES …". */
 static void interface_bytes(const char *wanted, int64_t *received, int64_t *sent)
 {

@@ -94,6 +94,8 @@ void metrics_close(struct metrics *metrics);
 bool metrics_sample(struct metrics *metrics);
 /* Leaves one sample out. */
 void metrics_skip(struct metrics *metrics);
+/* How many of the node's processes the kernel has killed for lack of memory; -1 without a cgroup that counts them. */
+int64_t metrics_memory_kills(const struct metrics *metrics);
 /* Takes the last sample, while the node's processes still run. */
 void metrics_finish(struct metrics *metrics);
 

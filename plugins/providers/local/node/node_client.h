@@ -111,7 +111,8 @@ bool node_is_halted(const char *directory);
  *     failed   ended badly, and its policy is not to start it again
  * restarts counts starts after the first one. exit: how it ended last: "exit 1", "signal 9", "can't execute /x: …".
  * short_runs: how many times in a row it has ended within ten seconds of its start; 0 once it runs for longer. up_ms:
- * since when it runs; null when it does not. notes: what was asked for and isn't possible here.
+ * since when it runs; null when it does not. memory_kill_ms: when the kernel has last killed it for lack of memory,
+ * if it has. notes: what was asked for and isn't possible here.
  */
 json_object *node_status(const char *directory, uint32_t timeout_ms, struct problem *error);
 

@@ -90,7 +90,8 @@ struct service {
     bool is_restarting; /* ended on request, and to be started again at once */
     bool is_reaped;     /* its first process has ended, with `wait_status`; the rest of its group may be stopping */
     int wait_status;
-    char exit[256]; /* how it ended last; "": it has not ended yet */
+    int64_t memory_kill_ms; /* since 1970: when the kernel has last killed it for lack of memory; or 0 */
+    char exit[256];         /* how it ended last; "": it has not ended yet */
 };
 
 int32_t service_init(struct service *service, const struct service_definition *definition, int log_directory,

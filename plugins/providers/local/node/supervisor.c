@@ -60,6 +60,7 @@ struct supervisor {
     struct metrics metrics;
     struct monitoring monitoring;
     int64_t expire_at_ms; /* when old logs are looked for again */
+    int64_t memory_kills; /* of the kernel, as far as they are accounted for */
     struct commands commands;
     struct service *services;
     size_t service_count;
@@ -160,12 +161,26 @@ static void stop_services(struct supervisor *supervisor)
     }
 }
 
+/* The kernel counts its kills, but does not name them. A shell reports its child's signal 9 as 137. */
+static void note_memory_kill(struct supervisor *supervisor, struct service *service)
+{
+    int64_t kills = metrics_memory_kills(&supervisor->metrics);
+    bool is_killed = !strcmp(service->exit, "signal 9") || !strcmp(service->exit, "exit 137");
+    if (kills <= supervisor->memory_kills || !is_killed)
+        return;
+
+    supervisor->memory_kills++;
+    service->memory_kill_ms = clock_now_ms();
+    log_file_printf(&supervisor->log, "the kernel has killed service %s for lack of memory", service->definition->name);
+}
+
 static void end_if_over(struct supervisor *supervisor, struct service *service)
 {
     if (!service_is_over(service))
         return;
     output_drain(&service->output, false); /* so that its last words are in the log when its end is known */
     service_ended(service, supervisor->stopping);
+    note_memory_kill(supervisor, service);
     log_file_printf(&supervisor->log, "service %s ended: %s; it is %s now", service->definition->name, service->exit,
                     service_state_name(service->state));
     if (supervisor->stopping)
@@ -332,6 +347,8 @@ static int add_service_status(json_object *services, const struct service *servi
     failed |= service->pid ? json_set_int(status, "up_ms", service_up_ms(service)) : json_set(status, "up_ms", NULL);
     if (service->started_at_ms)
         failed |= json_set_int(status, "started_ms", clock_now_ms() - (clock_monotonic_ms() - service->started_at_ms));
+    if (service->memory_kill_ms)
+        failed |= json_set_int(status, "memory_kill_ms", service->memory_kill_ms);
     return failed | json_set_string(status, "exit", text_or_null(service->exit));
 }
 
@@ -572,6 +589,7 @@ struct supervisor *supervisor_start(const struct supervisor_setup *setup, struct
         return NULL;
     }
     metrics_open(&supervisor->metrics, setup->definition, setup->meters, setup->directory, setup->run_ms);
+    supervisor->memory_kills = metrics_memory_kills(&supervisor->metrics);
     monitoring_open(&supervisor->monitoring, setup->definition);
     int32_t failed = open_all(supervisor, error);
     log_file_printf(&supervisor->log, "starting node %s as process %d", setup->definition->name, setup->host_pid);
