@@ -1,6 +1,7 @@
 # All of the server but main/, for the program and its tests.
 server_sources =
 include server/api/api.mk
+include server/budget/budget.mk
 include server/bulk/bulk.mk
 include server/client/client.mk
 include server/embedding/embedding.mk

@@ -4,10 +4,12 @@
 #include "common/base/clock.h"
 #include "common/service/http/tally.h"
 #include "server/api/api.h"
+#include "server/budget/budget.h"
 
 #define REQUESTS "memories_http_requests_total"
 #define DURATION "memories_http_request_duration_seconds"
 #define REFUSED "memories_searches_refused_total"
+#define EVICTIONS "memories_index_evictions_total"
 #define CALLS "memories_worker_calls_total"
 #define FAILURES "memories_worker_failures_total"
 
@@ -83,6 +85,16 @@ static void add_searches(struct buffer *text, const struct api *api)
     buffer_printf(text, REFUSED " %" PRIu64 "\n", searches.refused + builds.refused);
 }
 
+static void add_memory(struct buffer *text, struct search *search)
+{
+    struct index_figures index = search_figures(search);
+    add_gauge(text, "memories_memory_budget_bytes", "Memory within which the server keeps.",
+              (int64_t)budget_of(SHARE_ALL));
+    add_gauge(text, "memories_index_memory_bytes", "Memory that the indexes of all spaces take.", (int64_t)index.bytes);
+    add_heading(text, EVICTIONS, "counter", "Indexes that were dropped from memory for those of other spaces.");
+    buffer_printf(text, EVICTIONS " %" PRIu64 "\n", index.evictions);
+}
+
 static void add_worker(struct buffer *text, struct relay *relay)
 {
     struct relay_figures worker = relay_figures(relay);
@@ -134,6 +146,7 @@ static int answer_metrics(struct request *request)
         add_worker(text, api->relay);
     add_embeddings(text, api->embedder);
     add_searches(text, api);
+    add_memory(text, api->search);
     add_requests(text, rows, count);
     return 0;
 }

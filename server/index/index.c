@@ -17,6 +17,7 @@ const struct index_settings index_defaults = {
     .light_bytes = (size_t)1 << 20,
     .quiet_ms = 3000,
     .forget_us = 2000,
+    .files_max = 8192,
 };
 
 /* With the lock. NULL if memory runs out. */
@@ -27,14 +28,17 @@ static struct space *space_of(struct index *index, int64_t number)
     while (index->count <= (size_t)number)
         index->spaces[index->count++] = NULL;
     struct space **space = &index->spaces[number];
-    if (!*space && (*space = malloc(sizeof **space)))
-        **space = (struct space){ .number = number,
-                                  .drafting = PTHREAD_MUTEX_INITIALIZER,
-                                  .due_ms = { NEVER, NEVER, NEVER } };
+    if (*space || !(*space = malloc(sizeof **space)))
+        return *space;
+
+    **space =
+        (struct space){ .number = number, .drafting = PTHREAD_MUTEX_INITIALIZER, .due_ms = { NEVER, NEVER, NEVER } };
+    cache_measure(index, *space);
+    cache_note_use(index, *space);
     return *space;
 }
 
-static void space_free(struct space *space)
+void space_free(struct space *space)
 {
     if (!space)
         return;
@@ -90,6 +94,7 @@ static void observe(const struct commit *commit, void *context)
         note_reset(index, now_ms);
     for (size_t i = 0; i < commit->count; i++)
         note_effect(index, &commit->effects[i], now_ms);
+    cache_trim(index);
 }
 
 /* ---- Opening, before any other thread knows the index ---- */
@@ -181,6 +186,7 @@ int index_open(struct store *store, struct splitter *splitter, const struct inde
         .factory = { .settings = *settings, .store = store, .splitter = splitter, .directory = store_directory(store) },
         .lock = PTHREAD_MUTEX_INITIALIZER,
     };
+    TAILQ_INIT(&index->by_use);
     for (enum duty duty = 0; duty < DUTIES; duty++) {
         index->threads[duty] = (struct index_thread){ .index = index, .duty = duty };
         condition_init(&index->threads[duty].called);
@@ -205,6 +211,25 @@ void index_close(struct index *index)
 
 /* ---- Visiting ---- */
 
+/* NULL if memory runs out. */
+static struct space *enter_space(struct index *index, int64_t number)
+{
+    LOCK_SCOPE(&index->lock);
+    struct space *space = space_of(index, number);
+    if (space) {
+        space->visitors++;
+        cache_note_use(index, space);
+    }
+    return space;
+}
+
+static void leave_space(struct index *index, struct space *space)
+{
+    LOCK_SCOPE(&index->lock);
+    cache_trim(index);
+    space->visitors--;
+}
+
 int visit_begin(struct index *index, const char *name, struct visit *visit, struct problem *problem)
 {
     if (reader_borrow(index->factory.store, &visit->reader, problem))
@@ -215,15 +240,17 @@ int visit_begin(struct index *index, const char *name, struct visit *visit, stru
     if (!number)
         return (visit->snapshot = snapshot_copy(NULL)) ? 0 : problem_no_memory(problem);
 
-    pthread_mutex_lock(&index->lock);
-    struct space *space = space_of(index, number);
-    pthread_mutex_unlock(&index->lock);
+    struct space *space = enter_space(index, number);
     if (!space)
         return problem_no_memory(problem);
-    if ((visit->snapshot = space_snapshot_for(index, space, visit->reader)))
-        return 0;
-    reader_return(&visit->reader);
-    return space_catch_up(index, space, visit, problem);
+
+    int status = 0;
+    if (!(visit->snapshot = space_snapshot_for(index, space, visit->reader))) {
+        reader_return(&visit->reader);
+        status = space_catch_up(index, space, visit, problem);
+    }
+    leave_space(index, space);
+    return status;
 }
 
 void visit_end(struct visit *visit)

@@ -7,6 +7,7 @@
 #ifndef SERVER_INDEX_INDEX_H
 #define SERVER_INDEX_INDEX_H
 
+#include "server/index/figures.h"
 #include "server/index/settings.h"
 #include "server/index/snapshot.h"
 #include "server/store/inside.h"
@@ -23,6 +24,8 @@ void index_close(struct index *index);
 
 /* How many spaces have yet to be indexed, merged, clustered or saved. */
 size_t index_pending(struct index *index);
+
+struct index_figures index_figures(struct index *index);
 
 /* Whether a visit would have to wait for many notes to be indexed. It is a hint, and false after a failure. */
 bool index_is_behind(struct index *index, const char *space);

@@ -8,6 +8,7 @@
 #define SERVER_INDEX_PRIVATE_H
 
 #include <pthread.h>
+#include <sys/queue.h>
 
 #include "common/base/buffer.h"
 #include "server/index/index.h"
@@ -50,11 +51,11 @@ enum duty { DUTY_CATCH_UP, DUTY_BUILD, DUTY_UPKEEP, DUTIES };
 struct space {
     int64_t number;
     pthread_mutex_t drafting; /* is held from copying the snapshot to replacing it, and for `manifest` */
-    struct buffer manifest;   /* from the start, until it is opened */
+    struct buffer manifest;   /* from the start or an eviction, until it is opened */
     atomic_bool was_reset;    /* the store, and the snapshot does not know yet */
 
     /* With the index's lock */
-    struct snapshot *snapshot; /* NULL until it is needed */
+    struct snapshot *snapshot; /* NULL until it is needed, and after an eviction */
     int64_t generation;        /* older readers can't use it; NEVER while it lacks changes that the journal has had */
     struct journal journal;
     _Atomic bool is_building;     /* the round that is running may have many notes */
@@ -65,6 +66,10 @@ struct space {
     bool is_tended, is_unsettled; /* it is in the threads' list; upkeep has work to do */
     struct space *next_tended;
     int64_t due_ms[DUTIES];
+    unsigned visitors; /* that are looking for its snapshot, or making one */
+    struct footprint footprint;
+    TAILQ_ENTRY(space) by_use;
+    bool is_listed; /* there */
 
     /* Upkeep's own, once there is a snapshot */
     struct snapshot *saved;   /* its files are kept; or NULL */
@@ -86,13 +91,29 @@ struct index_thread {
 struct index {
     struct segment_factory factory;
     pthread_mutex_t lock;  /* for all below */
-    struct space **spaces; /* by number; NULL where none was needed yet. A space stays until the end. */
+    struct space **spaces; /* by number; NULL where none is needed. One that is tended stays until the end. */
     size_t count, capacity;
     struct space *first_tended;
+    TAILQ_HEAD(, space) by_use; /* those that have something to evict; the longest unused first */
+    struct footprint footprint; /* of all spaces */
+    uint64_t evictions;
     int64_t generation; /* the journals have all changes up to it */
     struct index_thread threads[DUTIES];
     bool is_stopping; /* they begin nothing more */
 };
+
+/* ---- index.c ---- */
+
+/* Does nothing for NULL. */
+void space_free(struct space *space);
+
+/* ---- cache.c, with the lock ---- */
+
+void cache_note_use(struct index *index, struct space *space);
+/* After a change of its snapshot. */
+void cache_measure(struct index *index, struct space *space);
+/* Evicts the longest unused spaces while all take too much. It may free any that is not tended and has no visitor. */
+void cache_trim(struct index *index);
 
 /* ---- threads.c ---- */
 

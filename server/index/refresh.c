@@ -5,10 +5,13 @@
 
 #include "common/base/array.h"
 #include "common/base/cleanup.h"
+#include "server/budget/allowance.h"
+#include "server/budget/budget.h"
 #include "server/index/merge.h"
 #include "server/store/rows.h"
 
 #define READS_PER_READER 2048 /* rows of an index */
+#define BUILDER_GROWTH 3      /* of its bytes, by spare capacity and while it is written */
 #define READS_PER_NOTE 16     /* indexing a note takes as long as so many */
 
 bool numbers_add(struct numbers *numbers, int64_t number)
@@ -179,10 +182,18 @@ static bool examine(struct refresh *refresh, int64_t number, struct work *work)
                         : part_remove(part, slot);
 }
 
-static bool is_full(const struct refresh *refresh, const struct builder *builder, size_t notes)
+/* Takes the allowance for what it has gained since the last call. An empty one is never full. */
+static bool is_full(const struct refresh *refresh, struct builder *builder, size_t notes)
 {
-    return notes >= 2 * refresh->factory->settings.batch_notes ||
-           builder->bytes + inverted_bytes(&builder->inverted) >= BUILDER_BYTES_MAX;
+    if (!notes) {
+        allowance_release(); /* that of the builder before */
+        return false;
+    }
+
+    size_t bytes = builder->bytes + inverted_bytes(&builder->inverted);
+    bool is_allowed = allowance_take(BUILDER_GROWTH * (bytes - builder->allowed_bytes));
+    builder->allowed_bytes = bytes;
+    return !is_allowed || notes >= 2 * refresh->factory->settings.batch_notes || bytes >= BUILDER_BYTES_MAX;
 }
 
 static struct segment *build(const struct refresh *refresh, struct builder *builder)
@@ -303,6 +314,15 @@ static bool add_some(struct refresh *refresh, const struct work *work, size_t *n
     return has_memory(refresh, segment && snapshot_insert(draft, at, part_of(segment)));
 }
 
+/* Segments stay on the heap while the disk is full. */
+static bool fits_memory(const struct refresh *refresh)
+{
+    return snapshot_footprint(refresh->draft).bytes <= budget_of(SHARE_ALL) / 2 ||
+           !problem_set(refresh->problem, 507, "disk_full",
+                        "the index of this space fits neither the server's disk nor its memory; delete notes, or free "
+                        "some disk space");
+}
+
 int refresh_notes(struct refresh *refresh, struct numbers *numbers)
 {
     __attribute__((cleanup(work_clear))) struct work work = { 0 };
@@ -318,6 +338,6 @@ int refresh_notes(struct refresh *refresh, struct numbers *numbers)
         is_sound = patch_some(refresh, &work.outdated, &next);
     is_sound = is_sound && make_way(refresh, &work);
     for (size_t next = 0; is_sound && next < work.count;)
-        is_sound = add_some(refresh, &work, &next);
+        is_sound = add_some(refresh, &work, &next) && fits_memory(refresh);
     return is_sound && merge_light_parts(refresh) ? 0 : refresh->problem->status;
 }

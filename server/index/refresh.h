@@ -52,7 +52,8 @@ struct builder {
     struct buffer columns[SECTION_STAMPS + 1];
     struct inverted_builder inverted;
     struct vectors_builder vectors;
-    size_t bytes; /* about as many as the segment will have */
+    size_t bytes;         /* about as many as the segment will have */
+    size_t allowed_bytes; /* for which its user has taken an allowance */
 };
 
 void builder_clear(struct builder *builder);

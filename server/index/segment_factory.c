@@ -3,6 +3,7 @@
 
 #include <errno.h>
 
+#include "server/budget/budget.h"
 #include "server/index/segment/folder.h"
 
 static struct segment *make_in(const struct segment_factory *factory, int directory, segment_writer *write,
@@ -25,5 +26,7 @@ struct segment *segment_factory_make(const struct segment_factory *factory, enum
         else
             errno = ENOSPC;
     }
-    return segment || medium == MEDIUM_FILE ? segment : make_in(factory, ON_HEAP, write, context);
+    if (segment || medium == MEDIUM_FILE || bytes > budget_of(SHARE_ALL) / 2)
+        return segment;
+    return make_in(factory, ON_HEAP, write, context);
 }

@@ -11,6 +11,7 @@ struct index_settings {
     size_t light_bytes;     /* a smaller segment is made on the heap, and merged by whoever has made it */
     int64_t quiet_ms;       /* after so long without a change, a space is tidied and saved */
     int64_t forget_us;      /* for each of its slots, a file may keep a deleted note for so long */
+    size_t files_max;       /* are mapped at a time, unless the spaces in use have more */
 };
 
 extern const struct index_settings index_defaults;

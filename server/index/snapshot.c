@@ -5,6 +5,11 @@
 #include "common/base/cleanup.h"
 #include "server/index/segment/columns.h"
 
+#define MEMO_NOTES_MIN 1024 /* searches keep a memo only for more */
+#define MEMO_BYTES ((size_t)32 << 10)
+#define MAPPING_BYTES ((size_t)4 << 10)
+#define MAPPED_BYTES_PER_BYTE 512 /* of the page tables */
+
 /* ---- Subsets ---- */
 
 struct subset *subset_new(const uint64_t *bits, uint32_t slots)
@@ -208,6 +213,31 @@ void snapshot_unref(struct snapshot **held)
     free(snapshot->parts);
     free(snapshot->memo);
     free(snapshot);
+}
+
+static size_t subset_bytes(const struct subset *subset, uint32_t slots)
+{
+    return subset ? sizeof *subset + bits_words(slots) * (sizeof *subset->bits + sizeof *subset->ranks) : 0;
+}
+
+struct footprint snapshot_footprint(const struct snapshot *snapshot)
+{
+    if (!snapshot)
+        return (struct footprint){ 0 };
+
+    struct footprint footprint = { .bytes = sizeof *snapshot + snapshot->capacity * sizeof *snapshot->parts };
+    if (snapshot_notes(snapshot) > MEMO_NOTES_MIN)
+        footprint.bytes += MEMO_BYTES;
+    for (size_t i = 0; i < snapshot->count; i++)
+        footprint.bytes += subset_bytes(snapshot->parts[i].live, part_slots(&snapshot->parts[i]));
+    FOR_EACH_LAYER(layer, snapshot) {
+        const struct segment *segment = layer->segment;
+        size_t length = segment->checks.length;
+        footprint.bytes += sizeof *segment + subset_bytes(layer->current, segment->summary.count);
+        footprint.bytes += segment->mapping ? MAPPING_BYTES + length / MAPPED_BYTES_PER_BYTE : length;
+        footprint.files += segment->mapping != NULL;
+    }
+    return footprint;
 }
 
 size_t snapshot_notes(const struct snapshot *snapshot)

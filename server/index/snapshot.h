@@ -106,6 +106,14 @@ void snapshot_unref(struct snapshot **snapshot);
                           *end_ = layer + (snapshot)->parts[part_].layer_count; \
              layer < end_; layer++)
 
+/* What an index takes while it is open. */
+struct footprint {
+    size_t bytes; /* of the heap, and of the kernel's tables for its mappings */
+    size_t files;
+};
+
+/* Nothing for NULL. */
+struct footprint snapshot_footprint(const struct snapshot *snapshot);
 size_t snapshot_notes(const struct snapshot *snapshot);
 bool snapshot_is_in_files(const struct snapshot *snapshot);
 bool snapshot_is_damaged(const struct snapshot *snapshot);

@@ -9,6 +9,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
+#include "server/budget/allowance.h"
 #include "server/index/private.h"
 #include "server/index/segment/folder.h"
 
@@ -36,6 +37,9 @@ void space_replace(struct index *index, struct space *space, struct snapshot *dr
     AUTO_SNAPSHOT struct snapshot *former = space->snapshot;
     LOCK_SCOPE(&index->lock);
     space->snapshot = snapshot_hold(draft);
+    cache_measure(index, space);
+    if (!space->is_listed)
+        cache_note_use(index, space);
     for (size_t i = 0; outdated && i < outdated->count; i++)
         journal_add(&space->journal, outdated->items[i], 0);
     if (needs_upkeep || space->is_tended) {
@@ -181,6 +185,7 @@ static int run_round(struct index *index, struct space *space, bool is_pinned, s
     else if (visit && refresh.reader && (visit->snapshot = space_snapshot_for(index, space, refresh.reader)))
         visit->reader = STEAL(refresh.reader);
     space->is_building = false;
+    allowance_release();
     reader_return(&refresh.reader);
     snapshot_unref(&refresh.draft);
     return status;

@@ -89,6 +89,7 @@ static void *keep(void *context)
             worker->duty == DUTY_UPKEEP ? upkeep_step(index, space) : catch_up(index, space, worker->duty);
         pthread_mutex_lock(&index->lock);
         threads_schedule(index, space, worker->duty, again_ms);
+        cache_trim(index);
     }
     pthread_mutex_unlock(&index->lock);
     return NULL;

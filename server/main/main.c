@@ -1,6 +1,5 @@
 /* main.c - memories-server: keeps notes with text, place and time, and finds them again, over HTTP */
 #include <inttypes.h>
-#include <malloc.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -10,10 +9,6 @@
 #include "common/service/support/problem.h"
 #include "server/main/directories.h"
 #include "server/main/serve.h"
-
-/* A search in a large space allocates megabytes. Left to itself, malloc would often return them to the kernel, and the
- * next search would wait for each page again. */
-#define REUSED_HEAP_BYTES (16 << 20)
 
 static int probe(const struct options *options, struct problem *problem)
 {
@@ -60,8 +55,6 @@ int main(int count, char **arguments)
 {
     struct options options;
     struct problem problem;
-    mallopt(M_TRIM_THRESHOLD, REUSED_HEAP_BYTES);
-    mallopt(M_MMAP_THRESHOLD, REUSED_HEAP_BYTES / 2);
     options_parse(count, arguments, &options);
     if (!act(&options, &problem))
         return EXIT_SUCCESS;

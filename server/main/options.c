@@ -9,6 +9,7 @@
 #include "common/product/notes.h"
 #include "common/product/shipped_version.h"
 #include "common/service/gateway/gateway.h"
+#include "server/budget/budget.h"
 
 #define RATE_MAX 1000000000
 #define HOLD_MAX_S 3600
@@ -30,6 +31,7 @@ static const char usage[] =
     "  --witness FILE       the same, unless FILE can be created, as at the first start\n"
     "  --request-timeout SECONDS\n"
     "                       how long a request may take to arrive (default: 10)\n"
+    "  --memory-mib N       keep within this memory (default: the limit of its cgroup)\n"
     "  --approximate-search\n"
     "                       a search by vector is exact only if it says \"exact\": true\n"
     "\n"
@@ -94,6 +96,7 @@ static void read_arguments(int count, char **arguments, struct options *options)
         { "role", .text = &options->role },
         { "data", .text = &options->data },
         { "request-timeout", .number = &options->request_timeout_s, .least = 1, .most = 86400 },
+        { "memory-mib", .number = &options->memory_mib, .least = BUDGET_MIB_MIN, .most = 1 << 24 },
         { "approximate-search", .flag = &options->approximate_search },
         { "tokens", .text = &options->tokens },
         { "digests", .text = &options->digests },

@@ -9,6 +9,7 @@
 struct options {
     const char *address;
     long port, request_timeout_s;
+    long memory_mib; /* 0 if not given */
     const char *deployment, *node, *role, *data;
     const char *tokens, *digests;
     bool plain, approximate_search;

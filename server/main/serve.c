@@ -13,8 +13,10 @@
 #include "common/service/http/tokens.h"
 #include "common/service/program/daemon.h"
 #include "common/service/program/text_file.h"
+#include "server/budget/budget.h"
 
 #define TUNNEL_PATH_BYTES (SCRATCH_PATH_BYTES + 32)
+#define LIMIT_PAUSE_MS 900
 #define REPLICA_TEND_PAUSE_MS 1000
 /* GDAL reads ten notes a request, as fast as it gets them, and takes a refusal for their end. */
 #define DEFAULT_RATE 20000
@@ -31,6 +33,7 @@ struct server {
     struct api api;
     struct search_queue searches, builds;
     struct guard guard;
+    int64_t next_limit_ms;
 };
 
 /* NULL if the server can keep notes. */
@@ -158,10 +161,21 @@ static int find_store(struct server *server, struct finding *finding, struct pro
     return 0;
 }
 
+/* A cgroup's limit can change at any time. */
+static void follow_memory_limit(struct server *server)
+{
+    if (clock_monotonic_ms() < server->next_limit_ms)
+        return;
+
+    limit_apply((size_t)server->options->memory_mib << 20);
+    server->next_limit_ms = clock_monotonic_ms() + LIMIT_PAUSE_MS;
+}
+
 /* A store that has failed its check is opened again, which refuses it or sets it aside. */
 static int64_t tend_store(void *context)
 {
     struct server *server = context;
+    follow_memory_limit(server);
     if (server->api.store && store_is_suspect(server->api.store))
         return -1;
     return options_upstream(server->options) ? REPLICA_TEND_PAUSE_MS : guard_tend(&server->guard);
@@ -202,6 +216,11 @@ static int start_gateway(struct server *server, struct problem *problem)
     return daemon_start_gateway(&server->daemon, &settings, served_tables(server), problem);
 }
 
+static struct service_memory memory_of_service(void)
+{
+    return (struct service_memory){ budget_of(SHARE_BODIES), budget_of(SHARE_ANSWERS) };
+}
+
 static int start_service(struct server *server, struct problem *problem)
 {
     struct service_settings settings = {
@@ -211,6 +230,7 @@ static int start_service(struct server *server, struct problem *problem)
         .takes_plain_tokens = server->options->plain,
         .spool = server->options->data ? server->options->data : server->daemon.scratch.path,
         .timeout_ms = (int64_t)server->options->request_timeout_s * 1000,
+        .memory = memory_of_service,
     };
     return daemon_start_service(&server->daemon, &settings, problem);
 }
@@ -247,6 +267,7 @@ static int read_client_tokens(const struct options *options, struct tokens *toke
 static int start(struct server *server, struct problem *problem)
 {
     const struct options *options = server->options;
+    follow_memory_limit(server);
     if (options->data && access(options->data, R_OK | W_OK | X_OK))
         return FAIL(problem, "--data %s: %m", options->data);
     if (read_client_tokens(options, &server->daemon.tokens, problem) ||

@@ -5,21 +5,23 @@
 
 #include "common/base/array.h"
 #include "common/base/cleanup.h"
+#include "common/base/utf8.h"
+#include "server/budget/allowance.h"
+#include "server/budget/budget.h"
 #include "server/index/index.h"
 #include "server/notes/note.h"
 #include "server/search/by_both.h"
 #include "server/search/context.h"
+#include "server/search/private.h"
 
 /* For a brief query, single sentences with its words are equally good, so that their age decides. */
 #define SENTENCE_TERMS 14
 #define FRAGMENT_TERMS 9 /* for other queries */
 #define MODELS_NAMED_MAX 4
+#define BYTES_PER_NOTE 3       /* that a search needs for its bitmaps, and the bounds of its scores */
+#define BYTES_PER_TEXT_BYTE 16 /* for the stems of a query that it has looked up */
+#define SHORTENED_BYTES_MIN 32
 #define ATTEMPTS_MAX 3 /* each after the first has an index that was mended */
-
-struct search {
-    struct splitter *splitter;
-    struct index *index;
-};
 
 int search_open_with(struct store *store, const struct index_settings *settings, struct search **result,
                      struct problem *problem)
@@ -27,6 +29,8 @@ int search_open_with(struct store *store, const struct index_settings *settings,
     struct search *search = calloc(1, sizeof *search);
     if (!search)
         return problem_no_memory(problem);
+    search->store = store;
+    cursors_init(&search->cursors);
     int status = splitter_open(&search->splitter, problem);
     if (status || (status = index_open(store, search->splitter, settings, &search->index, problem))) {
         search_close(search);
@@ -47,6 +51,7 @@ void search_close(struct search *search)
         return;
     index_close(search->index);
     splitter_close(search->splitter);
+    cursors_clear(&search->cursors);
     free(search);
 }
 
@@ -58,6 +63,11 @@ bool search_is_behind(struct search *search, const char *space)
 size_t search_pending(struct search *search)
 {
     return index_pending(search->index);
+}
+
+struct index_figures search_figures(struct search *search)
+{
+    return index_figures(search->index);
 }
 
 static int refuse_damage(struct problem *problem)
@@ -181,6 +191,10 @@ static int find(const struct search *search, const struct visit *visit, const st
     struct best *best = &findings->best;
     AUTO_VIEW struct view view = { 0 };
     bool has_text = query->text && *query->text, may_defer = query->may_approximate && query->vector && !has_text;
+    size_t text_bytes = has_text ? strlen(query->text) : 0;
+    if (!allowance_take(BYTES_PER_NOTE * snapshot_notes(visit->snapshot) + BYTES_PER_TEXT_BYTE * text_bytes))
+        return problem_no_memory(problem);
+
     int status = view_init(&view, visit->snapshot, visit->reader, &query->filter, may_defer, problem);
     if (status)
         return status;
@@ -196,17 +210,61 @@ static int find(const struct search *search, const struct visit *visit, const st
         check_model(visit, query, &findings->outcome->unused_vector);
     if (best->count == best->limit && best->count < MIN(view.count, LIMIT_MAX))
         findings->outcome->next_offset = best->count;
+    findings->outcome->is_at_limit = best->count == LIMIT_MAX && view.count > LIMIT_MAX;
     for (size_t i = 0; i < best->count; i++)
         findings->numbers[i] = view_number(&view, best->notes[i].position);
     return status;
 }
 
-static int give_hit(struct reader *reader, int64_t number, const struct scored *scored, hit_taker *take, void *context,
+/* The first half of a text, without a part of a word if it has spaces. */
+static size_t half_of(const char *text)
+{
+    size_t length = utf8_uncut_bytes(text, strlen(text) / 2);
+    const char *space = memrchr(text + length / 2, ' ', length - length / 2);
+    return space ? (size_t)(space - text) : length;
+}
+
+static int refuse_size(struct problem *problem)
+{
+    return problem_set(problem, 413, "too_large",
+                       "this search needs more than the %zu MiB that one may take of the server's %zu MiB; use fewer "
+                       "words or a filter, or give the server more memory",
+                       allowance_bytes_max() >> 20, budget_of(SHARE_ALL) >> 20);
+}
+
+/* A text that needs too much memory is shortened, unless that would drop a condition. */
+static int find_within_allowance(const struct search *search, const struct visit *visit, struct query query,
+                                 struct findings *findings, struct problem *problem)
+{
+    AUTO_ARENA struct arena arena = { 0 };
+    for (;;) {
+        int status = find(search, visit, &query, findings, problem);
+        bool is_exceeded = allowance_is_exceeded();
+        allowance_release();
+        if (!is_exceeded)
+            return status;
+
+        size_t length = query.text && !query.requires_phrases ? half_of(query.text) : 0;
+        if (length < SHORTENED_BYTES_MIN)
+            return refuse_size(problem);
+        if (!(query.text = arena_copy(&arena, query.text, length)))
+            return problem_no_memory(problem);
+        findings->best.count = 0;
+        *findings->outcome =
+            (struct search_outcome){ .revision = findings->outcome->revision, .used_text_bytes = length };
+    }
+}
+
+static int give_hit(struct reader *reader, const struct findings *findings, size_t rank, hit_taker *take, void *context,
                     struct problem *problem)
 {
     AUTO_ARENA struct arena arena = { 0 };
-    struct hit hit = { .score = scored->score, .by_text = scored->by_text, .by_vector = scored->by_vector };
-    return FIRST_FAILURE(reader_note(reader, number, false, &arena, &hit.note, problem), take(&hit, context, problem));
+    const struct scored *scored = &findings->best.notes[rank];
+    struct hit hit = {
+        .score = scored->score, .by_text = scored->by_text, .by_vector = scored->by_vector, .rank = rank
+    };
+    return FIRST_FAILURE(reader_note(reader, findings->numbers[rank], false, &arena, &hit.note, problem),
+                         take(&hit, context, problem));
 }
 
 int search_run(struct search *search, const struct query *query, hit_taker *take, void *context,
@@ -218,11 +276,11 @@ int search_run(struct search *search, const struct query *query, hit_taker *take
             return problem->status;
         *outcome = (struct search_outcome){ .revision = visit.reader->state.checkpoint.revision };
         struct findings findings = { .best.limit = MIN(query->offset + query->limit, LIMIT_MAX), .outcome = outcome };
-        int status = find(search, &visit, query, &findings, problem);
+        int status = find_within_allowance(search, &visit, *query, &findings, problem);
         if (snapshot_is_damaged(visit.snapshot))
             continue;
         for (size_t i = query->offset; !status && i < findings.best.count; i++)
-            status = give_hit(visit.reader, findings.numbers[i], &findings.best.notes[i], take, context, problem);
+            status = give_hit(visit.reader, &findings, i, take, context, problem);
         return status;
     }
     return refuse_damage(problem);

@@ -2,7 +2,9 @@
 #ifndef SERVER_SEARCH_SEARCH_H
 #define SERVER_SEARCH_SEARCH_H
 
+#include "server/index/figures.h"
 #include "server/index/settings.h"
+#include "server/search/cursors.h"
 #include "server/store/store.h"
 
 struct search;
@@ -16,6 +18,7 @@ void search_close(struct search *search);
 
 /* How many spaces are not yet searched, or started, as fast as they will be. */
 size_t search_pending(struct search *search);
+struct index_figures search_figures(struct search *search);
 /* Whether a search in this space is likely to wait for its index. */
 bool search_is_behind(struct search *search, const char *space);
 
@@ -23,6 +26,7 @@ struct hit {
     struct note note; /* without its vector */
     double score;     /* higher is better */
     bool by_text, by_vector;
+    size_t rank; /* among all hits; the best has 0 */
 };
 
 typedef int hit_taker(const struct hit *hit, void *context, struct problem *problem);
@@ -32,6 +36,11 @@ struct search_outcome {
     bool is_approximate;          /* the query allowed it, and not every vector was compared */
     size_t next_offset;           /* of the next page, which may turn out empty; 0: there is none */
     struct problem unused_vector; /* why a search with both went by its text alone; otherwise the status is 0 */
+    bool is_at_limit;             /* there is no next page, but there may be more hits than LIMIT_MAX */
+    size_t used_text_bytes;       /* the whole text would have needed too much memory; 0: it was used */
+    /* Only of search_page */
+    bool is_page_cut;                    /* it has ended before its limit, since its notes are large */
+    char cursor[CURSOR_NAME_DIGITS + 1]; /* its name; "" without one */
 };
 
 /* Gives the hits, the best first. Without text and vector they are the notes that were written last. Many threads may

@@ -2,6 +2,7 @@
 #include "server/search/shortlist.h"
 
 #include "common/base/array.h"
+#include "server/budget/allowance.h"
 #include "server/store/rows.h"
 
 /* An approximate search reads no more notes, however many have vectors that codes can't tell apart. */
@@ -28,7 +29,8 @@ void shortlist_offer(struct shortlist *shortlist, const struct sample *sample, s
     double highest = score_of(formula, sample->estimate.cosine + sample->estimate.error);
     if (highest < shortlist_threshold(shortlist))
         return;
-    if (!ARRAY_RESERVE(shortlist->candidates, shortlist->capacity, shortlist->count + 1)) {
+    if (!allowance_take(2 * sizeof *shortlist->candidates) || /* sorting copies them */
+        !ARRAY_RESERVE(shortlist->candidates, shortlist->capacity, shortlist->count + 1)) {
         shortlist->failed = true;
         return;
     }

@@ -2,6 +2,7 @@
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "common/base/clock.h"
 #include "common/service/http/exchange.h"
@@ -105,8 +106,10 @@ static int check_memory(struct exchange *exchange)
     struct request *request = &exchange->request;
     if (request->answer.failed)
         return problem_no_memory(&request->problem);
-    if (is_large(request) && exchange->route->right == RIGHT_READ &&
-        exchange->service->answer_bytes > ALL_ANSWERS_BYTES_MAX)
+
+    const struct service_settings *settings = &exchange->service->settings;
+    size_t bytes_max = MIN(ALL_ANSWERS_BYTES_MAX, settings->memory ? settings->memory().answer_bytes : SIZE_MAX);
+    if (is_large(request) && exchange->route->right == RIGHT_READ && exchange->service->answer_bytes > bytes_max)
         return problem_set(&request->problem, 503, "busy",
                            "the server is sending too many large answers; try again in a moment, or ask for less");
     return 0;

@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "common/base/cleanup.h"
 #include "common/base/io.h"
@@ -62,7 +63,9 @@ static void release_memory(struct exchange *exchange)
 static int keep(struct exchange *exchange, const char *bytes, size_t count)
 {
     struct problem *problem = &exchange->request.problem;
-    if (hold(&exchange->service->body_bytes, ALL_BODIES_BYTES_MAX, &exchange->held_body_bytes, count, problem))
+    const struct service_settings *settings = &exchange->service->settings;
+    size_t bytes_max = MIN(ALL_BODIES_BYTES_MAX, settings->memory ? settings->memory().body_bytes : SIZE_MAX);
+    if (hold(&exchange->service->body_bytes, bytes_max, &exchange->held_body_bytes, count, problem))
         return problem->status;
     buffer_add_bytes(&exchange->body, bytes, count);
     return exchange->body.failed ? problem_no_memory(problem) : 0;

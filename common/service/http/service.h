@@ -8,6 +8,11 @@
 /* Requests at one time. A gateway has to queue further ones. */
 #define SERVICE_REQUESTS_MAX 256u
 
+/* The most that all requests together hold in memory. */
+struct service_memory {
+    size_t body_bytes, answer_bytes;
+};
+
 /* What it points to has to last as long as the service. */
 struct service_settings {
     /* Routes for monitors. They answer whatever the Host, Origin, query and body are. */
@@ -21,6 +26,7 @@ struct service_settings {
     bool is_private;         /* it listens on loopback, for this machine's programs and its own page alone */
     const char *spool;       /* the directory for bulk bodies */
     int64_t timeout_ms;      /* for a request to arrive; for a large body, for each step of progress */
+    struct service_memory (*memory)(void); /* lowers the service's own bounds; or NULL */
 };
 
 struct service;

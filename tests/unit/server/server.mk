@@ -27,6 +27,10 @@ dist_noinst_DATA += %D%/store/fixture.h tests/data/notes-format-1.sql
 check_PROGRAMS += %D%/store/test_embeddings
 %C%_store_test_embeddings_LDADD = $(server_libs) $(CHECK_LIBS)
 
+# server/budget
+check_PROGRAMS += %D%/budget/test_budget
+%C%_budget_test_budget_LDADD = $(server_libs) $(CHECK_LIBS)
+
 # server/embedding
 check_PROGRAMS += %D%/embedding/test_model
 %C%_embedding_test_model_LDADD = $(server_libs) $(CHECK_LIBS)

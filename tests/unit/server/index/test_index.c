@@ -36,6 +36,8 @@ static void take_a_step(void)
 START_TEST(searches_agree_with_the_notes_and_with_one_new_segment)
 {
     world.seed = (uint64_t)_i;
+    if (_i % 4 >= 2) /* its files are closed whenever they are saved */
+        world.settings.files_max = 0;
     if (_i % 2)
         world.settings.forget_us = 10;
     open_search();
@@ -65,6 +67,7 @@ static void *judge_until_written(void *unused)
 START_TEST(searches_are_right_while_others_write_and_merge)
 {
     world.settings.forget_us = 0;
+    world.settings.files_max = _i ? 0 : SIZE_MAX;
     open_search();
     write_notes(0, WORLD_NOTES);
     pthread_t threads[2];
@@ -185,6 +188,23 @@ START_TEST(a_deleted_note_leaves_the_files)
 }
 END_TEST
 
+START_TEST(closed_files_are_opened_again_and_lose_their_deleted_notes)
+{
+    world.settings.forget_us = 0;
+    world.settings.files_max = 0;
+    open_search();
+    write_notes(0, WORLD_NOTES);
+    await_settling();
+    AWAIT(search_figures(world.search).evictions);
+
+    ck_assert(files_have_note(123));
+    delete_notes(123, 1);
+    AWAIT(!files_have_note(123));
+    ck_assert(files_have_note(124));
+    judge(0);
+}
+END_TEST
+
 START_TEST(the_checksum_is_crc32c)
 {
     ck_assert_uint_eq(checksum_plain("123456789", 9), 0xE3069283);
@@ -206,7 +226,8 @@ int main(void)
     tcase_add_checked_fixture(tests, world_begin, world_end);
     tcase_add_loop_test(tests, searches_agree_with_the_notes_and_with_one_new_segment, 0,
                         getenv("MEMORIES_TEST_EXHAUSTIVE") ? 60 : SAMPLE_SIZE(4));
-    tcase_add_test(tests, searches_are_right_while_others_write_and_merge);
+    tcase_add_loop_test(tests, searches_are_right_while_others_write_and_merge, 0, 2);
+    tcase_add_test(tests, closed_files_are_opened_again_and_lose_their_deleted_notes);
     tcase_add_test(tests, a_slow_search_holds_up_no_write_search_or_merge);
     tcase_add_test(tests, a_small_space_has_no_file);
     tcase_add_test(tests, notes_that_nobody_searches_end_in_few_files);

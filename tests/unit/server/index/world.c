@@ -59,7 +59,8 @@ void world_begin(void)
                                           .segment_notes = 300,
                                           .light_bytes = 8192,
                                           .quiet_ms = 2,
-                                          .forget_us = 1000000000 } };
+                                          .forget_us = 1000000000,
+                                          .files_max = SIZE_MAX } };
     ck_assert_int_gt(asprintf(&world.directory, "%s/index.XXXXXX", getenv("TMPDIR") ?: "/tmp"), 0);
     ck_assert_ptr_nonnull(mkdtemp(world.directory));
     memset(records, 0, sizeof records);
