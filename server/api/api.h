@@ -19,6 +19,7 @@ struct api {
     bool may_approximate;                 /* for searches that don't say */
     bool import_keeps_both;               /* by default, a row with a numeric id replaces no other note */
     bool forget_needs_count;              /* the tool `forget` deletes only a few notes without max_count */
+    bool refuses_empty_filters;           /* and does not only warn of them */
     const char *missing;                  /* NULL, or why this server keeps no notes: it has only health_routes then */
     bool awaits_notes;        /* a primary has none, and begins none by itself; the members below are NULL then */
     _Atomic bool is_replaced; /* somebody has ordered that replicas drop their notes for those of this server */
@@ -50,12 +51,34 @@ extern const struct route page_routes[];     /* server/page/page.c: /ui */
 /* revision.c: comes before each read. It is log_catch_up with the parameter `revision`. */
 int api_catch_up(struct request *request);
 
+/* ---- warnings.c ---- */
+
+/* Comes before the filter's first use: refuses empty values under that rule, and gives it its `unknowns`. */
+int api_accept_filter(struct request *request, struct filter *filter);
+
+#define WARNINGS_MAX 8
+
+/* Of one answer. Only `count` has to be set at first. */
+struct warnings {
+    size_t count;
+    char texts[WARNINGS_MAX][600]; /* each has room for a problem's message, and a sentence around it */
+};
+
+void api_warn(struct warnings *warnings, const char *format, ...) PRINTF_LIKE(2, 3);
+/* After a read with the filter. `outcome` is what became of the unknown notes: "left out". */
+void api_warn_of_filter(struct warnings *warnings, const struct filter *filter, const char *outcome);
+/* Adds a comma and the member "warnings", if there are any. */
+void api_add_warnings(struct buffer *answer, const struct warnings *warnings);
+/* For an answer without such a member. */
+void api_add_warning_header(struct request *request, const struct warnings *warnings);
+
 /* ---- searching.c ---- */
 
 struct searched {
     struct search_outcome outcome;
     const char *warning; /* why the search went by its text alone; or NULL */
     bool is_limit_cut;
+    struct filter filter; /* for its warnings */
 };
 
 /* Catches up, and searches the request's space. A query with a text and no vector gets that of the model. */
@@ -94,12 +117,14 @@ struct deletion {
     struct filter filter;
     bool is_dry_run;
     int64_t max_count; /* 409 if more notes pass; INT64_MAX: any number */
-    /* The results */
+    /* The results, beside the filter's unknowns, which stay */
     int64_t count, revision;
 };
 
 /* Deletes the notes that pass, in as many transactions as it takes. A problem tells how many are gone. */
 int api_delete_notes(struct request *request, struct deletion *deletion);
+/* Adds the members "unknown" and "warnings" where there is something to say, each with a comma before it. */
+void api_add_deletion_caveats(struct buffer *answer, const struct deletion *deletion);
 
 /* Adds the id and the beginning of the text of a note that is about to be lost, to the items of a JSON array. */
 void api_add_example(struct buffer *examples, const struct note *note);

@@ -15,6 +15,7 @@ server_sources += %D%/search_queue.c
 server_sources += %D%/search_queue.h
 server_sources += %D%/searching.c
 server_sources += %D%/spaces.c
+server_sources += %D%/warnings.c
 
 # The log
 server_sources += %D%/changes.c

@@ -157,6 +157,7 @@ struct purge {
     struct listing listing;
     char last_id[NOTE_ID_BYTES_MAX + 1];
     int64_t count, max_count, revision;
+    struct unknowns *spared; /* of all pages that are done */
 };
 
 static int too_many_notes(int64_t count, int64_t max_count, struct problem *problem)
@@ -178,12 +179,18 @@ static int delete_page(struct request *request, struct purge *purge)
         return request->problem.status;
     if (purge->revision < purge->listing.revision)
         purge->revision = purge->listing.revision;
-    if (!deletions.count)
-        return 0;
     if (purge->count + (int64_t)deletions.count > purge->max_count) /* more were written since they were counted */
         return too_many_notes(purge->count + (int64_t)deletions.count, purge->max_count, &request->problem);
-    if (log_change(api->log, deletions.changes, deletions.count, &purge->revision, &request->problem))
+    if (deletions.count &&
+        log_change(api->log, deletions.changes, deletions.count, &purge->revision, &request->problem))
         return request->problem.status;
+
+    const struct unknowns *unknowns = purge->listing.filter.unknowns;
+    if (!purge->spared->count)
+        purge->spared->reason = unknowns->reason;
+    purge->spared->count += unknowns->count;
+    if (!deletions.count)
+        return 0;
     purge->count += (int64_t)deletions.count;
     snprintf(purge->last_id, sizeof purge->last_id, "%s", deletions.changes[deletions.count - 1].note.id);
     purge->listing.after = purge->last_id;
@@ -262,8 +269,8 @@ int api_delete_notes(struct request *request, struct deletion *deletion)
     struct summary passing = { 0 };
     bool needs_count = deletion->is_dry_run || deletion->max_count < INT64_MAX;
     deletion->filter.space = request->space;
-    if (check_filter(&deletion->filter, false, problem) || catch_up(request) ||
-        (needs_count && store_summarize(api->store, &deletion->filter, false, &passing, problem)))
+    if (check_filter(&deletion->filter, false, problem) || api_accept_filter(request, &deletion->filter) ||
+        catch_up(request) || (needs_count && store_summarize(api->store, &deletion->filter, false, &passing, problem)))
         return problem->status;
     if (deletion->is_dry_run) {
         deletion->count = passing.count;
@@ -273,6 +280,9 @@ int api_delete_notes(struct request *request, struct deletion *deletion)
     if (passing.count > deletion->max_count)
         return too_many_notes(passing.count, deletion->max_count, problem);
     struct purge purge = { { .filter = deletion->filter, .limit = CHANGES_MAX }, .max_count = deletion->max_count };
+    purge.listing.filter.unknowns = &(struct unknowns){ 0 };
+    purge.spared = deletion->filter.unknowns;
+    purge.spared->count = 0;
     int status = delete_pages(request, &purge);
     deletion->count = purge.count;
     deletion->revision = purge.revision;
@@ -282,6 +292,17 @@ int api_delete_notes(struct request *request, struct deletion *deletion)
     return problem_set(problem, status == 503 ? 504 : status, problem->code,
                        "%" PRId64 " memories are deleted, and more may be left; repeat the request: %s", purge.count,
                        problem->message);
+}
+
+void api_add_deletion_caveats(struct buffer *answer, const struct deletion *deletion)
+{
+    const struct unknowns *unknowns = deletion->filter.unknowns;
+    if (unknowns && unknowns->count)
+        buffer_printf(answer, ",\"unknown\":%" PRId64, unknowns->count);
+
+    struct warnings warnings = { 0 };
+    api_warn_of_filter(&warnings, &deletion->filter, "not deleted");
+    api_add_warnings(answer, &warnings);
 }
 
 void api_add_example(struct buffer *examples, const struct note *note)

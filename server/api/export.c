@@ -100,7 +100,7 @@ static int add_part(struct buffer *part, void *context, struct problem *problem)
 }
 
 /* Only a token of all spaces may learn of others. */
-static int describe_spaces(struct request *request, struct store *store)
+static int describe_spaces(struct request *request, struct store *store, struct warnings *warnings)
 {
     request_add_header(request, "Memories-Spaces", "%s", request->is_for_all_spaces ? "*" : request->space);
     if (!request->has_all_spaces || request->is_for_all_spaces)
@@ -111,8 +111,43 @@ static int describe_spaces(struct request *request, struct store *store)
         return request->problem.status;
 
     if (first_two.count > 1 || (first_two.count && strcmp(first_two.spaces->name, request->space)))
-        request_add_header(request, "Memories-Warning",
-                           "this export lacks the notes of other spaces; export all with space=*&f=jsonl");
+        api_warn(warnings, "this export lacks the notes of other spaces; export all with space=*&f=jsonl");
+    return 0;
+}
+
+/* The header comes before the first page, so they are counted apart. */
+static int count_unknowns(struct stream counter, struct problem *problem)
+{
+    struct filter *filter = &counter.listing.filter;
+    struct unknowns *all = filter->unknowns, own;
+    filter->unknowns = &own;
+    if (counter.is_of_all_spaces && enter_next_space(&counter, problem))
+        return problem->status;
+
+    while (!counter.is_over) {
+        if (store_summarize(counter.store, filter, false, &(struct summary){ 0 }, problem))
+            return problem->status;
+        if (own.count && !all->count)
+            all->reason = own.reason;
+        all->count += own.count;
+
+        counter.is_over = !counter.is_of_all_spaces;
+        if (!counter.is_over && enter_next_space(&counter, problem))
+            return problem->status;
+    }
+    return 0;
+}
+
+static int add_headers(struct request *request, const struct stream *stream)
+{
+    const struct filter *filter = &stream->listing.filter;
+    struct warnings warnings = { 0 };
+    if (describe_spaces(request, stream->store, &warnings) ||
+        ((filter->tag_count || filter->clause_count) && count_unknowns(*stream, &request->problem)))
+        return request->problem.status;
+
+    api_warn_of_filter(&warnings, filter, "left out");
+    api_add_warning_header(request, &warnings);
     return 0;
 }
 
@@ -134,8 +169,7 @@ int bulk_export(struct request *request, enum bulk_format format, const struct l
     *stream = (struct stream){ .store = api->store, .format = format, .listing = *listing, .wanted = count };
     stream->listing.with_vectors = format != BULK_CSV;
     stream->is_of_all_spaces = request->is_for_all_spaces;
-    if (describe_spaces(request, api->store) ||
-        (stream->is_of_all_spaces && enter_next_space(stream, &request->problem)))
+    if (add_headers(request, stream) || (stream->is_of_all_spaces && enter_next_space(stream, &request->problem)))
         return request->problem.status;
 
     if (format == BULK_CSV && begin_table(request, stream))

@@ -177,7 +177,9 @@ static int answer_items(struct request *request, const struct collection *collec
         api_add_link(answer, request, "after", page.after);
         buffer_add(answer, "}");
     }
-    buffer_add(answer, "]}\n");
+    buffer_add(answer, "]");
+    api_add_warnings(answer, &page.warnings);
+    buffer_add(answer, "}\n");
     return 0;
 }
 

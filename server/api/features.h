@@ -8,6 +8,7 @@ struct feature_page {
     size_t returned;
     int64_t matched;   /* on all pages together; -1 if that is not told */
     const char *after; /* the value of the parameter `after` for the next page; NULL on the last one */
+    struct warnings warnings;
 };
 
 /* Each function that adds does so to the request's answer. */

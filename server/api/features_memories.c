@@ -89,7 +89,7 @@ static int add_page(struct request *request, const struct collection *collection
     static const char *const others[] = { "limit", "after", "f", NULL };
     struct listing listing = { .after = request_parameter(request, "after") };
     struct table table;
-    if (api_read_filter(request, others, &listing.filter) ||
+    if (api_read_filter(request, others, &listing.filter) || api_accept_filter(request, &listing.filter) ||
         api_read_limit(request, PAGE_LIMIT_DEFAULT, &listing.limit) || open_table(request, &table) ||
         store_list(table.store, &listing, add_row, &table, &request->problem))
         return request->problem.status;
@@ -97,7 +97,10 @@ static int add_page(struct request *request, const struct collection *collection
     if ((listing.has_more || table.is_cut) &&
         !(page->after = arena_copy(&request->arena, table.last_id, strlen(table.last_id))))
         return problem_no_memory(&request->problem);
-    return count_matches(&table, &listing, page);
+    if (count_matches(&table, &listing, page))
+        return request->problem.status;
+    api_warn_of_filter(&page->warnings, &listing.filter, listing.after ? "left out of this page" : "left out");
+    return 0;
 }
 
 static int add_feature(struct request *request, const struct collection *collection, const char *id)

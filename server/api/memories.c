@@ -163,10 +163,14 @@ static int answer_page(struct request *request, struct listing *listing, bool is
         api_add_link(page.answer, request, "after", page.last_id);
         buffer_add(page.answer, "}");
     }
+    buffer_add(page.answer, "]");
+
+    struct warnings warnings = { 0 };
     if (is_limit_cut)
-        buffer_printf(page.answer, "],\"warnings\":[\"the limit is cut to %d; follow the link to the next page\"",
-                      LIMIT_MAX);
-    buffer_add(page.answer, "]}");
+        api_warn(&warnings, "the limit is cut to %d; follow the link to the next page", LIMIT_MAX);
+    api_warn_of_filter(&warnings, &listing->filter, "left out of this page");
+    api_add_warnings(page.answer, &warnings);
+    buffer_add(page.answer, "}");
     return 0;
 }
 
@@ -180,7 +184,7 @@ static int list_notes(struct request *request)
                                name);
     if (api_read_filter(request, (const char *[]){ "limit", "after", "f", NULL }, &listing.filter) ||
         api_read_limit(request, PAGE_NOTES_DEFAULT, &listing.limit) || api_read_number(request, "limit", 1, &count) ||
-        api_catch_up(request))
+        api_accept_filter(request, &listing.filter) || api_catch_up(request))
         return request->problem.status;
 
     request_add_header(request, "Vary", "Accept");
@@ -334,9 +338,11 @@ static int delete_notes(struct request *request)
         api_read_number(request, "max_count", 0, &deletion.max_count) || check_deletion(request, &deletion.filter) ||
         api_catch_up(request) || api_delete_notes(request, &deletion))
         return request->problem.status;
-    buffer_printf(&request->answer, "{\"count\":%" PRId64 ",\"deleted\":%" PRId64 ",\"revision\":%" PRId64 "%s}",
+    buffer_printf(&request->answer, "{\"count\":%" PRId64 ",\"deleted\":%" PRId64 ",\"revision\":%" PRId64 "%s",
                   deletion.count, deletion.is_dry_run ? 0 : deletion.count, deletion.revision,
                   deletion.is_dry_run ? ",\"dry_run\":true" : "");
+    api_add_deletion_caveats(&request->answer, &deletion);
+    buffer_add(&request->answer, "}");
     return 0;
 }
 

@@ -90,6 +90,9 @@ static int add_messages_with_notes(struct request *request, const struct json_me
         return request->problem.status;
     if (searched.warning)
         request_add_header(request, "Memories-Search", "words-alone");
+    struct warnings warnings = { 0 };
+    api_warn_of_filter(&warnings, &searched.filter, "left out");
+    api_add_warning_header(request, &warnings);
 
     const char *ids = prompt.ids.length ? prompt.ids.data : "";
     request_add_header(request, "Memories-Used", "[%s]", ids);

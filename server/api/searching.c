@@ -20,8 +20,9 @@ int api_search(struct request *request, struct query query, hit_taker *take, voi
     struct problem failure;
     *searched = (struct searched){ .is_limit_cut = query.is_limit_cut };
     bool has_own_vector = query.vector;
-    if (api_catch_up(request))
+    if (api_accept_filter(request, &query.filter) || api_catch_up(request))
         return request->problem.status;
+    searched->filter = query.filter;
     query.filter.space = request->space;
     if (!query.has_exactness)
         query.may_approximate = api->may_approximate;
@@ -54,14 +55,14 @@ void api_add_caveats(struct buffer *answer, const struct searched *searched)
 {
     if (searched->outcome.is_approximate)
         buffer_add(answer, ",\"exact\":false");
-    if (!searched->warning && !searched->is_limit_cut)
-        return;
-    buffer_add(answer, ",\"warnings\":[");
+
+    struct warnings warnings;
+    warnings.count = 0;
     if (searched->is_limit_cut)
-        buffer_printf(answer,
-                      "\"the limit is cut: a search ends after %d hits; narrow it by a filter, or list the notes\"",
-                      LIMIT_MAX);
+        api_warn(&warnings, "the limit is cut: a search ends after %d hits; narrow it by a filter, or list the notes",
+                 LIMIT_MAX);
     if (searched->warning)
-        buffer_add_member(answer, searched->is_limit_cut ? "," : "", searched->warning);
-    buffer_add(answer, "]");
+        api_warn(&warnings, "%s", searched->warning);
+    api_warn_of_filter(&warnings, &searched->filter, "left out");
+    api_add_warnings(answer, &warnings);
 }

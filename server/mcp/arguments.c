@@ -294,12 +294,13 @@ static void add_argument(struct conversion *conversion, const char *name, struct
         value = unquote(conversion, value);
     value = has_type(schema, "string") ? unlist(value) : value;
     bool is_empty = schema.length && is_nothing(value);
-    if (is_empty && (!conversion->tool->sees_empty_arguments || is_null))
+    bool is_of_filter = conversion->tool->has_filter && filter_has_member(name);
+    if (is_empty && !is_of_filter && (!conversion->tool->sees_empty_arguments || is_null))
         return;
     buffer_add_string(conversion->normal, name);
     buffer_add(conversion->normal, ":");
     if (is_empty)
-        add(conversion, span_of("\"\""));
+        add(conversion, span_of(is_null ? "null" : "\"\""));
     else if (is_time(name))
         add_time(conversion, value);
     else if (has_type(schema, "string"))

@@ -25,13 +25,16 @@ static int preview(struct request *request, const char *id, const struct deletio
     const struct api *api = request->context;
     AUTO_BUFFER struct buffer examples = { 0 };
     struct listing listing = { .filter = deletion->filter, .limit = EXAMPLES_MAX };
+    listing.filter.unknowns = NULL; /* the deletion has counted them all */
     if (log_catch_up(api->log, REVISION_LATEST, &request->problem) ||
         (id ? store_get(api->store, request->space, id, add_example, &examples, &request->problem)
             : store_list(api->store, &listing, add_example, &examples, &request->problem)))
         return request->problem.status;
     buffer_printf(
-        result, "{\"count\":%" PRId64 ",\"revision\":%" PRId64 ",\"deleted\":false,\"dry_run\":true,\"examples\":[%s]}",
+        result, "{\"count\":%" PRId64 ",\"revision\":%" PRId64 ",\"deleted\":false,\"dry_run\":true,\"examples\":[%s]",
         id ? 1 : deletion->count, store_checkpoint(api->store).revision, examples.length ? examples.data : "");
+    api_add_deletion_caveats(result, deletion);
+    buffer_add(result, "}");
     return 0;
 }
 
@@ -51,16 +54,19 @@ static int forget_one(struct request *request, const char *id, struct buffer *re
     return 0;
 }
 
-static int forget_all(struct request *request, struct json_span filter, struct deletion *deletion,
-                      struct buffer *result)
+static int forget_all(struct request *request, struct json_span filter, const struct empty_value *empties,
+                      struct deletion *deletion, struct buffer *result)
 {
     if (filter_parse(filter, NULL, &request->arena, &deletion->filter, &request->problem) ||
+        empties_join(&deletion->filter, empties, &request->arena, &request->problem) ||
         api_delete_notes(request, deletion))
         return request->problem.status;
     if (deletion->is_dry_run)
         return preview(request, NULL, deletion, result);
-    buffer_printf(result, "{\"count\":%" PRId64 ",\"revision\":%" PRId64 ",\"deleted\":%s}", deletion->count,
+    buffer_printf(result, "{\"count\":%" PRId64 ",\"revision\":%" PRId64 ",\"deleted\":%s", deletion->count,
                   deletion->revision, deletion->count ? "true" : "false");
+    api_add_deletion_caveats(result, deletion);
+    buffer_add(result, "}");
     return 0;
 }
 
@@ -105,8 +111,10 @@ int forget_call(struct request *request, struct json_span arguments, struct buff
 {
     JSON_MEMBERS(members, id, dry_run, max_count);
     struct problem *problem = &request->problem;
+    const struct empty_value *empties = NULL;
     const char *id;
-    if (tool_take_arguments(&arguments, members.all, &request->arena, problem))
+    if (tool_take_arguments(&arguments, members.all, &request->arena, problem) ||
+        tool_take_empty_filters(&arguments, false, &request->arena, &empties, problem))
         return problem->status;
     if (json_member_is(&members.id, ""))
         return problem_invalid(problem, "id", IS_EMPTY);
@@ -120,7 +128,7 @@ int forget_call(struct request *request, struct json_span arguments, struct buff
         return problem_invalid(problem, "max_count", "a whole number is expected, such as the count of a dry_run");
 
     if (!id) {
-        int status = forget_all(request, arguments, &deletion, result);
+        int status = forget_all(request, arguments, empties, &deletion, result);
         if (status && text_equals(problem->code, "too_many") && !is_given(&members.max_count))
             explain_default_limit(problem);
         return status;

@@ -37,10 +37,13 @@ static int read_arguments(struct json_span arguments, struct recall *recall, str
 {
     JSON_MEMBERS(members, id, part);
     struct query *query = &recall->query;
+    const struct empty_value *empties = NULL;
     if (tool_take_arguments(&arguments, members.all, recall->arena, problem) ||
         tool_read_id(members.id.value, recall->arena, &recall->id, problem) ||
         read_part(&members.part, recall, problem) ||
-        query_parse(arguments.bytes, arguments.length, recall->arena, query, problem))
+        tool_take_empty_filters(&arguments, true, recall->arena, &empties, problem) ||
+        query_parse(arguments.bytes, arguments.length, recall->arena, query, problem) ||
+        empties_join(&query->filter, empties, recall->arena, problem))
         return problem->status;
     if (recall->id && filter_conditions(&query->filter))
         return problem_invalid(problem, "id", "give either an id or filters");

@@ -19,6 +19,7 @@ struct tool {
     tool_call *call;
     bool needs_worker;         /* a server without one does not have it */
     bool sees_empty_arguments; /* "", [] and {} come as "", and are not left out as null is */
+    bool has_filter;           /* its members come as "" if they are empty, and as null */
 };
 
 /* It ends with a tool whose name is NULL. */
@@ -27,6 +28,9 @@ extern const struct tool tools[];
 /* Takes these members out of the arguments. The object of the others lies in the arena. */
 int tool_take_arguments(struct json_span *arguments, struct json_member *members, struct arena *arena,
                         struct problem *problem);
+/* Takes the members of a filter that are null out of the arguments, and lists them. With `takes_empty` also "". */
+int tool_take_empty_filters(struct json_span *arguments, bool takes_empty, struct arena *arena,
+                            const struct empty_value **empties, struct problem *problem);
 /* The argument `id`; NULL if the value is empty. */
 int tool_read_id(struct json_span value, struct arena *arena, const char **id, struct problem *problem);
 

@@ -2,6 +2,7 @@
  * conditions.c - reads a filter from JSON, see filter.h
  *
  * Filters also delete. So an empty list or filter, which a client's bug easily makes, is refused and not ignored.
+ * What released clients may still send is listed in the filter's `empties`.
  */
 #include <ctype.h>
 #include <string.h>
@@ -15,6 +16,7 @@
 #define DEPTH_MAX 8
 #define PARTS_MAX 100   /* inner filters, and tests of tags: each may cost a pass over the space */
 #define VALUES_MAX 1000 /* that tags are compared with */
+#define EMPTIES_MAX 10  /* of each kind, that a warning names */
 #define IS_EMPTY "this is empty; fill it, or leave it out"
 
 struct reading {
@@ -25,6 +27,7 @@ struct reading {
     size_t depth, parts, values;
     struct clause pending[PARTS_MAX]; /* a stack with the clauses of the filters that are being read */
     size_t pending_count;
+    const struct empty_value *empties;
 };
 
 static int read_filter(struct reading *reading, struct filter *filter);
@@ -33,6 +36,47 @@ static int read_filter(struct reading *reading, struct filter *filter);
 static bool is_top_of_search(const struct reading *reading)
 {
     return reading->others && !reading->depth;
+}
+
+int empties_add(const struct empty_value **empties, enum empty_kind kind, const char *prefix, const char *name,
+                struct arena *arena, struct problem *problem)
+{
+    struct problem whole = { 0 }; /* its `where` is cut to valid UTF-8 */
+    size_t count = 0;
+    problem_within(&whole, "%s%.60s", prefix, name);
+    for (const struct empty_value *known = *empties; known; known = known->next)
+        if (known->kind == kind && (++count == EMPTIES_MAX || !strcmp(known->name, whole.where)))
+            return 0;
+
+    struct empty_value *empty = arena_take(arena, 1, sizeof *empty);
+    if (!empty || !arena_keep(arena, whole.where, &name))
+        return problem_no_memory(problem);
+    *empty = (struct empty_value){ name, kind, *empties };
+    *empties = empty;
+    return 0;
+}
+
+int empties_join(struct filter *filter, const struct empty_value *others, struct arena *arena, struct problem *problem)
+{
+    if (!others)
+        return 0;
+    return FIRST_FAILURE(empties_join(filter, others->next, arena, problem),
+                         empties_add(&filter->empties, others->kind, "", others->name, arena, problem));
+}
+
+static int ignore(struct reading *reading, const char *prefix, const char *name)
+{
+    return name ? empties_add(&reading->empties, EMPTY_IGNORED, prefix, name, reading->arena, reading->problem)
+                : problem_no_memory(reading->problem);
+}
+
+static int list_empty_texts(struct reading *reading, const struct tag *tags, size_t count)
+{
+    for (size_t i = 0; i < count; i++)
+        if (!*tags[i].value &&
+            empties_add(&reading->empties, EMPTY_COMPARED, "tags.", tags[i].name, reading->arena, reading->problem))
+            return reading->problem->status;
+    return 0;
 }
 
 static int spend(struct reading *reading, size_t parts, size_t values)
@@ -67,7 +111,8 @@ static int not_an_operator(struct problem *problem)
 
 static int compare_values(const void *one, const void *other)
 {
-    return strcmp(((const struct tag *)one)->value, ((const struct tag *)other)->value);
+    const struct tag *a = one, *b = other;
+    return strcmp(a->value, b->value) ?: a->is_number - b->is_number;
 }
 
 static int read_values(struct reading *reading, const char *name, struct clause *clause)
@@ -79,11 +124,12 @@ static int read_values(struct reading *reading, const char *name, struct clause 
     int status = (clause->tags = tags) ? 0 : problem_no_memory(reading->problem);
     for (size_t i = 0; !status && (!is_array || json_reader_item(&reading->reader)) && i < clause->tag_count; i++) {
         tags[i] = (struct tag){ .name = name };
-        status = member_read_scalar(&reading->reader, reading->arena, &tags[i].value, reading->problem);
+        status = member_read_tag_value(&reading->reader, reading->arena, &tags[i], reading->problem);
     }
-    if (!status)
-        clause->tag_count = array_sort_unique(tags, clause->tag_count, sizeof *tags, compare_values);
-    return status;
+    if (status)
+        return status;
+    clause->tag_count = array_sort_unique(tags, clause->tag_count, sizeof *tags, compare_values);
+    return list_empty_texts(reading, tags, clause->tag_count);
 }
 
 static int read_bound(struct reading *reading, bool is_included, struct range_bound *bound)
@@ -149,9 +195,10 @@ static int read_tag(struct reading *reading, struct json_span name, struct tag_l
         return read_operators(reading, name);
     if (tag_list_read_one(list, name, &reading->reader, reading->arena, reading->problem))
         return reading->problem->status;
-    return !is_top_of_search(reading) && list->count == before
-               ? problem_invalid(reading->problem, NULL, "each tag needs a value")
-               : spend(reading, 0, list->count - before);
+    if (list->count > before)
+        return spend(reading, 0, list->count - before);
+    return is_top_of_search(reading) ? ignore(reading, "tags.", json_span_text(name, reading->arena, NULL))
+                                     : problem_invalid(reading->problem, NULL, "each tag needs a value");
 }
 
 static int read_tags(struct reading *reading, struct filter *filter)
@@ -159,13 +206,15 @@ static int read_tags(struct reading *reading, struct filter *filter)
     struct tag_list list = { 0 };
     if (!json_reader_enter(&reading->reader, JSON_KIND_OBJECT))
         return member_mismatch(&reading->reader, "an object such as {\"parcel\": \"17\"}", reading->problem);
-    bool is_lost = !is_top_of_search(reading);
-    for (struct json_span name; json_reader_member(&reading->reader, &name); is_lost = false)
+    bool is_empty = true;
+    for (struct json_span name; json_reader_member(&reading->reader, &name); is_empty = false)
         if (read_tag(reading, name, &list))
             return problem_within(reading->problem, "%.*s", SPAN_SHOWN(name));
-    if (is_lost)
-        return problem_invalid(reading->problem, NULL, IS_EMPTY);
-    return tag_list_keep(&list, reading->arena, &filter->tags, &filter->tag_count, reading->problem);
+    if (is_empty)
+        return is_top_of_search(reading) ? ignore(reading, "", "tags")
+                                         : problem_invalid(reading->problem, NULL, IS_EMPTY);
+    return FIRST_FAILURE(list_empty_texts(reading, list.tags, list.count),
+                         tag_list_keep(&list, reading->arena, &filter->tags, &filter->tag_count, reading->problem));
 }
 
 /* ---- Filters ---- */
@@ -174,6 +223,14 @@ enum { BBOX, DATETIME, CREATED, UPDATED, TAGS, AND, OR, NOT, MEMBER_COUNT };
 static const char *const members[MEMBER_COUNT] = {
     "bbox", "datetime", "created", "updated", "tags", "and", "or", "not"
 };
+
+bool filter_has_member(const char *name)
+{
+    for (size_t member = 0; member < MEMBER_COUNT; member++)
+        if (!strcmp(name, members[member]))
+            return true;
+    return false;
+}
 
 static int read_inner_filters(struct reading *reading, size_t member)
 {
@@ -205,7 +262,7 @@ static int read_member(struct reading *reading, size_t member, struct filter *fi
                                is_top_of_search(reading) ? "search" : "filter",
                                is_top_of_search(reading) ? reading->others : "");
     if (json_reader_null(&reading->reader))
-        return reading->others ? 0 : problem_invalid(problem, NULL, IS_EMPTY);
+        return reading->others ? ignore(reading, "", members[member]) : problem_invalid(problem, NULL, IS_EMPTY);
     if (member >= TAGS)
         return member == TAGS ? read_tags(reading, filter) : read_inner_filters(reading, member);
     if (member == BBOX) {
@@ -251,5 +308,8 @@ int filter_parse(struct json_span json, const char *others, struct arena *arena,
     };
     struct json_reader syntax = reading.reader; /* is checked first, so that lists can be counted */
     json_reader_skip(&syntax, NULL);
-    return FIRST_FAILURE(json_reader_finish(&syntax, 0, problem), read_filter(&reading, filter));
+    if (json_reader_finish(&syntax, 0, problem) || read_filter(&reading, filter))
+        return problem->status;
+    filter->empties = reading.empties;
+    return 0;
 }

@@ -1,4 +1,9 @@
-/* filter.h - which notes a client asks for: all of its conditions hold for them */
+/*
+ * filter.h - which notes a client asks for: all of its conditions are true for them
+ *
+ * A test of a tag is unknown for a value that it can't be compared with. A note that lacks the tag, a time or a place
+ * is no such case: the condition is false. The store and the index take each result from passing.c.
+ */
 #ifndef SERVER_NOTES_FILTER_H
 #define SERVER_NOTES_FILTER_H
 
@@ -8,6 +13,26 @@
 
 #define LIMIT_MAX 1000 /* of a page, and of all pages of one search together */
 #define QUERY_LIMIT_DEFAULT 10
+
+/* Kleene's logic: "and" is the least of its parts, "or" the greatest, and "not" reverses the order. */
+enum truth { TRUTH_FALSE, TRUTH_UNKNOWN, TRUTH_TRUE };
+
+/* The notes that a read has left out because the whole filter is unknown for them. */
+struct unknowns {
+    int64_t count;
+    struct problem reason; /* of filter_explain, for one of them */
+};
+
+/* A value that may come from an unset variable. */
+struct empty_value {
+    const char *name; /* such as tags.user */
+    enum empty_kind {
+        EMPTY_IGNORED,  /* null, [] or {} in place of a condition */
+        EMPTY_COMPARED, /* "" as a tag's value */
+        EMPTY_ARGUMENT, /* null for a tool: models in strict mode have no other way to leave an argument out */
+    } kind;
+    const struct empty_value *next; /* the one before it in the request */
+};
 
 /* It owns nothing. Conditions that are NULL, or none, let all notes pass. */
 struct filter {
@@ -19,10 +44,13 @@ struct filter {
     const struct period *created, *updated; /* that time of writing is known, and lies in it; days are those of UTC */
     const struct clause *clauses;
     size_t clause_count;
+    /* Only of the outermost filter */
+    const struct empty_value *empties;
+    struct unknowns *unknowns; /* each read overwrites them; or NULL */
 };
 
 /* It holds if the note passes one of the filters, has one of the tags, or has a value in the range. A negated one holds
- * for all other notes. */
+ * if all of that is false. */
 struct clause {
     const struct filter *filters; /* each has a condition, and no space */
     const struct tag *tags;
@@ -59,11 +87,26 @@ struct range {
     } lower, upper;
 };
 
-/* A bound excludes the values of another kind: numbers, times, or other texts, which compare by bytes. */
-bool range_has(const struct range *range, const char *value, size_t length);
+/* Unknown for a value of another kind than a bound: numbers, times, or other texts, which compare by their NFC. */
+enum truth range_judge(const struct range *range, const char *value, size_t length);
 
-/* Whether a note of the filter's space passes it. */
-bool filter_passes(const struct filter *filter, const struct note *note);
+/* mem0's way to ask for any value. Here it equals itself, and is unknown for others. */
+static inline bool tag_is_wildcard(const struct tag *wanted)
+{
+    return wanted->value[0] == '*' && !wanted->value[1];
+}
+
+/* Whether a tag of the wanted name has the wanted value: an equivalent text, or the same number. */
+enum truth value_judge(const struct tag *wanted, const char *value, size_t length);
+/* Whether that is false for all values with other bytes. */
+bool value_is_unique(const struct tag *wanted);
+/* The length of a beginning of this value that makes it false for all values that begin so; or 0. */
+size_t value_mismatch(const struct tag *wanted, const char *value);
+
+/* For a note of the filter's space. It passes only if this is true. */
+enum truth filter_judge(const struct filter *filter, const struct note *note);
+/* Why that is unknown, as the message of `reason`. */
+void filter_explain(const struct filter *filter, const struct note *note, struct problem *reason);
 
 /* ---- conditions.c ---- */
 
@@ -73,6 +116,14 @@ bool filter_passes(const struct filter *filter, const struct note *note);
  * is NULL unless this is a search, which may have no condition, and ignores a tag without a value. */
 int filter_parse(struct json_span json, const char *others, struct arena *arena, struct filter *filter,
                  struct problem *problem);
+
+bool filter_has_member(const char *name);
+
+/* Adds `prefix` and `name` to the list, unless that has them, or enough of this kind. */
+int empties_add(const struct empty_value **empties, enum empty_kind kind, const char *prefix, const char *name,
+                struct arena *arena, struct problem *problem);
+/* Adds the others to the filter's empties. */
+int empties_join(struct filter *filter, const struct empty_value *others, struct arena *arena, struct problem *problem);
 
 /* ---- filter.c and period.c ---- */
 

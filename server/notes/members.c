@@ -172,17 +172,27 @@ int tag_list_add(struct tag_list *list, const char *name, const char *value, str
     return add_name(list, (struct tag){ .name = name, .value = value }, problem);
 }
 
-int tag_list_add_item(struct tag_list *list, const char *name, const char *value, struct problem *problem)
+static int add_item(struct tag_list *list, struct tag tag, struct problem *problem)
 {
-    struct tag tag = { name, value, .is_listed = true };
     size_t end;
-    if (!find_name(list, name, &end))
+    if (!find_name(list, tag.name, &end))
         return add_name(list, tag, problem);
     list->tags[end - 1].is_listed = true;
-    for (size_t at = end; at-- && !strcmp(list->tags[at].name, name);)
-        if (!strcmp(list->tags[at].value, value))
+    for (size_t at = end; at-- && !strcmp(list->tags[at].name, tag.name);)
+        if (!strcmp(list->tags[at].value, tag.value))
             return 0;
     return insert_tag(list, end, tag, problem);
+}
+
+int tag_list_add_item(struct tag_list *list, const char *name, const char *value, struct problem *problem)
+{
+    return add_item(list, (struct tag){ name, value, .is_listed = true }, problem);
+}
+
+int member_read_tag_value(struct json_reader *reader, struct arena *arena, struct tag *tag, struct problem *problem)
+{
+    tag->is_number = json_reader_peek(reader) == JSON_KIND_NUMBER;
+    return member_read_scalar(reader, arena, &tag->value, problem);
 }
 
 static int read_items(struct tag_list *list, const char *name, struct json_reader *reader, struct arena *arena,
@@ -190,9 +200,9 @@ static int read_items(struct tag_list *list, const char *name, struct json_reade
 {
     struct tag tag = { .name = name, .is_listed = true };
     for (size_t i = 0; json_reader_item(reader); i++) {
-        if (member_read_scalar(reader, arena, &tag.value, problem))
+        if (member_read_tag_value(reader, arena, &tag, problem))
             return problem_within(problem, "[%zu]", i);
-        if (i ? tag_list_add_item(list, name, tag.value, problem) : add_name(list, tag, problem))
+        if (i ? add_item(list, tag, problem) : add_name(list, tag, problem))
             return problem->status;
     }
     return 0;
@@ -208,7 +218,7 @@ int tag_list_read_one(struct tag_list *list, struct json_span name, struct json_
         return problem->status;
     if (json_reader_enter(reader, JSON_KIND_ARRAY))
         return read_items(list, tag.name, reader, arena, problem);
-    return FIRST_FAILURE(member_read_scalar(reader, arena, &tag.value, problem), add_name(list, tag, problem));
+    return FIRST_FAILURE(member_read_tag_value(reader, arena, &tag, problem), add_name(list, tag, problem));
 }
 
 int tag_list_read(struct tag_list *list, struct json_reader *reader, struct arena *arena, struct problem *problem)

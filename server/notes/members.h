@@ -23,6 +23,7 @@ int member_find(struct json_span name, const char *const *names, size_t count, u
 int member_read_text(struct json_reader *reader, struct arena *arena, const char **text, struct problem *problem);
 /* The same, or a number or boolean as it is written. */
 int member_read_scalar(struct json_reader *reader, struct arena *arena, const char **text, struct problem *problem);
+int member_read_tag_value(struct json_reader *reader, struct arena *arena, struct tag *tag, struct problem *problem);
 int member_read_id(struct json_reader *reader, struct arena *arena, const char **id, struct problem *problem);
 int member_read_model(struct json_reader *reader, struct arena *arena, const char **model, struct problem *problem);
 int member_read_time(struct json_reader *reader, struct arena *arena, const char **time, struct period *period,

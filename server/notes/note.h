@@ -23,6 +23,7 @@
 struct tag {
     const char *name, *value;
     bool is_listed; /* also in a list of one */
+    bool is_number; /* it was read from a number of JSON, which matters only in a filter */
 };
 
 /* How one end of a period was written. All zero: as an instant in UTC, or open. */

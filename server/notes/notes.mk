@@ -18,3 +18,7 @@ server_sources += %D%/prompt.h
 server_sources += %D%/parameters.c
 server_sources += %D%/conditions.c
 server_sources += %D%/passing.c
+server_sources += %D%/numeral.c
+server_sources += %D%/numeral.h
+server_sources += %D%/spelling.c
+server_sources += %D%/spelling.h

@@ -130,6 +130,12 @@ int api_read_filter(struct request *request, const char *const *others, struct f
     for (size_t i = 0; i < request->parameter_count; i++)
         if (read_condition(request, &request->parameters[i], filter, &tags))
             return problem_within(&request->problem, "%s", request->parameters[i].name);
+
+    filter->empties = filter->clause_count ? filter->clauses->filters->empties : NULL;
+    for (size_t i = 0; i < tags.count; i++)
+        if (!*tags.tags[i].value && empties_add(&filter->empties, EMPTY_COMPARED, TAG_PREFIX, tags.tags[i].name,
+                                                &request->arena, &request->problem))
+            return request->problem.status;
     return tag_list_keep(&tags, &request->arena, &filter->tags, &filter->tag_count, &request->problem);
 }
 

@@ -1,17 +1,89 @@
-/* passing.c - whether one note passes a filter, and one value lies in a range, see filter.h */
+/* passing.c - what a condition says of one value, and a filter of one note, see filter.h */
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
 
 #include "server/notes/filter.h"
+#include "server/notes/numeral.h"
+#include "server/notes/spelling.h"
 
-#define COMPARAND_BYTES_MAX 100 /* a longer one is only a text */
+static enum truth truth_of(bool is_true)
+{
+    return is_true ? TRUTH_TRUE : TRUTH_FALSE;
+}
+
+/* MIN and MAX would evaluate their arguments twice. */
+static enum truth both(enum truth one, enum truth other)
+{
+    return MIN(one, other);
+}
+
+static enum truth either(enum truth one, enum truth other)
+{
+    return MAX(one, other);
+}
+
+/* ---- Equality ---- */
+
+static enum truth name_judge(const char *wanted, const char *name)
+{
+    bool has_failed = false, is_equal = spelling_equals(wanted, name, &has_failed);
+    return has_failed ? TRUTH_UNKNOWN : truth_of(is_equal);
+}
+
+/* As texts, 1.10 and 1.1 may be two versions or one price. 1,234 may be either of two numbers. */
+static enum truth judge_numbers(const struct numeral *wanted, bool is_number, const struct numeral *found)
+{
+    if (!numeral_equals(wanted, found))
+        return TRUTH_FALSE;
+    return wanted->is_plain && found->is_plain && (is_number || wanted->exponent >= 0) ? TRUTH_TRUE : TRUTH_UNKNOWN;
+}
+
+enum truth value_judge(const struct tag *wanted, const char *value, size_t length)
+{
+    size_t wanted_length = strlen(wanted->value);
+    if (wanted_length == length && !memcmp(wanted->value, value, length))
+        return TRUTH_TRUE;
+    if (tag_is_wildcard(wanted))
+        return TRUTH_UNKNOWN;
+
+    struct numeral asked[2], found[2];
+    size_t asked_count = numeral_readings(wanted->value, wanted_length, asked);
+    if (!asked_count) {
+        bool has_failed = false;
+        int order = spelling_compare(wanted->value, wanted_length, value, length, &has_failed);
+        return has_failed ? TRUTH_UNKNOWN : truth_of(!order);
+    }
+
+    enum truth truth = TRUTH_FALSE;
+    for (size_t i = numeral_readings(value, length, found); i--;)
+        for (size_t j = 0; j < asked_count; j++)
+            truth = either(truth, judge_numbers(&asked[j], wanted->is_number, &found[i]));
+    return truth;
+}
+
+bool value_is_unique(const struct tag *wanted)
+{
+    struct numeral readings[2];
+    return spelling_is_unique(wanted->value) && !tag_is_wildcard(wanted) &&
+           !numeral_readings(wanted->value, strlen(wanted->value), readings);
+}
+
+size_t value_mismatch(const struct tag *wanted, const char *value)
+{
+    struct numeral readings[2];
+    if (numeral_readings(wanted->value, strlen(wanted->value), readings))
+        return numeral_mismatch(readings, value);
+    return tag_is_wildcard(wanted) ? 0 : spelling_mismatch(wanted->value, value);
+}
+
+/* ---- Ranges ---- */
 
 struct comparand comparand_of(const char *text, size_t length)
 {
     struct comparand value = { .text = text, .length = length };
-    char copy[COMPARAND_BYTES_MAX + sizeof "Z"] = "", *end = copy;
-    if (!length || length > COMPARAND_BYTES_MAX)
+    char copy[NUMERAL_BYTES_MAX + sizeof "Z"] = "", *end = copy;
+    if (!length || length > NUMERAL_BYTES_MAX)
         return value;
     memcpy(copy, text, length);
     if (strspn(copy, "+-.0123456789eE") == length) /* strtold takes "nan" and "0x1" too */
@@ -28,53 +100,132 @@ static int compare_times(const struct period *a, const struct period *b)
     return period_meets(a, b) ? 0 : period_meets(a, &from_b) ? 1 : -1;
 }
 
-static bool is_within(const struct comparand *value, const struct range_bound *bound, bool is_lower)
+static enum truth judge_bound(const struct comparand *value, const struct range_bound *bound, bool is_lower)
 {
     const struct comparand *end = &bound->value;
+    bool has_failed = false;
     int order;
     if (!end->text)
-        return true;
+        return TRUTH_TRUE;
     if (value->is_number && end->is_number)
         order = (value->number > end->number) - (value->number < end->number);
     else if (value->is_time && end->is_time)
         order = compare_times(&value->time, &end->time);
     else if (end->is_number || end->is_time || value->is_number || value->is_time)
-        return false;
-    else if (!(order = memcmp(value->text, end->text, MIN(value->length, end->length))))
-        order = (value->length > end->length) - (value->length < end->length);
-    return order ? (order > 0) == is_lower : bound->is_included;
+        return TRUTH_UNKNOWN;
+    else
+        order = spelling_compare(value->text, value->length, end->text, end->length, &has_failed);
+    return has_failed ? TRUTH_UNKNOWN : truth_of(order ? (order > 0) == is_lower : bound->is_included);
 }
 
-bool range_has(const struct range *range, const char *text, size_t length)
+enum truth range_judge(const struct range *range, const char *text, size_t length)
 {
+    if (!range->lower.value.text && !range->upper.value.text)
+        return TRUTH_TRUE;
     struct comparand value = comparand_of(text, length);
-    return is_within(&value, &range->lower, true) && is_within(&value, &range->upper, false);
+    return both(judge_bound(&value, &range->lower, true), judge_bound(&value, &range->upper, false));
 }
 
-static bool meets_any(const struct clause *clause, const struct note *note)
+/* ---- Notes ---- */
+
+/* A test of a tag is `wanted` or `range`. As the cause of an unknown result, it has the value that was `found`. */
+struct test {
+    const struct tag *wanted;
+    const struct range *range;
+    const struct tag *found;
+};
+
+struct verdict {
+    enum truth truth;
+    struct test cause;
+};
+
+static struct verdict least(struct verdict one, struct verdict other)
 {
-    bool meets = false;
-    for (size_t i = 0; !meets && i < clause->filter_count; i++)
-        meets = filter_passes(&clause->filters[i], note);
-    for (size_t i = 0; !meets && i < clause->tag_count; i++)
-        meets = note_has_tag(note, &clause->tags[i]);
-    for (size_t i = 0; !meets && clause->range && i < note->tag_count; i++)
-        meets = !strcmp(note->tags[i].name, clause->range->name) &&
-                range_has(clause->range, note->tags[i].value, strlen(note->tags[i].value));
-    return meets;
+    return other.truth < one.truth ? other : one;
 }
 
-bool filter_passes(const struct filter *filter, const struct note *note)
+static struct verdict greatest(struct verdict one, struct verdict other)
 {
-    for (size_t i = 0; i < filter->tag_count; i++)
-        if (!note_has_tag(note, &filter->tags[i]))
-            return false;
-    if ((filter->period && (!note->time || !period_meets(&note->period, filter->period))) ||
-        (filter->created && !period_has_writing(filter->created, note->created_us)) ||
-        (filter->updated && !period_has_writing(filter->updated, note->updated_us)))
-        return false;
-    for (size_t i = 0; i < filter->clause_count; i++)
-        if (meets_any(&filter->clauses[i], note) == filter->clauses[i].is_negated)
-            return false;
-    return !filter->box || (note->place && place_meets(note->place, filter->box));
+    return other.truth > one.truth ? other : one;
+}
+
+static struct verdict judge_tag(struct test test, const struct note *note)
+{
+    struct verdict verdict = { .truth = TRUTH_FALSE };
+    for (size_t i = 0; verdict.truth != TRUTH_TRUE && i < note->tag_count; i++) {
+        const struct tag *tag = test.found = &note->tags[i];
+        enum truth is_named = name_judge(test.range ? test.range->name : test.wanted->name, tag->name);
+        if (is_named == TRUTH_FALSE)
+            continue;
+        size_t length = strlen(tag->value);
+        enum truth truth =
+            test.range ? range_judge(test.range, tag->value, length) : value_judge(test.wanted, tag->value, length);
+        verdict = greatest(verdict, (struct verdict){ both(is_named, truth), test });
+    }
+    return verdict;
+}
+
+static struct verdict judge_filter(const struct filter *filter, const struct note *note);
+
+static struct verdict judge_clause(const struct clause *clause, const struct note *note)
+{
+    struct verdict verdict = { .truth = TRUTH_FALSE };
+    if (clause->range)
+        verdict = judge_tag((struct test){ .range = clause->range }, note);
+    for (size_t i = 0; verdict.truth != TRUTH_TRUE && i < clause->filter_count; i++)
+        verdict = greatest(verdict, judge_filter(&clause->filters[i], note));
+    for (size_t i = 0; verdict.truth != TRUTH_TRUE && i < clause->tag_count; i++)
+        verdict = greatest(verdict, judge_tag((struct test){ .wanted = &clause->tags[i] }, note));
+
+    if (clause->is_negated)
+        verdict.truth = TRUTH_TRUE - verdict.truth;
+    return verdict;
+}
+
+static struct verdict judge_filter(const struct filter *filter, const struct note *note)
+{
+    bool is_in_time = (!filter->period || (note->time && period_meets(&note->period, filter->period))) &&
+                      (!filter->created || period_has_writing(filter->created, note->created_us)) &&
+                      (!filter->updated || period_has_writing(filter->updated, note->updated_us));
+    struct verdict verdict = { .truth = truth_of(is_in_time) };
+    for (size_t i = 0; verdict.truth != TRUTH_FALSE && i < filter->tag_count; i++)
+        verdict = least(verdict, judge_tag((struct test){ .wanted = &filter->tags[i] }, note));
+    for (size_t i = 0; verdict.truth != TRUTH_FALSE && i < filter->clause_count; i++)
+        verdict = least(verdict, judge_clause(&filter->clauses[i], note));
+
+    if (verdict.truth != TRUTH_FALSE && filter->box && !(note->place && place_meets(note->place, filter->box)))
+        verdict.truth = TRUTH_FALSE;
+    return verdict;
+}
+
+enum truth filter_judge(const struct filter *filter, const struct note *note)
+{
+    return judge_filter(filter, note).truth;
+}
+
+/* A wildcard gets no example: among literal values it stands for shared notes, and the others are somebody else's. */
+void filter_explain(const struct filter *filter, const struct note *note, struct problem *reason)
+{
+    struct verdict verdict = judge_filter(filter, note);
+    const struct tag *wanted = verdict.cause.wanted, *found = verdict.cause.found;
+    const struct range *range = verdict.cause.range;
+    if (verdict.truth != TRUTH_UNKNOWN)
+        problem_no_memory(reason);
+    else if (range)
+        problem_invalid(reason, NULL,
+                        "the tag \"%.60s\" of the memory \"%.60s\" is \"%.60s\", which can't be compared with the "
+                        "bound \"%.40s\"; numbers such as 1200.5, times such as 2026-05-03 and other texts compare "
+                        "only with their own kind",
+                        found->name, note->id, found->value, range->lower.value.text ?: range->upper.value.text ?: "");
+    else if (tag_is_wildcard(wanted))
+        problem_invalid(reason, NULL,
+                        "\"*\" is not a wildcard, and the tag \"%.60s\" has other values; for any value, write "
+                        "{\"exists\": true}",
+                        found->name);
+    else
+        problem_invalid(reason, NULL,
+                        "the tag \"%.60s\" of the memory \"%.60s\" is \"%.60s\", which may or may not mean \"%.40s\"; "
+                        "ask for that spelling too, or store and ask for numbers such as 1200.5, without quotes",
+                        found->name, note->id, found->value, wanted->value);
 }

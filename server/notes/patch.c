@@ -4,22 +4,33 @@
 #include <string.h>
 
 #include "common/service/json/json_value.h"
+#include "server/notes/spelling.h"
 
 /* Names are compared without their escapes. */
-static bool is_same_name(struct json_span one, struct json_span other, bool *has_failed)
+static bool is_same_name(struct json_span one, struct json_span other, bool in_any_spelling, bool *has_failed)
 {
-    if (!memchr(one.bytes, '\\', one.length) && !memchr(other.bytes, '\\', other.length))
+    if (!in_any_spelling && !memchr(one.bytes, '\\', one.length) && !memchr(other.bytes, '\\', other.length))
         return one.length == other.length && !memcmp(one.bytes, other.bytes, one.length);
     AUTO_ARENA struct arena arena = { 0 };
     const char *left = json_span_text(one, &arena, NULL), *right = json_span_text(other, &arena, NULL);
     *has_failed |= !left || !right;
-    return left && right && !strcmp(left, right);
+    return left && right && (in_any_spelling ? spelling_equals(left, right, has_failed) : !strcmp(left, right));
 }
 
 struct old_member {
     struct json_span name, value;
     bool is_patched;
 };
+
+/* The count if there is none. A note may have two spellings of one name, so the very same comes first. */
+static size_t find_member(const struct old_member *members, size_t count, struct json_span name, bool *has_failed)
+{
+    for (int in_any_spelling = 0; in_any_spelling < 2; in_any_spelling++)
+        for (size_t at = 0; at < count; at++)
+            if (!members[at].is_patched && is_same_name(members[at].name, name, in_any_spelling, has_failed))
+                return at;
+    return count;
+}
 
 /* The nulls stay in the result: note_parse takes them for absent, and still refuses a name that is misspelt. */
 static void merge(struct buffer *merged, struct json_span target, struct json_span patch)
@@ -37,9 +48,7 @@ static void merge(struct buffer *merged, struct json_span target, struct json_sp
 
     buffer_add(merged, "{");
     while (json_reader_member(&changes, &name) && json_reader_skip(&changes, &value)) {
-        size_t at = 0;
-        while (at < count && (members[at].is_patched || !is_same_name(members[at].name, name, &merged->failed)))
-            at++;
+        size_t at = find_member(members, count, name, &merged->failed);
         buffer_printf(merged, "\"%.*s\":", SPAN_WHOLE(name));
         merge(merged, at < count ? members[at].value : (struct json_span){ 0 }, value);
         buffer_add(merged, ",");

@@ -12,7 +12,7 @@
 #include "common/base/cleanup.h"
 #include "server/index/segment/facets.h"
 #include "server/index/snapshot.h"
-#include "server/index/text/inverted.h"
+#include "server/index/text/tags.h"
 #include "server/store/rows.h"
 #include "server/store/select.h"
 
@@ -26,6 +26,7 @@ struct sieve {
     const struct filter *filter;
     const struct selection *few; /* no other notes pass; or NULL */
     bool may_defer;
+    const struct filter *whole; /* of which `filter` is a part, if the unknown notes are to be counted; or NULL */
 };
 
 /* Whether so few notes pass the period that the store has named them. It would have to read notes for their zones,
@@ -106,61 +107,124 @@ static int keep_in_box(struct reader *reader, const struct box *box, const struc
     return database_problem(&reader->database, problem);
 }
 
-static int keep_passing(const struct sieve *sieve, const struct segment *segment, uint64_t *slots,
-                        struct problem *problem);
+/* Keeps the slots for which the filter is not false. Of these, it adds the ones for which it is unknown to `unknown`,
+ * and maybe others that it does not keep. */
+static int keep_possible(const struct sieve *sieve, const struct segment *segment, uint64_t *slots, uint64_t *unknown,
+                         struct problem *problem);
 
-static int keep_by_clause(struct reader *reader, const struct clause *clause, const struct segment *segment,
-                          uint64_t *slots, struct problem *problem)
+static int mark_by_filters(struct reader *reader, const struct clause *clause, const struct segment *segment,
+                           const uint64_t *slots, struct tag_marks marks, struct problem *problem)
 {
     size_t words = bits_words(segment->summary.count);
-    AUTO_FREE uint64_t *marks = calloc(2 * words, sizeof *marks);
-    if (!marks)
+    AUTO_FREE uint64_t *possible = reallocarray(NULL, 2 * words, sizeof *possible);
+    if (!possible)
         return problem_no_memory(problem);
-    uint64_t *undecided = marks + words;
-    for (size_t i = 0; i < clause->filter_count; i++) {
-        for (size_t word = 0; word < words; word++)
-            undecided[word] = slots[word] & ~marks[word];
-        if (keep_passing(&(struct sieve){ .reader = reader, .filter = &clause->filters[i] }, segment, undecided,
-                         problem))
+
+    uint64_t *unknown = possible + words;
+    array_each(clause->filters, clause->filter_count, filter) {
+        for (size_t word = 0; word < words; word++) {
+            possible[word] = slots[word] & ~marks.of_true[word];
+            unknown[word] = 0;
+        }
+        if (keep_possible(&(struct sieve){ .reader = reader, .filter = filter }, segment, possible, unknown, problem))
             return problem->status;
-        for (size_t word = 0; word < words; word++)
-            marks[word] |= undecided[word];
+        for (size_t word = 0; word < words; word++) {
+            marks.of_true[word] |= possible[word] & ~unknown[word];
+            marks.of_unknown[word] |= possible[word] & unknown[word];
+        }
     }
-    for (size_t i = 0; i < clause->tag_count; i++)
-        if (!inverted_mark_tag(segment, &clause->tags[i], marks))
-            return problem_no_memory(problem);
-    if (clause->range)
-        inverted_mark_range(segment, clause->range, marks);
-    for (size_t word = 0; word < words; word++)
-        slots[word] &= clause->is_negated ? ~marks[word] : marks[word];
     return 0;
+}
+
+static int keep_by_clause(struct reader *reader, const struct clause *clause, const struct segment *segment,
+                          uint64_t *slots, uint64_t *unknown, struct problem *problem)
+{
+    size_t words = bits_words(segment->summary.count);
+    AUTO_FREE uint64_t *bits = calloc(2 * words, sizeof *bits);
+    if (!bits)
+        return problem_no_memory(problem);
+
+    const struct tag_marks marks = { bits, bits + words };
+    if (clause->filter_count && mark_by_filters(reader, clause, segment, slots, marks, problem))
+        return problem->status;
+    for (size_t i = 0; i < clause->tag_count; i++)
+        if (!tags_mark_equal(segment, &clause->tags[i], marks))
+            return problem_no_memory(problem);
+    if (clause->range && !tags_mark_range(segment, clause->range, marks))
+        return problem_no_memory(problem);
+
+    for (size_t word = 0; word < words; word++) {
+        slots[word] &= clause->is_negated ? ~marks.of_true[word] : marks.of_true[word] | marks.of_unknown[word];
+        unknown[word] |= marks.of_unknown[word] & ~marks.of_true[word];
+    }
+    return 0;
+}
+
+static int keep_possible(const struct sieve *sieve, const struct segment *segment, uint64_t *slots, uint64_t *unknown,
+                         struct problem *problem)
+{
+    const struct filter *filter = sieve->filter;
+    if (sieve->few) {
+        size_t words = bits_words(segment->summary.count);
+        AUTO_FREE uint64_t *marks = calloc(words, sizeof *marks);
+        if (!marks)
+            return problem_no_memory(problem);
+        mark_selected(segment, sieve->few, marks);
+        keep_marked(slots, marks, words);
+    }
+    for (size_t i = 0; i < filter->tag_count; i++)
+        if (keep_by_clause(sieve->reader, &(struct clause){ .tags = &filter->tags[i], .tag_count = 1 }, segment, slots,
+                           unknown, problem))
+            return problem->status;
+    struct filter times = *filter;
+    const struct box *box = STEAL(times.box);
+    facets_keep(segment, &times, slots);
+    if (box && keep_in_box(sieve->reader, box, segment, slots, problem))
+        return problem->status;
+    for (size_t i = 0; i < filter->clause_count; i++)
+        if (keep_by_clause(sieve->reader, &filter->clauses[i], segment, slots, unknown, problem))
+            return problem->status;
+    return 0;
+}
+
+/* What was deferred applies to them too. One note is read, as the example. */
+static int count_unknowns(const struct sieve *sieve, const struct segment *segment, uint64_t *slots,
+                          struct problem *problem)
+{
+    const struct filter *whole = sieve->whole, facets = { .box = whole->box, .period = whole->period };
+    if (whole != sieve->filter &&
+        keep_possible(&(struct sieve){ sieve->reader, .filter = &facets }, segment, slots, NULL, problem))
+        return problem->status;
+
+    uint32_t count = segment->summary.count, first = bits_next(slots, 0, count);
+    AUTO_ARENA struct arena arena = { 0 };
+    struct note note;
+    if (first < count && !whole->unknowns->count &&
+        rows_read_indexed_note(&sieve->reader->database, segment_number(segment, first), false, &arena, &note))
+        filter_explain(whole, &note, &whole->unknowns->reason);
+    whole->unknowns->count += bits_count(slots, count);
+    return database_problem(&sieve->reader->database, problem);
 }
 
 static int keep_passing(const struct sieve *sieve, const struct segment *segment, uint64_t *slots,
                         struct problem *problem)
 {
+    if (!sieve->filter->tag_count && !sieve->filter->clause_count)
+        return keep_possible(sieve, segment, slots, NULL, problem);
+
     size_t words = bits_words(segment->summary.count);
-    AUTO_FREE uint64_t *marks = calloc(words, sizeof *marks);
-    if (!marks)
+    AUTO_FREE uint64_t *unknown = calloc(words, sizeof *unknown);
+    if (!unknown)
         return problem_no_memory(problem);
-    if (sieve->few) {
-        mark_selected(segment, sieve->few, marks);
-        keep_marked(slots, marks, words);
-    }
-    for (size_t i = 0; i < sieve->filter->tag_count; i++) {
-        if (!inverted_mark_tag(segment, &sieve->filter->tags[i], marks))
-            return problem_no_memory(problem);
-        keep_marked(slots, marks, words);
-    }
-    struct filter times = *sieve->filter;
-    const struct box *box = STEAL(times.box);
-    facets_keep(segment, &times, slots);
-    if (box && keep_in_box(sieve->reader, box, segment, slots, problem))
+    if (keep_possible(sieve, segment, slots, unknown, problem))
         return problem->status;
-    for (size_t i = 0; i < sieve->filter->clause_count; i++)
-        if (keep_by_clause(sieve->reader, &sieve->filter->clauses[i], segment, slots, problem))
-            return problem->status;
-    return 0;
+
+    uint64_t any = 0;
+    for (size_t word = 0; word < words; word++) {
+        any |= unknown[word] &= slots[word];
+        slots[word] &= ~unknown[word];
+    }
+    return any && sieve->whole ? count_unknowns(sieve, segment, unknown, problem) : 0;
 }
 
 static int sift(const struct sieve *sieve, struct view_part *part, struct arena *arena, struct problem *problem)
@@ -191,7 +255,8 @@ static int sift_or_defer(const struct sieve *sieve, struct view_part *part, stru
         return sift(sieve, part, arena, problem);
     struct filter others = *sieve->filter;
     const struct filter facets = { .box = STEAL(others.box), .period = STEAL(others.period) };
-    if (filter_conditions(&others) && sift(&(struct sieve){ sieve->reader, .filter = &others }, part, arena, problem))
+    if (filter_conditions(&others) &&
+        sift(&(struct sieve){ sieve->reader, .filter = &others, .whole = sieve->whole }, part, arena, problem))
         return problem->status;
     if (test.share * (double)part->count < PROBED_SHARE_MIN * segment->summary.count)
         return sift(&(struct sieve){ sieve->reader, .filter = &facets }, part, arena, problem);
@@ -250,7 +315,10 @@ int view_init(struct view *view, struct snapshot *snapshot, struct reader *reade
     if (!view->parts || !view->layers)
         return problem_no_memory(problem);
     AUTO_SELECTION struct selection few = { 0 };
-    const struct sieve sieve = { reader, filter, select_few(snapshot, reader, filter, &few) ? &few : NULL, may_defer };
+    const struct sieve sieve = { reader, filter, select_few(snapshot, reader, filter, &few) ? &few : NULL, may_defer,
+                                 .whole = filter->unknowns ? filter : NULL };
+    if (filter->unknowns)
+        filter->unknowns->count = 0;
     int status = reader ? database_problem(&reader->database, problem) : 0;
     for (size_t i = 0; !status && i < snapshot->count; i++)
         status = add_part(view, &snapshot->parts[i], is_filtered ? &sieve : NULL, problem);

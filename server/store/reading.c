@@ -73,32 +73,50 @@ struct page {
     void *context;
     struct problem *problem;
     size_t count, bytes;
+    int64_t skipped; /* unknown notes behind the last one that was given; they may belong to the next page */
     int status;
 };
 
-/* Gives the caller a note that passes the filter. Returns whether the page goes on. */
+static void skip_unknown(struct page *page, const struct note *note)
+{
+    const struct filter *filter = &page->listing->filter;
+    if (!page->skipped++ && filter->unknowns && !filter->unknowns->count)
+        filter_explain(filter, note, &filter->unknowns->reason);
+}
+
+static void count_skipped(struct page *page)
+{
+    if (page->listing->filter.unknowns)
+        page->listing->filter.unknowns->count += page->skipped;
+    page->skipped = 0;
+}
+
+/* Gives the caller the note if it passes the filter. Returns whether the page goes on. */
 static bool offer(struct page *page, int64_t number)
 {
-    if (page->count == page->listing->limit || page->bytes >= PAGE_BYTES) {
-        page->listing->has_more = true;
-        return false;
-    }
+    struct listing *listing = page->listing;
     AUTO_ARENA struct arena arena = { 0 };
     struct note note;
-    if (!rows_read_indexed_note(page->database, number, page->listing->with_vectors, &arena, &note))
+    bool is_filtered = filter_conditions(&listing->filter);
+    if (!rows_read_indexed_note(page->database, number, listing->with_vectors && !is_filtered, &arena, &note))
         return false;
+
+    enum truth truth = filter_judge(&listing->filter, &note);
+    if (truth == TRUTH_UNKNOWN)
+        skip_unknown(page, &note);
+    if (truth != TRUTH_TRUE)
+        return true;
+
+    listing->has_more = page->count == listing->limit || page->bytes >= PAGE_BYTES;
+    if (listing->has_more ||
+        (listing->with_vectors && is_filtered && !rows_read_indexed_note(page->database, number, true, &arena, &note)))
+        return false;
+
+    count_skipped(page);
     page->count++;
     page->bytes += rows_note_bytes(&note);
     page->status = page->take(&note, page->context, page->problem);
     return !page->status;
-}
-
-static bool passes(struct page *page, int64_t number)
-{
-    AUTO_ARENA struct arena arena = { 0 };
-    struct note note;
-    return rows_read_indexed_note(page->database, number, false, &arena, &note) &&
-           filter_passes(&page->listing->filter, &note);
 }
 
 /* For filters that many notes pass: tries the notes of the space in the order of their ids. */
@@ -107,11 +125,8 @@ static void list_by_ids(struct page *page, const struct selection *selection)
     sqlite3_stmt *rows =
         database_query(page->database, "SELECT number FROM note WHERE space = ? AND id > ? ORDER BY id", "it",
                        selection->space, page->after);
-    while (database_step(page->database, rows)) {
-        int64_t number = sqlite3_column_int64(rows, 0);
-        if ((selection->is_whole_space || passes(page, number)) && !offer(page, number))
-            return;
-    }
+    while (database_step(page->database, rows) && offer(page, sqlite3_column_int64(rows, 0)))
+        continue;
 }
 
 struct entry {
@@ -156,6 +171,8 @@ int store_list(struct store *store, struct listing *listing, note_taker *take, v
     AUTO_READER struct reader *reader = NULL;
     if (reader_borrow(store, &reader, problem))
         return problem->status;
+    if (listing->filter.unknowns)
+        listing->filter.unknowns->count = 0;
     listing->has_more = false;
     listing->revision = reader->state.checkpoint.revision;
     struct page page = { .database = &reader->database,
@@ -172,6 +189,8 @@ int store_list(struct store *store, struct listing *listing, note_taker *take, v
         list_selection(&page, &selection);
     else
         list_by_ids(&page, &selection);
+    if (!listing->has_more)
+        count_skipped(&page);
     return page.status ? page.status : database_problem(page.database, problem);
 }
 

@@ -4,6 +4,9 @@
  * Nothing tells beforehand which condition is the narrowest. So the index of each is read in turn, with a budget that
  * grows, until one comes to its end. The work stays in proportion to that one. Inner filters multiply these
  * attempts, so together they may cost only as much as reading each note, which is done instead once they have.
+ *
+ * A scan keeps the notes for which its condition is at least unknown, or else only those for which it is true. Under
+ * "not" the two change places.
  */
 #include "server/store/select.h"
 
@@ -13,26 +16,34 @@
 
 #include "common/base/array.h"
 #include "common/base/cleanup.h"
+#include "server/notes/spelling.h"
 #include "server/store/rows.h"
 
 #define FIRST_BUDGET 512 /* rows of an index */
 #define BUDGET_GROWTH 4
 #define NOTE_COST 16 /* reading a note costs as much as this many rows of an index */
 
+/* Of all scans of the outermost filter. */
+struct shared {
+    size_t budget;    /* what is left of it */
+    bool has_unknown; /* without that, it makes no difference which notes the scans keep */
+};
+
 /* The reading of one condition's index. */
 struct scan {
     struct database *database;
     int64_t space;
     size_t budget; /* what is left of it; 0: the scan has given up */
-    size_t *total; /* what is left for all scans of the outermost filter */
+    struct shared *shared;
+    bool keeps_unknown;
     int64_t *numbers;
     size_t count, capacity;
 };
 
 static void spend(struct scan *scan, size_t cost)
 {
-    *scan->total -= MIN(cost, *scan->total);
-    scan->budget = *scan->total && cost < scan->budget ? scan->budget - cost : 0;
+    scan->shared->budget -= MIN(cost, scan->shared->budget);
+    scan->budget = scan->shared->budget && cost < scan->budget ? scan->budget - cost : 0;
 }
 
 static bool next_row(struct scan *scan, sqlite3_stmt *rows)
@@ -52,30 +63,85 @@ static void keep(struct scan *scan, int64_t number)
     scan->numbers[scan->count++] = number;
 }
 
-/* ---- The indexes ---- */
-
-static void scan_tag(struct scan *scan, const struct tag *tag)
+static bool accepts(struct scan *scan, enum truth truth)
 {
-    sqlite3_stmt *rows =
-        database_query(scan->database,
-                       "SELECT number FROM tag WHERE space = ?1 AND name = ?2 AND value = ?3"
-                       " UNION ALL SELECT number FROM listed_tag WHERE space = ?1 AND name = ?2 AND value = ?3",
-                       "itt", scan->space, tag->name, tag->value);
-    while (next_row(scan, rows))
-        keep(scan, sqlite3_column_int64(rows, 0));
+    scan->shared->has_unknown |= truth == TRUTH_UNKNOWN;
+    return truth >= (scan->keeps_unknown ? TRUTH_UNKNOWN : TRUTH_TRUE);
 }
 
-/* The index has the values in the order of their bytes, which is not that of numbers or times. */
-static void scan_range(struct scan *scan, const struct range *range)
+/* ---- The indexes ---- */
+
+static const char *const values_sql[] = {
+    "SELECT number, value FROM tag WHERE space = ? AND name = ? AND value >= ? ORDER BY value",
+    "SELECT number, value FROM listed_tag WHERE space = ? AND name = ? AND value >= ? ORDER BY value",
+};
+
+/* Sets `from` to a text behind all that begin with these bytes. */
+static void skip_beginning(struct scan *scan, struct buffer *from, const char *text, size_t length)
 {
-    sqlite3_stmt *rows =
-        database_query(scan->database,
-                       "SELECT number, value FROM tag WHERE space = ?1 AND name = ?2"
-                       " UNION ALL SELECT number, value FROM listed_tag WHERE space = ?1 AND name = ?2",
-                       "it", scan->space, range->name);
-    for (const char *value; next_row(scan, rows) && (value = database_text(scan->database, rows, 1));)
-        if (range_has(range, value, strlen(value)))
+    buffer_truncate(from, 0);
+    buffer_add_bytes(from, text, length);
+    buffer_add(from, "\xFF");
+    if (from->failed)
+        database_fail(scan->database, SQLITE_NOMEM);
+}
+
+/* The index has the values in the order of their bytes. That is not the order of numbers or times, so a range reads
+ * all. The spellings of one value lie apart too, but most of what is between them can be skipped. */
+static void scan_values(struct scan *scan, const char *sql, const char *name, const struct tag *wanted,
+                        const struct range *range)
+{
+    AUTO_BUFFER struct buffer from = { 0 };
+    bool is_unique = wanted && value_is_unique(wanted);
+    sqlite3_stmt *rows = database_query(scan->database, sql, "itt", scan->space, name, is_unique ? wanted->value : "");
+    for (const char *value; next_row(scan, rows) && (value = database_text(scan->database, rows, 1));) {
+        enum truth truth = range ? range_judge(range, value, strlen(value)) : value_judge(wanted, value, strlen(value));
+        if (accepts(scan, truth))
             keep(scan, sqlite3_column_int64(rows, 0));
+        if (truth != TRUTH_FALSE || range)
+            continue;
+        if (is_unique)
+            return;
+
+        size_t mismatch = value_mismatch(wanted, value);
+        if (mismatch) {
+            skip_beginning(scan, &from, value, mismatch);
+            rows = database_query(scan->database, sql, "itt", scan->space, name, from.data);
+        }
+    }
+}
+
+static void scan_spelling(struct scan *scan, const char *name, const struct tag *wanted, const struct range *range)
+{
+    for (size_t i = 0; i < ARRAY_COUNT(values_sql); i++)
+        scan_values(scan, values_sql[i], name, wanted, range);
+}
+
+/* The test is `wanted` or `range`. It applies to each spelling of its name. */
+static void scan_tag(struct scan *scan, const struct tag *wanted, const struct range *range)
+{
+    const char *name = range ? range->name : wanted->name;
+    if (spelling_is_unique(name)) {
+        scan_spelling(scan, name, wanted, range);
+        return;
+    }
+
+    AUTO_BUFFER struct buffer after = { 0 };
+    for (;;) {
+        sqlite3_stmt *row =
+            database_query(scan->database, "SELECT name FROM tag WHERE space = ? AND name > ? ORDER BY name", "it",
+                           scan->space, after.data ? after.data : "");
+        const char *found = next_row(scan, row) ? database_text(scan->database, row, 0) : NULL;
+        if (!found)
+            return;
+        if (spelling_equals(name, found, &after.failed))
+            scan_spelling(scan, found, wanted, range);
+
+        size_t mismatch = spelling_mismatch(name, found);
+        skip_beginning(scan, &after, found, mismatch ? mismatch : strlen(found));
+        if (!mismatch) /* a longer name may still be one */
+            buffer_truncate(&after, strlen(found));
+    }
 }
 
 static const char created_sql[] = "SELECT number, created FROM supplement WHERE space = ? AND created BETWEEN ? AND ?";
@@ -254,6 +320,7 @@ static bool scan_filter(const struct scan *outer, const struct filter *filter, s
 
 static void scan_clause(struct scan *scan, const struct clause *clause)
 {
+    scan->keeps_unknown ^= clause->is_negated;
     for (size_t i = 0; i < clause->filter_count && scan->budget; i++) {
         AUTO_SELECTION struct selection passing = { 0 };
         if (!scan_filter(scan, &clause->filters[i], &passing))
@@ -264,9 +331,11 @@ static void scan_clause(struct scan *scan, const struct clause *clause)
         sort_numbers(scan); /* or filters that overlap would multiply the memory */
     }
     for (size_t i = 0; i < clause->tag_count && scan->budget; i++)
-        scan_tag(scan, &clause->tags[i]);
+        scan_tag(scan, &clause->tags[i], NULL);
     if (clause->range)
-        scan_range(scan, clause->range);
+        scan_tag(scan, NULL, clause->range);
+
+    scan->keeps_unknown ^= clause->is_negated;
     if (clause->is_negated)
         complement(scan);
 }
@@ -275,11 +344,11 @@ static void scan_clause(struct scan *scan, const struct clause *clause)
  * there. */
 static bool scan_condition(struct scan *scan, const struct filter *filter, size_t condition, size_t budget)
 {
-    scan->budget = MIN(budget, *scan->total);
+    scan->budget = MIN(budget, scan->shared->budget);
     scan->count = 0;
     size_t other = filter->tag_count + filter->clause_count;
     if (condition < filter->tag_count)
-        scan_tag(scan, &filter->tags[condition]);
+        scan_tag(scan, &filter->tags[condition], NULL);
     else if (condition < other)
         scan_clause(scan, &filter->clauses[condition - filter->tag_count]);
     else if (filter->period && condition == other++)
@@ -310,14 +379,14 @@ static bool scan_narrowest(struct scan *scan, const struct filter *filter, size_
     }
 }
 
-static void test_each_note(struct database *database, const struct filter *filter, struct selection *selection)
+static void test_each_note(struct scan *scan, const struct filter *filter, struct selection *selection)
 {
     size_t kept = 0;
     for (size_t i = 0; i < selection->count; i++) {
         AUTO_ARENA struct arena arena = { 0 };
         struct note note;
-        if (rows_read_indexed_note(database, selection->numbers[i], false, &arena, &note) &&
-            filter_passes(filter, &note))
+        if (rows_read_indexed_note(scan->database, selection->numbers[i], false, &arena, &note) &&
+            accepts(scan, filter_judge(filter, &note)))
             selection->numbers[kept++] = selection->numbers[i];
     }
     selection->count = kept;
@@ -331,7 +400,7 @@ static void apply_others(struct scan *scan, const struct filter *filter, size_t 
             continue;
         if (!scan_condition(scan, filter, condition, selection->count * (NOTE_COST / 2))) {
             spend(scan, selection->count * NOTE_COST);
-            test_each_note(scan->database, filter, selection);
+            test_each_note(scan, filter, selection);
             return;
         }
         intersect(selection, scan);
@@ -341,7 +410,8 @@ static void apply_others(struct scan *scan, const struct filter *filter, size_t 
 /* Whether what is left of the outer scan's budget was enough. */
 static bool scan_filter(const struct scan *outer, const struct filter *filter, struct selection *selection)
 {
-    struct scan scan = { outer->database, outer->space, .total = outer->total };
+    struct scan scan = { outer->database, outer->space, .shared = outer->shared,
+                         .keeps_unknown = outer->keeps_unknown };
     size_t narrowest;
     bool is_found = scan_narrowest(&scan, filter, outer->budget, &narrowest);
     if (is_found) {
@@ -354,27 +424,66 @@ static bool scan_filter(const struct scan *outer, const struct filter *filter, s
     return is_found;
 }
 
+/* The scan has its database, its budget, `keeps_unknown`, and a place for what is shared. */
+static bool select_by_indexes(struct scan *scan, const struct filter *filter, struct selection *selection)
+{
+    scan->space = rows_find_space(scan->database, filter->space);
+    size_t notes = (size_t)database_run(scan->database, "SELECT notes FROM space WHERE number = ?", "i", scan->space);
+    scan->shared->budget = filter->clause_count ? MIN(notes, scan->budget) * NOTE_COST : SIZE_MAX;
+    bool is_whole = !filter_conditions(filter);
+    *selection = (struct selection){ .space = scan->space, .is_whole_space = is_whole, .count = is_whole ? notes : 0 };
+    return is_whole || scan_filter(scan, filter, selection);
+}
+
 bool select_within(struct database *database, const struct filter *filter, size_t budget, struct selection *selection)
 {
-    int64_t space = rows_find_space(database, filter->space);
-    size_t notes = (size_t)database_run(database, "SELECT notes FROM space WHERE number = ?", "i", space);
-    size_t total = filter->clause_count ? MIN(notes, budget) * NOTE_COST : SIZE_MAX;
-    bool is_whole = !filter_conditions(filter);
-    *selection = (struct selection){ .space = space, .is_whole_space = is_whole, .count = is_whole ? notes : 0 };
-    return is_whole || scan_filter(&(struct scan){ database, space, budget, .total = &total }, filter, selection);
+    struct scan scan = { database, .budget = budget, .shared = &(struct shared){ 0 }, .keeps_unknown = true };
+    return select_by_indexes(&scan, filter, selection);
+}
+
+/* Returns whether a condition was unknown for some note. */
+static bool select_all(struct database *database, const struct filter *filter, bool keeps_unknown,
+                       struct selection *selection)
+{
+    struct shared shared = { 0 };
+    struct scan scan = { database, .budget = SIZE_MAX, .shared = &shared, .keeps_unknown = keeps_unknown };
+    if (!select_by_indexes(&scan, filter, selection)) {
+        shared.budget = SIZE_MAX;
+        complement(&scan);
+        sort_numbers(&scan);
+        selection->numbers = scan.numbers;
+        selection->count = scan.count;
+        test_each_note(&scan, filter, selection);
+    }
+    return shared.has_unknown;
+}
+
+static void find_unknowns(struct database *database, const struct filter *filter, const struct selection *passing)
+{
+    AUTO_SELECTION struct selection possible = { 0 };
+    select_all(database, filter, true, &possible);
+    if (database->failure || possible.count <= passing->count)
+        return;
+
+    size_t first = 0;
+    while (first < passing->count && passing->numbers[first] == possible.numbers[first])
+        first++;
+    AUTO_ARENA struct arena arena = { 0 };
+    struct note note;
+    if (rows_read_indexed_note(database, possible.numbers[first], false, &arena, &note))
+        filter_explain(filter, &note, &filter->unknowns->reason);
+    filter->unknowns->count = (int64_t)(possible.count - passing->count);
 }
 
 int reader_select(struct reader *reader, const struct filter *filter, struct selection *selection,
                   struct problem *problem)
 {
-    if (!select_within(&reader->database, filter, SIZE_MAX, selection)) {
-        struct scan all = { &reader->database, selection->space, SIZE_MAX, .total = &(size_t){ SIZE_MAX } };
-        complement(&all);
-        sort_numbers(&all);
-        selection->numbers = all.numbers;
-        selection->count = all.count;
-        test_each_note(&reader->database, filter, selection);
-    }
+    bool has_unknown = select_all(&reader->database, filter, false, selection);
+    if (filter->unknowns)
+        filter->unknowns->count = 0;
+    if (filter->unknowns && has_unknown)
+        find_unknowns(&reader->database, filter, selection);
+
     if (reader->database.failure)
         selection_clear(selection);
     return database_problem(&reader->database, problem);

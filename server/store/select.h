@@ -5,9 +5,9 @@
 #include "server/notes/filter.h"
 #include "server/store/inside.h"
 
-/* As reader_select, but gives up and returns false if each condition has more than `budget` rows in its index, or if
- * the clauses cost more than reading as many notes. The selection has its space also then, and has to be cleared in any
- * case. */
+/* As reader_select, but with the notes for which the filter is unknown. It gives up and returns false if each condition
+ * has more than `budget` rows in its index, or if the clauses cost more than reading as many notes. The selection has
+ * its space also then, and has to be cleared in any case. */
 bool select_within(struct database *database, const struct filter *filter, size_t budget, struct selection *selection);
 
 /* ---- grid.c: keys that let a B-tree find what overlaps a box or a period ----

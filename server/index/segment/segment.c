@@ -101,6 +101,7 @@ void segment_release(struct segment *segment)
     } else {
         free((void *)(uintptr_t)segment->checks.bytes);
     }
+    free(segment->irregular_tags);
     free(segment);
 }
 

@@ -59,6 +59,7 @@ struct segment {
     uint32_t format;
     struct checks checks;
     atomic_uint references;
+    struct irregular_tags *_Atomic irregular_tags; /* NULL until text/tags.c needs them; then one block from malloc */
     /* Only of a file */
     struct mapping *mapping;
     uint64_t name;

@@ -173,31 +173,6 @@ void inverted_merge(const struct source *sources, size_t count, const struct seg
     grader_clear(&grader);
 }
 
-bool inverted_mark_tag(const struct segment *segment, const struct tag *tag, uint64_t *slots)
-{
-    AUTO_BUFFER struct buffer buffer = { 0 };
-    struct key key = key_of(tag, &buffer);
-    if (!key.bytes)
-        return false;
-    struct posting_list list = postings_find(&segment->sections[SECTION_TAGS], key);
-    posting_list_mark(&list, segment->summary.count, slots);
-    return true;
-}
-
-void inverted_mark_range(const struct segment *segment, const struct range *range, uint64_t *slots)
-{
-    const struct section *tags = &segment->sections[SECTION_TAGS];
-    size_t name_bytes = strlen(range->name) + 1;
-    for (size_t number = 0, count = postings_key_count(tags); number < count; number++) {
-        struct key key = postings_key(tags, number);
-        if (key.length < name_bytes || memcmp(key.bytes, range->name, name_bytes) ||
-            !range_has(range, key.bytes + name_bytes, key.length - name_bytes))
-            continue;
-        struct posting_list list = postings_list(tags, number);
-        posting_list_mark(&list, segment->summary.count, slots);
-    }
-}
-
 struct day_range inverted_days(const struct segment *segment, size_t number)
 {
     struct key key = postings_key(&segment->sections[SECTION_DAYS], number);

@@ -28,10 +28,6 @@ void inverted_write(const struct inverted_builder *builder, struct sink *sink);
 void inverted_merge(const struct source *sources, size_t count, const struct segment_summary *merged,
                     struct sink *sink);
 
-/* Adds the slots that have the tag to a bitmap of the segment's size. False if memory runs out. */
-bool inverted_mark_tag(const struct segment *segment, const struct tag *tag, uint64_t *slots);
-/* Likewise those with a value in the range. It reads the keys of all tags. */
-void inverted_mark_range(const struct segment *segment, const struct range *range, uint64_t *slots);
 /* The days that the key of SECTION_DAYS with this number stands for. */
 struct day_range inverted_days(const struct segment *segment, size_t number);
 

@@ -98,23 +98,25 @@ async function list(filter, after, before = []) {
     const known = new Set(before.map(note => note.id)); // among them those that were added here
     return {
         notes: [...before, ...answer.memories.filter(note => !known.has(note.id))],
+        warnings: answer.warnings,
         more: next && (shown => list(filter, next, shown)),
     };
 }
 
 async function search(filter, limit) {
     const body = { ...filter, tags: filter.tags.length ? tagsOf(filter.tags) : undefined, limit };
-    const { memories } = await ask("POST", "/v1/search", { body, parameters: { revision: written } });
+    const { memories, warnings } = await ask("POST", "/v1/search", { body, parameters: { revision: written } });
     const isCut = memories.length === limit;
     return {
         notes: memories,
+        warnings,
         isCut,
         more: isCut && limit < LIMIT_MAX && (() => search(filter, Math.min(4 * limit, LIMIT_MAX))),
     };
 }
 
 // A filter has query, bbox, datetime, tags as pairs, and a condition as it was typed.
-// Returns { notes, isCut, more }; more(notes) gives a longer result.
+// Returns { notes, warnings, isCut, more }; more(notes) gives a longer result.
 export async function findNotes({ condition, ...filter }) {
     filter.and = condition ? [readCondition(condition)] : undefined;
     return filter.query ? search(filter, FIRST_MATCHES) : list(filter);

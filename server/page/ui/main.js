@@ -119,7 +119,11 @@ function showFailure(error, keepsNotes) {
 // The server lists by id. If that is all there is, the order of time is of more use.
 function sortByTime(found) {
     const notes = [...found.notes].sort((a, b) => momentOf(b) - momentOf(a) || b.revision - a.revision);
-    return { notes, order: "latest first" };
+    return { notes, warnings: found.warnings, order: "latest first" };
+}
+
+function showWarnings(warnings = []) {
+    $("warnings").replaceChildren(...warnings.map(warning => html("p", { className: "notice" }, warning)));
 }
 
 // Returns whether the answer is shown.
@@ -138,6 +142,7 @@ async function load(find, { keepsNotes }) {
     }
     result = found;
     show();
+    showWarnings(found.warnings);
     return true;
 }
 
@@ -194,10 +199,10 @@ function returnTo({ id }) {
         list.focus(selected);
 }
 
-async function showImported({ count, replaced, warnings = [] }) {
+async function showImported({ count, replaced, warnings }) {
     await clear();
     $("summary").prepend(`${count.toLocaleString()} imported${replaced ? `, ${replaced} replaced` : ""}. `);
-    $("warnings").replaceChildren(...warnings.map(warning => html("p", { className: "notice" }, warning)));
+    showWarnings(warnings);
 }
 
 function showDeleted(note) {

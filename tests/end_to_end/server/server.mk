@@ -7,7 +7,7 @@ EXTRA_DIST += %D%/admission.py %D%/balanced.py %D%/gateway.py %D%/program.py %D%
 
 # Notes
 sanitized_tests += %D%/all_spaces.sh %D%/filters.sh %D%/imports.sh %D%/notes.sh
-EXTRA_DIST += %D%/all_spaces.py %D%/filters.py %D%/imports.py %D%/notes.py
+EXTRA_DIST += %D%/all_spaces.py %D%/filters.py %D%/imports.py %D%/notes.py %D%/unknowns.py
 
 # Durability
 sanitized_tests += %D%/durability.sh
