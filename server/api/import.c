@@ -124,6 +124,7 @@ static int add_record(struct import *import, size_t index, struct problem *probl
     record->line = import->bulk.input.line;
     record->is_exported = import->bulk.input.is_exported;
     record->ownerless_id = import->bulk.input.ownerless_id;
+    record->cells = import->bulk.input.cells;
     uint64_t hash = import_alias_hash(import, &import->bulk.input, note);
     if (hash) {
         char alias[NOTE_ID_BYTES_MAX];

@@ -34,6 +34,35 @@ static void replace(struct import *import, struct record *record, const struct n
         api_add_example(&import->examples, stored);
 }
 
+/* Whether the stored note has come from these cells, however their numbers were read then. */
+static bool has_cells(struct note row, const struct tag *cells, const struct note *stored)
+{
+    if (!cells || row.tag_count != stored->tag_count)
+        return false;
+    for (size_t i = 0; i < row.tag_count; i++)
+        if (strcmp(cells[i].name, stored->tags[i].name) || cells[i].is_listed != stored->tags[i].is_listed ||
+            !numbers_may_give(cells[i].value, stored->tags[i].value))
+            return false;
+
+    row.tags = stored->tags;
+    return note_is_equal(&row, stored);
+}
+
+/* Earlier releases stored all cells as they were written. Such a note stays the same unless the client asks. */
+static bool keeps_cells(struct import *import, const struct record *record, struct note row, const struct note *stored)
+{
+    struct input *input = &import->bulk.input;
+    row.tags = record->cells;
+    if (!row.tags || input->options.numbers != NUMBERS_DEFAULT || import->policy == EXISTING_REPLACE ||
+        !note_is_equal(&row, stored))
+        return false;
+
+    input->line = record->line;
+    input_warn(input, WARNING_NUMBERS_STORED, "the note \"%.80s\" has this row's numbers as texts, and stays so",
+               stored->id);
+    return true;
+}
+
 static void judge(struct import *import, size_t index, const struct note *stored)
 {
     struct record *record = &import->records[index];
@@ -49,8 +78,10 @@ static void judge(struct import *import, size_t index, const struct note *stored
 
     if (is_alias)
         record->note.id = record->alias;
-    if (has_its_times && note_is_equal(&own, stored))
+    if (has_its_times && (note_is_equal(&own, stored) || keeps_cells(import, record, own, stored)))
         record->verdict = SAME;
+    else if (has_its_times && import->policy != EXISTING_KEEP && has_cells(own, record->cells, stored))
+        replace(import, record, stored);
     else if (import->policy == EXISTING_KEEP || is_alias)
         record->verdict = KEPT;
     else if (import->policy == EXISTING_BOTH || (record->alias && !is_row_of(own, record->is_exported, stored)))

@@ -71,8 +71,10 @@ uint64_t import_alias_hash(struct import *import, const struct input *input, con
         (import->policy != EXISTING_BOTH && (!input->is_row || import->id_prefix || !is_number(note->id))))
         return 0;
 
+    struct note written = *note; /* an alias does not depend on how numbers are read, or on the release */
+    written.tags = input->cells ? input->cells : note->tags;
     buffer_truncate(&import->scratch, 0);
-    note_write_members(&import->scratch, note, VECTOR_AS_BASE64);
+    note_write_members(&import->scratch, &written, VECTOR_AS_BASE64);
     return fnv1a_64(FNV1A_64_START, import->scratch.data, import->scratch.length);
 }
 

@@ -27,15 +27,33 @@ static int read_charset(struct request *request, const char **charset)
     return 0;
 }
 
+static int read_number_style(struct request *request, enum bulk_format format, enum number_style *style)
+{
+    static const char *const names[] = {
+        [NUMBERS_POINT] = "point", [NUMBERS_COMMA] = "comma", [NUMBERS_TEXT] = "text"
+    };
+    const char *name = request_parameter(request, "numbers");
+    if (!name)
+        return 0;
+    if (format != BULK_CSV)
+        return problem_invalid(&request->problem, "numbers", "only a table has this parameter; leave it out");
+
+    for (*style = NUMBERS_POINT; *style < NUMBER_STYLES; ++*style)
+        if (!strcmp(name, names[*style]))
+            return 0;
+    return problem_invalid(&request->problem, "numbers", "\"%.60s\" is not point, comma or text", name);
+}
+
 int import_read_options(struct import *import)
 {
-    static const char *const names[] = { "text",     "date_column", "time_column", "dates",  "zone",
+    static const char *const names[] = { "text",     "date_column", "time_column", "dates",  "zone", "numbers",
                                          "existing", "id_prefix",   "dry_run",     "advice", NULL };
     struct request *request = import->request;
     struct input_options *options = &import->bulk.input.options;
     const char *policy = request_parameter(request, "existing");
     bool gives_advice = true;
     if (api_check_parameters(request, names) || read_charset(request, &options->charset) ||
+        read_number_style(request, import->bulk.format, &options->numbers) ||
         api_read_flag(request, "dry_run", &import->is_dry_run) || api_read_flag(request, "advice", &gives_advice))
         return request->problem.status;
 

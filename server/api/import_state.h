@@ -26,6 +26,7 @@ struct record {
     bool has_id, is_exported;
     const char *alias;        /* its id if its own is taken; NULL if it is never renamed */
     const char *ownerless_id; /* as in struct input */
+    const struct tag *cells;  /* likewise */
 };
 
 struct import {

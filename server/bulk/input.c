@@ -13,11 +13,16 @@ static const struct {
     [OPTION_DATES] = { "dates", "add dates=dmy or dates=mdy to the URL, or write dates as 2026-05-03" },
     [OPTION_ZONE] = { "zone", "add one to the URL, such as zone=Europe/Vienna, zone=UTC or zone=-07:00" },
     [OPTION_EXISTING] = { "existing", "existing=keep or both in the URL spares it, and dry_run=true asks first" },
+    [OPTION_MARK] = { "numbers", "numbers=comma or numbers=point in the URL names the decimal mark, for ranges" },
+    [OPTION_NO_NUMBERS] = { "numbers", "numbers=text in the URL keeps cells as they are written" },
 };
 
 static const enum input_option option_of_warning[WARNING_KINDS] = {
     [WARNING_TEXT_NAME] = OPTION_TEXT,
     [WARNING_NO_TEXT] = OPTION_TEXT,
+    [WARNING_NUMBERS_CONVERTED] = OPTION_NO_NUMBERS,
+    [WARNING_NUMBERS_DOUBTFUL] = OPTION_MARK,
+    [WARNING_NUMBERS_STORED] = OPTION_MARK,
     [WARNING_REPLACED] = OPTION_EXISTING,
 };
 

@@ -5,11 +5,15 @@
 #include "common/service/json/text_window.h"
 #include "server/bulk/dates.h"
 
+/* Of a table. With a point or a comma as the decimal mark, that counts for columns whose own cells leave it open. */
+enum number_style { NUMBERS_DEFAULT, NUMBERS_POINT, NUMBERS_COMMA, NUMBERS_TEXT, NUMBER_STYLES };
+
 struct input_options {
     const char *text_name;             /* of the column or property that has the notes' text; or NULL */
     const char *date_name, *time_name; /* likewise, of a table's columns */
     const char *charset;               /* in small letters; or NULL */
     struct date_style dates;
+    enum number_style numbers;
     bool has_spaces;      /* each note names its space */
     bool gives_no_advice; /* messages do not say how an option is put into the URL: the client has fields for them */
 };
@@ -28,6 +32,10 @@ enum warning {
     WARNING_YEAR,
     WARNING_CLOCK_CHANGE,
     WARNING_VECTOR,
+    WARNING_NUMBERS_CONVERTED,
+    WARNING_NUMBERS_DOUBTFUL,
+    WARNING_NUMBERS_UNREADABLE,
+    WARNING_NUMBERS_STORED,
     WARNING_NO_OWNER,
     WARNING_REPLACED,
     WARNING_RENAMED,
@@ -41,6 +49,7 @@ struct input {
     bool is_row;              /* that note comes from a table or the like, whose ids may only count its rows */
     bool is_exported;         /* it has the form of this server's export */
     const char *ownerless_id; /* if it is a relation with an owner: the id that it has without one; else NULL */
+    const struct tag *cells;  /* of a table: its tags before their numbers were converted; else NULL */
     struct {
         size_t count;
         struct problem first;
@@ -52,7 +61,15 @@ void input_warn(struct input *input, enum warning kind, const char *format, ...)
 /* Adds a comma and the member "warnings", if there are any. */
 void input_write_warnings(const struct input *input, struct buffer *answer);
 
-enum input_option { OPTION_NONE, OPTION_TEXT, OPTION_DATES, OPTION_ZONE, OPTION_EXISTING };
+enum input_option {
+    OPTION_NONE,
+    OPTION_TEXT,
+    OPTION_DATES,
+    OPTION_ZONE,
+    OPTION_EXISTING,
+    OPTION_MARK,
+    OPTION_NO_NUMBERS
+};
 
 /* Names the option that settles a problem, adds the advice for it, and returns the status. */
 int input_ask(const struct input *input, enum input_option option, struct problem *problem);

@@ -119,15 +119,73 @@ static bool is_filler(const struct table *table, const struct csv_row *row)
     return is_rule || is_header;
 }
 
-/* The cell of a time, a coordinate or a vector; NULL if it is empty, or says so in the way of R, pandas, SQL or Excel.
- */
-static const char *value_of(const struct table *table, const struct csv_row *row, enum column_role role)
+/* Whether a cell is empty, or says so in the way of R, pandas, SQL or Excel. */
+static bool is_nothing(const char *text)
 {
     static const char *const nothing[] = { "",    "-",   "NA",   "N/A",  "n/a",  "#N/A", "NaN",
                                            "nan", "NaT", "NULL", "null", "None", NULL };
+    return text_is_listed(text, nothing);
+}
+
+/* The cell of a time, a coordinate or a vector; or NULL. */
+static const char *value_of(const struct table *table, const struct csv_row *row, enum column_role role)
+{
     size_t index = table->by_role[role] ? (size_t)(table->by_role[role] - table->columns) : row->count;
     const char *text = index < row->count ? csv_trim(row->cells[index].text) : "";
-    return text_is_listed(text, nothing) ? NULL : text;
+    return is_nothing(text) ? NULL : text;
+}
+
+static const char *tag_name_of(const char *column)
+{
+    const char *name = text_after(column, COLUMN_TAG_PREFIX);
+    return name && *name ? name : column;
+}
+
+/* ---- Numbers ---- */
+
+static void observe_row(const struct table *table, const struct csv_row *row, size_t line,
+                        struct column_numbers *numbers)
+{
+    for (size_t i = 0; i < row->count && i < table->column_count; i++) {
+        const char *text = row->cells[i].is_quoted ? row->cells[i].text : csv_trim(row->cells[i].text);
+        if (table->columns[i].meaning.role == COLUMN_TAG && !is_nothing(text))
+            numbers_observe(&numbers[i], text + csv_is_escaped(text), line);
+    }
+}
+
+/* Reads the file once more. A row that is wrong ends that, and later the import. */
+static int survey_numbers(struct table *original, struct input *of_original, struct problem *problem)
+{
+    size_t count = original->column_count;
+    struct column_numbers *numbers = original->numbers = arena_take(&original->arena, count, sizeof *numbers);
+    if (!numbers)
+        return problem_no_memory(problem);
+    for (size_t i = 0; i < count; i++)
+        numbers[i] = (struct column_numbers){ .name = tag_name_of(original->columns[i].name) };
+
+    AUTO_INPUT struct input input = { .window.source = of_original->window.source, .options = of_original->options };
+    struct table table = { 0 };
+    int status = read_header(&table, &input, problem);
+    while (!status && input.window.at < input.window.end) {
+        AUTO_ARENA struct arena arena = { 0 };
+        struct csv_row row;
+        if (!(status = read_row(&table, &input, &arena, &row, problem)) && !is_filler(&table, &row))
+            observe_row(&table, &row, input.line, numbers);
+    }
+    table_clear(&table);
+
+    numbers_settle(numbers, count, original->separator, of_original);
+    return status >= 500 ? status : 0;
+}
+
+static int convert_numbers(struct table *table, struct input *input, struct arena *arena, struct note *note,
+                           struct problem *problem)
+{
+    input->cells = note->tags;
+    for (size_t i = 0; !table->numbers && input->options.numbers != NUMBERS_TEXT && i < note->tag_count; i++)
+        if (numbers_need_survey(note->tags[i].value) && survey_numbers(table, input, problem))
+            return problem->status;
+    return table->numbers ? numbers_convert(table->numbers, table->column_count, arena, note, problem) : 0;
 }
 
 /* ---- Times ---- */
@@ -266,8 +324,7 @@ static void add_text(struct buffer *json, const char *text)
 
 static void add_tag(struct draft *draft, const char *column, const char *text)
 {
-    const char *name = text_after(column, COLUMN_TAG_PREFIX);
-    name = name && *name ? name : column;
+    const char *name = tag_name_of(column);
     if (csv_begins_as_list(text) && !check_json(text, &(struct problem){ 0 }))
         draft_add_tag(draft, name, (struct json_span){ text, strlen(text) });
     else
@@ -386,7 +443,8 @@ static int read_note(struct table *table, struct input *input, struct arena *are
     if ((status = add_cells(table, &row, input, &draft, problem)) ||
         (status = add_point(table, &row, &draft, problem)) || (status = add_times(table, &row, input, &draft, problem)))
         return status;
-    return draft_finish(&draft, arena, note, problem);
+    return FIRST_FAILURE(draft_finish(&draft, arena, note, problem),
+                         convert_numbers(table, input, arena, note, problem));
 }
 
 int table_next(struct table *table, struct input *input, struct arena *arena, struct note *note,

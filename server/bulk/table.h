@@ -6,6 +6,7 @@
 #include "common/base/buffer.h"
 #include "server/bulk/csv.h"
 #include "server/bulk/input.h"
+#include "server/bulk/numbers.h"
 #include "server/notes/note.h"
 
 /* ---- columns.c: what the name of a table's column means, and which row has the names ---- */
@@ -70,6 +71,7 @@ struct table {
     char separator;
     bool is_padded; /* the header has spaces around its names, so those around a text mean nothing either */
     bool has_sought_order;
+    struct column_numbers *numbers; /* for each column; NULL until a cell needs them */
     enum charset charset;
     size_t next_line;
 };

@@ -200,6 +200,50 @@ class Imports(unittest.TestCase):
         for zone, year in ("Vienna", 2026), ("", 2026), ("Europe/Vienna", 2100):
             self.assertEqual(self.send(CSV, f"text,time\nx,{year}-01-01 10:00", zone=zone)["error"]["option"], "zone")
 
+    def column(self, cells: list[str], **options: str) -> tuple[list[str], str]:
+        """The values that a column gives, and the warnings."""
+        self.setUp()
+        rows = "".join(f"n{number};x;{cell}\n" for number, cell in enumerate(cells))
+        warnings = self.send(CSV, "id;text;size\n" + rows, **options).get("warnings", [])
+        return [note["tags"]["size"] for note in self.notes()], " ".join(warnings)
+
+    def test_a_column_shows_how_it_writes_numbers(self) -> None:
+        for cells, wanted in (("12,5|14|0,75|n/a|-3,10|1,5E+03", "12.5|14|0.75|n/a|-3.10|1.5E+03"),
+                              ("1.234|1.234.567,8|\u22122", "1234|1234567.8|-2"), ("1,234|2.5", "1234|2.5"),
+                              ("1,234|0,5", "1.234|0.5"), ("1 234|12\u00a0500,5|1\u202f000", "1234|12500.5|1000"),
+                              ("1'234.50|1\u2019000|none", "1234.50|1000|none"), ("12,34,567|1,000", "1234567|1000")):
+            values, warning = self.column(cells.split("|"))
+            self.assertEqual("|".join(values), wanted)
+            self.assertRegex(warning, 'column "size" is read as .*numbers=text')
+            self.assertEqual(self.column(cells.split("|"), numbers="text"), (cells.split("|"), ""))
+
+    def test_a_column_that_leaves_doubt_stays_as_it_is(self) -> None:
+        for cells in ("1,234|14", "1.234|14", "12,5|3.5", "1,2|1,2,3", "007|1,5", "12,50 €|3 €", "$5|$1,200",
+                      "660 123 456|664 555 111", "192.168.100.200"):
+            values, warning = self.column(cells.split("|"))
+            self.assertEqual("|".join(values), cells)
+            self.assertIn('column "size"', warning)
+        for cells in "01067|10115", "114 55|+43 660 1234", "1.5|2.250|7", "1.2.3|1.100", "3.5.2026|a, b":
+            self.assertEqual(self.column(cells.split("|")), (cells.split("|"), ""))
+        for mark, wanted in ("comma", ["1.234", "14"]), ("point", ["1234", "14"]):
+            self.assertEqual(self.column(["1,234", "14"], numbers=mark)[0], wanted)
+        self.assertEqual(self.send(CSV, "text\na", numbers="dot")["error"]["param"], "numbers")
+
+    def test_rows_whose_numbers_were_stored_as_texts_are_known_again(self) -> None:
+        table = "id;text;size\n1;a;12,5\n2;b;0,75\n"
+        self.load(CSV, sheet(CSV, "of another sheet"))
+        self.load(CSV, table, numbers="text")  # as release 1.1.0 did
+        before = self.notes()
+        self.assertEqual(self.load(CSV, table), {"same": 2, "warnings": 2})
+        exported = server.ask("GET", "/v1/memories?f=csv").body.decode()
+        self.assertEqual(self.load(CSV, exported), {"same": 3, "warnings": 1})
+        self.assertEqual(self.notes(), before)
+
+        self.assertEqual(self.load(CSV, table, numbers="comma"), {"replaced": 2, "warnings": 2})
+        self.assertEqual([(note["id"], note.get("tags")) for note in self.notes()],
+                         [("1", None), (before[1]["id"], {"size": "12.5"}), ("2", {"size": "0.75"})])
+        self.assertEqual(self.load(CSV, table), {"same": 2, "warnings": 1})
+
     def test_a_column_of_vectors(self) -> None:
         self.assertEqual(self.load(CSV, 'id,text,Model,embedding\na,x,m,"[1, -0.5]"\nb,y,T,[1 2]'),
                          {"new": 2, "warnings": 1})
