@@ -111,6 +111,7 @@ struct passage {
     const struct gate *gate;
     int64_t began_ms;
     int64_t starting_ms; /* when the member that is waited for was last seen to start, or else began_ms */
+    int64_t looked_ms;   /* when the latest look began; its depth and its verdict follow from this one time */
     json_object *turn;   /* owned */
 };
 
@@ -170,7 +171,7 @@ static int await_missed(struct passage *passage, json_object *members, bool is_s
     const struct cluster cluster = count_members(members);
     json_object *missed = find_missed(passage->gate, members, &cluster);
     bool is_electing = may_be_electing(&cluster, is_settled);
-    int64_t now_ms = clock_monotonic_ms(), hoped_ms = hope_ms(passage->gate, missed);
+    int64_t now_ms = passage->looked_ms, hoped_ms = hope_ms(passage->gate, missed);
     if (hoped_ms == INT64_MAX)
         passage->starting_ms = now_ms;
     if (!is_electing && now_ms - passage->starting_ms >= hoped_ms)
@@ -192,16 +193,18 @@ static int look(json_object **answer, void *user_data, memories_error **error)
 {
     struct passage *passage = user_data;
     struct session *session = passage->session;
+    passage->looked_ms = clock_monotonic_ms();
+
     AUTO_JSON json_object *resources = session_recorded(session, error);
     AUTO_JSON json_object *programs = resources ? programs_ask(session, resources, 0, NULL) : NULL;
     /* Only a login tells a member that is slow to start from one that never will. */
-    unsigned depth = clock_monotonic_ms() - passage->began_ms >= RETURN_MS ? STATUS_MAY_LOG_IN : 0;
+    unsigned depth = passage->looked_ms - passage->began_ms >= RETURN_MS ? STATUS_MAY_LOG_IN : 0;
     AUTO_JSON json_object *status =
         programs ? session_topology_ask(session, resources, programs, depth, NULL, error) : NULL;
     if (!status)
         return resources && !programs ? error_no_memory(error) : MEMORIES_FAILED;
     json_object *members = json_get_array(status, "members");
-    bool is_settled = clock_monotonic_ms() - passage->began_ms >= ELECTION_MS;
+    bool is_settled = passage->looked_ms - passage->began_ms >= ELECTION_MS;
     json_replace(&passage->turn, gate_choose(passage->gate, members, is_settled));
     *answer = json_object_new_object();
     if (!passage->turn || json_set_bool(*answer, "done", json_first_entry(passage->turn)))
