@@ -192,18 +192,26 @@ void inventory_add_instructions(struct project *project, const char *file)
 
 /* ---- Citing ---- */
 
+static bool is_shown(char character, char previous)
+{
+    if (character == ' ' || character == '>')
+        return previous != ' ';
+    return character > ' ' && character <= '~' && !strchr("*[\"", character);
+}
+
 /* Printable and short, without emphasis, the targets of links, or the login of a URL. */
 static const char *quote(struct project *project, const char *text)
 {
     char shown[QUOTE_BYTES_MAX];
     int length = 0;
     for (text += strspn(text, " >*+-"); *text && length < QUOTE_BYTES_MAX; text++) {
-        if (text_begins_with(text, "](") && strchr(text, ')'))
+        if (text_begins_with(text, "[!") && strchr(text, ']'))
+            text = strchr(text, ']');
+        else if (text_begins_with(text, "](") && strchr(text, ')'))
             text = strchr(text, ')');
         else if (length > 2 && !strncmp(shown + length - 3, "://", 3) && text[strcspn(text, "@ /")] == '@')
             text = strchr(text, '@');
-        else if (*text > ' ' ? *text <= '~' && !strchr("*[\"", *text)
-                             : length && shown[length - 1] != ' ' && *text == ' ')
+        else if (is_shown(*text, length ? shown[length - 1] : ' '))
             shown[length++] = *text;
     }
     return project_format(project, "\"%.*s%s\"", length, shown, *text ? "..." : "");

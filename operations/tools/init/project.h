@@ -124,6 +124,7 @@ enum topic {
     TOPIC_FOREIGN_KEY,
     TOPIC_TAKEN,
     TOPIC_OPTION,
+    TOPIC_FEATURE, /* a remark, and no decision */
     TOPIC_COUNT
 };
 

@@ -53,6 +53,7 @@ static const struct {
     [TOPIC_TAKEN] = { "taken", "these settings have the authors' values; see that they suit your site" },
     [TOPIC_OPTION] = { "option", "the authors' instructions have these variables, which are not set; set those that "
                                  "you use" },
+    [TOPIC_FEATURE] = { "feature", "init guesses that these are optional, and does not set them" },
 };
 
 void topics_add(struct project *project, enum topic topic, const char *file, const char *name, const char *detail)
@@ -120,7 +121,9 @@ static void pose(struct project *project, enum topic topic)
             text = project_format(project, "%s: %s", text, list);
         first = first ?: file;
     }
-    if (first)
+    if (first && topic == TOPIC_FEATURE)
+        project_say(project, first, "%s", text);
+    else if (first)
         project_ask(project, first, "%s", text);
 }
 

@@ -284,13 +284,15 @@ static void decide_secret(const struct variable *variable)
         if (is_unexplained || variables_names_form(project, name, variable->remark))
             ask(variable, TOPIC_KEY_FORM);
     } else {
-        bool is_expected =
-            variable->is_required || variable->is_documented ||
-            (variable->is_listed && *variable->value && !rules_match(project, variable->value, "^(null|none|false)$"));
+        bool is_filled =
+            variable->is_listed && *variable->value && !rules_match(project, variable->value, "^(null|none|false)$");
+        bool is_expected = variable->is_required || variable->is_documented || (is_filled && variable->is_declared);
         comment(variable, as_secret(variable));
         bool may_be_own = !is_foreign && rules_match(project, name, "{own_secret}");
-        if (is_expected)
-            ask(variable, may_be_own ? TOPIC_OWN_KEY : TOPIC_FOREIGN_KEY);
+        if (may_be_own && (is_expected || is_filled))
+            ask(variable, TOPIC_OWN_KEY);
+        else if (is_expected || is_filled)
+            ask(variable, is_expected ? TOPIC_FOREIGN_KEY : TOPIC_FEATURE);
         if (variable->is_required)
             project_set_variable(project, name, NULL, UNUSED_VALUE);
     }
@@ -424,9 +426,10 @@ static void decide_plain(const struct variable *variable)
         ask(variable, TOPIC_REQUIRED);
     else if (variable->is_listed && rules_match(project, line, "{store_setting}"))
         ask(variable, rules_hold(project, "$database $database_service") ? TOPIC_DATABASE : TOPIC_SERVER);
-    else if (variable->is_open || variable->is_documented ||
-             (variable->is_listed && (is_example || rules_match(project, line, "{mail_setting}"))))
+    else if (variable->is_open || variable->is_documented)
         ask(variable, TOPIC_OPTION);
+    else if (variable->is_listed && (is_example || rules_match(project, line, "{mail_setting}")))
+        ask(variable, TOPIC_FEATURE);
 }
 
 static void decide(const struct variable *variable)
