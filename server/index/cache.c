@@ -96,11 +96,12 @@ static bool drop_snapshot(struct space *space)
 
 static bool evict(struct index *index, struct space *space)
 {
+    bool has_snapshot = space->snapshot;
     if (is_in_use(index, space) || !drop_snapshot(space))
         return false;
 
     budget_note_freed(space->footprint.bytes);
-    index->evictions++;
+    index->evictions += has_snapshot;
     unlist(index, space);
     if (space->is_tended) {
         cache_measure(index, space);

@@ -2,6 +2,7 @@
 #ifndef SERVER_STORE_ROWS_H
 #define SERVER_STORE_ROWS_H
 
+#include "server/budget/budget.h"
 #include "server/store/database.h"
 #include "server/store/inside.h"
 
@@ -41,7 +42,7 @@ struct effect rows_write_change(struct database *database, struct state *state, 
                                 struct change *change);
 void rows_end_run(struct database *database, const struct change_run *run);
 
-#define PAGE_BYTES ((size_t)4 << 20) /* a page of notes or changes ends when their sizes have reached this */
+#define PAGE_BYTES budget_of(SHARE_LISTING) /* a page of notes or changes ends when their sizes have reached this */
 size_t rows_note_bytes(const struct note *note);
 
 /* See store_lacks_supplements. It takes time for each note. */
