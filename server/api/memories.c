@@ -8,6 +8,7 @@
 #include "server/api/api.h"
 #include "server/api/bulk.h"
 #include "server/notes/members.h"
+#include "server/search/paging.h"
 
 #define PAGE_NOTES_DEFAULT 100
 #define REVISION_DIGITS_MAX 18
@@ -250,7 +251,7 @@ static int read_transaction(struct json_reader *reader, struct request *request,
         return not_a_transaction(&request->problem);
     for (struct json_span name; json_reader_member(reader, &name);) {
         if (json_span_is(name, "revision") || json_span_is(name, "links") || json_span_is(name, "warnings") ||
-            json_span_is(name, "next_offset") || json_span_is(name, "exact"))
+            json_span_is(name, "next_offset") || json_span_is(name, "next_cursor") || json_span_is(name, "exact"))
             json_reader_skip(reader, NULL);
         else if (!json_span_is(name, "memories") || transaction->count)
             return not_a_transaction(&request->problem);
@@ -365,12 +366,12 @@ static int search_notes(struct request *request)
     struct searched searched;
     buffer_add(page.answer, "{\"memories\":[");
     if (api_check_parameters(request, only_revision) ||
-        query_parse(request->body, request->body_bytes, &request->arena, &query, &request->problem) ||
+        paging_parse_query((struct json_span){ request->body, request->body_bytes }, &request->arena, &query,
+                           &request->problem) ||
         api_search(request, query, add_hit, &page, &searched))
         return request->problem.status;
     buffer_printf(page.answer, "],\"revision\":%" PRId64, searched.outcome.revision);
-    if (searched.outcome.next_offset)
-        buffer_printf(page.answer, ",\"next_offset\":%zu", searched.outcome.next_offset);
+    paging_add_next(page.answer, &searched.outcome, searched.outcome.next_offset);
     api_add_caveats(page.answer, &searched);
     buffer_add(page.answer, "}");
     return 0;

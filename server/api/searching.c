@@ -1,6 +1,7 @@
 /* searching.c - a search, as all routes make it: in the request's space, and with the model's help; see api.h */
 #include "common/base/cleanup.h"
 #include "server/api/api.h"
+#include "server/search/paging.h"
 
 /* Building an index may take minutes, so the searches that wait for one must not take the others' slots. */
 static struct search_queue *queue_for(const struct api *api, const char *space)
@@ -33,7 +34,7 @@ int api_search(struct request *request, struct query query, hit_taker *take, voi
     struct queued_search queued;
     if (search_queue_enter(queue, request->space, &queued, &request->problem))
         return request->problem.status;
-    int status = search_run(api->search, &query, take, context, &searched->outcome, &request->problem);
+    int status = search_page(api->search, &query, take, context, &searched->outcome, &request->problem);
     search_queue_leave(queue, &queued);
     const struct problem *unused = &searched->outcome.unused_vector;
     return !status && has_own_vector && unused->status ? warn(request, "", unused, searched) : status;
@@ -61,6 +62,16 @@ void api_add_caveats(struct buffer *answer, const struct searched *searched)
     if (searched->is_limit_cut)
         api_warn(&warnings, "the limit is cut: a search ends after %d hits; narrow it by a filter, or list the notes",
                  LIMIT_MAX);
+    else if (searched->outcome.is_at_limit)
+        api_warn(&warnings, "there may be more: a search ends after %d hits; narrow it by a filter, or list the notes",
+                 LIMIT_MAX);
+    if (searched->outcome.is_page_cut)
+        api_warn(&warnings, "this page has ended before its limit, since its notes are large; ask for the next one");
+    if (searched->outcome.used_text_bytes)
+        api_warn(&warnings,
+                 "only the first %zu bytes of the query were used, since more would exceed the server's memory; use "
+                 "fewer words or a filter",
+                 searched->outcome.used_text_bytes);
     if (searched->warning)
         api_warn(&warnings, "%s", searched->warning);
     api_warn_of_filter(&warnings, &searched->filter, "left out");

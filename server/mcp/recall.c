@@ -4,6 +4,7 @@
 
 #include "common/service/json/json_value.h"
 #include "server/mcp/tools.h"
+#include "server/search/paging.h"
 
 #define RECALL_LIMIT_MAX 100 /* as in tools/recall.json */
 /* Of the memories in one answer. Clients refuse more than 25,000 tokens, and some count both forms of a result. */
@@ -17,7 +18,8 @@ struct recall {
 
     struct json_span hits[RECALL_LIMIT_MAX]; /* those of the page */
     size_t hit_count, limit;
-    size_t found; /* also one behind the page */
+    size_t found;                       /* also one behind the page */
+    size_t ranks[RECALL_LIMIT_MAX + 1]; /* of these */
 };
 
 /* ---- Arguments ---- */
@@ -42,7 +44,7 @@ static int read_arguments(struct json_span arguments, struct recall *recall, str
         tool_read_id(members.id.value, recall->arena, &recall->id, problem) ||
         read_part(&members.part, recall, problem) ||
         tool_take_empty_filters(&arguments, true, recall->arena, &empties, problem) ||
-        query_parse(arguments.bytes, arguments.length, recall->arena, query, problem) ||
+        paging_parse_query(arguments, recall->arena, query, problem) ||
         empties_join(&query->filter, empties, recall->arena, problem))
         return problem->status;
     if (recall->id && filter_conditions(&query->filter))
@@ -110,6 +112,7 @@ static int answer_with_note(const struct note *note, void *context, struct probl
 static int take_hit(const struct hit *hit, void *context, struct problem *problem)
 {
     struct recall *recall = context;
+    recall->ranks[recall->found] = hit->rank;
     if (recall->found++ == recall->limit)
         return 0;
     return write_memory(&hit->note, hit->score, recall->arena, &recall->hits[recall->hit_count++], problem);
@@ -142,7 +145,7 @@ static size_t divide_budget(struct recall *recall)
 
 static const char *why_nothing(const struct recall *recall)
 {
-    if (recall->query.offset)
+    if (recall->query.offset || paging_goes_on(&recall->query))
         return "There are no further memories. ";
     if (filter_conditions(&recall->query.filter))
         return "No memory fits. Try fewer filters: datetime and bbox pass only memories that have a time or a place, "
@@ -152,10 +155,22 @@ static const char *why_nothing(const struct recall *recall)
                               : "Nothing has been remembered yet. ";
 }
 
-static void answer_with_hits(struct recall *recall, const struct searched *searched)
+/* Of the first hit that the answer does not show; 0 if there is none. */
+static size_t next_rank(const struct recall *recall, const struct search_outcome *outcome)
+{
+    if (recall->hit_count < recall->found)
+        return recall->ranks[recall->hit_count];
+    return outcome->is_page_cut ? outcome->next_offset : 0;
+}
+
+static void answer_with_hits(struct recall *recall, struct searched *searched)
 {
     AUTO_BUFFER struct buffer hint = { 0 };
     size_t share = divide_budget(recall), cut_count = 0, end = recall->query.offset + recall->hit_count;
+    size_t next = next_rank(recall, &searched->outcome);
+    bool is_at_limit = end >= LIMIT_MAX || (searched->outcome.is_at_limit && !next);
+    searched->outcome.is_at_limit = searched->outcome.is_page_cut = false; /* the hint tells these */
+
     buffer_add(recall->result, "{\"memories\":[");
     for (size_t i = 0; i < recall->hit_count; i++) {
         struct excerpt excerpt = { share, .query = recall->query.text };
@@ -170,11 +185,15 @@ static void answer_with_hits(struct recall *recall, const struct searched *searc
                       cut_count);
     if (recall->query.limit > recall->limit)
         buffer_printf(&hint, "The limit is cut to %d. ", RECALL_LIMIT_MAX);
-    if (end >= LIMIT_MAX)
+    if (is_at_limit)
         buffer_printf(&hint, "A search ends after %d memories: reach others by filters, such as updated. ", LIMIT_MAX);
     else if (!recall->hit_count)
         buffer_add(&hint, why_nothing(recall));
-    end_result(recall->result, recall->hit_count < recall->found ? end : 0, &hint);
+    if (recall->query.cursor && next) {
+        paging_add_next(recall->result, &searched->outcome, next);
+        buffer_add(&hint, "There is more: repeat the call with next_cursor as its cursor. ");
+    }
+    end_result(recall->result, recall->query.cursor ? 0 : next, &hint);
 }
 
 int recall_call(struct request *request, struct json_span arguments, struct buffer *result, struct buffer *png)

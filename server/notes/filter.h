@@ -141,6 +141,8 @@ struct query {
     bool is_limit_cut;     /* the client has asked for hits beyond the first LIMIT_MAX */
     bool is_fuzzy;         /* words also find longer ones, and those with a typo */
     bool requires_phrases; /* a hit has all that the text has in quotes, or else the whole text */
+    const char *cursor;    /* or NULL: see server/search/paging.h, */
+    uint64_t fingerprint;  /* and this stands for all that decides the hits then */
 };
 
 /* "west,south,east,north", or with heights, as OGC API Features writes it. */
