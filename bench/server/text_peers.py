@@ -12,10 +12,11 @@ K1, B = 0.9, 0.3  # the server's parameters of BM25
 FLUSHED_NOTES = 200000
 
 
-def stop_words() -> list[str]:
-    """The server's English ones."""
+def stop_words(language: str = "english") -> list[str]:
+    """The server's."""
     source = (Path(__file__).parents[2] / "server/words/languages.c").read_text()
-    return "".join(re.findall(r'"(.*)"', source.split(".stop_words =")[1].split(",")[0])).split()
+    listed = source.split(f'.name = "{language}"')[1].split(".stop_words =")[1].split(",")[0]
+    return "".join(re.findall(r'"(.*)"', listed)).split()
 
 
 class Xapian:
