@@ -7,7 +7,7 @@
 #include "common/base/cleanup.h"
 #include "server/search/text_kernels.h"
 
-#define SPELLINGS 256
+#define SEGMENT_FORMAT_OF_MARKS 3 /* see spelling.h */
 #define FETCHED_AT_ONCE 32
 #define DENSE_SLOTS_MIN 256 /* with fewer, any list is cheaper */
 
@@ -17,7 +17,7 @@ struct lookup {
     unsigned capitals; /* that fit */
     bool needs_capitals;
     uint16_t facts[SPELLINGS]; /* what each spelling adds to those of a match */
-    size_t stem_count;
+    size_t stem_count, own_stem_count;
     struct posting_list lists[]; /* for each stem, by part */
 };
 
@@ -26,18 +26,30 @@ _Static_assert(LANGUAGES < 32, "each stem has a bit");
 /* A bit for each `enum capitals` with which a word is the one that is asked for. */
 static unsigned fitting_capitals(const struct term *term)
 {
-    enum capitals typed = term->spelling & SPELLING_CAPITALS;
+    enum capitals typed = term->spelling.typed & SPELLING_CAPITALS;
     if (term->role == ROLE_STOP_NAME || (term->role == ROLE_SHORT_NAME && typed == CAPITALS_SEVERAL))
         return 1u << typed;
     return term->role == ROLE_SHORT_NAME ? ~(1u << CAPITALS_NONE) : ~0u;
 }
 
-static void judge_spellings(struct lookup *lookup, unsigned typed)
+static bool has_older_spellings(const struct view *view)
 {
+    for (size_t i = 0; i < view->part_count; i++)
+        if (view->parts[i].segment->format < SEGMENT_FORMAT_OF_MARKS)
+            return true;
+    return false;
+}
+
+static void judge_spellings(struct lookup *lookup, const struct spelling *asked)
+{
+    uint8_t closeness[SPELLINGS];
+    spelling_judge(asked, has_older_spellings(lookup->view), closeness);
     for (unsigned capitals = 0; capitals <= SPELLING_CAPITALS; capitals++) {
+        uint16_t facts[MATCH_EXACT + 1];
+        for (enum closeness step = MATCH_SIMILAR; step <= MATCH_EXACT; step++)
+            facts[step] = (uint16_t)((likeness_of(step) | (lookup->capitals >> capitals & 1) * HAS_CAPITALS) * SHAPES);
         for (unsigned spelling = capitals; spelling < SPELLINGS; spelling += SPELLING_CAPITALS + 1)
-            lookup->facts[spelling] = lookup->capitals >> capitals & 1 ? HAS_CAPITALS * SHAPES : 0;
-        lookup->facts[(typed & ~SPELLING_CAPITALS) | capitals] |= HAS_SPELLING * SHAPES;
+            lookup->facts[spelling] = facts[closeness[spelling]];
     }
 }
 
@@ -48,6 +60,7 @@ static struct lookup *look_up(const struct view *view, enum section_kind kind, c
     if (!lookup)
         return NULL;
     lookup->view = view;
+    lookup->own_stem_count = term->own_stem_count;
     lookup->capitals = kind == SECTION_WORDS ? fitting_capitals(term) : ~0u;
     lookup->needs_capitals = term->role == ROLE_STOP_NAME;
     for (size_t stem = 0; stem < term->stem_count; stem++)
@@ -58,7 +71,7 @@ static struct lookup *look_up(const struct view *view, enum section_kind kind, c
                 lookup->stem_count = stem + 1;
         }
     if (lookup->stem_count)
-        judge_spellings(lookup, term->spelling);
+        judge_spellings(lookup, &term->spelling);
     return lookup;
 }
 
@@ -67,10 +80,16 @@ static const struct posting_list *list_of(const struct lookup *lookup, size_t st
     return &lookup->lists[stem * lookup->view->part_count + (size_t)(part - lookup->view->parts)];
 }
 
-static inline uint32_t add_occurrence(uint32_t facts, const struct lookup *lookup, size_t stem, uint32_t posting)
+/* The facts that a match by this stem can have. */
+static uint32_t facts_of_stem(const struct lookup *lookup, size_t stem)
 {
-    return (facts + ONE_OCCURRENCE) | lookup->facts[posting / SHAPES % SPELLINGS] | posting % SHAPES |
-           (stem ? BY_FOREIGN_STEM * SHAPES : 0);
+    enum closeness closest = stem < lookup->own_stem_count ? MATCH_FOLDED : MATCH_SIMILAR;
+    return (likeness_of(stem ? closest : MATCH_EXACT) | HAS_CAPITALS) * SHAPES;
+}
+
+static inline uint32_t add_occurrence(uint32_t facts, const struct lookup *lookup, uint32_t possible, uint32_t posting)
+{
+    return (facts + ONE_OCCURRENCE) | (lookup->facts[posting / SHAPES % SPELLINGS] & possible) | posting % SHAPES;
 }
 
 /* ---- Lists ---- */
@@ -80,7 +99,7 @@ static inline uint32_t add_occurrence(uint32_t facts, const struct lookup *looku
 static struct match *read_list(const struct lookup *lookup, size_t stem, struct view_part part,
                                const struct posting_list *list, struct match *end)
 {
-    uint32_t slot_count = part.segment->summary.count, facts = 0;
+    uint32_t slot_count = part.segment->summary.count, facts = 0, possible = facts_of_stem(lookup, stem);
     int64_t last = -1;
     for (size_t i = 0; i < list->count; i++) {
         uint32_t posting = list->items[i], slot = posting_slot(posting);
@@ -91,7 +110,7 @@ static struct match *read_list(const struct lookup *lookup, size_t stem, struct 
         if (!view_passes(&part, slot))
             continue;
         uint32_t is_new = slot != last;
-        facts = add_occurrence(facts & (is_new - 1), lookup, stem, posting);
+        facts = add_occurrence(facts & (is_new - 1), lookup, possible, posting);
         end += is_new;
         end[-1] = (struct match){ view_position(&part, slot), facts };
         last = slot;
@@ -241,11 +260,17 @@ static bool find_dense(struct matches *matches)
     struct dense_matches *dense = matches->dense = dense_new(view);
     if (!dense)
         return false;
-    for (size_t i = 0; i < lookup->stem_count * view->part_count; i++)
-        if (!dense_add_list(matches, &view->parts[i % view->part_count], &lookup->lists[i]))
-            return false;
-    size_t count =
-        text_kernel_best()->count(dense->planes[PLANE_LOW], dense->planes[PLANE_HIGH], bits_words(view->count));
+    size_t count = 0;
+    for (size_t stem = 0; stem < lookup->stem_count; stem++) {
+        for (const struct view_part *part = view->parts; part < view->parts + view->part_count; part++)
+            if (!dense_add_list(matches, part, list_of(lookup, stem, part)))
+                return false;
+        if (stem + 1 != lookup->own_stem_count && stem + 1 != lookup->stem_count)
+            continue;
+        count = text_kernel_best()->count(dense->planes[PLANE_LOW], dense->planes[PLANE_HIGH], bits_words(view->count));
+        if (stem < lookup->own_stem_count)
+            matches->own_count = count;
+    }
     if (count * DENSE_ONE_IN > view->count && !(dense->capitals & ~lookup->capitals))
         matches->count = count;
     else
@@ -260,7 +285,7 @@ static uint32_t facts_at(const struct lookup *lookup, struct spot spot)
         const struct posting_list *list = list_of(lookup, stem, spot.part);
         size_t at = posting_list_seek(list, spot.slot);
         for (; at < list->count && posting_slot(list->items[at]) == spot.slot; at++)
-            facts = add_occurrence(facts, lookup, stem, list->items[at]);
+            facts = add_occurrence(facts, lookup, facts_of_stem(lookup, stem), list->items[at]);
     }
     return facts;
 }
@@ -312,9 +337,12 @@ bool matches_find(struct matches *matches, const struct view *view, enum section
         return false;
     if (matches->dense)
         return true;
-    for (size_t stem = 0; stem < matches->lookup->stem_count; stem++)
+    for (size_t stem = 0; stem < matches->lookup->stem_count; stem++) {
         if (!list_stem(matches, stem))
             return false;
+        if (stem < matches->lookup->own_stem_count)
+            matches->own_count = matches->count;
+    }
     matches->kinds = kinds_in(matches);
     free(STEAL(matches->lookup));
     return true;

@@ -12,13 +12,22 @@
 #include "server/search/view.h"
 #include "server/words/terms.h"
 
-/* How a note's word is like that of the query, as flags. */
+/* How a note's word is like that of the query. It has a bit for each step of closeness above MATCH_SIMILAR, so the
+ * union of two likenesses has the closer one. */
 enum likeness {
-    HAS_SPELLING = 1,
-    HAS_CAPITALS = 2, /* those of a short name; any other word has them */
-    BY_FOREIGN_STEM = 4,
-    LIKENESSES = 8,
+    HAS_CAPITALS = 1, /* those of a short name; any other word has them */
+    LIKENESSES = 2 << (MATCH_EXACT - MATCH_SIMILAR),
 };
+
+static inline unsigned likeness_of(enum closeness closeness)
+{
+    return (2u << (closeness - MATCH_SIMILAR)) - 2;
+}
+
+static inline enum closeness closeness_in(unsigned likeness)
+{
+    return MATCH_SIMILAR + (unsigned)(31 - __builtin_clz(likeness | HAS_CAPITALS));
+}
 
 #define ONE_OCCURRENCE (SHAPES * LIKENESSES)
 
@@ -72,6 +81,7 @@ struct dense_matches {
 /* All zero is an empty one. */
 struct matches {
     size_t count;
+    size_t own_count;            /* without those by a stem of another language */
     unsigned kinds;              /* a bit for each kind of shape that may occur */
     struct match *items;         /* by ascending position; NULL if they are dense */
     struct dense_matches *dense; /* or NULL */
@@ -115,7 +125,7 @@ static inline bool matches_reach(const struct matches *matches, size_t *at, uint
     return *at < matches->count && matches->items[*at].position == position;
 }
 
-/* ---- variants.c: the notes that have a word only nearly: within a longer one, with a typo, or in parts ---- */
+/* ---- variants.c: the notes with a MATCH_PART of a word: within a longer one, with a typo, or in parts ---- */
 
 /* Some notes of a view. All zero is an empty set. */
 struct note_set {
@@ -128,11 +138,19 @@ static inline bool note_set_has(const struct note_set *set, uint32_t position)
     return set->count && bits_has(set->bits, position);
 }
 
-/* Adds the notes that have all words of the text, in their own text or their tags. False if memory runs out. */
+/* Adds the notes that may have all words of the text by MATCH_REQUIRED, in their own text or their tags. False if
+ * memory runs out. */
 bool note_set_add_having(struct note_set *set, const struct view *view, struct splitter *splitter, const char *text);
+
+/* Each includes those before it. */
+enum leniency {
+    WITH_PREFIXES, /* and parts */
+    WITH_TYPOS,
+    WITH_SHORT_NAMES, /* of three letters, as prefixes */
+};
 
 /* Adds the notes with a variant of the term's word. False if memory runs out. */
 bool note_set_add_variants(struct note_set *set, const struct view *view, struct splitter *splitter,
-                           const struct term *term, bool with_typos);
+                           const struct term *term, enum leniency leniency);
 
 #endif

@@ -3,14 +3,15 @@
 
 #include <ctype.h>
 #include <sys/param.h>
+#include <utf8proc.h>
 
 #include "common/base/array.h"
 #include "common/base/cleanup.h"
-#include "common/base/utf8.h"
 #include "server/store/rows.h"
 
 #define PHRASE_BYTES_MAX 1024
-#define OCCURRENCES_MAX 256 /* of a phrase's letters are examined in one text */
+#define OCCURRENCES_MAX 256 /* of a phrase are examined in one text, */
+#define COMPARISONS_MAX 16  /* and beyond these, so many letters for each of its own */
 #define IDENTIFIER_BYTES_MIN 7
 #define LONE_WORD_BYTES_MIN 4
 #define PLAIN_GAIN 0.01f /* less than a question loses, or half a year of age */
@@ -26,11 +27,31 @@
 
 enum gap { GAP_NONE, GAP_PART, GAP_SIGNS, GAP_SPACE };
 
-enum closeness {
+/* The signs that make another word of a word, as bits: those behind it, and then those before a number. */
+#define SIGNS "+#-*"
+enum { SIGN_NEGATIVE = 1 << (sizeof SIGNS - 1), SIGN_POSITIVE = SIGN_NEGATIVE << 1 };
+
+/* Those of amounts, which may stand on either side, also with a space. */
+static const char *const units[] = { "%", "$", "€", "£", "¥", "₹", "₩", "°" };
+
+struct detail {
+    uint8_t gap;   /* before the letter */
+    char sequel;   /* with which the letter may be spelled out */
+    uint8_t signs; /* of the word that it ends */
+    uint8_t units; /* around the number that it ends, a bit for each */
+};
+
+/* The order of the notes that have a phrase. */
+enum rank {
     ABSENT,
     SAME_WORDS, /* 1.2.3 in 1-2-3 */
     EMBEDDED,   /* in 1.2.3.4 */
     VERBATIM,
+};
+
+struct finding {
+    enum closeness closeness; /* of its words */
+    enum rank rank;
 };
 
 /* ---- Transcripts ---- */
@@ -38,27 +59,95 @@ enum closeness {
 static void transcript_clear(struct transcript *transcript)
 {
     buffer_clear(&transcript->letters);
-    buffer_clear(&transcript->gaps);
+    buffer_clear(&transcript->details);
     buffer_clear(&transcript->literal);
+}
+
+static struct detail *details_of(const struct transcript *transcript)
+{
+    return (struct detail *)transcript->details.data;
+}
+
+/* That of the last letter, or one that nobody reads. */
+static struct detail *last_detail(const struct transcript *transcript, struct detail *spare)
+{
+    size_t count = transcript->details.length / sizeof *spare;
+    return count ? details_of(transcript) + count - 1 : spare;
 }
 
 static void add_letters(struct transcript *transcript, enum gap gap, struct key folded)
 {
-    uint8_t *gaps = folded.length ? (uint8_t *)buffer_extend(&transcript->gaps, folded.length) : NULL;
-    if (!gaps)
+    size_t bytes = folded.length * sizeof(struct detail);
+    struct detail *details = bytes ? (void *)buffer_extend(&transcript->details, bytes) : NULL;
+    if (!details)
         return;
-    memset(gaps, GAP_NONE, folded.length);
-    *gaps = (uint8_t)gap;
+    memset(details, 0, bytes);
+    details->gap = (uint8_t)gap;
     buffer_add_bytes(&transcript->letters, folded.bytes, folded.length);
     buffer_add_bytes(&transcript->literal, folded.bytes, folded.length);
 }
 
 static void add_folded(struct transcript *transcript, enum gap gap, struct key typed)
 {
-    struct letters folded = { 0 }, plain = { 0 };
+    struct letters folded = { 0 };
     fold_cases(typed, &folded);
-    fold_marks(letters_key(&folded), &plain);
-    add_letters(transcript, gap, letters_key(&plain));
+
+    /* Piece by piece, each up to an umlaut. */
+    const char *end = folded.bytes + folded.length;
+    for (const char *begin = folded.bytes, *at = begin; at < end;) {
+        char sequel = (signed char)*at > 0 ? (at++, 0) : umlaut_sequel(read_character(&at));
+        if (!sequel && at < end)
+            continue;
+        struct letters plain = { 0 };
+        fold_marks((struct key){ begin, (size_t)(at - begin) }, &plain);
+        add_letters(transcript, begin == folded.bytes ? gap : GAP_NONE, letters_key(&plain));
+        if (sequel)
+            last_detail(transcript, &(struct detail){ 0 })->sequel = sequel;
+        begin = at;
+    }
+}
+
+/* Each character is a word. */
+static void add_unspaced(struct transcript *transcript, const struct word *run)
+{
+    for (const char *at = run->begin; at < run->end;) {
+        const char *begin = at;
+        int32_t character = read_character(&at);
+        add_letters(transcript, GAP_SPACE, (struct key){ begin, (size_t)(at - begin) });
+        if (other_kana(character) < character && !transcript->details.failed && !transcript->letters.failed) {
+            char *added = transcript->letters.data + transcript->letters.length - (at - begin);
+            utf8proc_encode_char(other_kana(character), (uint8_t *)added);
+        }
+    }
+}
+
+static unsigned units_around(const char *text, const struct word *number)
+{
+    const char *before = number->begin - (number->begin > text && number->begin[-1] == ' ');
+    const char *behind = number->end + (*number->end == ' ');
+    unsigned found = 0;
+    for (size_t i = 0; i < ARRAY_COUNT(units); i++) {
+        size_t length = strlen(units[i]);
+        bool is_before = (size_t)(before - text) >= length && !memcmp(before - length, units[i], length);
+        found |= (unsigned)(is_before || !strncmp(behind, units[i], length)) << i;
+    }
+    return found;
+}
+
+/* `behind` is the end of the word before it. */
+static void note_signs(struct detail *last, const char *text, const char *behind, const struct word *word)
+{
+    if (word->sign)
+        last->signs = (uint8_t)(1 << (strchr(SIGNS, word->sign) - SIGNS));
+    if (!word->digits)
+        return;
+    last->units = (uint8_t)units_around(text, word);
+
+    /* Not the hyphen of 3-5 or OPS-123; but words without spaces touch their numbers. */
+    const char *sign = word->begin - (word->begin > behind);
+    bool stands_free = sign > behind || sign == text || (signed char)sign[-1] < 0;
+    if (stands_free && isdigit((unsigned char)*word->begin))
+        last->signs |= (*sign == '-') * SIGN_NEGATIVE | (*sign == '+') * SIGN_POSITIVE;
 }
 
 static void add_signs(struct buffer *literal, const char *at, const char *end)
@@ -83,7 +172,14 @@ static enum gap gap_between(const char *at, const char *end)
     return is_joined ? GAP_SIGNS : GAP_SPACE;
 }
 
-/* In scripts without spaces, each character is a word. False if memory runs out. */
+/* False if memory has run out. */
+static bool end_transcript(struct transcript *transcript)
+{
+    buffer_add_bytes(&transcript->details, &(struct detail){ .gap = GAP_SPACE }, sizeof(struct detail));
+    return !transcript->letters.failed && !transcript->details.failed && !transcript->literal.failed;
+}
+
+/* False if memory runs out. */
 static bool transcribe(struct transcript *transcript, const char *text)
 {
     AUTO_BUFFER struct buffer copy = { 0 };
@@ -99,12 +195,12 @@ static bool transcribe(struct transcript *transcript, const char *text)
             add_folded(transcript, i ? GAP_PART : gap, parts[i]);
         if (!count && !word.is_unspaced)
             (word.is_ascii ? add_letters : add_folded)(transcript, gap, letters_key(&word.letters));
-        for (const char *at = word.begin; word.is_unspaced && at < word.end; at += utf8_announced_bytes(*at))
-            add_letters(transcript, GAP_SPACE, (struct key){ at, utf8_announced_bytes(*at) });
+        if (word.is_unspaced)
+            add_unspaced(transcript, &word);
+        note_signs(last_detail(transcript, &(struct detail){ 0 }), text, behind, &word);
     }
     add_signs(&transcript->literal, behind, behind + strlen(behind));
-    buffer_add_bytes(&transcript->gaps, &(uint8_t){ GAP_SPACE }, 1);
-    return !transcript->letters.failed && !transcript->gaps.failed && !transcript->literal.failed;
+    return end_transcript(transcript);
 }
 
 /* A text may not run two words of a phrase together, nor have a space within one, except between digits. */
@@ -113,25 +209,82 @@ static bool gap_fits(enum gap wanted, enum gap found, char letter)
     return found == GAP_NONE ? wanted <= GAP_PART : wanted || found != GAP_SPACE || isdigit((unsigned char)letter);
 }
 
-static bool has_words(const struct transcript *text, const struct transcript *phrase)
+/* A letter of a transcript. */
+struct cursor {
+    const char *letter;
+    const struct detail *detail;
+};
+
+static struct cursor cursor_at(const struct transcript *transcript, size_t at)
 {
-    size_t length = phrase->letters.length, left = OCCURRENCES_MAX;
-    const char *letters = text->letters.data, *gaps = text->gaps.data, *wanted = phrase->letters.data;
-    for (size_t at = 0; at + length <= text->letters.length && left; at++) {
-        if (letters[at] != *wanted || !gaps[at] || !gaps[at + length] || memcmp(letters + at, wanted, length))
-            continue;
-        for (size_t i = 0; gap_fits(phrase->gaps.data[i], gaps[at + i], wanted[i]);)
-            if (++i == length)
-                return true;
-        left--;
-    }
-    return false;
+    return (struct cursor){ transcript->letters.data + at, details_of(transcript) + at };
 }
 
-static enum closeness closeness_of(const struct transcript *text, const struct phrase *phrase)
+static void advance(struct cursor *cursor)
 {
-    if (!has_words(text, &phrase->transcript))
-        return ABSENT;
+    cursor->letter++;
+    cursor->detail++;
+}
+
+/* How often the letter follows within the word. */
+static size_t count_next(struct cursor cursor, char letter)
+{
+    size_t count = 0;
+    while (!cursor.detail[count + 1].gap && cursor.letter[count + 1] == letter)
+        count++;
+    return count;
+}
+
+/* Moves from the u of "ue" to its e, if the other side has an ü. */
+static void pass_sequel(struct cursor *cursor, struct cursor other)
+{
+    char sequel = other.detail->sequel;
+    if (sequel && !cursor->detail->sequel && count_next(*cursor, sequel) > count_next(other, sequel))
+        advance(cursor);
+}
+
+/* A text may have signs that the phrase lacks, and may omit a plus before a number. */
+static bool signs_fit(unsigned wanted, unsigned found)
+{
+    return !(wanted & ~found & ~(unsigned)SIGN_POSITIVE) && !(wanted & SIGN_POSITIVE && found & SIGN_NEGATIVE);
+}
+
+/* Transcripts are folded, so no match is closer than MATCH_FOLDED. */
+static enum closeness closeness_at(struct cursor found, const struct transcript *phrase, size_t *compared)
+{
+    enum closeness closeness = MATCH_FOLDED;
+    unsigned wanted_units = 0, found_units = 0;
+    for (struct cursor wanted = cursor_at(phrase, 0); *wanted.letter; advance(&wanted), advance(&found)) {
+        ++*compared;
+        if (*found.letter != *wanted.letter || !gap_fits(wanted.detail->gap, found.detail->gap, *wanted.letter))
+            return MATCH_NONE;
+        pass_sequel(&found, wanted);
+        pass_sequel(&wanted, found);
+        if (!signs_fit(wanted.detail->signs, found.detail->signs))
+            closeness = MATCH_SIMILAR;
+        wanted_units |= wanted.detail->units;
+        found_units |= found.detail->units;
+    }
+    if (!found.detail->gap)
+        return MATCH_NONE;
+    return wanted_units & ~found_units ? MATCH_SIMILAR : closeness;
+}
+
+static enum closeness closeness_of(const struct transcript *text, const struct transcript *phrase)
+{
+    enum closeness closest = MATCH_NONE;
+    size_t compared = 0, most = COMPARISONS_MAX * text->letters.length + OCCURRENCES_MAX * phrase->letters.length;
+    for (size_t at = 0; at < text->letters.length && closest < MATCH_FOLDED && compared < most; at++) {
+        if (text->letters.data[at] != *phrase->letters.data || !details_of(text)[at].gap)
+            continue;
+        enum closeness closeness = closeness_at(cursor_at(text, at), phrase, &compared);
+        closest = MAX(closest, closeness);
+    }
+    return closest;
+}
+
+static enum rank rank_of(const struct transcript *text, const struct phrase *phrase)
+{
     size_t count = 0;
     const char *first = text->literal.data, *wanted = phrase->transcript.literal.data;
     for (const char *at = first; count < OCCURRENCES_MAX && (at = strstr(at, wanted)); at++, count++) {
@@ -169,6 +322,14 @@ static struct key trim(const char *begin, const char *end)
     return (struct key){ begin, (size_t)(end - begin) };
 }
 
+static bool has_parts(const struct transcript *transcript)
+{
+    for (size_t i = 0; i < transcript->letters.length; i++)
+        if (details_of(transcript)[i].gap == GAP_PART)
+            return true;
+    return false;
+}
+
 /* A lone word is left to BM25, unless it has signs, or notes may have it in pieces: .env, 1250, getUserById. */
 static bool is_worth_comparing(const struct phrase *phrase, struct key typed)
 {
@@ -176,7 +337,7 @@ static bool is_worth_comparing(const struct phrase *phrase, struct key typed)
     if (phrase->words != 1 || phrase->kind == PHRASE_QUOTED || transcript->literal.length > transcript->letters.length)
         return phrase->words;
     return typed.length >= LONE_WORD_BYTES_MIN && phrase->kind == PHRASE_SOLE &&
-           (has_any(typed, "0123456789") || memchr(transcript->gaps.data, GAP_PART, transcript->gaps.length));
+           (has_any(typed, "0123456789") || has_parts(transcript));
 }
 
 static int add_phrase(struct phrases *phrases, enum phrase_kind kind, struct key typed, struct problem *problem)
@@ -195,8 +356,8 @@ static int add_phrase(struct phrases *phrases, enum phrase_kind kind, struct key
     if (!text || !transcribe(&phrase->transcript, text))
         return problem_no_memory(problem);
     for (size_t i = 0; i < phrase->transcript.letters.length; i++) {
-        phrase->words += phrase->transcript.gaps.data[i] > GAP_PART;
-        if (i && kind == PHRASE_SOLE && phrase->transcript.gaps.data[i] == GAP_SPACE)
+        phrase->words += details_of(&phrase->transcript)[i].gap > GAP_PART;
+        if (i && kind == PHRASE_SOLE && details_of(&phrase->transcript)[i].gap == GAP_SPACE)
             phrase->kind = PHRASE_PLAIN;
     }
     if (!is_worth_comparing(phrase, typed))
@@ -298,10 +459,18 @@ void phrases_clear(struct phrases *phrases)
 
 bool phrases_quote(const struct phrases *phrases, const struct word *word)
 {
+    if (!phrases->count || phrases->items->kind != PHRASE_QUOTED) /* quoted ones come first */
+        return false;
     __attribute__((cleanup(transcript_clear))) struct transcript alone = { 0 };
-    add_folded(&alone, GAP_SPACE, letters_key(&word->letters));
-    array_each_while(phrases->items, phrases->count, phrase, alone.letters.length && alone.gaps.length)
-        if (phrase->kind == PHRASE_QUOTED && has_words(&phrase->transcript, &alone))
+    if (!word->is_unspaced)
+        add_folded(&alone, GAP_SPACE, letters_key(&word->letters));
+    else if (word->end - word->begin <= PHRASE_BYTES_MAX)
+        add_unspaced(&alone, word);
+    if (!end_transcript(&alone) || !alone.letters.length)
+        return false;
+
+    array_each(phrases->items, phrases->count, phrase)
+        if (phrase->kind == PHRASE_QUOTED && closeness_of(&phrase->transcript, &alone))
             return true;
     return false;
 }
@@ -316,7 +485,7 @@ void phrases_weigh(struct phrases *phrases, float rarest_word, float unreached)
             unreached += phrase->bonus = rarest_word * (float)(phrase->words * phrase->words);
         else if (phrase->kind == PHRASE_PLAIN)
             unreached *= 1 + (phrase->gain = PLAIN_GAIN);
-    /* Each step of closeness outweighs all else. */
+    /* Each rank outweighs all else. */
     array_each(phrases->items, phrases->count, phrase)
         if (phrase->kind < PHRASE_IDENTIFIER)
             phrase->bonus = VERBATIM * unreached;
@@ -331,7 +500,7 @@ float phrases_bound(const struct phrases *phrases, uint32_t position, float scor
 }
 
 /* A phrase lies within the text, or within one value of a tag. */
-static void compare_note(const struct phrases *phrases, uint32_t position, enum closeness found[PHRASES_MAX])
+static void compare_note(const struct phrases *phrases, uint32_t position, struct finding found[PHRASES_MAX])
 {
     AUTO_ARENA struct arena arena = { 0 };
     struct database *database = &phrases->reader->database;
@@ -342,25 +511,28 @@ static void compare_note(const struct phrases *phrases, uint32_t position, enum 
         __attribute__((cleanup(transcript_clear))) struct transcript transcript = { 0 };
         if (!transcribe(&transcript, field ? note.tags[field - 1].value : note.text))
             database_fail(database, SQLITE_NOMEM);
-        for (size_t i = 0; i < phrases->count && !database->failure; i++)
-            if (note_set_has(&phrases->items[i].candidates, position)) {
-                enum closeness closeness = closeness_of(&transcript, &phrases->items[i]);
-                found[i] = MAX(found[i], closeness);
-            }
+        for (size_t i = 0; i < phrases->count && !database->failure; i++) {
+            const struct phrase *phrase = &phrases->items[i];
+            if (!note_set_has(&phrase->candidates, position))
+                continue;
+            enum closeness closeness = closeness_of(&transcript, &phrase->transcript);
+            enum rank rank = closeness ? rank_of(&transcript, phrase) : ABSENT;
+            found[i] = (struct finding){ MAX(found[i].closeness, closeness), MAX(found[i].rank, rank) };
+        }
     }
 }
 
 float phrases_add_bonus(struct phrases *phrases, uint32_t position, float score)
 {
-    enum closeness found[PHRASES_MAX] = { ABSENT };
+    struct finding found[PHRASES_MAX] = { 0 };
     if (phrases_concern(phrases, position) &&
         (!phrases->are_required || (phrases->cost += cost_of(phrases, position)) <= COST_MAX))
         compare_note(phrases, position, found);
     float bonus = 0;
     for (size_t i = 0; i < phrases->count; i++) {
-        if (!found[i] && phrases->are_required && phrases->items[i].kind == PHRASE_QUOTED)
+        if (found[i].closeness < MATCH_REQUIRED && phrases->are_required && phrases->items[i].kind == PHRASE_QUOTED)
             return 0;
-        bonus += (phrases->items[i].bonus + phrases->items[i].gain * score) * ((float)found[i] / VERBATIM);
+        bonus += (phrases->items[i].bonus + phrases->items[i].gain * score) * ((float)found[i].rank / VERBATIM);
     }
     return score + bonus;
 }

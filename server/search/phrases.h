@@ -14,7 +14,7 @@
 /* A text as phrases are compared. */
 struct transcript {
     struct buffer letters; /* of all words, folded, with nothing between them */
-    struct buffer gaps;    /* what stands before each of these bytes, and behind the last */
+    struct buffer details; /* for each of these bytes, and behind the last: what folding has left out */
     struct buffer literal; /* the folded words with the signs around them, and single spaces */
 };
 

@@ -89,14 +89,9 @@ static void draw_patterns(struct bounding *bounding)
     }
 }
 
-static float greatest_rarity(const struct query_word *word)
-{
-    return MAX(word->weights[false].rarity, word->weights[true].rarity);
-}
-
 static float greatest_score(const struct query_word *word)
 {
-    return greatest_rarity(word) + TAG_WORTH * word->tag_rarity + word->variant_score;
+    return word_rarity(word) + TAG_WORTH * word->tag_rarity + word->variant_score;
 }
 
 /* Of a note with so many of the query's words, and all its dates; never 0. */
@@ -125,7 +120,8 @@ static float prepare_word(const struct bounding *bounding, const struct query_wo
 {
     *state = (struct word_state){ .word = word };
     for (unsigned likeness = 0; likeness < LIKENESSES; likeness++)
-        state->weights[likeness] = bounding->scale * weight_by_likeness(word, likeness)->rarity * worth_of(likeness);
+        state->weights[likeness] =
+            bounding->scale * weight_by_likeness(word, likeness)->rarity * worth_by_likeness(word, likeness);
     float share = 0, answer_share = 0;
     for (unsigned kind = 0; word_reach(word) && kind < SHAPE_KINDS; kind++)
         if (word->in_texts.kinds >> kind & 1) {
@@ -133,7 +129,7 @@ static float prepare_word(const struct bounding *bounding, const struct query_wo
             answer_share = MAX(answer_share, bounding->shares[kind]);
         }
     if (answer_share <= FAINT_SHARE && bounding->query->word_count <= FAINT_WORDS_MAX)
-        return answer_share * greatest_rarity(word);
+        return answer_share * word_rarity(word);
     state->share = share;
     state->answer_share = answer_share;
     return 0;
@@ -258,7 +254,7 @@ static void lend_dense(struct bounding *bounding, const struct word_state *state
     const uint64_t *low = dense->planes[PLANE_LOW] + first, *high = dense->planes[PLANE_HIGH] + first;
     struct borrowers borrowers;
     find_borrowers(&borrowers, low, high, dense->planes[PLANE_ASKS] + first);
-    float rarity = greatest_rarity(state->word), least = rarity * dense->worths[1], most = rarity * dense->worths[3];
+    float rarity = word_rarity(state->word), least = rarity * dense->worths[1], most = rarity * dense->worths[3];
     const float scores[] = { state->share * least, state->share * most, state->answer_share * most };
     add_steps(bounding, borrowers.near, borrowers.near_high, borrowers.answers, scores);
 }
@@ -276,7 +272,7 @@ static void add_dense(struct bounding *bounding, const struct word_state *state,
     const uint64_t *low = dense->planes[PLANE_LOW] + first, *high = dense->planes[PLANE_HIGH] + first;
     uint64_t highest[WINDOW_WORDS];
     intersect(highest, low, high);
-    float rarity = greatest_rarity(state->word);
+    float rarity = word_rarity(state->word);
     const float scores[] = { rarity * dense->worths[1], rarity * dense->worths[2], rarity * dense->worths[3] };
     add_steps(bounding, in_texts, high, highest, scores);
     if (state->share > 0)
@@ -338,9 +334,10 @@ static void add_word(struct bounding *bounding, struct word_state *state)
         add_variants(bounding, word);
     if (!word->in_texts.count)
         return;
+    uint64_t excused = word->is_term ? 0 : UINT64_MAX;
     for (size_t i = 0; i < WINDOW_WORDS; i++) {
         window->hits[i] |= in_texts[i];
-        window->complete[i] &= in_texts[i];
+        window->complete[i] &= in_texts[i] | excused;
     }
     if (word->in_texts.dense)
         add_dense(bounding, state, in_texts);

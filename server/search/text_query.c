@@ -7,14 +7,17 @@
 #include "common/base/cleanup.h"
 #include "server/index/text/inverted.h"
 
-#define OTHER_CAPITALS 0.8f    /* what a short name counts without its capitals */
-#define FOREIGN_STOP_WORD 0.3f /* its language is only a guess */
+#define OTHER_CAPITALS 0.8f      /* what a short name counts without its capitals */
+#define UNSPACED_REPETITION 0.4f /* a character recurs in many other words */
 
 /* What a variant is worth, where the word itself has about 0.5: if no note has that word, and otherwise. */
 #define CORRECTION_WORTH 0.35f
 #define VARIANT_WORTH 0.12f
 #define FAINT_WORTH 1e-5f
+#define LONE_SIMILAR_SHARE 1e-4f
+#define LONE_PIECE_SHARE 1e-5f
 #define VARIED_WORDS_MAX 16
+#define PARTS_MAX 128
 #define TYPO_NOTES_MAX 10 /* a word of more notes is spelt right; in a longer query, that of any note */
 #define TIME_SAMPLES 32
 
@@ -37,8 +40,9 @@ struct parsing {
     struct dictionary text_stems, tag_stems; /* that were looked up */
     struct splitter *splitter;
     const struct phrases *phrases;
-    size_t words_to_vary, typo_notes_max;
-    bool has_keyword;
+    size_t words_to_vary;
+    size_t parts; /* that were tried */
+    bool is_brief, has_keyword, has_parts;
 };
 
 static void parsing_clear(struct parsing *parsing)
@@ -54,12 +58,12 @@ static void word_clear(struct query_word *word)
     free(word->variants.bits);
 }
 
-/* Leaves out the stems that an earlier word has had. In tags, only the first one counts. */
+/* Leaves out the stems that an earlier word has had. Tags have none of other languages. */
 static bool find_once(struct parsing *parsing, enum section_kind kind, const struct term *term, struct matches *matches)
 {
     struct dictionary *known = kind == SECTION_WORDS ? &parsing->text_stems : &parsing->tag_stems;
     uint32_t stems = 0;
-    for (size_t stem = 0; stem < (kind == SECTION_WORDS ? term->stem_count : 1); stem++) {
+    for (size_t stem = 0; stem < (kind == SECTION_WORDS ? term->stem_count : term->own_stem_count); stem++) {
         size_t count = known->count;
         if (dictionary_add(known, term->stems[stem]) == NO_KEY)
             return false;
@@ -69,45 +73,64 @@ static bool find_once(struct parsing *parsing, enum section_kind kind, const str
 }
 
 /* A rare word tells what a longer passage is about. */
-static struct weight weight_of(float rarity, bool is_lent)
+static uint32_t reach_of(float rarity, bool is_lent)
 {
-    return (struct weight){ rarity, !is_lent ? 0 : rarity >= PASSAGE_RARITY_MIN ? PASSAGE_NOTES : CONTEXT_NOTES };
+    if (!is_lent)
+        return 0;
+    return rarity >= PASSAGE_RARITY_MIN ? PASSAGE_NOTES : CONTEXT_NOTES;
 }
 
-static void weigh(const struct view *view, enum role role, struct query_word *word)
+static void weigh(const struct view *view, const struct term *term, struct query_word *word)
 {
     size_t count = word->in_texts.count, others = 0;
-    for (size_t i = 0; role == ROLE_SHORT_NAME && !word->in_texts.dense && i < count; i++)
+    for (size_t i = 0; term->role == ROLE_SHORT_NAME && !word->in_texts.dense && i < count; i++)
         others += !(match_likeness(word->in_texts.items[i]) & HAS_CAPITALS);
-    float rarity = rarity_of(view, count), trust = role == ROLE_FOREIGN_STOP_WORD ? FOREIGN_STOP_WORD : 1;
+    float rarity = rarity_of(view, count);
     bool is_lent = count < COMMON_NOTES_MIN || rarity > COMMON_RARITY;
-    /* "Will" is rare, however many notes have "will". */
-    if (others < count)
-        word->weights[true] = weight_of(rarity_of(view, count - others) * trust, is_lent);
-    if (others)
-        word->weights[false] = weight_of(rarity * (others < count ? OTHER_CAPITALS : 1), is_lent);
-    /* A word is no rarer in tags than it is in texts. */
-    if (word->in_tags.count) {
-        word->tag_rarity = rarity_of(view, MAX(count, word->in_tags.count));
-        word->foreign_score_max = TAG_WORTH * word->tag_rarity;
+
+    /* "Will" is rare, however many notes have "will"; and "Daniel", however many have "Daniela". */
+    if (others < count) {
+        float with_similar = term->share * rarity_of(view, count - others);
+        float alone = term->share * rarity_of(view, MIN(count - others, word->in_texts.own_count ?: count));
+        word->weights[true] = (struct weight){ alone, reach_of(with_similar, is_lent) };
+        word->similar_worth *= with_similar / alone;
     }
+    if (others) {
+        rarity *= others < count ? OTHER_CAPITALS : 1;
+        word->weights[false] = (struct weight){ rarity, reach_of(rarity, is_lent) };
+    }
+
+    /* A word is no rarer in tags than it is in texts. A similar word gives less, however short its note is. */
+    if (word->in_tags.count)
+        word->tag_rarity = term->share * rarity_of(view, MAX(count, word->in_tags.count));
+    if (word->in_tags.count && count)
+        word->similar_worth = MIN(word->similar_worth, TAG_WORTH * word->tag_rarity / word_rarity(word));
 }
 
 /* The fewer notes have the word itself, the more variants are tried, so a filter never loses one. */
+static enum leniency leniency_for(const struct parsing *parsing, size_t notes)
+{
+    if (parsing->is_brief)
+        return notes <= TYPO_NOTES_MAX ? WITH_SHORT_NAMES : WITH_PREFIXES;
+    return notes ? WITH_PREFIXES : WITH_TYPOS;
+}
+
 static bool add_variants(struct parsing *parsing, const struct term *term, struct query_word *word)
 {
-    if (!parsing->words_to_vary || !term->word || term->stop_bit)
+    if (!parsing->words_to_vary || !term->word || term->stop_bit || term->role == ROLE_PIECE)
         return true;
-    parsing->words_to_vary--;
+    if (term->word->is_unspaced && term->has_parts)
+        return true;
+    parsing->words_to_vary -= !term->word->is_unspaced;
     const struct view *view = parsing->query->view;
     size_t count = MAX(word->in_texts.count, word->in_tags.count);
     if (count < MIN(LIMIT_MAX, view->count) && !phrases_quote(parsing->phrases, term->word) &&
-        !note_set_add_variants(&word->variants, view, parsing->splitter, term, count <= parsing->typo_notes_max))
+        !note_set_add_variants(&word->variants, view, parsing->splitter, term, leniency_for(parsing, count)))
         return false;
     word->is_known = count;
     if (word->variants.count)
-        word->variant_score =
-            rarity_of(view, MAX(count, word->variants.count)) * (count ? VARIANT_WORTH : CORRECTION_WORTH);
+        word->variant_score = rarity_of(view, MAX(count, word->variants.count)) * term->share *
+                              (count ? VARIANT_WORTH : CORRECTION_WORTH);
     return true;
 }
 
@@ -117,20 +140,24 @@ static bool add_word(struct parsing *parsing, const struct term *term, bool may_
     if (!ARRAY_RESERVE(query->words, query->word_capacity, query->word_count + 1))
         return false;
     struct query_word *word = &query->words[query->word_count++];
-    *word = (struct query_word){ .foreign_score_max = INFINITY };
+    *word = (struct query_word){ .similar_worth = worth_of(MATCH_SIMILAR),
+                                 .repetition = term->word && term->word->is_unspaced ? UNSPACED_REPETITION : 1,
+                                 .is_term = term->role != ROLE_FOREIGN_STOP_WORD && term->role != ROLE_PIECE,
+                                 .is_part = term->role == ROLE_CHARACTER || term->role == ROLE_PIECE };
     bool is_new = dictionary_find(&parsing->text_stems, term->stems[0]) == NO_KEY;
     if (!find_once(parsing, SECTION_WORDS, term, &word->in_texts) ||
         (may_be_tag && !find_once(parsing, SECTION_TAG_WORDS, term, &word->in_tags)) ||
         (may_be_tag && is_new && !add_variants(parsing, term, word)))
         return false;
+    word->is_certain = word->in_texts.own_count || word->in_tags.count;
     if (word->in_tags.count == query->view->count) { /* it tells no notes apart */
         matches_clear(&word->in_tags);
-        word->foreign_score_max = 0;
+        word->similar_worth = 0;
         query->hits_all = true;
     }
-    query->terms += word->in_texts.count > 0;
+    query->terms += word->in_texts.count && word->is_term;
     if (word->in_texts.count || word->in_tags.count || word->variants.count)
-        weigh(query->view, term->role, word);
+        weigh(query->view, term, word);
     else
         word_clear(&query->words[--query->word_count]);
     return true;
@@ -143,13 +170,23 @@ static bool take_keyword(const struct term *term, void *context)
     if (term->role == ROLE_STOP_WORD)
         return true;
     parsing->has_keyword |= term->role != ROLE_STOP_NAME;
+    parsing->has_parts |= term->has_parts;
     return add_word(parsing, term, term->role != ROLE_FOREIGN_STOP_WORD);
+}
+
+static bool take_part(const struct term *term, void *context)
+{
+    struct parsing *parsing = context;
+    if (++parsing->parts > PARTS_MAX)
+        return false;
+    return phrases_quote(parsing->phrases, term->word) || add_word(parsing, term, term->role == ROLE_CHARACTER);
 }
 
 static bool take_any_word(const struct term *term, void *context)
 {
     struct term keyword = *term;
     keyword.role = ROLE_KEYWORD;
+    keyword.share = 1;
     return add_word(context, &keyword, false);
 }
 
@@ -162,6 +199,27 @@ static bool add_words(struct parsing *parsing, const char *text)
         return true;
     dictionary_clear(&parsing->text_stems);
     return splitter_split(parsing->splitter, text, SPLIT_QUERY, take_any_word, parsing);
+}
+
+/* After the words, so that none of these is taken for a mere part of another one. */
+static bool add_parts(struct parsing *parsing, const struct query *asked)
+{
+    if (!asked->is_fuzzy || !parsing->has_parts)
+        return true;
+    return splitter_split(parsing->splitter, asked->text, SPLIT_PARTS, take_part, parsing) ||
+           parsing->parts > PARTS_MAX;
+}
+
+/* In a query of one word, weak matches also come behind a question or a tag that has it. Its pieces come last. */
+static void put_lone_word_first(struct text_query *query)
+{
+    query->words->similar_worth *= LONE_SIMILAR_SHARE;
+    for (struct query_word *part = query->words + 1; part < query->words + query->word_count; part++) {
+        if (part->is_term)
+            continue;
+        part->weights[true].rarity *= LONE_PIECE_SHARE;
+        query->words->weights[false].reach = query->words->weights[true].reach = 0; /* or they would borrow the word */
+    }
 }
 
 /* ---- Dates ---- */
@@ -246,16 +304,19 @@ bool text_query_init(struct text_query *query, const struct view *view, struct s
         .splitter = splitter,
         .phrases = phrases,
         .words_to_vary = asked->is_fuzzy ? VARIED_WORDS_MAX : 0,
-        .typo_notes_max = text_is_brief(asked->text) ? TYPO_NOTES_MAX : 0,
+        .is_brief = text_is_brief(asked->text),
     };
     struct dates dates;
-    if (!add_words(&parsing, asked->text) || !dates_find(asked->text, &dates))
+    if (!add_words(&parsing, asked->text))
+        return false;
+    size_t whole_words = query->word_count;
+    if (!add_parts(&parsing, asked) || !dates_find(asked->text, &dates))
         return false;
     for (size_t i = 0; i < dates.count; i++)
         if (!add_date(query, dates.items[i]))
             return false;
-    if (query->word_count == 1 && !query->date_count) /* then the word itself comes first, in however long a note */
-        query->words->foreign_score_max = MIN(query->words->foreign_score_max, query->faint_score);
+    if (whole_words == 1 && !query->date_count && query->words->is_certain)
+        put_lone_word_first(query);
     return true;
 }
 

@@ -14,9 +14,12 @@ struct tally {
     const struct entry *entry;
     uint32_t position;
     uint32_t terms; /* that it has itself */
-    float own, borrowed;
+    float own;      /* by certain matches of terms, by tags and by dates */
+    float weak;     /* by its other matches */
+    float borrowed;
     const struct query_word *last_word; /* that it has */
     bool has_named_tag, has_variant;
+    bool has_stand_in; /* a weak match for a term, of which other notes have a certain one */
 };
 
 struct batch {
@@ -87,9 +90,12 @@ static void count_in_texts(struct batch *batch, const struct query_word *word)
         return;
     for (struct tally *tally = batch->tallies; tally < batch->tallies + batch->count; tally++) {
         if (matches_reach(&list, &at, tally->position)) {
-            tally->own += match_score(view, word, list.items[at], tally->entry->terms);
+            bool has_term = word->is_term && match_is_certain(word, list.items[at]);
+            float *sum = has_term && !word->is_part ? &tally->own : &tally->weak;
+            *sum += match_score(view, word, list.items[at], tally->entry->terms);
             tally->last_word = word;
-            tally->terms++;
+            tally->terms += has_term;
+            tally->has_stand_in |= word->is_term && !has_term;
         } else {
             tally->borrowed += best_offer_of(view, word, &list, at, tally);
         }
@@ -121,6 +127,7 @@ static void count_variants(struct batch *batch, const struct query_word *word)
             continue;
         *(word->is_known ? &tally->borrowed : &tally->own) += word->variant_score;
         tally->has_variant = true;
+        tally->has_stand_in |= word->is_known;
     }
 }
 
@@ -131,7 +138,7 @@ static void count_date(struct batch *batch, const struct query_date *date)
         bool is_within = bits_has(date->within, tally->position);
         if (!is_within && !bits_has(date->beside, tally->position))
             continue;
-        if (tally->own > 0 || (is_within && !date->is_year))
+        if (tally->own + tally->weak > 0 || (is_within && !date->is_year))
             tally->own += date->rarity * (is_within ? DATE_WORTH : NEAR_DATE_WORTH);
         tally->terms++;
     }
@@ -145,6 +152,7 @@ static void apply_factors(const struct text_query *query, struct tally *tally)
     if (days > 0)
         factor *= 1 - AGE_LOSS_MAX * (float)days / (float)(days + AGE_HALF_DAYS);
     tally->own *= factor;
+    tally->weak *= factor;
     tally->borrowed *= factor;
 }
 
@@ -194,7 +202,8 @@ static void keep_suspects(struct suspects *suspects, const struct view *view, co
         float least = suspects->least_scores[i] + match_score(view, word, match, shape_terms_max(match_shape(match)));
         suspects->positions[kept] = match.position;
         suspects->least_scores[kept] = least;
-        kept += least * (1 - AGE_LOSS_MAX) < ceiling && !(match_shape(match) & SHAPE_IS_QUESTION);
+        kept += least * (1 - AGE_LOSS_MAX) < ceiling && !(match_shape(match) & SHAPE_IS_QUESTION) &&
+                match_is_certain(word, match);
     }
     suspects->count = kept;
 }
@@ -207,34 +216,43 @@ static void lower_ceiling(const struct text_query *query, struct ceiling *ceilin
     while (suspects.count < SCORED_AT_ONCE && (ceiling->next = bits_next(ceiling->complete, ceiling->next, end)) < end)
         suspects.positions[suspects.count++] = ceiling->next++;
     for (size_t i = 0; i < query->word_count && suspects.count; i++)
-        if (query->words[i].in_texts.count)
+        if (query->words[i].in_texts.count && query->words[i].is_term)
             keep_suspects(&suspects, query->view, &query->words[i], ceiling->score);
     struct batch batch;
     tally_up(&batch, query, suspects.positions, suspects.count);
     for (const struct tally *tally = batch.tallies; tally < batch.tallies + batch.count; tally++)
-        if (!tally->entry->is_question && tally->own > 0 && tally->own < ceiling->score)
-            ceiling->score = tally->own;
+        if (!tally->entry->is_question && tally->own + tally->weak > 0)
+            ceiling->score = fminf(ceiling->score, tally->own + tally->weak);
 }
 
-/* Near the ceiling, borrowed words and tags count less and less, which keeps the order. */
+/* Near the ceiling, weak matches, borrowed words and tags count less and less, which keeps the order. */
 static float below_ceiling(float score, float ceiling)
 {
     float knee = BELOW_CEILING * ceiling;
     return score <= knee ? score : knee + (ceiling - knee) * (score - knee) / (score - knee + ceiling - knee);
 }
 
+/* What an incomplete note keeps, however low the ceiling is. */
+static float score_to_keep(const struct tally *tally)
+{
+    if (tally->has_stand_in)
+        return 0;
+    return tally->has_named_tag ? tally->own / (1 + TAG_GAIN) : tally->own;
+}
+
 static float score_of(const struct text_query *query, struct ceiling *ceiling, const struct tally *tally, double floor)
 {
-    if (tally->own == 0)
+    float unborrowed = tally->own + tally->weak;
+    if (unborrowed == 0)
         return query->faint_score * (float)(query->hits_all + tally->has_variant) / 2;
-    if (tally->own + tally->borrowed < floor)
+    if (unborrowed + tally->borrowed < floor)
         return 0;
     if (tally->terms == query->terms)
-        return tally->own;
-    float own = tally->has_named_tag ? tally->own / (1 + TAG_GAIN) : tally->own;
+        return unborrowed;
+    float own = score_to_keep(tally);
     for (; ceiling->score > own && ceiling->score >= floor; lower_ceiling(query, ceiling))
         if (ceiling->next >= query->view->count)
-            return fmaxf(own, below_ceiling(tally->own + tally->borrowed, ceiling->score));
+            return fmaxf(own, below_ceiling(unborrowed + tally->borrowed, ceiling->score));
     return own < floor ? 0 : own;
 }
 

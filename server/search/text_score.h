@@ -27,10 +27,14 @@ struct query_word {
     struct matches in_texts, in_tags;
     struct weight weights[2]; /* by whether a match HAS_CAPITALS */
     float tag_rarity;
-    float foreign_score_max;  /* of a match BY_FOREIGN_STEM */
+    float similar_worth;      /* of a MATCH_SIMILAR; at most its usual one */
+    float repetition;         /* what each occurrence counts behind the first; at most 1 */
     struct note_set variants; /* may also have notes with the word itself */
     float variant_score;
-    bool is_known; /* some note has the word itself */
+    bool is_known;   /* some note has more than a variant */
+    bool is_certain; /* some note has more than a stem of another language */
+    bool is_term;    /* a note without it lacks something of the query; unlike a stop word, or a guessed piece */
+    bool is_part;    /* of another word of the query */
 };
 
 /* Some note is near it. */
@@ -46,7 +50,7 @@ struct text_query {
     size_t word_count, word_capacity;
     struct query_date dates[DATES_MAX];
     size_t date_count;
-    uint32_t terms;      /* the dates, and the words that are in a text */
+    uint32_t terms;      /* the dates, and the terms that are in a text */
     uint64_t stop_words; /* as in an entry */
     bool hits_all;       /* a word is in the tags of all notes */
     float faint_score;   /* makes a hit, but is less than any word of a note's own gives */
@@ -69,16 +73,17 @@ static inline int64_t spot_time_us(struct spot spot)
     return facets_time_us(spot.part->segment, spot.slot);
 }
 
+static inline float word_rarity(const struct query_word *word)
+{
+    return MAX(word->weights[false].rarity, word->weights[true].rarity);
+}
+
 static inline uint32_t word_reach(const struct query_word *word)
 {
     return word->weights[word->weights[true].reach > word->weights[false].reach].reach;
 }
 
 /* ---- text_score.c ---- */
-
-/* What a word counts that is not as it was typed in the query. */
-#define OTHER_SPELLING 0.9f
-#define FOREIGN_STEM 0.8f
 
 #define STOP_WORD_GAIN 0.02f  /* for each English one that note and query share */
 #define QUESTION_FACTOR 0.85f /* a note that asks is seldom the answer */
@@ -93,9 +98,16 @@ static inline uint32_t word_reach(const struct query_word *word)
 
 #define SCORED_AT_ONCE 128
 
-static inline float worth_of(unsigned likeness)
+static inline float worth_by_likeness(const struct query_word *word, unsigned likeness)
 {
-    return likeness & BY_FOREIGN_STEM ? FOREIGN_STEM : likeness & HAS_SPELLING ? 1 : OTHER_SPELLING;
+    enum closeness closeness = closeness_in(likeness);
+    return closeness == MATCH_SIMILAR ? word->similar_worth : worth_of(closeness);
+}
+
+/* Whether the match stands for the word. Where no note has a closer one, a weak match does. */
+static inline bool match_is_certain(const struct query_word *word, struct match match)
+{
+    return closeness_in(match_likeness(match)) >= MATCH_CERTAIN || !word->is_certain;
 }
 
 /* What a word adds to the sum of a note with so many terms: less than its rarity. */
@@ -103,10 +115,10 @@ static inline float match_score(const struct view *view, const struct query_word
                                 uint32_t terms)
 {
     unsigned likeness = match_likeness(match);
-    /* A foreign stem may be that of another word, as Daniela has Daniel's, so repeating it gains nothing. */
-    float times = likeness & BY_FOREIGN_STEM ? 1 : (float)match_occurrences(match), damping = damping_in(view, terms);
-    float score = weight_by_likeness(word, likeness)->rarity * (worth_of(likeness) * times / (times + damping));
-    return likeness & BY_FOREIGN_STEM ? MIN(score, word->foreign_score_max) : score;
+    /* A similar word may be another one, so repeating it gains nothing. */
+    float repetition = closeness_in(likeness) > MATCH_SIMILAR ? word->repetition : 0;
+    float times = 1 + repetition * (float)(match_occurrences(match) - 1), damping = damping_in(view, terms);
+    return weight_by_likeness(word, likeness)->rarity * (worth_by_likeness(word, likeness) * times / (times + damping));
 }
 
 /* How much of that is offered to the note that is `offset` behind the lender, within the word's reach. */
@@ -122,10 +134,11 @@ static inline float stop_word_factor(uint64_t shared)
     return 1 + STOP_WORD_GAIN * (float)count_bits(shared);
 }
 
-/* The least score of a statement that has all terms itself, or else INFINITY. Borrowed words and tags lift no note over
- * it. Many notes may have all terms, so they are only looked through until the score that is asked for is certain. */
+/* The least score of a statement that has all terms itself, or else INFINITY. Weak matches, borrowed words and
+ * tags lift no note over it. Many notes may have all terms, so they are only looked through until the score that is
+ * asked for is certain. */
 struct ceiling {
-    const uint64_t *complete; /* the hits that have all terms, by position */
+    const uint64_t *complete; /* the hits that have a match for each term, by position */
     uint32_t next;            /* the first position that was not looked at */
     float score;              /* by those before it */
 };
@@ -146,7 +159,7 @@ struct text_bounds {
     uint8_t *ratings;   /* by position; 0 for a note that is no hit */
     uint8_t *peaks;     /* for each block of positions, at least its highest rating; zeros up to a whole window */
     uint8_t *shifts;    /* of the ratings, by window */
-    uint64_t *complete; /* the hits that have all terms, by position */
+    uint64_t *complete; /* the hits that have a match for each term, by position */
     uint32_t count;     /* of positions */
     int peak;           /* no level is higher */
     float unit, slack;

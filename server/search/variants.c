@@ -1,5 +1,5 @@
 /*
- * variants.c - prefix search and typo tolerance, see matches.h
+ * variants.c - prefixes, parts of compounds and typos, see matches.h
  *
  * The index has only stems, and a typo can change where a stem ends. So all corrections of the query's word are written
  * out, stemmed and looked up.
@@ -20,8 +20,6 @@
 #define STEMS_REQUIRED_MAX 32
 
 _Static_assert(PREFIX_LETTERS_MIN >= PREFIX_BYTES_MIN, "the index finds each prefix");
-
-#define AUTO_DICTIONARY __attribute__((cleanup(dictionary_clear)))
 
 static const enum section_kind word_sections[] = { SECTION_WORDS, SECTION_TAG_WORDS };
 
@@ -55,33 +53,57 @@ static bool add_slots(struct note_set *set, const struct view *view, const struc
 
 /* ---- All words of a text ---- */
 
-static bool keep_stem(const struct term *term, void *stems)
+/* Words that a note must all have, each by one of its stems. */
+struct demand {
+    struct dictionary stems;
+    struct {
+        uint32_t stems[OWN_STEMS_MAX];
+        size_t count;
+    } words[STEMS_REQUIRED_MAX];
+    size_t count;
+    bool of_stop_words;
+};
+
+static void demand_clear(struct demand *demand)
 {
-    return dictionary_add(stems, term->stems[0]) != NO_KEY;
+    dictionary_clear(&demand->stems);
 }
 
-static bool keep_keyword(const struct term *term, void *stems)
+static bool demand_word(const struct term *term, void *context)
 {
-    return term->stop_bit || keep_stem(term, stems);
+    struct demand *demand = context;
+    if (demand->count == STEMS_REQUIRED_MAX || (term->stop_bit != 0) != demand->of_stop_words ||
+        dictionary_find(&demand->stems, term->stems[0]) != NO_KEY)
+        return true;
+    for (size_t i = 0; i < term->own_stem_count; i++)
+        if ((demand->words[demand->count].stems[i] = dictionary_add(&demand->stems, term->stems[i])) == NO_KEY)
+            return false;
+    demand->words[demand->count++].count = term->own_stem_count;
+    return true;
 }
 
 bool note_set_add_having(struct note_set *set, const struct view *view, struct splitter *splitter, const char *text)
 {
-    AUTO_DICTIONARY struct dictionary stems = { 0 };
-    /* Stop words come last: mostly no note is left by then. */
-    if (!splitter_split(splitter, text, SPLIT_PLAIN, keep_keyword, &stems) ||
-        !splitter_split(splitter, text, SPLIT_PLAIN, keep_stem, &stems))
+    __attribute__((cleanup(demand_clear))) struct demand demand = { 0 };
+    if (!splitter_split(splitter, text, SPLIT_PLAIN, demand_word, &demand))
         return false;
-    for (const struct view_part *part = view->parts; stems.count && part < view->parts + view->part_count; part++) {
+    demand.of_stop_words = true; /* they come last: mostly no note is left by then */
+    if (!splitter_split(splitter, text, SPLIT_PLAIN, demand_word, &demand))
+        return false;
+
+    for (const struct view_part *part = view->parts; demand.count && part < view->parts + view->part_count; part++) {
         size_t words = bits_words(part->segment->summary.count);
         AUTO_FREE uint64_t *slots = calloc(2 * words, sizeof *slots);
         if (!slots)
             return false;
         uint64_t *marks = slots + words, any = true;
         bits_copy(slots, part->passing, part->segment->summary.count);
-        for (uint32_t stem = 0; any && stem < stems.count && stem < STEMS_REQUIRED_MAX; stem++) {
-            mark_stem(part->segment, dictionary_key(&stems, stem), marks);
-            mark_derived(part->segment, dictionary_key(&stems, stem), marks);
+        for (size_t word = 0; any && word < demand.count; word++) {
+            for (size_t i = 0; i < demand.words[word].count; i++) {
+                struct key stem = dictionary_key(&demand.stems, demand.words[word].stems[i]);
+                mark_stem(part->segment, stem, marks);
+                mark_derived(part->segment, stem, marks);
+            }
             any = 0;
             for (size_t i = 0; i < words; i++)
                 any |= slots[i] &= marks[i];
@@ -94,6 +116,16 @@ bool note_set_add_having(struct note_set *set, const struct view *view, struct s
 }
 
 /* ---- Variants ---- */
+
+static bool keep_stem(const struct term *term, void *stems)
+{
+    return dictionary_add(stems, term->stems[0]) != NO_KEY;
+}
+
+static bool keep_keyword(const struct term *term, void *stems)
+{
+    return term->stop_bit || keep_stem(term, stems);
+}
 
 /* Adds the word with other letters in place of its bytes from `begin` up to `end`. */
 static void write_edit(struct buffer *text, struct key word, size_t begin, size_t end, struct key letters)
@@ -148,23 +180,66 @@ static void write_corrections(struct buffer *text, struct key word, bool is_shor
     }
 }
 
-/* The notes with the prefix, if there is one, or with a stem. The first is the word's own: it counts only if derived.
- */
-static bool add_similar(struct note_set *set, const struct view *view, struct key prefix,
-                        const struct dictionary *stems)
+/* The keys under which notes have a word's variants. */
+struct sought {
+    struct dictionary stems; /* the first is the word's own: it counts only if derived */
+    struct dictionary prefixes;
+};
+
+static void sought_clear(struct sought *sought)
 {
+    dictionary_clear(&sought->stems);
+    dictionary_clear(&sought->prefixes);
+}
+
+static bool add_sought(struct note_set *set, const struct view *view, const struct sought *sought)
+{
+    struct key own = dictionary_key(&sought->stems, 0);
     for (const struct view_part *part = view->parts; part < view->parts + view->part_count; part++) {
         const struct segment *segment = part->segment;
         AUTO_FREE uint64_t *slots = calloc(bits_words(segment->summary.count), sizeof *slots);
         if (!slots)
             return false;
-        bool any = mark_derived(segment, dictionary_key(stems, 0), slots);
-        for (size_t i = 0; prefix.length && i < ARRAY_COUNT(word_sections); i++)
-            any |= postings_mark_prefix(&segment->sections[word_sections[i]], prefix, dictionary_key(stems, 0),
-                                        segment->summary.count, slots);
-        for (uint32_t stem = 1; stem < stems->count; stem++)
-            any |= mark_stem(segment, dictionary_key(stems, stem), slots);
+        bool any = mark_derived(segment, own, slots);
+        for (uint32_t prefix = 0; prefix < sought->prefixes.count; prefix++)
+            for (size_t i = 0; i < ARRAY_COUNT(word_sections); i++)
+                any |=
+                    postings_mark_prefix(&segment->sections[word_sections[i]],
+                                         dictionary_key(&sought->prefixes, prefix), own, segment->summary.count, slots);
+        for (uint32_t stem = 1; stem < sought->stems.count; stem++)
+            any |= mark_stem(segment, dictionary_key(&sought->stems, stem), slots);
         if (any && !add_slots(set, view, part, slots))
+            return false;
+    }
+    return true;
+}
+
+/* "Schäden" finds "Hagelschäden" and "Sturmschadensmeldung". Three letters mostly count only at a compound's end. */
+static bool seek_compounds(struct sought *sought, const struct term *term, struct key plain, bool is_generous)
+{
+    if (term->root.length < COMPOUND_PART_BYTES_MIN)
+        return true;
+    struct letters room;
+    if (term->root.length >= PREFIX_LETTERS_MIN || is_generous)
+        return dictionary_add(&sought->prefixes, tail_key(term->root, &room)) != NO_KEY;
+    return dictionary_add(&sought->stems, tail_key(term->root, &room)) != NO_KEY &&
+           (!plain.length || dictionary_add(&sought->prefixes, tail_key(plain, &room)) != NO_KEY);
+}
+
+static bool may_be_short_name(const struct word *word, struct key plain)
+{
+    bool is_plain = !word->digits && !word->is_mixed && !word->sign;
+    return plain.length == PREFIX_BYTES_MIN - 1 && word->capitals && is_plain && !lexicon_find(plain)->month;
+}
+
+/* "Jon" finds "Jonathan". The index finds no prefix of three bytes, so each fourth letter is tried. */
+static bool seek_longer_names(struct sought *sought, struct key name)
+{
+    char prefix[PREFIX_BYTES_MIN];
+    memcpy(prefix, name.bytes, sizeof prefix - 1);
+    for (char letter = 'a'; letter <= 'z'; letter++) {
+        prefix[sizeof prefix - 1] = letter;
+        if (dictionary_add(&sought->prefixes, (struct key){ prefix, sizeof prefix }) == NO_KEY)
             return false;
     }
     return true;
@@ -182,7 +257,7 @@ static bool add_having_parts(struct note_set *set, const struct view *view, stru
 }
 
 bool note_set_add_variants(struct note_set *set, const struct view *view, struct splitter *splitter,
-                           const struct term *term, bool with_typos)
+                           const struct term *term, enum leniency leniency)
 {
     const struct word *word = term->word;
     struct letters plain = { 0 };
@@ -190,16 +265,22 @@ bool note_set_add_variants(struct note_set *set, const struct view *view, struct
     size_t letters = 0;
     for (size_t at = 0; at < plain.length; at += utf8_announced_bytes(plain.bytes[at]))
         letters++;
+
+    __attribute__((cleanup(sought_clear))) struct sought sought = { 0 };
+    bool is_short_name = leniency == WITH_SHORT_NAMES && may_be_short_name(word, letters_key(&plain));
+    if (!keep_stem(term, &sought.stems) || (is_short_name && !seek_longer_names(&sought, letters_key(&plain))))
+        return false;
+
     if (letters < (word->digits ? ID_PREFIX_LETTERS_MIN : PREFIX_LETTERS_MIN) || term->is_derived)
         plain.length = 0;
+    if ((plain.length && dictionary_add(&sought.prefixes, letters_key(&plain)) == NO_KEY) ||
+        !seek_compounds(&sought, term, letters_key(&plain), is_short_name))
+        return false;
 
     AUTO_BUFFER struct buffer text = { 0 };
-    AUTO_DICTIONARY struct dictionary stems = { 0 };
     write_completions(&text, letters_key(&plain));
-    if (with_typos && !word->digits && letters + 1 >= TYPO_LETTERS_MIN && letters <= TYPO_LETTERS_MAX)
+    if (leniency >= WITH_TYPOS && !word->digits && letters + 1 >= TYPO_LETTERS_MIN && letters <= TYPO_LETTERS_MAX)
         write_corrections(&text, letters_key(&plain), letters < TYPO_LETTERS_MIN);
-    return !text.failed && keep_stem(term, &stems) &&
-           splitter_split(splitter, text.data ?: "", SPLIT_PLAIN, keep_keyword, &stems) &&
-           add_similar(set, view, letters_key(&plain), &stems) &&
-           (term->is_derived || add_having_parts(set, view, splitter, word));
+    return !text.failed && splitter_split(splitter, text.data ?: "", SPLIT_PLAIN, keep_keyword, &sought.stems) &&
+           add_sought(set, view, &sought) && (term->is_derived || add_having_parts(set, view, splitter, word));
 }

@@ -140,18 +140,33 @@ static void add_plain(struct letters *word, int32_t character)
     add_character(word, digits ? '0' + (digits - 1) % 10 : character);
 }
 
+char umlaut_sequel(int32_t letter)
+{
+    if (letter == U'å')
+        return 'a';
+    return letter == U'ä' || letter == U'ö' || letter == U'ü' || letter == U'ø' ? 'e' : 0;
+}
+
 bool spell_out_umlauts(struct key letters, struct letters *word)
 {
     bool has_umlaut = false;
     for (const char *at = letters.bytes; at < letters.bytes + letters.length;) {
         int32_t letter = read_character(&at);
         add_character(word, letter);
-        if (letter == U'ä' || letter == U'ö' || letter == U'ü' || letter == U'ø' || letter == U'å') {
-            add_character(word, letter == U'å' ? 'a' : 'e');
+        if (umlaut_sequel(letter)) {
+            add_character(word, umlaut_sequel(letter));
             has_umlaut = true;
         }
     }
     return has_umlaut;
+}
+
+int32_t other_kana(int32_t character)
+{
+    const int32_t hiragana = U'ぁ', katakana = U'ァ', count = U'ゖ' - U'ぁ' + 1;
+    if (character >= hiragana && character < hiragana + count)
+        return character - hiragana + katakana;
+    return character >= katakana && character < katakana + count ? character - katakana + hiragana : character;
 }
 
 void fold_marks(struct key letters, struct letters *word)

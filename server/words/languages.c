@@ -3,6 +3,7 @@
 
 #include <pthread.h>
 
+#include "common/base/cleanup.h"
 #include "server/words/scanner.h"
 
 const struct language languages[LANGUAGES] = {
@@ -122,6 +123,18 @@ language_set languages_by_letters(struct key word)
                 set &= ~LANGUAGE_BIT(__builtin_ctz(left));
     }
     return set;
+}
+
+bool has_question_word(struct key characters)
+{
+    static const char *const words[] = { "什",   "么",   "麼",   "哪",   "谁",   "誰",   "吗",   "嗎",   "呢",
+                                         "何",   "怎",   "几",   "幾",   "多少", "どこ", "いつ", "だれ", "どの",
+                                         "なに", "なん", "なぜ", "どん", "どれ", "どう", "엇",   "몇",   "누구",
+                                         "누가", "어디", "언제", "어떤", "어떻", "어느", "얼마", "무슨" };
+    for (size_t i = 0; i < ARRAY_COUNT(words); i++)
+        if (memmem(characters.bytes, characters.length, words[i], strlen(words[i])))
+            return true;
+    return false;
 }
 
 /* ---- A hash table that is filled once ---- */

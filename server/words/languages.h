@@ -22,9 +22,15 @@ typedef uint32_t language_set;
 #define LANGUAGE_BIT(index) ((language_set)1 << (index))
 #define WIDESPREAD_LANGUAGES (LANGUAGE_BIT(7) - 1) /* English to Dutch */
 #define LATIN_LANGUAGES (LANGUAGE_BIT(14) - 1)     /* English to Turkish */
+/* Those that write compounds as one word: German, and Dutch to Hungarian. */
+#define COMPOUNDING_LANGUAGES (LANGUAGE_BIT(1) | (LANGUAGE_BIT(12) - LANGUAGE_BIT(6)))
 
 /* Those that have all letters of a word in folded case. */
 language_set languages_by_letters(struct key word);
+
+/* Whether one or two characters of Chinese, Japanese or Korean ask a question. Such words are rare in notes, but tell
+ * nothing about them. */
+bool has_question_word(struct key characters);
 
 /* English words, each with the forms that no stemmer leads back to it: "go/went/gone buy/bought". */
 extern const char irregular_words[];

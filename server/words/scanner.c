@@ -14,19 +14,20 @@
 /* The letters of scripts without spaces, and Hangul, whose words carry their particles with them. */
 static const struct {
     int32_t first, last;
+    bool has_meaning;
 } unspaced_letters[] = {
-    { 0x0E01, 0x0EFF },   /* Thai, Lao */
-    { 0x1000, 0x109F },   /* Myanmar */
-    { 0x1780, 0x17D3 },   /* Khmer */
-    { 0x2600, 0x27BF },   /* the older emoji */
-    { 0x3005, 0x3007 },   /* 々, 〆, 〇 */
-    { 0x3041, 0x30FA },   /* Hiragana, Katakana */
-    { 0x30FC, 0x30FF },   /* Katakana, behind its middle dot */
-    { 0x3400, 0x9FFF },   /* Han */
-    { 0xAC00, 0xD7A3 },   /* Hangul */
-    { 0xF900, 0xFAFF },   /* Han, for compatibility */
-    { 0x1F300, 0x1FAFF }, /* emoji */
-    { 0x20000, 0x3FFFF }, /* rare Han */
+    { 0x0E01, 0x0EFF, false },  /* Thai, Lao */
+    { 0x1000, 0x109F, false },  /* Myanmar */
+    { 0x1780, 0x17D3, false },  /* Khmer */
+    { 0x2600, 0x27BF, true },   /* the older emoji */
+    { 0x3005, 0x3007, false },  /* 々, 〆, 〇 */
+    { 0x3041, 0x30FA, false },  /* Hiragana, Katakana */
+    { 0x30FC, 0x30FF, false },  /* Katakana, behind its middle dot */
+    { 0x3400, 0x9FFF, true },   /* Han */
+    { 0xAC00, 0xD7A3, true },   /* Hangul */
+    { 0xF900, 0xFAFF, true },   /* Han, for compatibility */
+    { 0x1F300, 0x1FAFF, true }, /* emoji */
+    { 0x20000, 0x3FFFF, true }, /* rare Han */
 };
 
 enum kind { SEPARATOR, UNSPACED, MARK, SMALL, DIGIT, CAPITAL };
@@ -107,7 +108,7 @@ static size_t read_initials(struct word *word)
 static char sign_at(const char *at)
 {
     bool is_sign = *at == '+' || *at == '#' || *at == '-' || (*at == '*' && at[1] != '*');
-    return is_sign && character_at(at + 1).kind == SEPARATOR ? *at : 0;
+    return is_sign && character_at(at + 1).kind <= UNSPACED ? *at : 0;
 }
 
 bool word_next(struct word *word)
@@ -209,4 +210,31 @@ size_t word_parts(const struct word *word, struct key parts[WORD_PARTS_MAX])
     }
     parts[count] = (struct key){ begin, (size_t)(word->end - begin) };
     return count ? count + 1 : 0;
+}
+
+bool character_has_meaning(int32_t character)
+{
+    for (size_t i = 0; i < ARRAY_COUNT(unspaced_letters); i++)
+        if (character <= unspaced_letters[i].last)
+            return character >= unspaced_letters[i].first && unspaced_letters[i].has_meaning;
+    return false;
+}
+
+static bool is_vowel(char letter)
+{
+    return strchr("aeiouy", letter);
+}
+
+bool compound_may_part(struct key letters, size_t at)
+{
+    if (at < COMPOUND_PART_BYTES_MIN || at + COMPOUND_PART_BYTES_MIN > letters.length)
+        return false;
+    const char *next = letters.bytes + at;
+    if (is_vowel(next[0]) || is_vowel(next[1]))
+        return true;
+
+    /* The consonants with which a word can begin: st, sch, br, pf, kn, zw. */
+    if (next[0] == 's')
+        return strchr("chjklmnptvz", next[1]);
+    return strchr("bcdfghkptvwz", next[0]) && next[1] != next[0] && strchr("fhjlnrvw", next[1]);
 }

@@ -29,9 +29,13 @@ void fold_case(int32_t character, struct letters *word);
 void fold_cases(struct key letters, struct letters *word);
 /* Adds folded letters without accents, strokes, and the vowel marks that writers may leave out. */
 void fold_marks(struct key letters, struct letters *word);
+/* The letter that follows where a letter in folded case is spelled out: 'e' for ü. 0 for most. */
+char umlaut_sequel(int32_t letter);
 /* Adds letters of which fold_marks makes "mueller" for "müller", and "aarhus" for "århus". False if they are the same.
  */
 bool spell_out_umlauts(struct key letters, struct letters *word);
+/* The katakana for a hiragana, and the reverse. Any other character stays. */
+int32_t other_kana(int32_t character);
 
 /* ---- scanner.c ---- */
 
@@ -66,5 +70,12 @@ bool word_join_digits(const struct word *word, bool of_thousands, struct word *j
 /* The parts of getUserById or INC0042, as they were typed; none of a plain word, or of one that looks like a hash. */
 #define WORD_PARTS_MAX 12
 size_t word_parts(const struct word *word, struct key parts[WORD_PARTS_MAX]);
+
+/* Whether a character of a script without spaces can be a word: Han, Hangul or an emoji, but no kana or Thai letter. */
+bool character_has_meaning(int32_t character);
+
+/* Whether a compound in plain letters may be cut before this byte: after "hagel", but not after "hage". */
+#define COMPOUND_PART_BYTES_MIN 3
+bool compound_may_part(struct key letters, size_t at);
 
 #endif

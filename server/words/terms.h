@@ -3,7 +3,8 @@
  *
  * Each word has one stem that does not depend on the text around it: folded, and without its English ending. So a word
  * always finds itself. Where the text may be in other languages, the word has their stems too. In scripts that put no
- * spaces between words, each character is a term, and so is each pair of characters.
+ * spaces between words, each character is a term, and so is each pair of characters. A word that may be a compound is
+ * also known by each of its tails, since the index can only find what a key begins with.
  *
  * The index stores the terms of notes: a change of them needs a new SEGMENT_FORMAT.
  */
@@ -12,7 +13,7 @@
 
 #include "common/service/support/problem.h"
 #include "server/words/languages.h"
-#include "server/words/scanner.h"
+#include "server/words/spelling.h"
 
 /* Many threads may use it at once. */
 struct splitter;
@@ -23,13 +24,10 @@ void splitter_close(struct splitter *splitter);
 enum split {
     SPLIT_NOTE,
     SPLIT_QUERY, /* no single characters where there are pairs, and no parts of words; more languages are tried */
-    SPLIT_NAME,  /* as a query, but with one stem for each word, and with its parts */
+    SPLIT_PARTS, /* only what a query's words may consist of: single characters, and the two sides of a compound */
+    SPLIT_NAME,  /* as a query, but without the stems of other languages, and with the parts of words */
     SPLIT_PLAIN, /* as a name, but words are neither joined nor parted */
 };
-
-/* How a word was typed, in a byte: its `enum capitals`, and above them a fingerprint of its accents, ending and sign.
- */
-#define SPELLING_CAPITALS 3u
 
 enum role {
     ROLE_KEYWORD,
@@ -37,20 +35,31 @@ enum role {
     ROLE_STOP_NAME,  /* only they tell it from a stop word: IT, vitamin A */
     ROLE_STOP_WORD,  /* of English */
     ROLE_FOREIGN_STOP_WORD,
+    ROLE_CHARACTER, /* of a longer run, by SPLIT_PARTS */
+    ROLE_PIECE,     /* of what may be a compound, by SPLIT_PARTS */
 };
+
+#define OWN_STEMS_MAX 4
 
 struct term {
     struct key stems[LANGUAGES + 1]; /* all different; those of other languages begin with "~" */
     size_t stem_count;
-    uint8_t spelling;
+    size_t own_stem_count; /* the first ones, which are of the word itself and of its folded forms */
+    struct key root;       /* its stem in a language with compounds, without the "~"; or empty */
+    struct spelling spelling;
     enum role role;
+    float share;             /* of a whole keyword's weight, in a query */
     uint64_t stop_bit;       /* stands for an English stop word, or for two; 0 for other words */
-    const struct word *word; /* NULL unless it is one word of a script with spaces, or derived */
+    const struct word *word; /* that it is, or is a part of; NULL for joined words and for tails */
     bool is_derived;         /* a part of a word, or joined digits: it does not make a text longer */
+    bool has_parts;          /* SPLIT_PARTS may give some */
 };
 
 /* Notes have a derived stem under this key, so that it is told from the word itself. */
 struct key derived_key(struct key stem, struct letters *room);
+
+/* Notes have the tail of a compound, in plain letters, under this key. */
+struct key tail_key(struct key tail, struct letters *room);
 
 /* Borrows the term. False ends the splitting. */
 typedef bool term_taker(const struct term *term, void *context);

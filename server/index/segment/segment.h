@@ -78,7 +78,7 @@ struct segment *segment_new(const uint8_t *bytes, size_t length, const struct se
 
 /* Raise it with each change of a section, or of the terms that server/words gives. A file of an earlier format is
  * searched until upkeep has rewritten it; the notes of one before the oldest are indexed again at once. */
-#define SEGMENT_FORMAT 2u
+#define SEGMENT_FORMAT 3u
 #define SEGMENT_FORMAT_OLDEST 1u
 
 static inline bool segment_format_is_readable(uint32_t format)

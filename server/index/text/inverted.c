@@ -76,7 +76,7 @@ static bool add_term(const struct term *term, void *context)
     if (!term->is_derived && addition->entry->terms++ < FILTERED_TERMS_MAX && !term->stop_bit &&
         term->role != ROLE_FOREIGN_STOP_WORD)
         bits_add(addition->traits->keywords, key_fingerprint(term->stems[0]) / (UINT32_MAX / KEYWORD_BITS + 1));
-    uint32_t posting = posting_of(addition->slot, (uint32_t)term->spelling << SHAPE_BITS);
+    uint32_t posting = posting_of(addition->slot, (uint32_t)term->spelling.typed << SHAPE_BITS);
     for (size_t i = 0; i < term->stem_count; i++)
         if (!postings_add(&addition->builder->words, term->stems[i], posting))
             return false;
@@ -99,7 +99,10 @@ static bool add_text(struct addition *addition, struct splitter *splitter, const
 static bool add_tag_word(const struct term *term, void *context)
 {
     const struct addition *addition = context;
-    return postings_add(&addition->builder->tag_words, term->stems[0], posting_of(addition->slot, 0));
+    for (size_t i = 0; i < term->stem_count; i++)
+        if (!postings_add(&addition->builder->tag_words, term->stems[i], posting_of(addition->slot, 0)))
+            return false;
+    return true;
 }
 
 /* Without bytes if memory runs out. */

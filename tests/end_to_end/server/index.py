@@ -14,7 +14,7 @@ import unittest
 
 from harness import Server, program, wait_until
 
-FORMAT = 2
+FORMAT = 3
 QUERIES = [{}, {"query": "w3 w40"}, {"vector": [1, 2, 3, 4]}, {"query": "w7", "vector": [4, 3, 2, 1]}]
 
 
@@ -72,12 +72,13 @@ class Index(unittest.TestCase):
         with contextlib.closing(sqlite3.connect(self.folder.parent / "notes.db")) as store:
             return int.from_bytes(store.execute("SELECT bytes FROM manifest").fetchone()[0][-8:-4], "little")
 
-    def unpack_format_1(self) -> None:
+    def unpack_format(self, number: int) -> None:
         """The server of 3d0748b0 has stored `write(range(2100))` with vectors of whole numbers, and the notes "parts"
-        and "secret". Its manifest is sealed again, as by this machine's Snowball and utf8proc."""
-        seal = (self.read_seal() - FORMAT + 1) % 2 ** 32
+        and "secret"; for format 2, that of ea8823cb7 has stored 2,100 notes without vectors, and the note "hail".
+        The manifest is sealed again, as by this machine's Snowball and utf8proc."""
+        seal = (self.read_seal() - FORMAT + number) % 2 ** 32
         shutil.rmtree(self.folder.parent)
-        with tarfile.open(pathlib.Path(__file__).parents[2] / "data/index-format-1.tar.xz") as archive:
+        with tarfile.open(pathlib.Path(__file__).parents[2] / f"data/index-format-{number}.tar.xz") as archive:
             archive.extractall(self.server.data)
         with contextlib.closing(sqlite3.connect(self.folder.parent / "notes.db")) as store, store:
             manifest, = store.execute("SELECT bytes FROM manifest").fetchone()
@@ -87,7 +88,7 @@ class Index(unittest.TestCase):
         return [hit["id"] for hit in self.server.ask("POST", "/v1/search", {"query": query}).json["memories"]]
 
     def test_an_earlier_format_answers_until_it_is_replaced(self) -> None:
-        self.unpack_format_1()
+        self.unpack_format(1)
         old_files = set(self.files())
         self.server.start()
         self.assertEqual(self.find("xylophon"), ["secret"])
@@ -110,11 +111,24 @@ class Index(unittest.TestCase):
         self.assertEqual(self.answers(), before)
 
     def test_an_earlier_format_is_replaced_without_a_request(self) -> None:
-        self.unpack_format_1()
+        self.unpack_format(1)
         old_files = set(self.files())
         self.server.start()
         wait_until(lambda: not old_files & set(self.files()), "the files of format 1 to go")
         self.assertEqual(self.find("user"), ["parts"])
+
+    def test_format_2_finds_words_at_once_and_compounds_when_it_is_replaced(self) -> None:
+        self.unpack_format(2)
+        old_files = set(self.files())
+        self.server.start()
+
+        def is_replaced() -> bool:
+            self.assertEqual([self.find(word) for word in ("Müller", "Mueller", "りんご", "能吃虾吗")], [["hail"]] * 4)
+            return not old_files & set(self.files())
+
+        wait_until(is_replaced, "the files of format 2 to go")
+        self.assertEqual(self.find("Schäden"), ["hail"])
+        self.assertNotIn("built again", self.server.log())
 
 
 if __name__ == "__main__":

@@ -107,6 +107,66 @@ class Examples(Case):
         self.assertEqual(self.order('"東京都"', "私は東京都に住む", "京都と東京", require_phrases=True), [0])
         self.assertEqual(self.order('"notable"', "notable", "not able and notables", require_phrases=True), [0])
 
+    def test_a_required_phrase_admits_folded_words_and_no_weaker_match(self) -> None:
+        for query, admitted, refused in [
+            ("AB+", ["ab+", "(AB+),", "血型AB+型"], ["AB-", "AB", "AB-Test"]), ("group 0-", ["group 0-"], ["group 0+"]),
+            ("AB", ["AB", "AB+"], ["ABC"]), ("Notepad++", ["Notepad++"], ["Notepad"]), ("A-", ["A-"], ["A+", "A"]),
+            ("-5", ["at -5"], ["+5", "5", "3-5"]), ("+43", ["+43", "43"], ["-43"]), ("50%", ["50 %"], ["50", "50€"]),
+            ("$1,250", ["$1,250", "1,250 $"], ["€1,250"]), ("Mueller", ["Müller", "MUELLER"], ["Muller", "Müllers"]),
+            ("Müller", ["Mueller", "Muller"], ["Muellers"]), ("Muller", ["Müller"], ["Mueller"]),
+            ("Joerg aus Zurich", ["Jörg aus Zürich"], ["Jorg aus Zürich"]), ("saeen", ["säen"], ["saen"]),
+            ("saen", ["säen"], []), ("Århus", ["Aarhus"], []), ("Malmoe", ["Malmö"], ["Malmo"]),
+            ("Schäden", ["Schaeden"], ["Hagelschäden"]), ("Daniel", ["DANIEL"], ["Daniela"]),
+            ("りんごを", ["リンゴを食べる", "りんごを"], ["りんごが"]), ("猫", ["我的猫叫小白"], ["狗"]),
+        ]:
+            texts = admitted + refused
+            for notes in texts, [{"text": "x", "tags": {"title": f"x {text}"}} for text in texts]:
+                self.assertCountEqual(self.order(f'"{query}"', *notes, require_phrases=True), range(len(admitted)),
+                                      (query, notes))
+
+    def test_closer_matches_come_first(self) -> None:
+        for query, *notes in [
+            ("Müller", "Müller", "Mueller", "Müllers", "Obermüller"), ("cafe", "cafe", "café", "cafes", "cafeteria"),
+            ("Mueller", "Mueller", "Müller", "Muellers"), ("résumé", "résumé", "resume", "résumés"),
+            ("Schäden", "Schäden", "Schaeden", "Hagelschäden"), ("りんご", "りんご", "リンゴ"), ("リンゴ", "リンゴ", "りんご"),
+            ("北京", "北京" + "很大" * 200, "北方的京剧北方的京剧"), ("Jon", "Jon", "Jonathan"),
+            ("Krankenhäuser", "Krankenhäuser?", "Krankenhaus", "Häuser für Kranke"),
+        ]:
+            self.assertEqual(self.order(query, *notes, "zebra"), list(range(len(notes))), query)
+
+    def test_a_weak_match_lifts_no_note_above_one_with_all_words(self) -> None:
+        for word, weak in [("Daniel", "Daniela"), ("Julie", "July"), ("AB+", "AB-"), ("Müller", "Müllers"),
+                           ("Schäden", "Hagelschäden"), ("Hagelschäden", "Schäden Hagel"), ("北京", "北 京")]:
+            for others in 1, 300:  # so many are looked up in another way
+                self.store(f"The invoice of {word}" + PADDING, *[f"{weak} invoice"] * others, *["zebra"] * others)
+                for query in f"{word} invoice", f"Where is the invoice of {word}?":
+                    hits = self.find(query)
+                    self.assertEqual((hits[0], len(hits)), (0, 1 + others), query)
+
+    def test_parts_of_compounds(self) -> None:
+        for query, text in [
+            ("Schäden", "Hagelschäden"), ("Schaden", "Die Hagelschäden sind gemeldet"), ("Tür", "Die Haustür klemmt"),
+            ("Wann muss ich zum Arzt?", "Der Zahnarzttermin ist am Montag"), ("Häuser", "Krankenhaus"),
+            ("versicherungen", "Haftpflichtversicherung"), ("verzekering", "de ziektekostenverzekering is duur"),
+            ("försäkring", "hemförsäkringen"), ("Hagelschäden", "Schäden durch Hagel"), ("Tür", "Türschloss"),
+        ]:
+            self.assertEqual(self.order(query, text, "zebra"), [0], query)
+            self.assertEqual(self.find(query, fuzzy=False) + self.find(f'"{query}"'), [], query)
+        self.assertEqual(self.order("Schäden", {"text": "x", "tags": {"title": "Hagelschäden"}}, "zebra"), [0])
+        self.assertEqual(self.order("ration", "The operation is over"), [])
+
+    def test_a_question_finds_a_noun_of_one_character(self) -> None:
+        for notes, questions in [
+            (["我对虾过敏", "我的猫叫小白", "我每天喝茶", "我住在北京", "明天下午开会", "他的名字是什么"],
+             ["能吃虾吗", "用户有猫吗", "用户喜欢什么茶"]),
+            (["犬を飼っています", "卵アレルギーです", "車は赤い", "東京に住んでいます"], ["犬の名前は？", "卵は大丈夫？", "どんな車？"]),
+            (["개를 키워요", "차는 빨간색", "술은 안 마셔요", "서울에 살아요"], ["개가 있나요?", "차가 뭐예요?", "술을 좋아하나요?"]),
+        ]:
+            self.store(*notes)
+            self.assertEqual([self.find(question)[:1] for question in questions], [[0], [1], [2]], questions)
+        self.assertEqual(self.order("能吃虾吗", {"text": "x", "tags": {"title": "对虾过敏"}}, "zebra"), [0])
+        self.assertEqual(self.find("能吃虾吗", fuzzy=False) + self.find('"能吃虾吗"'), [])
+
     def test_too_much_is_not_silently_left_unrequired(self) -> None:
         self.store("tea")
         for query in '"tea" ' * 17, "tea " * 300:

@@ -17,6 +17,7 @@ EXTRA_DIST += %D%/durability.py
 sanitized_tests += %D%/approximate.sh %D%/index.sh %D%/large.sh %D%/matching.sh %D%/search.sh
 plain_tests += %D%/recall.sh
 EXTRA_DIST += %D%/index.py %D%/large.py %D%/matching.py %D%/recall.py %D%/search.py tests/data/index-format-1.tar.xz
+EXTRA_DIST += tests/data/index-format-2.tar.xz
 EXTRA_DIST += %D%/approximate.py
 
 # Replicas

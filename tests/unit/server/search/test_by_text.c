@@ -16,9 +16,10 @@
 #define ANY_OF(array) (array)[random_below(&seed, ARRAY_COUNT(array))]
 
 static const char *const words[] = {
-    "the",   "it",      "IT",     "what",  "will",   "Will", "go",      "Go",      "GO",
-    "paint", "painted", "café",   "cafe",  "Anna",   "anna", "und",     "der",     "Häuser",
-    "Haus",  "Mueller", "Müller", "nicht", "東京都", "A",    "painter", "pointed", "AnnaWill",
+    "the",   "it",      "IT",           "what",    "will",   "Will",   "go",      "Go",      "GO",
+    "paint", "painted", "café",         "cafe",    "Anna",   "anna",   "und",     "der",     "Häuser",
+    "Haus",  "Mueller", "Müller",       "nicht",   "東京都", "A",      "painter", "pointed", "AnnaWill",
+    "Annas", "Muller",  "Hagelschäden", "Schäden", "京都",   "りんご", "リンゴ",  "go+",
 };
 static const char *const names[] = { "Anna", "Will", "Zoe", "Zoe Müller", "IT", "w7" };
 static const char *const dates[] = { "in 2023", "on 3 May 2023", "in June", "May 9", "in July 2023", "in 1999" };

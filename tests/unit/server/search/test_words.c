@@ -40,7 +40,7 @@ static const struct {
 } splits[] = {
     { SPLIT_NOTE, "The wells were Flooding.", "the|well|were|flood|" },
     { SPLIT_NAME, "What's THE use of Anna's well?", "what|s|the|use|of|anna|s|well|" },
-    { SPLIT_NOTE, "C++17, C#. a+b A+ Disney+ U.S. 1+", "c++|17|c#|a|b|a+|disney|us|1|" },
+    { SPLIT_NOTE, "C++17, C#. a+b A+ Disney+ U.S. 1+", "c++|17|c#|a|b|a+|-ney|disney|us|1|" },
     { SPLIT_NOTE, "went, won, won’t", "go|win|won|t|" },
     { SPLIT_NOTE, "Acme™ one\u200Btwo", "acm|one|two|" },
     { SPLIT_QUERY, "to be", "to|be|" },
@@ -59,7 +59,10 @@ static const struct {
     { SPLIT_NOTE, "東京都", "東|東京|京|京都|都|" },
     { SPLIT_NOTE, "🌽down", "🌽|down|" },
     { SPLIT_QUERY, "東京都、雨", "東京|京都|雨|" },
-    { SPLIT_NAME, "用the pumps抽水", "用|the|pump|抽水|" },
+    { SPLIT_NAME, "用the pumps抽水", "用|the|pump|抽^|抽水|水^|" },
+    { SPLIT_PARTS, "雨、猫がいる 개를", "猫|개|를|" },
+    { SPLIT_NOTE, "Haustür", "-stur|-tur|haustur|" },
+    { SPLIT_PARTS, "Der Zahnarzt", "zahn|arzt|" },
 };
 
 START_TEST(a_text_has_these_terms)
@@ -91,8 +94,8 @@ static const char *const equal_texts[][2] = {
 START_TEST(letters_are_folded)
 {
     AUTO_BUFFER struct buffer first = { 0 }, second = { 0 };
-    ck_assert(splitter_split(splitter, equal_texts[_i][0], SPLIT_NOTE, join, &first));
-    ck_assert(splitter_split(splitter, equal_texts[_i][1], SPLIT_NOTE, join, &second));
+    ck_assert(splitter_split(splitter, equal_texts[_i][0], SPLIT_NOTE, join_typed, &first));
+    ck_assert(splitter_split(splitter, equal_texts[_i][1], SPLIT_NOTE, join_typed, &second));
     ck_assert_str_eq(first.data, second.data);
 }
 END_TEST

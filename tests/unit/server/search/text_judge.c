@@ -20,7 +20,7 @@ static bool keep_term(const struct term *term, void *context)
     require(ARRAY_RESERVE(judge->words, judge->capacity, judge->count + term->stem_count));
     for (size_t i = 0; i < term->stem_count; i++)
         judge->words[judge->count++] =
-            (struct judged_word){ dictionary_add(&judge->stems, term->stems[i]), term->spelling, false };
+            (struct judged_word){ dictionary_add(&judge->stems, term->stems[i]), term->spelling.typed, false };
     return true;
 }
 
@@ -45,15 +45,16 @@ void judge_clear(struct judge *judge)
 struct finding {
     unsigned times;
     double worth, offer;
-    bool has_capitals;
+    bool has_capitals, is_own_stem;
 };
 
 struct tally {
     struct entry entry;
     struct finding finding;
-    double own, borrowed;
+    double own, weak, borrowed;
     unsigned terms;
     bool is_in_tag, has_named_tag; /* the present term, and any */
+    bool has_stand_in;
 };
 
 struct scoring {
@@ -87,16 +88,27 @@ static uint32_t stem_once(struct scoring *scoring, struct key key, bool is_in_ta
 
 static bool capitals_fit(const struct term *term, unsigned capitals)
 {
-    unsigned typed = term->spelling & SPELLING_CAPITALS;
+    unsigned typed = term->spelling.typed & SPELLING_CAPITALS;
     if (term->role == ROLE_STOP_NAME || (term->role == ROLE_SHORT_NAME && typed == CAPITALS_SEVERAL))
         return capitals == typed;
     return term->role != ROLE_SHORT_NAME || capitals != CAPITALS_NONE;
 }
 
+static double worth_of_spelling(const struct spelling *asked, unsigned found)
+{
+    unsigned form = found >> 2;
+    if (form == asked->typed >> 2u)
+        return 1;
+    bool has_other_marks = form >> 4 == 2u + asked->has_odd_ending && !asked->has_sign;
+    if (form == asked->folded[0] >> 2u || form == asked->folded[1] >> 2u || has_other_marks)
+        return 0.95;
+    return asked->has_sign || (asked->typed % 4 && found % 4) ? 0.8 : 0.9;
+}
+
 static struct finding find(const struct scoring *scoring, const struct tally *tally, const struct term *term,
                            uint32_t stem, bool is_in_tag)
 {
-    struct finding finding = { .worth = 0.9 };
+    struct finding finding = { 0 };
     struct judged_note note = scoring->notes[tally - scoring->tallies];
     for (size_t i = note.begin; stem != NO_KEY && i < note.end; i++) {
         const struct judged_word *word = &scoring->judge->words[i];
@@ -104,8 +116,7 @@ static struct finding find(const struct scoring *scoring, const struct tally *ta
             continue;
         finding.times++;
         finding.has_capitals |= capitals_fit(term, word->spelling & SPELLING_CAPITALS);
-        if ((word->spelling | SPELLING_CAPITALS) == (term->spelling | SPELLING_CAPITALS))
-            finding.worth = 1;
+        finding.worth = fmax(finding.worth, worth_of_spelling(&term->spelling, word->spelling));
     }
     return finding;
 }
@@ -120,8 +131,9 @@ static void find_in_texts(struct scoring *scoring, const struct term *term)
             continue;
         FOR_EACH_TALLY(tally, scoring) {
             struct finding finding = find(scoring, tally, term, stem, false);
-            finding.worth = i ? 0.8 : finding.worth;
-            finding.times = i ? finding.times > 0 : finding.times;
+            finding.is_own_stem = i < term->own_stem_count && finding.times;
+            if (i)
+                finding.worth = fmin(finding.worth, finding.is_own_stem ? 0.95 : 0.8);
             if (!tally->finding.times && (finding.has_capitals || term->role != ROLE_STOP_NAME))
                 tally->finding = finding;
         }
@@ -145,54 +157,70 @@ static void lend(struct scoring *scoring, struct tally *lender, int step, int re
 static unsigned count_in_texts(struct scoring *scoring, const struct term *term, unsigned tags)
 {
     find_in_texts(scoring, term);
-    unsigned count = 0, fitting = 0;
+    unsigned count = 0, fitting = 0, own = 0;
     FOR_EACH_TALLY(tally, scoring) {
         count += tally->finding.times > 0;
         fitting += tally->finding.has_capitals;
+        own += tally->finding.is_own_stem;
     }
-    double weight = rarity_of(scoring, fitting) * (term->role == ROLE_FOREIGN_STOP_WORD ? 0.3 : 1);
-    double other_weight = rarity_of(scoring, count) * (fitting ? 0.8 : 1);
-    bool is_lent = count < 32 || rarity_of(scoring, count) > 2;
+    double weight = rarity_of(scoring, fitting) * term->share;
+    double own_weight = fitting ? rarity_of(scoring, fmin(fitting, own ?: count)) * term->share : 0;
+    double other_weight = fitting < count ? rarity_of(scoring, count) * (fitting ? 0.8 : 1) : 0;
+    bool is_lent = count < 32 || rarity_of(scoring, count) > 2, is_term = term->role != ROLE_FOREIGN_STOP_WORD;
+
+    double similar_worth = fitting ? 0.8 * weight / own_weight : 0.8;
+    double tag_score = tags == scoring->view->count ? 0 : 0.5 * term->share * rarity_of(scoring, fmax(count, tags));
+    if (tags)
+        similar_worth = fmin(similar_worth, tag_score / fmax(own_weight, other_weight));
+    if (scoring->is_one_word && (own || tags))
+        similar_worth *= 1e-4;
+
     FOR_EACH_TALLY(tally, scoring) {
-        if (!tally->finding.times)
+        struct finding finding = tally->finding;
+        if (!finding.times)
             continue;
-        double rarity = tally->finding.has_capitals ? weight : other_weight, times = tally->finding.times;
+        bool is_similar = finding.worth < 0.85, is_certain = is_term && !(is_similar && (own || tags));
+        double repetition = term->word && term->word->is_unspaced ? 0.4 : 1;
+        double times = is_similar ? 1 : 1 + repetition * (finding.times - 1);
         double damping = 0.9 * (0.7 + 0.3 * fmax(tally->entry.terms, scoring->view->short_terms) /
                                           fmax(scoring->view->mean_terms, scoring->view->short_terms));
-        double score = rarity * tally->finding.worth * times / (times + damping);
-        if (tally->finding.worth < 0.85 && tags)
-            score = tags == scoring->view->count ? 0 : fmin(score, 0.5 * rarity_of(scoring, fmax(count, tags)));
-        if (tally->finding.worth < 0.85 && scoring->is_one_word)
-            score = fmin(score, 1e-5 * rarity_of(scoring, scoring->view->count));
-        tally->own += score;
-        tally->terms++;
+        double score = (finding.has_capitals ? own_weight : other_weight) * times / (times + damping);
+        score *= is_similar ? similar_worth : finding.worth;
+        *(is_certain ? &tally->own : &tally->weak) += score;
+        tally->terms += is_certain;
+        tally->has_stand_in |= is_term && !is_certain;
         for (int step = -1; is_lent && step <= 1; step += 2)
-            lend(scoring, tally, step, rarity >= 3.5 ? 8 : 2, score);
+            lend(scoring, tally, step, (finding.has_capitals ? weight : other_weight) >= 3.5 ? 8 : 2, score);
     }
     FOR_EACH_TALLY(tally, scoring)
         tally->borrowed += tally->finding.times ? 0 : tally->finding.offer;
-    scoring->terms += count > 0;
+    scoring->terms += count && is_term;
     scoring->words += count || (tags && tags < scoring->view->count);
     return count;
 }
 
 static unsigned find_in_tags(struct scoring *scoring, const struct term *term)
 {
-    uint32_t stem = stem_once(scoring, term->stems[0], true), count = 0;
-    FOR_EACH_TALLY(tally, scoring) {
-        tally->is_in_tag = find(scoring, tally, term, stem, true).times;
-        count += tally->is_in_tag;
+    FOR_EACH_TALLY(tally, scoring)
+        tally->is_in_tag = false;
+    for (size_t i = 0; i < term->own_stem_count; i++) {
+        uint32_t stem = stem_once(scoring, term->stems[i], true);
+        FOR_EACH_TALLY(tally, scoring)
+            tally->is_in_tag |= find(scoring, tally, term, stem, true).times > 0;
     }
+    unsigned count = 0;
+    FOR_EACH_TALLY(tally, scoring)
+        count += tally->is_in_tag;
     return count;
 }
 
-static void count_in_tags(struct scoring *scoring, unsigned count, unsigned texts)
+static void count_in_tags(struct scoring *scoring, const struct term *term, unsigned count, unsigned texts)
 {
     scoring->hits_all |= count == scoring->view->count;
     FOR_EACH_TALLY(tally, scoring) {
         if (!tally->is_in_tag || count == scoring->view->count)
             continue;
-        tally->own += tally->finding.times ? 0 : 0.5 * rarity_of(scoring, fmax(count, texts));
+        tally->own += tally->finding.times ? 0 : 0.5 * term->share * rarity_of(scoring, fmax(count, texts));
         tally->has_named_tag = true;
     }
 }
@@ -207,7 +235,7 @@ static bool take_keyword(const struct term *term, void *context)
     unsigned tags = term->role == ROLE_FOREIGN_STOP_WORD ? 0 : find_in_tags(scoring, term);
     unsigned texts = count_in_texts(scoring, term, tags);
     if (tags)
-        count_in_tags(scoring, tags, texts);
+        count_in_tags(scoring, term, tags, texts);
     return true;
 }
 
@@ -215,6 +243,7 @@ static bool take_any_word(const struct term *term, void *context)
 {
     struct term keyword = *term;
     keyword.role = ROLE_KEYWORD;
+    keyword.share = 1;
     count_in_texts(context, &keyword, 0);
     return true;
 }
@@ -239,7 +268,7 @@ static void count_date(struct scoring *scoring, struct day_range named)
         count += tally->finding.worth > 0;
     }
     FOR_EACH_TALLY(tally, scoring) {
-        if (tally->own > 0 || (tally->finding.worth == 1 && named.last - named.first != YEAR_DAYS - 1))
+        if (tally->own + tally->weak > 0 || (tally->finding.worth == 1 && named.last - named.first != YEAR_DAYS - 1))
             tally->own += rarity_of(scoring, count) * tally->finding.worth;
         tally->terms += tally->finding.worth > 0;
     }
@@ -258,9 +287,11 @@ static double apply_factors(struct scoring *scoring)
         double days = fmax(0, floor((present_us - (double)scoring->notes[tally - scoring->tallies].time_us) / 86400e6));
         factor *= 1 - 0.04 * days / (days + 365);
         tally->own *= factor;
-        tally->borrowed *= tally->own > 0 ? factor : 0;
-        if (tally->own > 0 && tally->terms == scoring->terms && !tally->entry.is_question)
-            ceiling = fmin(ceiling, tally->own);
+        tally->weak *= factor;
+        bool is_hit = tally->own + tally->weak > 0, is_complete = tally->terms == scoring->terms;
+        tally->borrowed *= is_hit && !is_complete ? factor : 0;
+        if (is_hit && is_complete && !tally->entry.is_question)
+            ceiling = fmin(ceiling, tally->own + tally->weak);
     }
     return ceiling;
 }
@@ -269,9 +300,9 @@ static void finish(struct scoring *scoring, double *scores)
 {
     double ceiling = apply_factors(scoring), knee = 0.9 * ceiling, highest = 0;
     FOR_EACH_TALLY(tally, scoring) {
-        double score = tally->own + tally->borrowed;
-        if (score > knee)
-            score = fmax(tally->own / (tally->has_named_tag && tally->terms < scoring->terms ? 1.4 : 1),
+        double score = tally->own + tally->weak + tally->borrowed;
+        if (score > knee && tally->terms < scoring->terms)
+            score = fmax(tally->has_stand_in ? 0 : tally->own / (tally->has_named_tag ? 1.4 : 1),
                          knee + (ceiling - knee) * (score - knee) / (score - knee + ceiling - knee));
         if (score == 0 && scoring->hits_all)
             score = 0.5e-5 * rarity_of(scoring, scoring->view->count);
