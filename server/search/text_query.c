@@ -1,10 +1,12 @@
 /* text_query.c - looks up and weighs what a text asks for, see text_score.h */
 #include "server/search/text_score.h"
 
+#include <malloc.h>
 #include <math.h>
 
 #include "common/base/array.h"
 #include "common/base/cleanup.h"
+#include "server/budget/allowance.h"
 #include "server/index/text/inverted.h"
 
 #define OTHER_CAPITALS 0.8f      /* what a short name counts without its capitals */
@@ -56,6 +58,19 @@ static void word_clear(struct query_word *word)
     matches_clear(&word->in_texts);
     matches_clear(&word->in_tags);
     free(word->variants.bits);
+}
+
+static size_t matches_bytes(const struct matches *matches)
+{
+    return malloc_usable_size(matches->items) + malloc_usable_size(matches->dense) +
+           malloc_usable_size(matches->lookup);
+}
+
+/* With the spare capacity of the query's words. */
+static size_t word_bytes(const struct query_word *word)
+{
+    return 2 * sizeof *word + matches_bytes(&word->in_texts) + matches_bytes(&word->in_tags) +
+           malloc_usable_size(word->variants.bits);
 }
 
 /* Leaves out the stems that an earlier word has had. Tags have none of other languages. */
@@ -156,11 +171,12 @@ static bool add_word(struct parsing *parsing, const struct term *term, bool may_
         query->hits_all = true;
     }
     query->terms += word->in_texts.count && word->is_term;
-    if (word->in_texts.count || word->in_tags.count || word->variants.count)
-        weigh(query->view, term, word);
-    else
+    if (!word->in_texts.count && !word->in_tags.count && !word->variants.count) {
         word_clear(&query->words[--query->word_count]);
-    return true;
+        return true;
+    }
+    weigh(query->view, term, word);
+    return allowance_take(word_bytes(word));
 }
 
 static bool take_keyword(const struct term *term, void *context)

@@ -13,6 +13,11 @@ EXTRA_DIST += %D%/all_spaces.py %D%/filters.py %D%/imports.py %D%/notes.py %D%/u
 sanitized_tests += %D%/durability.sh
 EXTRA_DIST += %D%/durability.py
 
+# Memory, disk space and paging
+sanitized_tests += %D%/disk_space.sh %D%/paging.sh
+plain_tests += %D%/budget.sh
+EXTRA_DIST += %D%/budget.py %D%/disk_space.py %D%/paging.py
+
 # The quality of search
 sanitized_tests += %D%/approximate.sh %D%/index.sh %D%/large.sh %D%/matching.sh %D%/search.sh
 plain_tests += %D%/recall.sh
