@@ -80,8 +80,7 @@ json_object *config_copy_tree(json_object *tree);
 int config_parse_value(const char *text, const char *name, json_object **value, memories_error **error);
 /* write.c: writes the tree as YAML. config_parse_text reads the same tree from it. New string; NULL without memory. */
 char *config_write_text(json_object *tree);
-/* The line of a value, or of its key if it has one. 0 if it is unknown, which is always so for null and for numbers
- * with a fraction. */
+/* The line of a value, or of its key if it has one. 0 if it is unknown, which is always so for null. */
 unsigned config_line(json_object *value);
 void config_set_line(json_object *value, size_t line);
 

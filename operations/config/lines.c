@@ -50,11 +50,11 @@ unsigned config_line(json_object *value)
     return entry ? entry->line : 0;
 }
 
-/* A null is no object, and json-c needs the deleter of a number with a fraction itself. Without memory a value has no
+/* A null is no object, and json-c needs the deleter of a number whose text it keeps. Without memory a value has no
  * line, which only makes a message less exact. */
 void config_set_line(json_object *value, size_t line)
 {
-    if (!value || json_object_is_type(value, json_type_double))
+    if (!value || json_object_get_userdata(value))
         return;
     json_object_set_userdata(value, NULL, line ? forget : NULL);
     struct known_line *entry = line ? malloc(sizeof *entry) : NULL;

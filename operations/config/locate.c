@@ -22,8 +22,7 @@ static json_object *follow(json_object *value, const char **at)
     return json_get(value, key);
 }
 
-/* A null or a number with a fraction has no line of its own. Then it is the line of the mapping or list that contains
- * it. */
+/* A null has no line of its own. Then it is the line of the mapping or list that contains it. */
 static unsigned line_of_path(json_object *root, const char *path)
 {
     unsigned line = config_line(root);
@@ -33,8 +32,7 @@ static unsigned line_of_path(json_object *root, const char *path)
         value = follow(value, &at);
         if (!value)
             return line;
-        if (!json_object_is_type(value, json_type_double))
-            line = config_line(value);
+        line = config_line(value);
     }
     return line;
 }

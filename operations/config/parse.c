@@ -368,11 +368,11 @@ static int spend_tree(struct reader *reader, yaml_mark_t mark, json_object *tree
 
 static int copy_with_line(json_object *source, json_object *parent, const char *key, size_t index, json_object **copy)
 {
-    if (json_object_is_type(source, json_type_double)) {
+    if (json_object_is_type(source, json_type_double))
         *copy = json_new_double(json_object_get_double(source));
-        return *copy ? 2 : -1;
-    }
-    if (json_c_shallow_copy_default(source, parent, key, index, copy) < 0)
+    else if (json_c_shallow_copy_default(source, parent, key, index, copy) < 0)
+        return -1;
+    if (!*copy)
         return -1;
     config_set_line(*copy, config_line(source));
     return 2; /* 2 tells json-c that the user data is done */

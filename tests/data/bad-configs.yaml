@@ -141,7 +141,7 @@ cases:
         cpu:
           vcpus: 1.5
     expect:
-      - 'x.yaml:2: config.hardware.cpu.vcpus: expected a whole number, found 1.5'
+      - 'x.yaml:3: config.hardware.cpu.vcpus: expected a whole number, found 1.5'
       - '  Number of vCPUs; for example 4'
   - name: 'type: yes for true'
     topology: standalone

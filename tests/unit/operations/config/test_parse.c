@@ -254,7 +254,7 @@ START_TEST(lines)
     ck_assert_uint_eq(config_line(json_object_array_get_idx(d, 0)), 6);
     ck_assert_uint_eq(config_line(second), 7);
     ck_assert_uint_eq(config_line(json_get(second, "y")), 7);
-    ck_assert_uint_eq(config_line(json_get(second, "z")), 0);
+    ck_assert_uint_eq(config_line(json_get(second, "z")), 8);
     ck_assert_uint_eq(config_line(json_get(tree, "e")), 9);
     ck_assert_uint_eq(config_line(json_get(json_get(tree, "e"), "c")), 4);
     ck_assert_uint_eq(config_line(NULL), 0);
