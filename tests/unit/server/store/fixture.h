@@ -11,8 +11,6 @@
 #include <sys/stat.h>
 
 #include "common/base/cleanup.h"
-#pragma GCC diagnostic ignored "-Wmissing-field-initializers" /* tags are given by their first members */
-
 #include "server/store/private.h"
 
 #define TIMEOUT_S 300

@@ -228,7 +228,8 @@ START_TEST(what_is_deleted_or_replaced_leaves_the_files)
     for (size_t i = 0; i < sizeof text - 1; i++)
         text[i] = "secret "[i % 7];
     struct change tagged = writing("b", "secret");
-    tagged.note.tags = (struct tag[]){ { "who", "secret", true }, { "who", "secret too", true } };
+    tagged.note.tags =
+        (struct tag[]){ { "who", "secret", .is_listed = true }, { "who", "secret too", .is_listed = true } };
     tagged.note.tag_count = 2;
     OK(change_one(store, writing("a", text)));
     OK(change_one(store, tagged));
@@ -358,7 +359,7 @@ START_TEST(the_first_writing_of_an_old_note_stays_unknown)
 
 START_TEST(a_release_without_lists_deletes_all_their_values)
 {
-    const struct tag tags[] = { { "who", "ann", true }, { "who", "bob", true } };
+    const struct tag tags[] = { { "who", "ann", .is_listed = true }, { "who", "bob", .is_listed = true } };
     struct change tagged = writing("a", "");
     tagged.note.tags = tags;
     tagged.note.tag_count = 2;
