@@ -31,5 +31,6 @@
 /* The server's rules (rules.h), each "true" or "false". Unlike options, variables are ignored by an older server. */
 #define SERVER_IMPORT_KEEPS_BOTH "MEMORIES_SERVER_IMPORT_KEEPS_BOTH"
 #define SERVER_FORGET_NEEDS_COUNT "MEMORIES_SERVER_FORGET_NEEDS_COUNT"
+#define SERVER_REFUSE_EMPTY_FILTERS "MEMORIES_SERVER_REFUSE_EMPTY_FILTERS"
 
 #endif

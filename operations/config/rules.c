@@ -179,6 +179,14 @@ const struct rule default_rules[] = {
         .with = "the tool `forget` needs `max_count` for more than 20 notes",
     },
     {
+        .name = RULE_REFUSE_EMPTY_FILTERS,
+        .since = DEFAULTS_1_2,
+        .scope = SCOPE_SERVER,
+        .is_protection = true,
+        .without = "a search ignores a filter without a value, with a warning",
+        .with = "the server refuses a filter with an empty value",
+    },
+    {
         .name = RULE_WITHHOLD_TOKENS,
         .since = DEFAULTS_1_2,
         .scope = SCOPE_DIRECTORY,

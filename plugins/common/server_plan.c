@@ -214,6 +214,8 @@ void server_add_rules(struct spec *spec, json_object *service, const char *field
         spec->failed |= json_set_string(json_ensure_object(service, field), SERVER_IMPORT_KEEPS_BOTH, "false");
     if (later_rule_applies(spec->request, RULE_FORGET_NEEDS_COUNT))
         spec->failed |= json_set_string(json_ensure_object(service, field), SERVER_FORGET_NEEDS_COUNT, "true");
+    if (later_rule_applies(spec->request, RULE_REFUSE_EMPTY_FILTERS))
+        spec->failed |= json_set_string(json_ensure_object(service, field), SERVER_REFUSE_EMPTY_FILTERS, "true");
 }
 
 void server_add_bare(struct spec *spec, json_object *bootstrap, const char *role)

@@ -254,6 +254,7 @@ void options_parse(int count, char **arguments, struct options *options)
     read_arguments(count, arguments, options);
     options->import_keeps_both = read_rule(SERVER_IMPORT_KEEPS_BOTH, true);
     options->forget_needs_count = read_rule(SERVER_FORGET_NEEDS_COUNT, false);
+    options->refuses_empty_filters = read_rule(SERVER_REFUSE_EMPTY_FILTERS, false);
 
     if (options->port == NOT_GIVEN)
         options->port = options->ingress.file ? GATEWAY_CHECK_PORT : DEFAULT_PORT;

@@ -335,6 +335,7 @@ static int serve_once(struct options *options, int *received, struct problem *pr
                  .may_approximate = options->approximate_search,
                  .import_keeps_both = options->import_keeps_both,
                  .forget_needs_count = options->forget_needs_count,
+                 .refuses_empty_filters = options->refuses_empty_filters,
                  .searches = &server.searches,
                  .builds = &server.builds },
         .guard.api = &server.api,

@@ -14,9 +14,10 @@ contains "$err" "port 8000 belongs to config.server"
 expect 3 memories validate three.yaml --set server.replicas=2
 for topology in consensus standalone swarmed; do
     memories plan three.yaml -t $topology --spec --set server.exact_search=false | finds approximate-search
-    memories plan three.yaml -t $topology --spec --set server.exact_search=true | lacks 'approximate-search\|KEEPS_BOTH\|NEEDS_COUNT'
+    memories plan three.yaml -t $topology --spec --set server.exact_search=true | lacks 'approximate-search\|KEEPS_BOTH\|NEEDS_COUNT\|EMPTY_FILTERS'
     MEMORIES_DEFAULTS=1.0 memories plan three.yaml -t $topology --spec | finds 'KEEPS_BOTH": "false'
     MEMORIES_DEFAULTS=1.2 memories plan three.yaml -t $topology --spec | finds 'NEEDS_COUNT": "true'
+    MEMORIES_DEFAULTS=1.2 memories plan three.yaml -t $topology --spec | finds 'EMPTY_FILTERS": "true'
 done
 
 echo "what one has acknowledged, all have"

@@ -256,6 +256,15 @@ class EmptyValues(Case):
         self.assertIn("tag.user", export.headers["Memories-Warning"])
         self.assertEqual(ids(self.ask("POST", "/v1/search", {"tags": {"user": None}})["memories"]), ["a"])
 
+    def test_each_is_refused_under_the_rule(self) -> None:
+        self.server = self.enterContext(Server(environment={"MEMORIES_SERVER_REFUSE_EMPTY_FILTERS": "true"}))
+        for name, refusal in self.answers():
+            self.assertIn(name, refusal)
+            self.assertIn("this filter value is empty", refusal)
+        strict = self.tool("recall", {"query": None, "tags": None, "bbox": None})
+        self.assertEqual(ids(strict["memories"]), ["a"])
+        self.assertIn("no value for tags, bbox;", warning_of(strict))
+
 
 if __name__ == "__main__":
     unittest.main()
