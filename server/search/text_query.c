@@ -88,11 +88,11 @@ static bool find_once(struct parsing *parsing, enum section_kind kind, const str
 }
 
 /* A rare word tells what a longer passage is about. */
-static uint32_t reach_of(float rarity, bool is_lent)
+static struct weight weight_of(float rarity, bool is_lent)
 {
     if (!is_lent)
-        return 0;
-    return rarity >= PASSAGE_RARITY_MIN ? PASSAGE_NOTES : CONTEXT_NOTES;
+        return (struct weight){ rarity, 0 };
+    return (struct weight){ rarity, rarity >= PASSAGE_RARITY_MIN ? PASSAGE_NOTES : CONTEXT_NOTES };
 }
 
 static void weigh(const struct view *view, const struct term *term, struct query_word *word)
@@ -103,17 +103,11 @@ static void weigh(const struct view *view, const struct term *term, struct query
     float rarity = rarity_of(view, count);
     bool is_lent = count < COMMON_NOTES_MIN || rarity > COMMON_RARITY;
 
-    /* "Will" is rare, however many notes have "will"; and "Daniel", however many have "Daniela". */
-    if (others < count) {
-        float with_similar = term->share * rarity_of(view, count - others);
-        float alone = term->share * rarity_of(view, MIN(count - others, word->in_texts.own_count ?: count));
-        word->weights[true] = (struct weight){ alone, reach_of(with_similar, is_lent) };
-        word->similar_worth *= with_similar / alone;
-    }
-    if (others) {
-        rarity *= others < count ? OTHER_CAPITALS : 1;
-        word->weights[false] = (struct weight){ rarity, reach_of(rarity, is_lent) };
-    }
+    /* "Will" is rare, however many notes have "will". */
+    if (others < count)
+        word->weights[true] = weight_of(term->share * rarity_of(view, count - others), is_lent);
+    if (others)
+        word->weights[false] = weight_of(rarity * (others < count ? OTHER_CAPITALS : 1), is_lent);
 
     /* A word is no rarer in tags than it is in texts. A similar word gives less, however short its note is. */
     if (word->in_tags.count)
@@ -229,7 +223,9 @@ static bool add_parts(struct parsing *parsing, const struct query *asked)
 /* In a query of one word, weak matches also come behind a question or a tag that has it. Its pieces come last. */
 static void put_lone_word_first(struct text_query *query)
 {
-    query->words->similar_worth *= LONE_SIMILAR_SHARE;
+    /* Not for English endings alone: "Invoices" is seldom a name. */
+    if (query->words->in_texts.own_count < query->words->in_texts.count)
+        query->words->similar_worth *= LONE_SIMILAR_SHARE;
     for (struct query_word *part = query->words + 1; part < query->words + query->word_count; part++) {
         if (part->is_term)
             continue;

@@ -133,6 +133,8 @@ class Examples(Case):
             ("Krankenhäuser", "Krankenhäuser?", "Krankenhaus", "Häuser für Kranke"),
         ]:
             self.assertEqual(self.order(query, *notes, "zebra"), list(range(len(notes))), query)
+        self.store("the invoice", "Invoice of the shop")
+        self.assertGreater(self.hits("Invoices")[1]["score"], 0.7)
 
     def test_a_weak_match_lifts_no_note_above_one_with_all_words(self) -> None:
         for word, weak in [("Daniel", "Daniela"), ("Julie", "July"), ("AB+", "AB-"), ("Müller", "Müllers"),

@@ -163,16 +163,15 @@ static unsigned count_in_texts(struct scoring *scoring, const struct term *term,
         fitting += tally->finding.has_capitals;
         own += tally->finding.is_own_stem;
     }
-    double weight = rarity_of(scoring, fitting) * term->share;
-    double own_weight = fitting ? rarity_of(scoring, fmin(fitting, own ?: count)) * term->share : 0;
+    double weight = fitting ? rarity_of(scoring, fitting) * term->share : 0;
     double other_weight = fitting < count ? rarity_of(scoring, count) * (fitting ? 0.8 : 1) : 0;
     bool is_lent = count < 32 || rarity_of(scoring, count) > 2, is_term = term->role != ROLE_FOREIGN_STOP_WORD;
 
-    double similar_worth = fitting ? 0.8 * weight / own_weight : 0.8;
+    double similar_worth = 0.8;
     double tag_score = tags == scoring->view->count ? 0 : 0.5 * term->share * rarity_of(scoring, fmax(count, tags));
     if (tags)
-        similar_worth = fmin(similar_worth, tag_score / fmax(own_weight, other_weight));
-    if (scoring->is_one_word && (own || tags))
+        similar_worth = fmin(similar_worth, tag_score / fmax(weight, other_weight));
+    if (scoring->is_one_word && (own || tags) && own < count)
         similar_worth *= 1e-4;
 
     FOR_EACH_TALLY(tally, scoring) {
@@ -184,7 +183,7 @@ static unsigned count_in_texts(struct scoring *scoring, const struct term *term,
         double times = is_similar ? 1 : 1 + repetition * (finding.times - 1);
         double damping = 0.9 * (0.7 + 0.3 * fmax(tally->entry.terms, scoring->view->short_terms) /
                                           fmax(scoring->view->mean_terms, scoring->view->short_terms));
-        double score = (finding.has_capitals ? own_weight : other_weight) * times / (times + damping);
+        double score = (finding.has_capitals ? weight : other_weight) * times / (times + damping);
         score *= is_similar ? similar_worth : finding.worth;
         *(is_certain ? &tally->own : &tally->weak) += score;
         tally->terms += is_certain;
