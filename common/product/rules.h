@@ -38,6 +38,7 @@
 #define RULE_BIND_VOLUMES "bind_volumes"
 #define RULE_FORGET_NEEDS_COUNT "forget_needs_count"
 #define RULE_REFUSE_EMPTY_FILTERS "refuse_empty_filters"
+#define RULE_IMPORT_CONVERTS_NUMBERS "import_converts_numbers"
 #define RULE_WITHHOLD_TOKENS "withhold_tokens"
 #define RULE_SHIP_COMMANDS "ship_commands"
 #define RULE_EXPLICIT_TAKEOVER "explicit_takeover"

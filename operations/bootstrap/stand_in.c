@@ -29,7 +29,7 @@ static int add_to_bootstrap(json_object *node, json_object *file)
 static int copy_rule_variables(json_object *service, json_object *stand_in)
 {
     static const char *const names[] = { SERVER_IMPORT_KEEPS_BOTH, SERVER_FORGET_NEEDS_COUNT,
-                                         SERVER_REFUSE_EMPTY_FILTERS, NULL };
+                                         SERVER_REFUSE_EMPTY_FILTERS, SERVER_IMPORT_CONVERTS_NUMBERS, NULL };
     json_each_member(json_get(service, "environment"), name, value) {
         if (text_is_listed(name, names) && json_set(json_ensure_object(stand_in, "environment"), name, json_ref(value)))
             return MEMORIES_NO_MEMORY;

@@ -187,6 +187,13 @@ const struct rule default_rules[] = {
         .with = "the server refuses a filter with an empty value",
     },
     {
+        .name = RULE_IMPORT_CONVERTS_NUMBERS,
+        .since = DEFAULTS_1_2,
+        .scope = SCOPE_SERVER,
+        .without = "an import stores a table's numbers such as 12,5 as texts, with a warning",
+        .with = "an import converts a table's numbers such as 12,5, so that ranges find them",
+    },
+    {
         .name = RULE_WITHHOLD_TOKENS,
         .since = DEFAULTS_1_2,
         .scope = SCOPE_DIRECTORY,

@@ -210,12 +210,19 @@ void server_add_gateway_options(const struct server_plan *plan, json_object *com
 
 void server_add_rules(struct spec *spec, json_object *service, const char *field)
 {
+    static const struct {
+        const char *rule, *variable;
+    } later_rules[] = {
+        { RULE_FORGET_NEEDS_COUNT, SERVER_FORGET_NEEDS_COUNT },
+        { RULE_REFUSE_EMPTY_FILTERS, SERVER_REFUSE_EMPTY_FILTERS },
+        { RULE_IMPORT_CONVERTS_NUMBERS, SERVER_IMPORT_CONVERTS_NUMBERS },
+    };
+
     if (!rule_applies(spec->request, RULE_IMPORT_KEEPS_BOTH))
         spec->failed |= json_set_string(json_ensure_object(service, field), SERVER_IMPORT_KEEPS_BOTH, "false");
-    if (later_rule_applies(spec->request, RULE_FORGET_NEEDS_COUNT))
-        spec->failed |= json_set_string(json_ensure_object(service, field), SERVER_FORGET_NEEDS_COUNT, "true");
-    if (later_rule_applies(spec->request, RULE_REFUSE_EMPTY_FILTERS))
-        spec->failed |= json_set_string(json_ensure_object(service, field), SERVER_REFUSE_EMPTY_FILTERS, "true");
+    for (size_t i = 0; i < ARRAY_COUNT(later_rules); i++)
+        if (later_rule_applies(spec->request, later_rules[i].rule))
+            spec->failed |= json_set_string(json_ensure_object(service, field), later_rules[i].variable, "true");
 }
 
 void server_add_bare(struct spec *spec, json_object *bootstrap, const char *role)

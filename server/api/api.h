@@ -18,6 +18,7 @@ struct api {
     int64_t started_ms;                   /* of the monotonic clock */
     bool may_approximate;                 /* for searches that don't say */
     bool import_keeps_both;               /* by default, a row with a numeric id replaces no other note */
+    bool import_converts_numbers;         /* also without the parameter `numbers` */
     bool forget_needs_count;              /* the tool `forget` deletes only a few notes without max_count */
     bool refuses_empty_filters;           /* and does not only warn of them */
     const char *missing;                  /* NULL, or why this server keeps no notes: it has only health_routes then */

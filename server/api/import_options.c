@@ -57,6 +57,8 @@ int import_read_options(struct import *import)
         api_read_flag(request, "dry_run", &import->is_dry_run) || api_read_flag(request, "advice", &gives_advice))
         return request->problem.status;
 
+    const struct api *api = request->context;
+    options->converts_numbers = api->import_converts_numbers;
     options->gives_no_advice = !gives_advice;
     options->has_spaces = request->is_for_all_spaces;
     options->text_name = request_parameter(request, "text");

@@ -14,8 +14,9 @@ struct input_options {
     const char *charset;               /* in small letters; or NULL */
     struct date_style dates;
     enum number_style numbers;
-    bool has_spaces;      /* each note names its space */
-    bool gives_no_advice; /* messages do not say how an option is put into the URL: the client has fields for them */
+    bool converts_numbers; /* also with NUMBERS_DEFAULT */
+    bool has_spaces;       /* each note names its space */
+    bool gives_no_advice;  /* messages do not say how an option is put into the URL: the client has fields for them */
 };
 
 enum warning {

@@ -122,13 +122,24 @@ struct settlement {
     struct remark converted, doubtful, unreadable;
 };
 
+/* Why a column whose notation is certain is not converted; or NULL. */
+static const char *find_hindrance(const struct input *input)
+{
+    if (input->options.numbers != NUMBERS_DEFAULT)
+        return NULL;
+    if (input->is_exported)
+        return "stays a text, since an export is imported as it is";
+    return input->options.converts_numbers ? NULL : "stays a text, which a range can't compare";
+}
+
 static void convert_column(struct column_numbers *column, char mark, struct settlement *settlement)
 {
     const struct number_example *example = *column->local.text ? &column->local : &column->examples[CELL_AMBIGUOUS];
     struct numeral number;
     bool is_read = numeral_read(example->text, strlen(example->text), mark, &number);
-    if (settlement->input->is_exported && settlement->input->options.numbers == NUMBERS_DEFAULT) {
-        add_remark(&settlement->doubtful, column, example, "stays a text, since an export is imported as it is");
+    const char *hindrance = find_hindrance(settlement->input);
+    if (hindrance) {
+        add_remark(&settlement->doubtful, column, example, hindrance);
         return;
     }
 

@@ -253,6 +253,7 @@ void options_parse(int count, char **arguments, struct options *options)
     };
     read_arguments(count, arguments, options);
     options->import_keeps_both = read_rule(SERVER_IMPORT_KEEPS_BOTH, true);
+    options->import_converts_numbers = read_rule(SERVER_IMPORT_CONVERTS_NUMBERS, false);
     options->forget_needs_count = read_rule(SERVER_FORGET_NEEDS_COUNT, false);
     options->refuses_empty_filters = read_rule(SERVER_REFUSE_EMPTY_FILTERS, false);
 

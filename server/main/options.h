@@ -13,7 +13,8 @@ struct options {
     const char *deployment, *node, *role, *data;
     const char *tokens, *digests;
     bool plain, approximate_search;
-    bool import_keeps_both, forget_needs_count, refuses_empty_filters; /* from the environment */
+    /* From the environment. */
+    bool import_keeps_both, import_converts_numbers, forget_needs_count, refuses_empty_filters;
     bool check, probe, count, snapshot, drop_snapshot, begin, lineage;
     const char *output;
 

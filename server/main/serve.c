@@ -334,6 +334,7 @@ static int serve_once(struct options *options, int *received, struct problem *pr
                  .data = options->data,
                  .may_approximate = options->approximate_search,
                  .import_keeps_both = options->import_keeps_both,
+                 .import_converts_numbers = options->import_converts_numbers,
                  .forget_needs_count = options->forget_needs_count,
                  .refuses_empty_filters = options->refuses_empty_filters,
                  .searches = &server.searches,

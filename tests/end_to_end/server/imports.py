@@ -11,7 +11,7 @@ from urllib.parse import urlencode
 from harness import Server
 
 CSV, JSON, LINES, GEOJSON = "text/csv", "application/json", "application/x-ndjson", "application/geo+json"
-server = Server(environment={"TZDIR": "/nonexistent"})
+server = Server(environment={"TZDIR": "/nonexistent", "MEMORIES_SERVER_IMPORT_CONVERTS_NUMBERS": "true"})
 
 
 def setUpModule() -> None:
@@ -216,6 +216,15 @@ class Imports(unittest.TestCase):
             self.assertEqual("|".join(values), wanted)
             self.assertRegex(warning, 'column "size" is read as .*numbers=text')
             self.assertEqual(self.column(cells.split("|"), numbers="text"), (cells.split("|"), ""))
+
+    def test_without_the_rule_numbers_are_converted_only_on_request(self) -> None:
+        table = b"id;text;size\nnorth;Maize;12,5\n"
+        with Server() as released:
+            for query, value, warning in (("", "12,5", "stays a text, which a range can't compare.*numbers=comma"),
+                                          ("?numbers=comma", "12.5", "is read as 12.5")):
+                answer = released.ask("POST", "/v1/memories" + query, table, headers={"Content-Type": CSV}).json
+                self.assertRegex(" ".join(answer["warnings"]), warning)
+                self.assertEqual(released.ask("GET", "/v1/memories/north").json["tags"], {"size": value})
 
     def test_a_column_that_leaves_doubt_stays_as_it_is(self) -> None:
         for cells in ("1,234|14", "1.234|14", "12,5|3.5", "1,2|1,2,3", "007|1,5", "12,50 €|3 €", "$5|$1,200",
