@@ -9,7 +9,7 @@
 #include <sys/param.h>
 
 #include "server/index/text/postings.h"
-#include "server/search/view.h"
+#include "server/search/corrections.h"
 #include "server/words/terms.h"
 
 /* How a note's word is like that of the query. It has a bit for each step of closeness above MATCH_SIMILAR, so the
@@ -149,8 +149,8 @@ enum leniency {
     WITH_SHORT_NAMES, /* of three letters, as prefixes */
 };
 
-/* Adds the notes with a variant of the term's word. False if memory runs out. */
-bool note_set_add_variants(struct note_set *set, const struct view *view, struct splitter *splitter,
+/* Adds the notes of the corrector's view with a variant of the term's word. False if memory runs out. */
+bool note_set_add_variants(struct note_set *set, struct corrector *corrector, struct splitter *splitter,
                            const struct term *term, enum leniency leniency);
 
 #endif

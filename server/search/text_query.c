@@ -42,6 +42,7 @@ struct parsing {
     struct dictionary text_stems, tag_stems; /* that were looked up */
     struct splitter *splitter;
     const struct phrases *phrases;
+    struct corrector corrector;
     size_t words_to_vary;
     size_t parts; /* that were tried */
     bool is_brief, has_keyword, has_parts;
@@ -134,7 +135,8 @@ static bool add_variants(struct parsing *parsing, const struct term *term, struc
     const struct view *view = parsing->query->view;
     size_t count = MAX(word->in_texts.count, word->in_tags.count);
     if (count < MIN(LIMIT_MAX, view->count) && !phrases_quote(parsing->phrases, term->word) &&
-        !note_set_add_variants(&word->variants, view, parsing->splitter, term, leniency_for(parsing, count)))
+        !note_set_add_variants(&word->variants, &parsing->corrector, parsing->splitter, term,
+                               leniency_for(parsing, count)))
         return false;
     word->is_known = count;
     if (word->variants.count)
@@ -315,6 +317,7 @@ bool text_query_init(struct text_query *query, const struct view *view, struct s
         .query = query,
         .splitter = splitter,
         .phrases = phrases,
+        .corrector.view = view,
         .words_to_vary = asked->is_fuzzy ? VARIED_WORDS_MAX : 0,
         .is_brief = text_is_brief(asked->text),
     };

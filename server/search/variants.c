@@ -6,8 +6,6 @@
  */
 #include "server/search/matches.h"
 
-#include <utf8proc.h>
-
 #include "common/base/cleanup.h"
 #include "common/base/utf8.h"
 #include "server/search/text_kernels.h"
@@ -16,7 +14,6 @@
 #define ID_PREFIX_LETTERS_MIN 7 /* of a word with digits, as of a commit */
 #define TYPO_LETTERS_MIN 6      /* with one less, only a missing letter and a swap are tried */
 #define TYPO_LETTERS_MAX 24
-#define ALPHABET_SPAN 40 /* Unicode has the letters of most alphabets within so many of each other */
 #define STEMS_REQUIRED_MAX 32
 
 _Static_assert(PREFIX_LETTERS_MIN >= PREFIX_BYTES_MIN, "the index finds each prefix");
@@ -149,37 +146,6 @@ static void write_completions(struct buffer *text, struct key word)
                 write_edit(text, word, word.length - typed, word.length, (struct key){ endings[i], all });
 }
 
-/* The words at a Damerau-Levenshtein distance of 1. */
-static void write_corrections(struct buffer *text, struct key word, bool is_short)
-{
-    int32_t initial = read_character(&(const char *){ word.bytes });
-    int32_t first = initial < 0x80 ? 'a' : initial - ALPHABET_SPAN,
-            last = initial < 0x80 ? 'z' : initial + ALPHABET_SPAN;
-    for (size_t at = 0, next; at <= word.length; at = next) {
-        next = at + (at < word.length ? utf8_announced_bytes(word.bytes[at]) : 1);
-        bool may_be_wrong = at < word.length && !is_short;
-        struct letters letters;
-        for (int32_t letter = first; letter <= last; letter++) {
-            if (!strstr("Ll Lo Mc Mn", utf8proc_category_string(letter))) /* capitals would fold to these */
-                continue;
-            letters.length = 0;
-            fold_case(letter, &letters);
-            write_edit(text, word, at, at, letters_key(&letters));
-            if (may_be_wrong)
-                write_edit(text, word, at, next, letters_key(&letters));
-        }
-        if (may_be_wrong)
-            write_edit(text, word, at, next, (struct key){ "", 0 });
-        if (next < word.length) {
-            const char *end = word.bytes + next;
-            letters.length = 0;
-            fold_case(read_character(&end), &letters);
-            fold_case(read_character(&(const char *){ word.bytes + at }), &letters);
-            write_edit(text, word, at, (size_t)(end - word.bytes), letters_key(&letters));
-        }
-    }
-}
-
 /* The keys under which notes have a word's variants. */
 struct sought {
     struct dictionary stems; /* the first is the word's own: it counts only if derived */
@@ -256,9 +222,10 @@ static bool add_having_parts(struct note_set *set, const struct view *view, stru
     return !text.failed && (!text.length || note_set_add_having(set, view, splitter, text.data));
 }
 
-bool note_set_add_variants(struct note_set *set, const struct view *view, struct splitter *splitter,
+bool note_set_add_variants(struct note_set *set, struct corrector *corrector, struct splitter *splitter,
                            const struct term *term, enum leniency leniency)
 {
+    const struct view *view = corrector->view;
     const struct word *word = term->word;
     struct letters plain = { 0 };
     fold_marks(letters_key(&word->letters), &plain);
@@ -280,7 +247,7 @@ bool note_set_add_variants(struct note_set *set, const struct view *view, struct
     AUTO_BUFFER struct buffer text = { 0 };
     write_completions(&text, letters_key(&plain));
     if (leniency >= WITH_TYPOS && !word->digits && letters + 1 >= TYPO_LETTERS_MIN && letters <= TYPO_LETTERS_MAX)
-        write_corrections(&text, letters_key(&plain), letters < TYPO_LETTERS_MIN);
+        corrections_write(&text, corrector, letters_key(&plain), letters < TYPO_LETTERS_MIN);
     return !text.failed && splitter_split(splitter, text.data ?: "", SPLIT_PLAIN, keep_keyword, &sought.stems) &&
            add_sought(set, view, &sought) && (term->is_derived || add_having_parts(set, view, splitter, word));
 }

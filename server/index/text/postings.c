@@ -41,8 +41,7 @@ struct sort_key {
 
 static uint32_t grouped_fingerprint(struct key key)
 {
-    struct key prefix = { key.bytes, MIN(key.length, PREFIX_BYTES_MIN) };
-    return (key_fingerprint(prefix) & GROUP_MASK) | key_fingerprint(key) >> 16;
+    return key_group(key) << 16 | key_fingerprint(key) >> 16;
 }
 
 static int compare_bytes(struct key a, struct key b)
@@ -142,6 +141,35 @@ struct posting_list postings_find(const struct section *section, struct key key)
     size_t number;
     uint32_t fingerprint = is_grouped(section) ? grouped_fingerprint(key) : key_fingerprint(key);
     return seek_key(section, fingerprint, key, &number) ? postings_list(section, number) : (struct posting_list){ 0 };
+}
+
+size_t postings_common_bytes(const struct section *section, struct key word)
+{
+    uint32_t group = grouped_fingerprint(word) & GROUP_MASK;
+    size_t key_count = postings_key_count(section), most = 0, number;
+    seek_key(section, group, (struct key){ "", 0 }, &number);
+    for (; number < key_count && (heading_of(section, key_count, number).fingerprint & GROUP_MASK) == group; number++) {
+        struct key key = postings_key(section, number);
+        size_t common = 0;
+        while (common < MIN(key.length, word.length) && key.bytes[common] == word.bytes[common])
+            common++;
+        most = MAX(most, common);
+    }
+    return most;
+}
+
+bool postings_mark_groups(const struct section *section, uint64_t groups[KEY_GROUPS / 64])
+{
+    size_t key_count = postings_key_count(section);
+    if (!key_count)
+        return true;
+    const struct heading *headings = section_read_end(section, key_count * sizeof *headings + UNIT_BYTES);
+    if (!headings || !is_grouped(section))
+        return false;
+
+    array_each(headings, key_count, heading)
+        bits_add(groups, heading->fingerprint >> 16);
+    return true;
 }
 
 bool postings_mark_prefix(const struct section *section, struct key prefix, struct key except, uint32_t slot_count,

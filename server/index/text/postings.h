@@ -84,6 +84,19 @@ struct posting_list postings_find(const struct section *section, struct key key)
 bool postings_mark_prefix(const struct section *section, struct key prefix, struct key except, uint32_t slot_count,
                           uint64_t *slots);
 
+/* Keys with the same first PREFIX_BYTES_MIN bytes are in one group. */
+#define KEY_GROUPS 65536
+static inline uint32_t key_group(struct key key)
+{
+    key.length = key.length < PREFIX_BYTES_MIN ? key.length : PREFIX_BYTES_MIN;
+    return key_fingerprint(key) >> 16;
+}
+
+/* Adds the groups of its keys to a bitmap. False in format 1, which has no groups. */
+bool postings_mark_groups(const struct section *section, uint64_t groups[KEY_GROUPS / 64]);
+/* The most of the word's first bytes with which a key of its group begins. */
+size_t postings_common_bytes(const struct section *section, struct key word);
+
 /* The keys have the numbers from 0 up to this, in no useful order. */
 size_t postings_key_count(const struct section *section);
 struct key postings_key(const struct section *section, size_t number);

@@ -38,6 +38,8 @@ check_PROGRAMS += %D%/embedding/test_model
 # server/search
 check_PROGRAMS += %D%/search/test_codes %D%/search/test_search %D%/search/test_words
 %C%_search_test_codes_LDADD = $(server_libs) $(CHECK_LIBS)
+check_PROGRAMS += %D%/search/test_corrections
+%C%_search_test_corrections_LDADD = $(server_libs) $(CHECK_LIBS)
 %C%_search_test_search_LDADD = $(server_libs) $(CHECK_LIBS)
 %C%_search_test_words_LDADD = $(server_libs) $(CHECK_LIBS)
 dist_noinst_DATA += %D%/search/support.h
