@@ -10,6 +10,7 @@ from workload import Note, Query
 
 LIMIT = 10
 PATIENCE_S = 3600
+QUIET_S = 0.5
 
 Hits = list[tuple[str, float]]
 Call = Callable[[], list[str]]  # a search that is ready to be sent; it gives the ids of its hits
@@ -17,6 +18,17 @@ Call = Callable[[], list[str]]  # a search that is ready to be sent; it gives th
 
 def rfc3339(time_s: int) -> str:
     return time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time_s))
+
+
+def process_time_s(pid: int) -> float:
+    """Of all its threads. This is the clock that clock_getcpuclockid(3) gives on Linux."""
+    return time.clock_gettime(~pid << 3 | 2)
+
+
+def stays_idle(processor_s: Callable[[], float]) -> bool:
+    before_s = processor_s()
+    time.sleep(QUIET_S)
+    return processor_s() - before_s < QUIET_S / 200
 
 
 class Contender(abc.ABC):
@@ -66,8 +78,7 @@ class Contender(abc.ABC):
 
     def processor_s(self) -> float:
         """Of the server's present processes, with all their threads; not of its client."""
-        # This is the clock that clock_getcpuclockid(3) gives on Linux.
-        return sum(time.clock_gettime(~pid << 3 | 2) for pid in self.pids())
+        return sum(map(process_time_s, self.pids()))
 
     def memory_mb(self) -> float:
         """The proportional set size, in which what its processes share counts once."""

@@ -8,15 +8,13 @@ import re
 import secrets
 import select
 import subprocess
-import time
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-from contender import LIMIT, PATIENCE_S, Call, Contender, Hits, rfc3339
+from contender import LIMIT, PATIENCE_S, Call, Contender, Hits, rfc3339, stays_idle
 from workload import BATCH_NOTES, Note, Query, as_numbers
 
-QUIET_S = 0.5
 PENDING_GAUGES = ["memories_index_pending_tasks", "memories_store_checking"]
 LISTENING = re.compile(r" listens on \S+ port (\d+) ")
 
@@ -86,11 +84,8 @@ class MemoriesServer(Contender):
 
     def settle(self) -> None:
         """Waits for the end of the work in the background, whose CPU time would count for the next requests."""
-        while True:
-            before_s = self.processor_s()
-            time.sleep(QUIET_S)
-            if self.processor_s() - before_s < QUIET_S / 200 and not any(map(self.gauge, PENDING_GAUGES)):
-                return
+        while not stays_idle(self.processor_s) or any(map(self.gauge, PENDING_GAUGES)):
+            pass
 
     def anonymous_mb(self) -> float:
         """The resident memory that is not of mapped files."""

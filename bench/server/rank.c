@@ -10,6 +10,7 @@
 #include <time.h>
 
 #include "common/base/cleanup.h"
+#include "server/budget/budget.h"
 #include "server/search/search.h"
 
 struct answer {
@@ -59,6 +60,7 @@ int main(int argc, char **argv)
         fputs("usage: rank DIRECTORY\n", stderr);
         return 2;
     }
+    limit_apply(0);
     int status =
         FIRST_FAILURE(store_open(argv[1], STORE_PRIMARY, &store, &problem), search_open(store, &search, &problem));
 

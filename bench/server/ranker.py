@@ -2,7 +2,7 @@
 import subprocess
 from pathlib import Path
 
-from contender import Call
+from contender import Call, process_time_s, stays_idle
 from memories_server import body_of
 from workload import Query
 
@@ -17,6 +17,10 @@ class Ranker:
 
     def close(self) -> None:
         self.process.communicate()
+
+    def settle(self) -> None:
+        while not stays_idle(lambda: process_time_s(self.process.pid)):
+            pass
 
     def processor_s(self) -> float:
         return self.ranking_s

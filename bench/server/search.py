@@ -29,6 +29,7 @@ PARTS = ["vector", "filters", "exact", "text", "hybrid", "ratios", "start", "cop
 QUERIES_MAX = 500
 SCANNING_SHARE, FTS5_SHARE = 10, 25  # slow searches get one in so many of the queries
 RESTARTS = 9
+CHECK_BEGUN_S = 4  # so long after a start, the server has begun to verify its index; no metric tells of that
 SMALL_SPACES = [200, 2000]  # notes
 FILTERS: dict[str, dict[str, Any]] = {
     "in a period of 50 %": {"period": 0.5},
@@ -56,6 +57,12 @@ Searcher = Contender | Ranker | Hnswlib | Faiss | Fts5 | Xapian
 def trial_of(contender: Searcher, queries: list[Query]) -> Trial:
     clock = contender.processor_s if isinstance(contender, Contender | Ranker) else time.thread_time
     return Trial(list(map(contender.prepare, queries)), clock)
+
+
+def warm_up(searcher: MemoriesServer | Ranker) -> None:
+    searcher.prepare(Query(text="ready"))()
+    time.sleep(CHECK_BEGUN_S)
+    searcher.settle()
 
 
 def heading(*columns: str) -> None:
@@ -135,8 +142,7 @@ class Benchmark:
             measure_loading(server, self.workload)
         if server.gauge("memories_notes") != self.workload.count:
             raise SystemExit(f"{directory} has another number of notes; remove it, or say --reload")
-        server.search(Query(text="ready"))
-        server.settle()
+        warm_up(server)
         return server
 
     def loaded_postgres(self) -> Postgres:
@@ -266,8 +272,7 @@ class Benchmark:
         for name, program in ("own", self.options.program), ("release", self.options.release):
             server = self.started(self.scratch / f"{name}-{count}", program)
             server.import_lines(line_of(note, True) for note in workload.notes())
-            server.search(Query(text="ready"))
-            server.settle()
+            warm_up(server)
             trials.append(trial_of(server, self.queries(text=True)))
         self.compare(f"by text in a space of {count:,} notes; the earlier release", trials)
 
@@ -279,12 +284,12 @@ class Benchmark:
         self.server.stop()
         ranker = Ranker(self.options.ranker, self.server.directory)
         with contextlib.closing(ranker):
+            warm_up(ranker)
             self.compare("ranking by vector, without HTTP; FAISS",
                          [trial_of(ranker, queries), trial_of(faiss, queries)], truths)
 
         self.server.start()
-        self.server.search(Query(text="ready"))
-        self.server.settle()
+        warm_up(self.server)
         self.compare("the whole request; FAISS", [trial_of(self.server, queries), trial_of(faiss, queries)], truths)
         in_box = self.queries(vector=True, is_exact=False, **FILTERS[box])
         self.compare(f"by vector {box}; no filter", [trial_of(self.server, in_box), trial_of(self.server, queries)],
