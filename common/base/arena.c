@@ -8,8 +8,10 @@
 
 /* With AddressSanitizer each piece is a block of its own, so that it sees accesses beyond one. */
 #ifdef __SANITIZE_ADDRESS__
+#define FIRST_BLOCK_BYTES 0
 #define BLOCK_BYTES 0
 #else
+#define FIRST_BLOCK_BYTES 1000 /* many need no more, and malloc has such blocks at hand */
 #define BLOCK_BYTES ((size_t)16 << 10)
 #endif
 
@@ -35,7 +37,7 @@ void *arena_take(struct arena *arena, size_t count, size_t item_bytes)
     struct arena_block *block = arena->blocks;
     size_t start = block ? (block->used + alignof(max_align_t) - 1) & -alignof(max_align_t) : 0;
     if (!block || start + bytes > block->size) {
-        size_t size = bytes > BLOCK_BYTES ? bytes : BLOCK_BYTES;
+        size_t usual = block ? BLOCK_BYTES : FIRST_BLOCK_BYTES, size = bytes > usual ? bytes : usual;
         if (!(block = malloc(sizeof *block + size)))
             return NULL;
         *block = (struct arena_block){ .next = arena->blocks, .size = size };

@@ -28,6 +28,13 @@ static inline double best_threshold(const struct best *best)
     return best->count < best->limit ? -INFINITY : best->notes[0].score;
 }
 
+/* Unlike an initializer, it does not fill all of `notes`, which would displace the processor's nearest cache. */
+static inline void best_init(struct best *best, size_t limit)
+{
+    best->limit = limit;
+    best->count = 0;
+}
+
 bool best_would_keep(const struct best *best, struct scored note);
 void best_offer(struct best *best, struct scored note);
 

@@ -170,7 +170,8 @@ static void offer_band(struct text_ranking *ranking, int low, int high, struct b
 
 static void normalize(struct text_ranking *ranking, struct best *best)
 {
-    struct best first = { .limit = 1 };
+    struct best first;
+    best_init(&first, 1);
     for (size_t i = 0; i < best->count; i++)
         best_offer(&first, best->notes[i]);
     text_score_batch(&ranking->query, &ranking->ceiling, &first.notes->position, first.count, 0, &ranking->highest);

@@ -275,7 +275,9 @@ int search_run(struct search *search, const struct query *query, hit_taker *take
         if (visit_begin(search->index, query->filter.space, &visit, problem))
             return problem->status;
         *outcome = (struct search_outcome){ .revision = visit.reader->state.checkpoint.revision };
-        struct findings findings = { .best.limit = MIN(query->offset + query->limit, LIMIT_MAX), .outcome = outcome };
+        struct findings findings;
+        best_init(&findings.best, MIN(query->offset + query->limit, LIMIT_MAX));
+        findings.outcome = outcome;
         int status = find_within_allowance(search, &visit, *query, &findings, problem);
         if (snapshot_is_damaged(visit.snapshot))
             continue;

@@ -1,6 +1,8 @@
 /* shortlist.c - the best notes by a score that rises with the cosine, see shortlist.h */
 #include "server/search/shortlist.h"
 
+#include <sys/param.h>
+
 #include "common/base/array.h"
 #include "server/budget/allowance.h"
 #include "server/store/rows.h"
@@ -80,6 +82,11 @@ int shortlist_check(struct shortlist *shortlist, const struct comparison *compar
     array_sort(candidates, count, sizeof *candidates, compare_candidates);
     if (comparison->is_approximate && count > CHECKS_PER_HIT_MAX * shortlist->certain.limit)
         count = CHECKS_PER_HIT_MAX * shortlist->certain.limit;
+
+    array_each(candidates, MIN(count, shortlist->certain.limit), candidate) {
+        struct spot spot = view_spot(comparison->view, candidate->position);
+        __builtin_prefetch(SECTION_ITEMS(&spot.part->segment->sections[SECTION_NUMBERS], int64_t, spot.slot, 1));
+    }
 
     int status = 0;
     for (size_t i = 0; !status && i < count && candidates[i].highest >= best_threshold(best); i++)

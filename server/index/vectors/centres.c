@@ -43,12 +43,15 @@ static void compare_centres(const struct centres *centres, const struct sign_que
 struct near_centre centres_nearest(const struct centres *centres, const struct sign_query *query, float *ceilings)
 {
     float mean_cosine = centre_cosine(centres, centres->count, query->vector), tops[CENTRES_MAX / LOOKUP_LANES];
-    uint32_t likeliest = 0;
     for (uint32_t first = 0; first < centres->count; first += LOOKUP_LANES) {
         size_t later = MIN(first + LOOKUP_LANES, centres->count - 1);
         signs_estimate(query, sign_block_of(centres->blocks, first, centres->dimensions),
                        sign_block_of(centres->blocks, later, centres->dimensions), mean_cosine, CEILING_DEVIATIONS,
                        ceilings + first);
+    }
+
+    uint32_t likeliest = 0;
+    for (uint32_t first = 0; first < centres->count; first += LOOKUP_LANES) {
         uint32_t top = first + best_lane(ceilings + first);
         tops[first / LOOKUP_LANES] = ceilings[top];
         likeliest = ceilings[top] > ceilings[likeliest] ? top : likeliest;

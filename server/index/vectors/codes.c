@@ -8,6 +8,7 @@
 #include "server/notes/note.h"
 
 #define RUN 32 /* loops of a fixed length, with a sum for each place, are vectorized */
+#define EXACT_RUN 4
 
 /* To the nearest code. Moving the value above zero spares a branch on its sign, which can't be predicted. */
 static int round_to_code(double value)
@@ -63,13 +64,27 @@ ALSO_WITH_AVX2 void codes_add_to(float *sum, struct coded_vector vector, size_t 
         add_step(sum + at, vector.codes + at, vector.coding->scale);
 }
 
-double exact_cosine(const float *a, const float *b, size_t dimensions)
+ALSO_WITH_AVX2 double exact_cosine(const float *a, const float *b, size_t dimensions)
 {
-    double product = 0, a_squares = 0, b_squares = 0;
-    for (size_t i = 0; i < dimensions; i++) {
-        product += (double)a[i] * b[i];
-        a_squares += (double)a[i] * a[i];
-        b_squares += (double)b[i] * b[i];
+    double products[EXACT_RUN] = { 0 }, a_squares[EXACT_RUN] = { 0 }, b_squares[EXACT_RUN] = { 0 };
+    size_t at = 0;
+    for (; at + EXACT_RUN <= dimensions; at += EXACT_RUN) {
+        for (size_t i = 0; i < EXACT_RUN; i++) {
+            products[i] += (double)a[at + i] * b[at + i];
+            a_squares[i] += (double)a[at + i] * a[at + i];
+            b_squares[i] += (double)b[at + i] * b[at + i];
+        }
     }
-    return fmax(-1, fmin(1, product / sqrt(a_squares * b_squares)));
+    for (; at < dimensions; at++) {
+        products[0] += (double)a[at] * b[at];
+        a_squares[0] += (double)a[at] * a[at];
+        b_squares[0] += (double)b[at] * b[at];
+    }
+
+    for (size_t i = 1; i < EXACT_RUN; i++) {
+        products[0] += products[i];
+        a_squares[0] += a_squares[i];
+        b_squares[0] += b_squares[i];
+    }
+    return fmax(-1, fmin(1, products[0] / sqrt(a_squares[0] * b_squares[0])));
 }
