@@ -8,6 +8,9 @@
  * Clusters are read until their reach is below the collector's aim. A filter, a large limit, or a query that has no
  * near notes keep the aim low, and more is read: in the worst case all signs. Reaches are calibrated with notes, which
  * a query may be unlike. So reading also goes on for a while after the last cluster that had a better note.
+ *
+ * Under a narrow filter, most clusters would reach the aim, for a note or two in each. Then the signs of all notes that
+ * pass are read instead, row by row.
  */
 #include "server/search/by_vector.h"
 
@@ -19,7 +22,8 @@
 #include "server/index/vectors/clusters.h"
 #include "server/search/probe_queue.h"
 
-#define PROBED_NOTES_MIN 1024  /* of a layer: fewer are scanned sooner than its centres are compared */
+#define PROBED_NOTES_MIN 1024  /* of a layer: fewer are read by rows sooner than its centres are compared */
+#define ROWS_READ_MIN 256      /* the codes of fewer are read sooner than their signs and then some codes */
 #define MARGIN_DEVIATIONS 2.7f /* of notes that only just reach the floor, their signs lose one in 300 */
 #define CODES_SLACK 0.002f     /* signs estimate what the codes would give, which may be too low itself */
 #define OVERSHOOT 1.5          /* times the clusters that were read when the floor last rose */
@@ -37,6 +41,7 @@
 struct probed_layer {
     const struct vector_layer *layer;
     struct clusters clusters;
+    bool is_read_by_rows;
     float bonus;                /* on all its reaches */
     float reaches[CENTRES_MAX]; /* by the centres' signs; -INFINITY once their codes are compared */
 };
@@ -91,6 +96,15 @@ static bool offer_notes(struct probe *probe)
     if (has_risen)
         probe->read_at_rise = probe->read;
     return has_risen;
+}
+
+/* Once the floor stands still, notes with an estimate wait: most will be below it by the end. */
+static void raise_floor(struct probe *probe)
+{
+    test_notes(probe);
+    while (probe->notes.top &&
+           (offer_notes(probe) || probe->collector->floor == -INFINITY || probe->notes.top == GRADES))
+        continue;
 }
 
 /* ---- Clusters ---- */
@@ -187,11 +201,7 @@ static void read_clusters(struct probe *probe)
 
     for (size_t i = 0; i < dense; i++)
         read_cluster(probe, items[i], clusters[i], clusters[i + 1].blocks ?: clusters[i].blocks);
-    test_notes(probe);
-    /* Once the floor stands still, notes with an estimate wait: most will be below it by the end. */
-    while (probe->notes.top &&
-           (offer_notes(probe) || probe->collector->floor == -INFINITY || probe->notes.top == GRADES))
-        continue;
+    raise_floor(probe);
     probe->aim = choose_aim(probe);
 }
 
@@ -212,6 +222,7 @@ static void compare_centres(struct probe *probe)
     for (; count < CENTRES_AT_ONCE && probe->centres.top; count++) {
         struct item item = items[count] = queue_pop(&probe->centres);
         centres[count] = centre_at(&item.probed->clusters.centres, item.number);
+        prefetch_bytes(centres[count].codes, codes_bytes(probe->comparison->dimensions));
         item.probed->reaches[item.number] = -INFINITY;
         push_best_centre(probe, item.probed, item.number - item.number % LOOKUP_LANES);
     }
@@ -238,12 +249,44 @@ static void begin_layer(struct probe *probe, struct probed_layer *probed, float 
     probed->bonus = SMALL_LAYER_SHIFT * spread *
                     fmaxf(0, logf(weight * (float)probe->comparison->view->count / (float)layer->count));
     queue_push(&probe->clusters, INFINITY, (struct item){ probed, nearest.number, nearest.cosine });
-    for (uint32_t first = 0; first < probed->clusters.centres.count; first += LOOKUP_LANES) {
+
+    /* In two passes, so that no step waits for the result of the one before. */
+    for (uint32_t first = 0; first < probed->clusters.centres.count; first += LOOKUP_LANES)
         clusters_reach(probed->clusters.headers + first, probed->reaches + first);
-        probed->reaches[nearest.number] = -INFINITY;
+    probed->reaches[nearest.number] = -INFINITY;
+    for (uint32_t first = 0; first < probed->clusters.centres.count; first += LOOKUP_LANES)
         push_best_centre(probe, probed, first);
+}
+
+/* ---- Rows ---- */
+
+static void read_rows(struct probe *probe, struct probed_layer *probed)
+{
+    const struct vector_layer *layer = probed->layer;
+    const struct clusters *clusters = &probed->clusters;
+    const uint8_t *signs = section_read(&clusters->rows, 0, clusters->rows.length);
+    float mean_cosine = centre_cosine(&clusters->centres, clusters->centres.count, probe->query.vector);
+    struct sign_planes planes;
+    sign_planes_init(&planes, &probe->query);
+
+    uint32_t next = 0, rows[BATCH_ROWS];
+    for (size_t count;
+         signs && (count = vector_rows_within(&layer->set, layer->of_view->passing, &next, rows, BATCH_ROWS));) {
+        float cosines[BATCH_ROWS], floor = (float)probe->collector->floor - CODES_SLACK;
+        sign_rows_estimate(&planes, signs, rows, count, mean_cosine, MARGIN_DEVIATIONS, cosines);
+        for (size_t i = 0; i < count; i++) {
+            if (cosines[i] < floor)
+                continue;
+            uint32_t slot = MIN(vector_slot(&layer->set, rows[i]), layer->set.slot_count - 1);
+            probe->untested[probe->untested_count++] = (struct item){ probed, slot, cosines[i] + CODES_SLACK };
+            if (probe->untested_count >= UNTESTED_MAX)
+                test_notes(probe);
+        }
+        raise_floor(probe);
     }
 }
+
+/* ---- Layers ---- */
 
 /* False if memory runs out. */
 static bool probe_layers(struct comparison *comparison, struct probed_layer *layers, size_t count,
@@ -252,10 +295,18 @@ static bool probe_layers(struct comparison *comparison, struct probed_layer *lay
     struct probe probe = { .comparison = comparison, .collector = collector };
     sign_query_init(&probe.query, (struct coded_vector){ comparison->codes, &comparison->coding },
                     comparison->dimensions);
+    size_t clustered = 0;
     array_each(layers, count, probed)
-        begin_layer(&probe, probed, 1 / (float)count);
+        clustered += !probed->is_read_by_rows;
+    array_each(layers, count, probed)
+        if (!probed->is_read_by_rows)
+            begin_layer(&probe, probed, 1 / (float)clustered);
     while (is_promising(&probe, MAX(probe.centres.top, probe.clusters.top)))
         (probe.centres.top > probe.clusters.top ? compare_centres : read_clusters)(&probe);
+
+    array_each(layers, count, probed)
+        if (probed->is_read_by_rows)
+            read_rows(&probe, probed);
 
     while (probe.notes.top >= grade_of(collector->floor))
         offer_notes(&probe);
@@ -265,9 +316,15 @@ static bool probe_layers(struct comparison *comparison, struct probed_layer *lay
     return !probe.centres.failed && !probe.clusters.failed && !probe.notes.failed;
 }
 
-static bool is_worth_probing(const struct vector_layer *layer)
+/* False if it is better scanned. */
+static bool open_layer(const struct vector_layer *layer, struct probed_layer *probed)
 {
-    return layer->of_view->count >= MAX(PROBED_NOTES_MIN, PROBED_SHARE_MIN * layer->set.count);
+    uint32_t notes = layer->of_view->count;
+    if (notes < ROWS_READ_MIN || !clusters_open(layer->of_view->segment, &layer->set, &probed->clusters))
+        return false;
+    probed->layer = layer;
+    probed->is_read_by_rows = notes < MAX(PROBED_NOTES_MIN, PROBED_SHARE_MIN * layer->set.count);
+    return !probed->is_read_by_rows || probed->clusters.rows.length;
 }
 
 int probe_view(struct comparison *comparison, struct collector *collector, struct problem *problem)
@@ -278,9 +335,8 @@ int probe_view(struct comparison *comparison, struct collector *collector, struc
         return problem_no_memory(problem);
 
     array_each(comparison->layers, comparison->layer_count, layer) {
-        if (comparison->may_approximate && is_worth_probing(layer) &&
-            clusters_open(layer->of_view->segment, &layer->set, &layers[count].clusters))
-            layers[count++].layer = layer;
+        if (comparison->may_approximate && open_layer(layer, &layers[count]))
+            count++;
         else
             comparison_scan(comparison, layer, collector);
     }

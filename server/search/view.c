@@ -11,6 +11,7 @@
 #include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "server/index/segment/facets.h"
+#include "server/index/segment/processor.h"
 #include "server/index/snapshot.h"
 #include "server/index/text/tags.h"
 #include "server/store/rows.h"
@@ -86,8 +87,8 @@ bool view_admits(const struct view_part *part, struct reader *reader, uint32_t s
                      (!test->filter->box || is_in_box(reader, part->segment, test->filter->box, slot)));
 }
 
-static int keep_in_box(struct reader *reader, const struct box *box, const struct segment *segment, uint64_t *slots,
-                       struct problem *problem)
+ALSO_WITH_AVX2 static int keep_in_box(struct reader *reader, const struct box *box, const struct segment *segment,
+                                      uint64_t *slots, struct problem *problem)
 {
     uint32_t count = segment->summary.count;
     size_t words = bits_words(count);
@@ -227,6 +228,11 @@ static int keep_passing(const struct sieve *sieve, const struct segment *segment
     return any && sieve->whole ? count_unknowns(sieve, segment, unknown, problem) : 0;
 }
 
+ALSO_WITH_AVX2 static uint32_t rank_slots(const uint64_t *slots, size_t count, uint32_t *ranks)
+{
+    return bits_rank(slots, count, ranks);
+}
+
 static int sift(const struct sieve *sieve, struct view_part *part, struct arena *arena, struct problem *problem)
 {
     const struct segment *segment = part->segment;
@@ -238,7 +244,7 @@ static int sift(const struct sieve *sieve, struct view_part *part, struct arena 
     bits_copy(slots, part->passing, count);
     if (keep_passing(sieve, segment, slots, problem))
         return problem->status;
-    uint32_t passing = bits_rank(slots, count, ranks);
+    uint32_t passing = rank_slots(slots, count, ranks);
     if (passing < part->count)
         *part = (struct view_part){ segment, slots, ranks, part->first, passing, NULL };
     return 0;

@@ -13,7 +13,9 @@
 
 struct snapshot;
 
-#define PROBED_SHARE_MIN 0.02 /* under a narrower filter, an approximate search would test too many notes in vain */
+#define PROBED_SHARE_MIN                                                                        \
+    0.05 /* under a narrower filter, an approximate search would read too many clusters in vain \
+          */
 
 /* How much context counts, from 0 to 1. */
 struct cohesion {

@@ -36,8 +36,8 @@ static inline bool bounds_are_within(const struct bounds *bounds, const struct b
 {
     bool is_east = bounds->west >= box->west, is_west = bounds->east <= box->east;
     bool crosses_180 = box->west > box->east;
-    return (crosses_180 ? is_east || is_west : is_east && is_west) && bounds->south >= box->south &&
-           bounds->north <= box->north;
+    return (crosses_180 ? is_east | is_west : is_east & is_west) & (bounds->south >= box->south) &
+           (bounds->north <= box->north);
 }
 
 /* The second is empty unless the box crosses 180°; both are for NULL. */

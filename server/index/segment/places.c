@@ -124,7 +124,7 @@ static bool tree_open(const struct segment *segment, struct tree *tree)
     return true;
 }
 
-static bool meets_either(const struct bounds *bounds, const struct bounds parts[2])
+static inline bool meets_either(const struct bounds *bounds, const struct bounds parts[2])
 {
     return bounds_meet(bounds, &parts[0]) | bounds_meet(bounds, &parts[1]);
 }
@@ -162,12 +162,11 @@ bool places_mark(const struct segment *segment, const struct box *box, size_t te
         const struct placed *places = SECTION_ITEMS(&tree.places, struct placed, first, count);
         bool are_all_within = box->west <= box->east && bounds_are_within(&tree.leaves[*leaf], box);
         array_each(places, places ? count : 0, place) {
-            if (place->slot >= segment->summary.count)
-                section_condemn(&tree.places);
-            else if (are_all_within)
-                bits_add(within, place->slot);
-            else if (meets_either(&place->bounds, parts))
-                bits_add(bounds_are_within(&place->bounds, box) ? within : doubtful, place->slot);
+            uint32_t slot = MIN(place->slot, segment->summary.count - 1);
+            bool is_within = are_all_within || bounds_are_within(&place->bounds, box);
+            within[slot / 64] |= (uint64_t)is_within << slot % 64; /* a branch could not be predicted */
+            if (!are_all_within && meets_either(&place->bounds, parts) > is_within)
+                bits_add(doubtful, slot);
         }
     }
     return true;

@@ -28,6 +28,13 @@ static inline bool has_avx2(void)
 #define ALSO_WITH_AVX2
 #endif
 
+/* At -O2, GCC leaves a loop alone that reads only some members of each struct. */
+#ifdef __clang__
+#define VECTORIZED_WITH_GAPS
+#else
+#define VECTORIZED_WITH_GAPS __attribute__((optimize("vect-cost-model=dynamic")))
+#endif
+
 /* In place of such a test, for a kernel that needs nothing. */
 static inline bool always(void)
 {

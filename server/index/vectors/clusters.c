@@ -4,6 +4,7 @@
  *     for each large set:
  *         for each cluster: its slots, filled up to 64 bytes | its blocks
  *         the centres' blocks | their codes | their codings | a `struct cluster_header` for each
+ *         since format 3: filled up to 64 bytes | a `struct sign_row` for each row
  *     a `struct set_header` for each set, large or not, from the last to the first
  */
 #include "server/index/vectors/clusters.h"
@@ -37,15 +38,18 @@ bool clusters_open(const struct segment *segment, const struct vector_set *set, 
     size_t codes = header->centres_offset + header->count / LOOKUP_LANES * sign_block_bytes(set->dimensions);
     size_t codings = codes + (header->count + 1) * codes_bytes(set->dimensions);
     size_t headers = codings + (header->count + 1) * sizeof(struct coding);
+    size_t end = headers + header->count * sizeof(struct cluster_header);
     *clusters = (struct clusters){
         .centres.count = header->count,
         .centres.dimensions = set->dimensions,
         .centres.blocks = section_read(section, header->centres_offset, codes - header->centres_offset),
         .centres.codes = section_read(section, codes, codings - codes),
         .centres.codings = section_read(section, codings, headers - codings),
-        .headers = section_read(section, headers, header->count * sizeof(struct cluster_header)),
+        .headers = section_read(section, headers, end - headers),
         .section = section,
     };
+    if (segment->format >= 3)
+        clusters->rows = section_slice(section, roundup(end, ALIGNMENT), set->count * sign_row_bytes(set->dimensions));
     return clusters->centres.blocks && clusters->centres.codes && clusters->centres.codings && clusters->headers;
 }
 
@@ -61,7 +65,8 @@ struct cluster clusters_at(const struct clusters *clusters, uint32_t number)
 }
 
 /* A sine is at most 1 - cosine² / 2. Without the root, the loop is vectorized. */
-ALSO_WITH_AVX2 void clusters_reach(const struct cluster_header *restrict headers, float *restrict cosines)
+ALSO_WITH_AVX2 VECTORIZED_WITH_GAPS void clusters_reach(const struct cluster_header *restrict headers,
+                                                        float *restrict cosines)
 {
     for (size_t i = 0; i < LOOKUP_LANES; i++) {
         float least = MIN(cosines[i], headers[i].tightness);
@@ -187,11 +192,31 @@ static struct cluster_header write_cluster(const struct vector_set *set, const s
     return header;
 }
 
+/* `block` and `row` are room for one each. */
+static void write_rows(const struct vector_set *set, struct coded_vector mean, struct sign_block *block,
+                       struct sign_row *row, struct sink *sink)
+{
+    sink_align(sink, ALIGNMENT);
+    for (uint32_t first = 0; first < set->count && sink_is_sound(sink); first += LOOKUP_LANES) {
+        struct coded_vector vectors[LOOKUP_LANES];
+        uint32_t lanes = MIN(LOOKUP_LANES, set->count - first);
+        for (uint32_t lane = 0; lane < lanes; lane++)
+            vectors[lane] = vector_at(set, first + lane);
+        signs_make(vectors, lanes, mean, set->dimensions, block);
+
+        for (uint32_t lane = 0; lane < lanes; lane++) {
+            sign_row_copy(block, lane, set->dimensions, row);
+            sink_write(sink, row, sign_row_bytes(set->dimensions));
+        }
+    }
+}
+
 static struct set_header write_set(const struct vector_set *set, struct sink *sink)
 {
     AUTO_ARENA struct arena arena = { 0 };
     struct sign_block *block = arena_take(&arena, 1, sign_block_bytes(set->dimensions));
-    const struct partition *partition = block ? partition_make(set, &arena, sink) : NULL;
+    struct sign_row *row = arena_take(&arena, 1, sign_row_bytes(set->dimensions));
+    const struct partition *partition = block && row ? partition_make(set, &arena, sink) : NULL;
     if (!partition) {
         sink_fail(sink, ENOMEM);
         return (struct set_header){ 0 };
@@ -208,6 +233,7 @@ static struct set_header write_set(const struct vector_set *set, struct sink *si
     sink_write(sink, centres->codes, (centres->count + 1) * codes_bytes(set->dimensions));
     sink_write(sink, centres->codings, (centres->count + 1) * sizeof *centres->codings);
     sink_write(sink, headers, centres->count * sizeof *headers);
+    write_rows(set, centre_at(centres, centres->count), block, row, sink);
     return header;
 }
 

@@ -41,6 +41,7 @@ struct clusters {
     struct centres centres;
     const struct cluster_header *headers;
     const struct section *section;
+    struct section rows; /* a `struct sign_row` for each of the set's, around the centres' mean; none before format 3 */
 };
 
 /* False if the set has none. */

@@ -6,10 +6,15 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "server/index/segment/bits.h"
+
 #define RUN 32
 #define STEP 8 /* floats in a register */
 #define ROTATION_ROUNDS 2
 #define QUERY_STEPS_MAX 15 /* four of them fit into an entry of a table, and those of all numbers into 16 bits */
+#define ROWS_AHEAD 24      /* are fetched into the cache */
+
+_Static_assert(QUERY_STEPS_MAX < 1 << SIZE_DIGITS, "the planes hold each size");
 
 /* SSE2 can't shift each number by another count. */
 #define FOUR_BITS(first) 1u << (first), 2u << (first), 4u << (first), 8u << (first)
@@ -145,18 +150,76 @@ ALSO_WITH_AVX2 void sign_query_init(struct sign_query *query, struct coded_vecto
     query->sum_of_sizes = (float)sizes * query->step;
 }
 
+/* With the margin, b·v is this more than twice the sizes that agree. */
+static float offset_for(const struct sign_query *query, float centre_cosine, float margin)
+{
+    float variance = (float)(1 - M_2_PI) * fabsf(1 - centre_cosine * centre_cosine) + query->rounding_variance;
+    return margin * sqrtf(variance) - query->sum_of_sizes;
+}
+
 ALSO_WITH_AVX2 void signs_estimate(const struct sign_query *query, const struct sign_block *block,
                                    const struct sign_block *later, float centre_cosine, float margin,
                                    float *restrict cosines)
 {
-    float variance = (float)(1 - M_2_PI) * fabsf(1 - centre_cosine * centre_cosine) + query->rounding_variance;
-    float scale = 2 * query->step, offset = margin * sqrtf(variance) - query->sum_of_sizes;
+    float scale = 2 * query->step, offset = offset_for(query, centre_cosine, margin);
     uint16_t agreeing[LOOKUP_LANES];
     prefetch_bytes(later, sizeof *later);
     query->kernel->look_up(query->tables, query->table_count, block->signs, later->signs, agreeing);
     for (size_t i = 0; i < LOOKUP_LANES; i++)
         cosines[i] = block->of_centre[i] * centre_cosine + block->of_signs[i] * (scale * agreeing[i] + offset);
 }
+
+/* ---- Rows ---- */
+
+void sign_row_copy(const struct sign_block *block, size_t lane, size_t dimensions, struct sign_row *row)
+{
+    memset(row, 0, sign_row_bytes(dimensions));
+    row->of_centre = block->of_centre[lane];
+    row->of_signs = block->of_signs[lane];
+    for (size_t i = 0; i < codes_bytes(dimensions) / 8; i++)
+        row->signs[i / 8] |= (uint64_t)block->signs[i * LOOKUP_LANES + lane] << 8 * (i % 8);
+}
+
+void sign_planes_init(struct sign_planes *planes, const struct sign_query *query)
+{
+    planes->query = query;
+    memset(planes->words, 0, query->table_count / 8 * sizeof *planes->words);
+    for (size_t at = 0; at < 8 * query->table_count; at++) {
+        const uint8_t *table = at % 8 < 4 ? query->tables[at / 8].low : query->tables[at / 8].high;
+        int steps = table[1 << at % 4] - table[0];
+        struct sign_word *word = &planes->words[at / 64];
+        word->negative |= (uint64_t)(steps < 0) << at % 64;
+        for (int digit = 0; digit < SIZE_DIGITS; digit++)
+            word->digits[digit] |= (uint64_t)(abs(steps) >> digit & 1) << at % 64;
+    }
+}
+
+static int sizes_agreeing(const struct sign_word *word, uint64_t signs)
+{
+    uint64_t agreeing = signs ^ word->negative;
+    return count_bits(agreeing & word->digits[0]) + 2 * count_bits(agreeing & word->digits[1]) +
+           4 * count_bits(agreeing & word->digits[2]) + 8 * count_bits(agreeing & word->digits[3]);
+}
+
+ALSO_WITH_AVX2 void sign_rows_estimate(const struct sign_planes *planes, const uint8_t *rows, const uint32_t *numbers,
+                                       size_t count, float centre_cosine, float margin, float *cosines)
+{
+    const struct sign_query *query = planes->query;
+    size_t words = query->table_count / 8, row_bytes = sign_row_bytes(64 * words);
+    float scale = 2 * query->step, offset = offset_for(query, centre_cosine, margin);
+    for (size_t i = 0, fetched = 0; i < count; i++) {
+        for (; fetched < count && fetched < i + ROWS_AHEAD; fetched++)
+            prefetch_bytes(rows + numbers[fetched] * row_bytes, row_bytes);
+
+        const struct sign_row *row = (const void *)(rows + numbers[i] * row_bytes);
+        int agreeing = 0;
+        for (size_t word = 0; word < words; word++)
+            agreeing += sizes_agreeing(&planes->words[word], row->signs[word]);
+        cosines[i] = row->of_centre * centre_cosine + row->of_signs * (scale * (float)agreeing + offset);
+    }
+}
+
+/* ---- Lanes ---- */
 
 ALSO_WITH_AVX2 uint32_t lanes_reaching(const float *cosines, float floor)
 {

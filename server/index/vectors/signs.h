@@ -59,6 +59,39 @@ void sign_query_init(struct sign_query *query, struct coded_vector vector, size_
 void signs_estimate(const struct sign_query *query, const struct sign_block *block, const struct sign_block *later,
                     float centre_cosine, float margin, float *restrict cosines);
 
+/* ---- The same for notes that are read one by one ---- */
+
+struct sign_row {
+    float of_centre, of_signs;
+    uint64_t signs[]; /* the bytes of a lane */
+};
+
+/* Rounded up, so that fewer lie across two cache lines. */
+static inline size_t sign_row_bytes(size_t dimensions)
+{
+    return (sizeof(struct sign_row) + codes_bytes(dimensions) / 8 + 31) / 32 * 32;
+}
+
+void sign_row_copy(const struct sign_block *block, size_t lane, size_t dimensions, struct sign_row *row);
+
+#define SIZE_DIGITS 4
+
+/* A query's steps as bitmaps: their signs, and each binary digit of their sizes. */
+struct sign_planes {
+    const struct sign_query *query;
+    struct sign_word {
+        uint64_t negative, digits[SIZE_DIGITS];
+    } words[NOTE_DIMENSIONS_MAX / 64];
+};
+
+void sign_planes_init(struct sign_planes *planes, const struct sign_query *query);
+
+/* As signs_estimate, for the rows with these numbers. */
+void sign_rows_estimate(const struct sign_planes *planes, const uint8_t *rows, const uint32_t *numbers, size_t count,
+                        float centre_cosine, float margin, float *cosines);
+
+/* ---- Lanes ---- */
+
 /* A bit for each of LOOKUP_LANES cosines that is `floor` or more. */
 uint32_t lanes_reaching(const float *cosines, float floor);
 /* The lane with the highest of them, to five digits. */

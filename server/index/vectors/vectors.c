@@ -121,9 +121,32 @@ void vectors_at(const struct vector_set *set, const uint32_t *rows, size_t count
                                           : vector_at(set, rows[i]);
 }
 
+/* Lists the slots of whole words of a bitmap, as long as there is room for all of one. A narrow filter leaves few in
+ * each, in a number that can't be predicted. So the first few are written in any case. */
+ALSO_WITH_AVX2 static size_t list_words(const uint64_t *slots, uint32_t end, uint32_t *next, uint32_t *rows,
+                                        size_t capacity)
+{
+    size_t count = 0;
+    uint32_t first = *next;
+    for (; first < end && count + 64 <= capacity; first += 64) {
+        uint64_t rest = slots[first / 64];
+        uint32_t *row = rows + count;
+        count += (size_t)count_bits(rest);
+        for (int i = 0; i < 3; i++, rest &= rest - 1)
+            *row++ = first + (uint32_t)__builtin_ctzll(rest | (uint64_t)1 << 63);
+        for (; rest; rest &= rest - 1)
+            *row++ = first + (uint32_t)__builtin_ctzll(rest);
+    }
+    *next = first;
+    return count;
+}
+
 /* As vector_rows_within, where rows are slots. */
 static size_t list_slots(const uint64_t *slots, uint32_t end, uint32_t *next, uint32_t *rows, size_t capacity)
 {
+    if (slots && *next % 64 == 0 && capacity >= 64)
+        return list_words(slots, end, next, rows, capacity);
+
     size_t count = 0;
     uint32_t slot = *next;
     while (!slots && count < capacity && slot < end)

@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "server/index/refresh.h"
 #include "server/index/snapshot.h"
@@ -66,7 +67,7 @@ static void invent_text(uint64_t *chance, size_t words, struct buffer *text)
     buffer_add(text, random_below(chance, 4) ? "." : "?");
 }
 
-/* A note depends only on its number. Its tag "side" goes with its topic, and "lot" with nothing. */
+/* A note depends only on its number. Its tags "side" and "corner" go with its topic, "lot" and "few" with nothing. */
 static void add_note(struct builder *builder, int64_t number, size_t percent_with_vector)
 {
     uint64_t chance = (uint64_t)number + TOPICS, topic = random_below(&chance, TOPICS);
@@ -74,7 +75,9 @@ static void add_note(struct builder *builder, int64_t number, size_t percent_wit
     invent_text(&chance, 1 + random_below(&chance, 1 + random_below(&chance, 20)), &text);
     invent_vector(&chance, topic, vectors[number]);
     has_vector[number] = random_below(&chance, 100) < percent_with_vector;
-    struct tag tags[] = { { .name = "lot", .value = random_below(&chance, 5) < 2 ? "in" : "out" },
+    struct tag tags[] = { { .name = "corner", .value = topic % 8 == 1 ? "in" : "out" },
+                          { .name = "few", .value = number % 8 == 1 ? "in" : "out" },
+                          { .name = "lot", .value = random_below(&chance, 5) < 2 ? "in" : "out" },
                           { .name = "side", .value = topic % 2 ? "in" : "out" } };
     struct note note = {
         .id = "",
@@ -136,7 +139,7 @@ static void choose_view(const char *tag, float cohesion)
     view.cohesion[false] = view.cohesion[true] = (struct cohesion){ cohesion, cohesion };
 }
 
-/* The tag "side" excludes its topic. It is valid until the next one. */
+/* The tags "side" and "corner" exclude its topic. It is valid until the next one. */
 static struct query invent_query(bool has_text, size_t limit)
 {
     static float vector[DIMENSIONS];
@@ -287,6 +290,46 @@ START_TEST(clusters_find_nearly_all)
     ck_assert_double_ge(recall("lot", false, 10, 50), 0.99);
     ck_assert_double_ge(recall("side", false, 10, 50), 0.99);
     ck_assert_double_ge(recall(NULL, true, 10, 30), 0.97);
+
+    /* These leave so few notes that their signs are read by rows. */
+    ck_assert_double_ge(recall("few", false, 10, 50), 0.99);
+    ck_assert_double_ge(recall("corner", false, 10, 50), 0.99);
+    ck_assert_double_ge(recall("few", true, 10, 30), 0.97);
+}
+END_TEST
+
+START_TEST(rows_of_signs_give_the_estimates_of_their_block)
+{
+    enum { LENGTH = 150, CODES = 192 };
+    static int8_t codes[LOOKUP_LANES + 2][CODES];
+    struct coding codings[LOOKUP_LANES + 2];
+    struct coded_vector coded[LOOKUP_LANES + 2]; /* then the centre, and the query */
+    for (size_t i = 0; i < ARRAY_COUNT(coded); i++) {
+        float vector[LENGTH];
+        array_each(vector, LENGTH, number)
+            *number = random_float(&seed);
+        codings[i] = codes_make(vector, LENGTH, codes[i]);
+        coded[i] = (struct coded_vector){ codes[i], &codings[i] };
+    }
+
+    AUTO_FREE struct sign_block *block = malloc(sign_block_bytes(LENGTH));
+    AUTO_FREE uint8_t *rows = malloc(LOOKUP_LANES * sign_row_bytes(LENGTH));
+    uint32_t numbers[LOOKUP_LANES];
+    signs_make(coded, LOOKUP_LANES, coded[LOOKUP_LANES], LENGTH, block);
+    for (uint32_t lane = 0; lane < LOOKUP_LANES; lane++) {
+        numbers[lane] = LOOKUP_LANES - 1 - lane;
+        sign_row_copy(block, lane, LENGTH, (void *)(rows + numbers[lane] * sign_row_bytes(LENGTH)));
+    }
+
+    struct sign_query query;
+    struct sign_planes planes;
+    float of_block[LOOKUP_LANES], of_rows[LOOKUP_LANES];
+    sign_query_init(&query, coded[LOOKUP_LANES + 1], LENGTH);
+    sign_planes_init(&planes, &query);
+    signs_estimate(&query, block, block, 0.3f, 2, of_block);
+    sign_rows_estimate(&planes, rows, numbers, LOOKUP_LANES, 0.3f, 2, of_rows);
+    for (size_t lane = 0; lane < LOOKUP_LANES; lane++)
+        ck_assert_float_eq_tol(of_rows[lane], of_block[lane], 1e-6f);
 }
 END_TEST
 
@@ -351,6 +394,7 @@ int main(void)
     tcase_add_loop_test(tests, exact_ranking_agrees_with_the_judge, 0, ARRAY_COUNT(percents));
     tcase_add_loop_test(tests, exact_scores_do_not_depend_on_segments, 0, ARRAY_COUNT(percents));
     tcase_add_loop_test(tests, clusters_find_nearly_all, 0, ALL_EQUAL);
+    tcase_add_test(tests, rows_of_signs_give_the_estimates_of_their_block);
     tcase_add_test(tests, only_clusters_that_reach_the_aim_are_read);
     tcase_add_test(tests, equal_vectors_are_not_all_read_from_the_store);
     return run_tests("by_vector", tests);
