@@ -82,13 +82,14 @@ static void *keep(void *context)
     if (worker->duty == DUTY_UPKEEP) /* on Linux this concerns only the calling thread */
         setpriority(PRIO_PROCESS, 0, getpriority(PRIO_PROCESS, 0) + UPKEEP_NICENESS);
     pthread_mutex_lock(&index->lock);
-    for (struct space *space = NULL; (space = worker->present = await_space(worker, space)); worker->present = NULL) {
+    for (struct space *space = NULL; (space = worker->present = await_space(worker, space));) {
         space->due_ms[worker->duty] = NEVER;
         pthread_mutex_unlock(&index->lock);
         int64_t again_ms =
             worker->duty == DUTY_UPKEEP ? upkeep_step(index, space) : catch_up(index, space, worker->duty);
         pthread_mutex_lock(&index->lock);
         threads_schedule(index, space, worker->duty, again_ms);
+        worker->present = NULL; /* it may have been saved just now, and so can go */
         cache_trim(index);
     }
     pthread_mutex_unlock(&index->lock);
