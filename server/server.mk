@@ -12,7 +12,6 @@ include server/notes/notes.mk
 include server/page/page.mk
 include server/relay/relay.mk
 include server/search/search.mk
-server_sources += server/search/paging.c server/search/paging.h
 include server/store/store.mk
 include server/words/words.mk
 server_cflags = $(service_cflags) $(SQLITE_CFLAGS)
