@@ -9,17 +9,19 @@
 
 #define SHOWN_BYTES_MAX 70
 #define COMMON_PREFIX_MIN 6
+#define MAIL_NAMES_SHOWN 4
 
 struct accounts {
     struct project *project;
     const struct dockerfile *dockerfile;
     bool is_image;
     json_object *environment;
-    json_object *kept;     /* [path]; absolute for an image */
-    json_object *in_force; /* {name of a variable: the value that it has unless `environment` sets it} */
-    json_object *prefixes; /* {"SHOP": {name: true}} of all variables */
-    const char *runs;      /* the text of all commands and scripts that the workload starts */
-    const char *composes;  /* the text of all Compose files */
+    json_object *kept;       /* [path]; absolute for an image */
+    json_object *in_force;   /* {name of a variable: the value that it has unless `environment` sets it} */
+    json_object *prefixes;   /* {"SHOP": {name: true}} of all variables */
+    json_object *unset_mail; /* {name: true} */
+    const char *runs;        /* the text of all commands and scripts that the workload starts */
+    const char *composes;    /* the text of all Compose files */
     bool has_database;
 };
 
@@ -131,9 +133,11 @@ static void account_for_path(const struct accounts *accounts, const struct item 
     if (item->source == SOURCE_EXAMPLE && is_volume_of_store(accounts, path))
         return;
 
-    bool is_weak =
-        !rules_match(project, path, "{data_name}") || rules_match(project, item->file, "{not_for_production}");
-    if (is_incidental && is_weak && rules_hold(project, "$declares_volumes"))
+    bool is_for_data = rules_match(project, path, "{data_name}");
+    bool is_for_developers = rules_match(project, item->file, "{not_for_production}");
+    if (is_incidental && is_for_developers && !is_for_data)
+        return;
+    if (is_incidental && (is_for_developers || !is_for_data) && rules_hold(project, "$declares_volumes"))
         return; /* the authors have chosen others as volumes */
     report_item(project, item, TOPIC_DIRECTORY, show(project, path), NULL);
 }
@@ -264,7 +268,7 @@ static bool account_for_secret(const struct accounts *accounts, const struct set
 
     bool is_foreign = variables_is_foreign_key(project, setting->name);
     bool is_own = !is_foreign && rules_match(project, setting->name, "{own_secret}");
-    bool has_value = *item->value && !rules_match(project, item->value, "^(null|none|nil|~)$");
+    bool has_value = *item->value && !rules_match(project, item->value, "^(null|none|nil|~|\\{\\}|\\[\\])$");
     bool is_variable = !strcmp(item->name, setting->name);
 
     bool is_for_database = rules_match(project, item->name, "{database_password}");
@@ -467,7 +471,8 @@ static bool account_for_address(const struct accounts *accounts, const struct se
     bool is_open = is_variable || is_example || !rules_match(project, sample, "[:/]") ||
                    rules_match(project, sample, "{example_host}");
     if (setting->is_set ? is_example && !strstr(sample, project->domain ?: "\n") : is_open)
-        report(accounts, setting, is_named ? TOPIC_ADDRESS : TOPIC_OPTION, NULL);
+        report(accounts, setting, is_named ? TOPIC_ADDRESS : TOPIC_OPTION,
+               setting->item.line ? project_format(project, "line %d", setting->item.line) : NULL);
     return true;
 }
 
@@ -498,7 +503,7 @@ static void account_for_setting(const struct accounts *accounts, const struct it
         setting.value = item->value;
 
     if (!setting.value && rules_match(project, setting.name, "{mail_server}"))
-        project_state(project, "unset_mail", item->name);
+        project->no_memory |= json_set_bool(accounts->unset_mail, item->name, true) != 0;
 
     bool is_demanded =
         item->source == SOURCE_EXAMPLE && rules_match(project, item->remark, "\\b(required|mandatory)\\b") &&
@@ -521,7 +526,8 @@ static void add_read_variables(struct project *project)
     json_each_member(project->names, name, entry) {
         const char *fallback = json_get_string(entry, "default");
         inventory_add(project, (struct item){ ITEM_SETTING, fallback ? SOURCE_IN_FORCE : SOURCE_MENTION,
-                                              json_get_string(entry, "file"), .name = name, .value = fallback });
+                                              json_get_string(entry, "file"), .name = name, .value = fallback,
+                                              .line = json_object_get_int(json_get(entry, "line")) });
     }
 }
 
@@ -548,6 +554,7 @@ static struct accounts open_accounts(struct project *project)
         .kept = project_new_array(project),
         .in_force = project_new_object(project),
         .prefixes = project_new_object(project),
+        .unset_mail = project_new_object(project),
         .has_database = rules_hold(project, "$database $database_service"),
     };
 
@@ -603,4 +610,9 @@ void account_for_inventory(struct project *project)
                 account_for_item(&accounts, &item);
         }
     }
+
+    json_object *names = project_new_array(project);
+    json_each_member(accounts.unset_mail, name, value)
+        project->no_memory |= json_add_string(names, name) != 0;
+    project_state(project, "unset_mail", syntax_join(project, names, ", ", MAIL_NAMES_SHOWN));
 }

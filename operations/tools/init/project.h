@@ -163,6 +163,9 @@ json_object *git_list_files(struct project *project);
 /* how: "is_required"; "is_demanded", which means the same unless another place "is_guarded"; "is_asserted", which also
  * yields to an example that leaves it empty; "is_documented"; or "is_read". */
 void variables_note_read(struct project *project, const char *file, const char *name, const char *how);
+/* Where the code reads or demands it; the first place of each kind counts. */
+void variables_note_line(struct project *project, const char *file, const char *name, int line);
+void variables_note_demand(struct project *project, const char *file, const char *name, int line, bool is_in_branch);
 void variables_note_image(struct project *project, const char *file, const char *name, const char *value);
 /* variable: {"value", "file", "missing", "is_required", "is_example"} */
 void variables_note_declared(struct project *project, const char *name, json_object *variable);

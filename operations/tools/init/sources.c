@@ -76,6 +76,28 @@ static const char *line_at(const struct source *source, const char *at)
     return project_format(source->project, "%.*s", (int)(end ? (size_t)(end - start) : length), start);
 }
 
+static int line_number(const struct source *source, const char *at)
+{
+    int line = 1;
+    for (const char *next = source->text; (next = memchr(next, '\n', (size_t)(at - next))); next++)
+        line++;
+    return line;
+}
+
+/* Whether the nearest line above with less indentation is one such as `if` or `case`. */
+static bool is_in_branch(const struct source *source, const char *at)
+{
+    size_t indentation = strspn(line_at(source, at), " \t");
+    while ((at = memrchr(source->text, '\n', (size_t)(at - source->text)))) {
+        const char *previous = memrchr(source->text, '\n', (size_t)(at - source->text));
+        const char *start = previous ? previous + 1 : source->text;
+        size_t spaces = strspn(start, " \t\r");
+        if (spaces < indentation && start + spaces < at)
+            return rules_match(source->project, line_at(source, start), "{branch}");
+    }
+    return false;
+}
+
 /* The value that follows the variable @@ as its default, or else an address in the line; or NULL. */
 static const char *find_fallback(struct project *project, const char *marked)
 {
@@ -117,7 +139,8 @@ static void note_variable(const struct source *source, const char *word, const c
     if (*end == ':' || ends_with(source->text, word, "env:\""))
         name = project_format(project, "%s%s", source->prefix, name);
 
-    if (rules_match(project, both, "{fatal_guard}") || (is_required && *end == ':'))
+    bool is_fatal = rules_match(project, both, "{fatal_guard}");
+    if (is_fatal || (is_required && *end == ':'))
         variables_note_read(project, source->file, name, "is_required");
     else if (rules_match(project, marked, "{guarded}"))
         variables_note_read(project, source->file, name, "is_guarded");
@@ -125,6 +148,15 @@ static void note_variable(const struct source *source, const char *word, const c
         variables_note_read(project, source->file, name, "is_asserted");
     else
         variables_note_read(project, source->file, name, is_required ? "is_demanded" : "is_read");
+
+    variables_note_line(project, source->file, name, line_number(source, word));
+    if (is_fatal || is_required)
+        variables_note_demand(project, source->file, name, line_number(source, word), is_in_branch(source, word));
+
+    const char *after =
+        project_format(project, "%.*s", next - end < LINE_BYTES_MAX ? (int)(next - end) : LINE_BYTES_MAX, end);
+    if (rules_match(project, after, "{empty_fallback}"))
+        variables_note_read(project, source->file, name, "may_be_empty");
 
     const char *fallback = find_fallback(project, rules_match(project, both, "{literal_fallback}") ? both : marked);
     if (fallback)
@@ -162,11 +194,9 @@ static void note_directory(const struct source *source, const char *call)
     if (rules_hold(project, "$image") && !project->declared->dockerfile.file && *path != '/')
         return; /* its working directory is not known */
 
-    int line = 1;
-    for (const char *at = source->text; at < call; at++)
-        line += *at == '\n';
-    inventory_add(project, (struct item){ ITEM_DIRECTORY, SOURCE_IN_FORCE, source->file,
-                                          .name = syntax_path(project, folder, path), .line = line });
+    inventory_add(project,
+                  (struct item){ ITEM_DIRECTORY, SOURCE_IN_FORCE, source->file,
+                                 .name = syntax_path(project, folder, path), .line = line_number(source, call) });
 }
 
 static bool may_create_directory(const char *word)

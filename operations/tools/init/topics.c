@@ -8,7 +8,8 @@
 static const struct {
     const char *name, *text;
 } topics[TOPIC_COUNT] = {
-    [TOPIC_REQUIRED] = { "required", "these variables seem to be required; set them in `environment`" },
+    [TOPIC_REQUIRED] = { "required", "the project asks for these variables, some perhaps only for a feature; set those "
+                                     "that apply in `environment`" },
     [TOPIC_DIRECTORY] = { "directory", "it may write to these directories, which are read-only or end with each "
                                        "update; add those with data to `keep`" },
     [TOPIC_PLACE] = { "place", "these settings may say where data go; see that each leads into a directory of `keep`" },
@@ -30,13 +31,15 @@ static const struct {
                              "that it needs and ship them, for an image with \"%p/FILE:PATH\" in `volumes`" },
     [TOPIC_WRITTEN_KEY] = { "written key", "these keys and passwords have a value that all readers of the project "
                                            "know; replace each, in a variable with \"secret:NAME\"" },
-    [TOPIC_OWN_KEY] = { "own key", "these secrets are not set, so a default or none applies; \"secret:NAME\" gives a "
-                                   "random value, unless you deploy with --secret NAME=FILE" },
+    [TOPIC_OWN_KEY] = { "own key", "these secrets are not set, so a default or none applies; setting one may switch a "
+                                   "feature on. \"secret:NAME\" is random, so for a value that another party issues, "
+                                   "also deploy with --secret NAME=FILE" },
     [TOPIC_KEY_FORM] = { "key form", "these keys get 32 random letters and digits; if they need another form, such as "
                                      "a hash or 64 hexadecimal digits, deploy with --secret NAME=FILE" },
     [TOPIC_ACCESS] = { "access", "the site is public from its first minute; take the first account at once, replace "
                                  "default passwords, and close what is open" },
-    [TOPIC_ADDRESS] = { "address", "these settings seem to need the site's public address" },
+    [TOPIC_ADDRESS] = { "address", "these settings have names like those for a site's public address; see what each is "
+                                   "for before you set it" },
     [TOPIC_START] = { "start", "the command of web is a guess, and the authors start the application in another way; "
                                "if it needs their arguments or steps, correct `services`" },
     [TOPIC_TIMER] = { "timer", "the authors have cron call these, and here nothing does; add those that it needs to "
@@ -68,13 +71,14 @@ void topics_add(struct project *project, enum topic topic, const char *file, con
     if (known && json_object_get_int(json_get(known, "topic")) <= (int)topic)
         return;
 
-    if (topic == TOPIC_WRITTEN_KEY && variables_is_own_key(project, settings_normalize(project, name)))
+    bool is_open_key = topic == TOPIC_WRITTEN_KEY || topic == TOPIC_OWN_KEY;
+    if (is_open_key && variables_is_own_key(project, settings_normalize(project, name)))
         project_state(project, "has_open_key", "yes");
 
     if (topic == TOPIC_ACCESS)
         project_state(project, "has_sign_of_access", "yes");
 
-    if ((topic == TOPIC_WRITTEN_KEY || topic == TOPIC_OWN_KEY) && rules_match(project, name, "^PASSWORD$|ADMIN"))
+    if (is_open_key && rules_match(project, name, "^PASSWORD$|ADMIN"))
         project_state(project, "has_first_account", "yes");
 
     if (topic == TOPIC_DIRECTORY && rules_match(project, name, "{data_name}"))

@@ -54,6 +54,24 @@ void variables_note_read(struct project *project, const char *file, const char *
     mark(project, note(project, file, name), how, true);
 }
 
+void variables_note_line(struct project *project, const char *file, const char *name, int line)
+{
+    json_object *entry = json_get(project->names, name);
+    if (json_says(entry, "file", file) && !json_get(entry, "line"))
+        project->no_memory |= json_set_int(entry, "line", line) != 0;
+}
+
+void variables_note_demand(struct project *project, const char *file, const char *name, int line, bool is_in_branch)
+{
+    json_object *entry = json_get(project->names, name);
+    if (!entry || json_get(entry, "demand"))
+        return;
+
+    const char *detail = project_format(project, "line %d%s", line, is_in_branch ? ", under a condition" : "");
+    project->no_memory |=
+        json_set_new(entry, "demand", json_build(JSON_TEXT("file", file), JSON_TEXT("detail", detail))) != 0;
+}
+
 void variables_note_default(struct project *project, const char *name, const char *value)
 {
     json_object *entry = json_get(project->names, name);
@@ -181,8 +199,9 @@ static bool has_login_name(struct project *project, const char *name)
 
 bool variables_is_foreign_key(struct project *project, const char *name)
 {
-    return rules_match(project, variables_without_prefix(project, name), "{foreign_name}") ||
-           has_login_name(project, name);
+    const char *rest = variables_without_prefix(project, name);
+    return rules_match(project, rest, "{foreign_name}") || has_login_name(project, name) ||
+           (json_get(project->names, name) && rules_match(project, rest, "{key_of_others}"));
 }
 
 bool variables_is_closed(struct project *project, const char *name, const char *value)
@@ -250,12 +269,31 @@ static void comment(const struct variable *variable, const char *value)
 
 static void ask(const struct variable *variable, enum topic topic)
 {
-    topics_add(variable->project, topic, variable->file, variable->name, NULL);
+    struct project *project = variable->project;
+    json_object *demand = variable->is_required ? json_get(json_get(project->names, variable->name), "demand") : NULL;
+    topics_add(project, topic, json_get_string_or(demand, "file", variable->file), variable->name,
+               json_get_string(demand, "detail"));
 }
 
 static const char *as_secret(const struct variable *variable)
 {
     return project_format(variable->project, "secret:%s", variable->name);
+}
+
+/* Whether the code demands it, a recipe sets it, or it has a public value that has to be replaced. */
+static bool is_called_for(const struct variable *variable)
+{
+    json_object *entry = json_get(variable->project->names, variable->name);
+    return variable->is_required || variable->is_listed || variable->is_documented || variable->is_in_image ||
+           json_get(entry, "is_generated") || json_get(entry, "demand") ||
+           text_or_null(json_get_string(entry, "default"));
+}
+
+/* Whether the code provides for its absence. Setting such a key may switch a login on. */
+static bool is_optional(const struct variable *variable)
+{
+    json_object *entry = json_get(variable->project->names, variable->name);
+    return !is_called_for(variable) && (json_get(entry, "may_be_empty") || json_get(entry, "is_guarded"));
 }
 
 static void decide_secret(const struct variable *variable)
@@ -276,10 +314,15 @@ static void decide_secret(const struct variable *variable)
         project_set_variable(project, name, "%{secret:key-base-1}%{secret:key-base-2}", UNUSED_VALUE);
         project_say(project, variable->file, "%s is made of two random secrets, since Phoenix needs 64 characters",
                     name);
+    } else if (is_own && is_optional(variable)) {
+        comment(variable, as_secret(variable));
+        ask(variable, TOPIC_OWN_KEY);
     } else if (is_own) {
         project_set_variable(project, name, as_secret(variable), UNUSED_VALUE);
-        project_say(project, variable->file, "%s is a secret: random, unless you deploy with --secret %s=FILE", name,
-                    name);
+        bool is_guess = !is_called_for(variable) && variables_is_own_key(project, name);
+        project_say(project, variable->file, "%s is a secret: random, unless you deploy with --secret %s=FILE%s", name,
+                    name,
+                    is_guess ? "; init guesses that it is needed, so remove it if it only switches a feature on" : "");
         bool is_unexplained = !text_or_null(variable->remark) && rules_match(project, name, "{cipher_key}");
         if (is_unexplained || variables_names_form(project, name, variable->remark))
             ask(variable, TOPIC_KEY_FORM);
