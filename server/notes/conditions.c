@@ -128,7 +128,10 @@ static int read_values(struct reading *reading, const char *name, struct clause 
     }
     if (status)
         return status;
+
     clause->tag_count = array_sort_unique(tags, clause->tag_count, sizeof *tags, compare_values);
+    for (size_t i = 0; i < clause->tag_count; i++)
+        tags[i].is_alternative = clause->tag_count > 1;
     return list_empty_texts(reading, tags, clause->tag_count);
 }
 

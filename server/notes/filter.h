@@ -90,10 +90,10 @@ struct range {
 /* Unknown for a value of another kind than a bound: numbers, times, or other texts, which compare by their NFC. */
 enum truth range_judge(const struct range *range, const char *value, size_t length);
 
-/* mem0's way to ask for any value. Here it equals itself, and is unknown for others. */
+/* mem0's way to ask for any value. Here it equals itself, and is unknown for others. Among alternatives it is none. */
 static inline bool tag_is_wildcard(const struct tag *wanted)
 {
-    return wanted->value[0] == '*' && !wanted->value[1];
+    return wanted->value[0] == '*' && !wanted->value[1] && !wanted->is_alternative;
 }
 
 /* Whether a tag of the wanted name has the wanted value: an equivalent text, or the same number. */

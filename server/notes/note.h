@@ -23,7 +23,9 @@
 struct tag {
     const char *name, *value;
     bool is_listed; /* also in a list of one */
-    bool is_number; /* it was read from a number of JSON, which matters only in a filter */
+    /* Only in a filter */
+    bool is_number;      /* it was read from a number of JSON */
+    bool is_alternative; /* one of several values of "in" or "nin" */
 };
 
 /* How one end of a period was written. All zero: as an instant in UTC, or open. */

@@ -31,12 +31,22 @@ static enum truth name_judge(const char *wanted, const char *name)
     return has_failed ? TRUTH_UNKNOWN : truth_of(is_equal);
 }
 
+/* Such as the room 2E1, or the hash 0e12. */
+static bool may_be_code(const struct numeral *numeral)
+{
+    return strpbrk(numeral->plain, "eE") && !strpbrk(numeral->plain, ".+-");
+}
+
 /* As texts, 1.10 and 1.1 may be two versions or one price. 1,234 may be either of two numbers. */
 static enum truth judge_numbers(const struct numeral *wanted, bool is_number, const struct numeral *found)
 {
     if (!numeral_equals(wanted, found))
         return TRUTH_FALSE;
-    return wanted->is_plain && found->is_plain && (is_number || wanted->exponent >= 0) ? TRUTH_TRUE : TRUTH_UNKNOWN;
+    if (!wanted->is_plain || !found->is_plain)
+        return TRUTH_UNKNOWN;
+
+    bool may_be_text = wanted->exponent < 0 || may_be_code(wanted) || may_be_code(found);
+    return may_be_text && !is_number ? TRUTH_UNKNOWN : TRUTH_TRUE;
 }
 
 enum truth value_judge(const struct tag *wanted, const char *value, size_t length)
@@ -140,13 +150,23 @@ struct verdict {
     struct test cause;
 };
 
+/* Of two equal results. A wildcard comes first, since the note may be somebody else's: see filter_explain. */
+static struct verdict break_tie(struct verdict one, struct verdict other)
+{
+    return other.cause.wanted && tag_is_wildcard(other.cause.wanted) ? other : one;
+}
+
 static struct verdict least(struct verdict one, struct verdict other)
 {
+    if (one.truth == other.truth)
+        return break_tie(one, other);
     return other.truth < one.truth ? other : one;
 }
 
 static struct verdict greatest(struct verdict one, struct verdict other)
 {
+    if (one.truth == other.truth)
+        return break_tie(one, other);
     return other.truth > one.truth ? other : one;
 }
 

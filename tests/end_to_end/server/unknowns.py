@@ -44,16 +44,17 @@ def is_number(text: str) -> bool:
     return bool(re.fullmatch(r"-?(0|[1-9]\d*)(\.\d+)?([eE][-+]?\d+)?", text))
 
 
-def equals(asked: Any, value: str) -> int:
+def equals(asked: Any, value: str, is_alone: bool) -> int:
     text = str(asked)
     if nfc(text) == nfc(value):
         return TRUE
     meanings = [set(map(Decimal, [each] if is_number(each) else LOCAL.get(each, []))) for each in (text, value)]
     if not meanings[0] & meanings[1]:
-        return UNKNOWN if text == "*" else FALSE
+        return UNKNOWN if text == "*" and is_alone else FALSE
     if not is_number(text) or not is_number(value):
         return UNKNOWN
-    return TRUE if not isinstance(asked, str) or Decimal(text) % 1 == 0 else UNKNOWN
+    may_be_code = any(re.fullmatch(r"\d+[eE]\d+", each) for each in (text, value))
+    return TRUE if not isinstance(asked, str) or (Decimal(text) % 1 == 0 and not may_be_code) else UNKNOWN
 
 
 def comparable(text: str) -> dict[str, Any]:
@@ -72,7 +73,8 @@ def is_within(value: str, order: str, bound: Any) -> int:
 
 def judge_tag(values: list[str], test: Any) -> int:
     def has_any(asked: Any) -> int:
-        return max((equals(each, value) for each in listed(asked) for value in values), default=FALSE)
+        is_alone = len(listed(asked)) == 1
+        return max((equals(each, value, is_alone) for each in listed(asked) for value in values), default=FALSE)
 
     if not isinstance(test, dict):
         return min(map(has_any, listed(test)))
@@ -201,10 +203,30 @@ class Unknowns(Case):
         self.assertGreater(doubtful, 50)
 
     def test_a_parameter_is_a_text(self) -> None:
-        self.store(a={"n": "5"}, b={"n": "5.0"}, c={"n": "5e0"}, d={"n": "005"}, e={"n": "1.1"}, f={"n": "1.10"})
+        self.store(a={"n": "5"}, b={"n": "5.0"}, c={"n": "5e+0"}, d={"n": "005"}, e={"n": "1.1"}, f={"n": "1.10"})
         self.assertEqual(ids(self.ask("GET", "/v1/memories", **{"tag.n": "5"})["memories"]), ["a", "b", "c"])
         deletion = self.ask("DELETE", "/v1/memories", **{"tag.n": "1.10"})
         self.assertEqual((deletion["deleted"], deletion["unknown"]), (1, 1))
+
+    def test_a_deletion_by_a_text_spares_codes_that_look_like_exponents(self) -> None:
+        self.store(a={"room": "20"}, b={"room": "2E1"}, c={"room": "0e12"}, d={"room": "0e34"})
+        self.assertEqual(ids(self.ask("POST", "/v1/search", {"tags": {"room": 20}})["memories"]), ["a", "b"])
+        for room in "20", "0e12":
+            self.ask("DELETE", "/v1/memories", **{"tag.room": room})
+        self.assertEqual(ids(self.ask("GET", "/v1/memories")["memories"]), ["b", "d"])
+
+    def test_a_star_among_other_values_is_a_value(self) -> None:
+        self.store(a={"user": "ann"}, b={"user": "bob"}, c={"user": "*"})
+        for test, wanted in ("nin", ["b"]), ("in", ["a", "c"]):
+            answer = self.ask("POST", "/v1/search", {"tags": {"user": {test: ["ann", "*"]}}})
+            self.assertEqual((ids(answer["memories"]), warning_of(answer)), (wanted, ""))
+
+    def test_a_star_names_no_note_of_somebody_else(self) -> None:
+        self.store(a={"user": "ann", "size": 12}, b={"user": "bob", "size": "secret"})
+        asked = {"tags": {"size": {"gte": 10}}, "or": [{"tags": {"user": "ann"}}, {"tags": {"user": "*"}}]}
+        for answer in self.ask("POST", "/v1/search", asked), self.ask("GET", "/v1/memories", filter=asked):
+            self.assertEqual(ids(answer["memories"]), ["a"])
+            self.assertNotIn("secret", warning_of(answer))
 
     def test_a_warning_stays_within_the_rest_of_the_filter(self) -> None:
         self.store(a={"user": "ann", "size": "big"}, b={"user": "bob", "size": "12,5"}, c={"user": "cy", "size": 3})
