@@ -103,6 +103,28 @@ bool value_is_unique(const struct tag *wanted);
 /* The length of a beginning of this value that makes it false for all values that begin so; or 0. */
 size_t value_mismatch(const struct tag *wanted, const char *value);
 
+/* Of the tags with this name: either `wanted` or `range`. */
+struct tag_test {
+    const char *name;
+    const struct tag *wanted;
+    const struct range *range;
+};
+
+static inline struct tag_test test_of_value(const struct tag *wanted)
+{
+    return (struct tag_test){ wanted->name, .wanted = wanted };
+}
+
+static inline struct tag_test test_of_range(const struct range *range)
+{
+    return (struct tag_test){ range->name, .range = range };
+}
+
+static inline enum truth test_judge(struct tag_test test, const char *value, size_t length)
+{
+    return test.range ? range_judge(test.range, value, length) : value_judge(test.wanted, value, length);
+}
+
 /* For a note of the filter's space. It passes only if this is true. */
 enum truth filter_judge(const struct filter *filter, const struct note *note);
 /* Why that is unknown, as the message of `reason`. */

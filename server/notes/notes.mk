@@ -20,5 +20,5 @@ server_sources += %D%/conditions.c
 server_sources += %D%/passing.c
 server_sources += %D%/numeral.c
 server_sources += %D%/numeral.h
-server_sources += %D%/spelling.c
-server_sources += %D%/spelling.h
+server_sources += %D%/nfc.c
+server_sources += %D%/nfc.h

@@ -4,8 +4,8 @@
 #include <sys/param.h>
 
 #include "server/notes/filter.h"
+#include "server/notes/nfc.h"
 #include "server/notes/numeral.h"
-#include "server/notes/spelling.h"
 
 static enum truth truth_of(bool is_true)
 {
@@ -27,7 +27,7 @@ static enum truth either(enum truth one, enum truth other)
 
 static enum truth name_judge(const char *wanted, const char *name)
 {
-    bool has_failed = false, is_equal = spelling_equals(wanted, name, &has_failed);
+    bool has_failed = false, is_equal = nfc_equals(wanted, name, &has_failed);
     return has_failed ? TRUTH_UNKNOWN : truth_of(is_equal);
 }
 
@@ -61,7 +61,7 @@ enum truth value_judge(const struct tag *wanted, const char *value, size_t lengt
     size_t asked_count = numeral_readings(wanted->value, wanted_length, asked);
     if (!asked_count) {
         bool has_failed = false;
-        int order = spelling_compare(wanted->value, wanted_length, value, length, &has_failed);
+        int order = nfc_compare(wanted->value, wanted_length, value, length, &has_failed);
         return has_failed ? TRUTH_UNKNOWN : truth_of(!order);
     }
 
@@ -75,7 +75,7 @@ enum truth value_judge(const struct tag *wanted, const char *value, size_t lengt
 bool value_is_unique(const struct tag *wanted)
 {
     struct numeral readings[2];
-    return spelling_is_unique(wanted->value) && !tag_is_wildcard(wanted) &&
+    return nfc_is_unique(wanted->value) && !tag_is_wildcard(wanted) &&
            !numeral_readings(wanted->value, strlen(wanted->value), readings);
 }
 
@@ -84,7 +84,7 @@ size_t value_mismatch(const struct tag *wanted, const char *value)
     struct numeral readings[2];
     if (numeral_readings(wanted->value, strlen(wanted->value), readings))
         return numeral_mismatch(readings, value);
-    return tag_is_wildcard(wanted) ? 0 : spelling_mismatch(wanted->value, value);
+    return tag_is_wildcard(wanted) ? 0 : nfc_mismatch(wanted->value, value);
 }
 
 /* ---- Ranges ---- */
@@ -124,7 +124,7 @@ static enum truth judge_bound(const struct comparand *value, const struct range_
     else if (end->is_number || end->is_time || value->is_number || value->is_time)
         return TRUTH_UNKNOWN;
     else
-        order = spelling_compare(value->text, value->length, end->text, end->length, &has_failed);
+        order = nfc_compare(value->text, value->length, end->text, end->length, &has_failed);
     return has_failed ? TRUTH_UNKNOWN : truth_of(order ? (order > 0) == is_lower : bound->is_included);
 }
 
@@ -138,16 +138,10 @@ enum truth range_judge(const struct range *range, const char *text, size_t lengt
 
 /* ---- Notes ---- */
 
-/* A test of a tag is `wanted` or `range`. As the cause of an unknown result, it has the value that was `found`. */
-struct test {
-    const struct tag *wanted;
-    const struct range *range;
-    const struct tag *found;
-};
-
 struct verdict {
     enum truth truth;
-    struct test cause;
+    struct tag_test cause;   /* of an unknown result, */
+    const struct tag *found; /* and the note's tag */
 };
 
 /* Of two equal results. A wildcard comes first, since the note may be somebody else's: see filter_explain. */
@@ -170,18 +164,16 @@ static struct verdict greatest(struct verdict one, struct verdict other)
     return other.truth > one.truth ? other : one;
 }
 
-static struct verdict judge_tag(struct test test, const struct note *note)
+static struct verdict judge_tag(struct tag_test test, const struct note *note)
 {
     struct verdict verdict = { .truth = TRUTH_FALSE };
     for (size_t i = 0; verdict.truth != TRUTH_TRUE && i < note->tag_count; i++) {
-        const struct tag *tag = test.found = &note->tags[i];
-        enum truth is_named = name_judge(test.range ? test.range->name : test.wanted->name, tag->name);
+        const struct tag *tag = &note->tags[i];
+        enum truth is_named = name_judge(test.name, tag->name);
         if (is_named == TRUTH_FALSE)
             continue;
-        size_t length = strlen(tag->value);
-        enum truth truth =
-            test.range ? range_judge(test.range, tag->value, length) : value_judge(test.wanted, tag->value, length);
-        verdict = greatest(verdict, (struct verdict){ both(is_named, truth), test });
+        enum truth truth = test_judge(test, tag->value, strlen(tag->value));
+        verdict = greatest(verdict, (struct verdict){ both(is_named, truth), test, tag });
     }
     return verdict;
 }
@@ -192,11 +184,11 @@ static struct verdict judge_clause(const struct clause *clause, const struct not
 {
     struct verdict verdict = { .truth = TRUTH_FALSE };
     if (clause->range)
-        verdict = judge_tag((struct test){ .range = clause->range }, note);
+        verdict = judge_tag(test_of_range(clause->range), note);
     for (size_t i = 0; verdict.truth != TRUTH_TRUE && i < clause->filter_count; i++)
         verdict = greatest(verdict, judge_filter(&clause->filters[i], note));
     for (size_t i = 0; verdict.truth != TRUTH_TRUE && i < clause->tag_count; i++)
-        verdict = greatest(verdict, judge_tag((struct test){ .wanted = &clause->tags[i] }, note));
+        verdict = greatest(verdict, judge_tag(test_of_value(&clause->tags[i]), note));
 
     if (clause->is_negated)
         verdict.truth = TRUTH_TRUE - verdict.truth;
@@ -210,7 +202,7 @@ static struct verdict judge_filter(const struct filter *filter, const struct not
                       (!filter->updated || period_has_writing(filter->updated, note->updated_us));
     struct verdict verdict = { .truth = truth_of(is_in_time) };
     for (size_t i = 0; verdict.truth != TRUTH_FALSE && i < filter->tag_count; i++)
-        verdict = least(verdict, judge_tag((struct test){ .wanted = &filter->tags[i] }, note));
+        verdict = least(verdict, judge_tag(test_of_value(&filter->tags[i]), note));
     for (size_t i = 0; verdict.truth != TRUTH_FALSE && i < filter->clause_count; i++)
         verdict = least(verdict, judge_clause(&filter->clauses[i], note));
 
@@ -228,7 +220,7 @@ enum truth filter_judge(const struct filter *filter, const struct note *note)
 void filter_explain(const struct filter *filter, const struct note *note, struct problem *reason)
 {
     struct verdict verdict = judge_filter(filter, note);
-    const struct tag *wanted = verdict.cause.wanted, *found = verdict.cause.found;
+    const struct tag *wanted = verdict.cause.wanted, *found = verdict.found;
     const struct range *range = verdict.cause.range;
     if (verdict.truth != TRUTH_UNKNOWN)
         problem_no_memory(reason);

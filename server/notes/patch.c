@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "common/service/json/json_value.h"
-#include "server/notes/spelling.h"
+#include "server/notes/nfc.h"
 
 /* Names are compared without their escapes. */
 static bool is_same_name(struct json_span one, struct json_span other, bool in_any_spelling, bool *has_failed)
@@ -14,7 +14,7 @@ static bool is_same_name(struct json_span one, struct json_span other, bool in_a
     AUTO_ARENA struct arena arena = { 0 };
     const char *left = json_span_text(one, &arena, NULL), *right = json_span_text(other, &arena, NULL);
     *has_failed |= !left || !right;
-    return left && right && (in_any_spelling ? spelling_equals(left, right, has_failed) : !strcmp(left, right));
+    return left && right && (in_any_spelling ? nfc_equals(left, right, has_failed) : !strcmp(left, right));
 }
 
 struct old_member {

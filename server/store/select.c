@@ -16,7 +16,7 @@
 
 #include "common/base/array.h"
 #include "common/base/cleanup.h"
-#include "server/notes/spelling.h"
+#include "server/notes/nfc.h"
 #include "server/store/rows.h"
 
 #define FIRST_BUDGET 512 /* rows of an index */
@@ -88,17 +88,17 @@ static void skip_beginning(struct scan *scan, struct buffer *from, const char *t
 
 /* The index has the values in the order of their bytes. That is not the order of numbers or times, so a range reads
  * all. The spellings of one value lie apart too, but most of what is between them can be skipped. */
-static void scan_values(struct scan *scan, const char *sql, const char *name, const struct tag *wanted,
-                        const struct range *range)
+static void scan_values(struct scan *scan, const char *sql, const char *name, struct tag_test test)
 {
+    const struct tag *wanted = test.wanted;
     AUTO_BUFFER struct buffer from = { 0 };
     bool is_unique = wanted && value_is_unique(wanted);
     sqlite3_stmt *rows = database_query(scan->database, sql, "itt", scan->space, name, is_unique ? wanted->value : "");
     for (const char *value; next_row(scan, rows) && (value = database_text(scan->database, rows, 1));) {
-        enum truth truth = range ? range_judge(range, value, strlen(value)) : value_judge(wanted, value, strlen(value));
+        enum truth truth = test_judge(test, value, strlen(value));
         if (accepts(scan, truth))
             keep(scan, sqlite3_column_int64(rows, 0));
-        if (truth != TRUTH_FALSE || range)
+        if (truth != TRUTH_FALSE || test.range)
             continue;
         if (is_unique)
             return;
@@ -111,18 +111,18 @@ static void scan_values(struct scan *scan, const char *sql, const char *name, co
     }
 }
 
-static void scan_spelling(struct scan *scan, const char *name, const struct tag *wanted, const struct range *range)
+static void scan_spelling(struct scan *scan, const char *name, struct tag_test test)
 {
     for (size_t i = 0; i < ARRAY_COUNT(values_sql); i++)
-        scan_values(scan, values_sql[i], name, wanted, range);
+        scan_values(scan, values_sql[i], name, test);
 }
 
-/* The test is `wanted` or `range`. It applies to each spelling of its name. */
-static void scan_tag(struct scan *scan, const struct tag *wanted, const struct range *range)
+/* The test applies to each spelling of its name. */
+static void scan_tag(struct scan *scan, struct tag_test test)
 {
-    const char *name = range ? range->name : wanted->name;
-    if (spelling_is_unique(name)) {
-        scan_spelling(scan, name, wanted, range);
+    const char *name = test.name;
+    if (nfc_is_unique(name)) {
+        scan_spelling(scan, name, test);
         return;
     }
 
@@ -134,10 +134,10 @@ static void scan_tag(struct scan *scan, const struct tag *wanted, const struct r
         const char *found = next_row(scan, row) ? database_text(scan->database, row, 0) : NULL;
         if (!found)
             return;
-        if (spelling_equals(name, found, &after.failed))
-            scan_spelling(scan, found, wanted, range);
+        if (nfc_equals(name, found, &after.failed))
+            scan_spelling(scan, found, test);
 
-        size_t mismatch = spelling_mismatch(name, found);
+        size_t mismatch = nfc_mismatch(name, found);
         skip_beginning(scan, &after, found, mismatch ? mismatch : strlen(found));
         if (!mismatch) /* a longer name may still be one */
             buffer_truncate(&after, strlen(found));
@@ -331,9 +331,9 @@ static void scan_clause(struct scan *scan, const struct clause *clause)
         sort_numbers(scan); /* or filters that overlap would multiply the memory */
     }
     for (size_t i = 0; i < clause->tag_count && scan->budget; i++)
-        scan_tag(scan, &clause->tags[i], NULL);
+        scan_tag(scan, test_of_value(&clause->tags[i]));
     if (clause->range)
-        scan_tag(scan, NULL, clause->range);
+        scan_tag(scan, test_of_range(clause->range));
 
     scan->keeps_unknown ^= clause->is_negated;
     if (clause->is_negated)
@@ -348,7 +348,7 @@ static bool scan_condition(struct scan *scan, const struct filter *filter, size_
     scan->count = 0;
     size_t other = filter->tag_count + filter->clause_count;
     if (condition < filter->tag_count)
-        scan_tag(scan, &filter->tags[condition], NULL);
+        scan_tag(scan, test_of_value(&filter->tags[condition]));
     else if (condition < other)
         scan_clause(scan, &filter->clauses[condition - filter->tag_count]);
     else if (filter->period && condition == other++)

@@ -13,8 +13,8 @@
 #include "common/base/cleanup.h"
 #include "common/base/fnv.h"
 #include "server/index/text/postings.h"
+#include "server/notes/nfc.h"
 #include "server/notes/numeral.h"
-#include "server/notes/spelling.h"
 
 /* Each item has the hash of a key's form in its upper half, and the key's number in the lower. They are sorted. */
 struct irregular_tags {
@@ -41,8 +41,8 @@ static bool form_init(struct form *form, struct key name, struct key value)
 {
     form->name_copy = form->value_copy = (struct buffer){ 0 };
     form->reading_count = numeral_readings(value.bytes, value.length, form->readings);
-    name.bytes = spelling_compose(name.bytes, &name.length, &form->name_copy);
-    value.bytes = spelling_compose(value.bytes, &value.length, &form->value_copy);
+    name.bytes = nfc_compose(name.bytes, &name.length, &form->name_copy);
+    value.bytes = nfc_compose(value.bytes, &value.length, &form->value_copy);
     form->name = name;
     form->value = value;
     return !form->name_copy.failed && !form->value_copy.failed;
@@ -120,25 +120,17 @@ static void mark_list(const struct segment *segment, struct posting_list list, e
         posting_list_mark(&list, segment->summary.count, truth == TRUTH_TRUE ? marks.of_true : marks.of_unknown);
 }
 
-/* The test is `wanted` or `range`. */
-struct tag_test {
-    const char *name;
-    const struct tag *wanted;
-    const struct range *range;
-};
-
 /* False if memory runs out. */
 static bool mark_keys(const struct segment *segment, struct tag_test test, size_t first, size_t end,
                       struct tag_marks marks)
 {
-    bool has_failed = false, is_unique = spelling_is_unique(test.name);
+    bool has_failed = false, is_unique = nfc_is_unique(test.name);
     for (size_t number = first; number < end; number++) {
         struct key name, value;
         if (!read_key(segment, number, &name, &value) ||
-            !(is_unique ? !strcmp(test.name, name.bytes) : spelling_equals(test.name, name.bytes, &has_failed)))
+            !(is_unique ? !strcmp(test.name, name.bytes) : nfc_equals(test.name, name.bytes, &has_failed)))
             continue;
-        enum truth truth = test.range ? range_judge(test.range, value.bytes, value.length)
-                                      : value_judge(test.wanted, value.bytes, value.length);
+        enum truth truth = test_judge(test, value.bytes, value.length);
         if (truth != TRUTH_FALSE)
             mark_list(segment, postings_list(&segment->sections[SECTION_TAGS], number), truth, marks);
     }
@@ -189,7 +181,7 @@ static bool mark_irregular(const struct segment *segment, const struct tag *want
 
     for (; at < tags->count && tags->items[at] - least <= UINT32_MAX; at++) {
         size_t number = (size_t)(tags->items[at] - least);
-        if (!mark_keys(segment, (struct tag_test){ wanted->name, .wanted = wanted }, number, number + 1, marks))
+        if (!mark_keys(segment, test_of_value(wanted), number, number + 1, marks))
             return false;
     }
     return true;
@@ -203,10 +195,10 @@ static bool mark_all_keys(const struct segment *segment, struct tag_test test, s
 bool tags_mark_equal(const struct segment *segment, const struct tag *wanted, struct tag_marks marks)
 {
     struct key name = { wanted->name, strlen(wanted->name) }, value = { wanted->value, strlen(wanted->value) };
-    if (spelling_is_unique(wanted->name) && value_is_unique(wanted))
+    if (nfc_is_unique(wanted->name) && value_is_unique(wanted))
         return mark_spelling(segment, wanted, name, value, marks);
     if (tag_is_wildcard(wanted))
-        return mark_all_keys(segment, (struct tag_test){ wanted->name, .wanted = wanted }, marks);
+        return mark_all_keys(segment, test_of_value(wanted), marks);
 
     struct form form;
     bool is_done = form_init(&form, name, value) && mark_regular(segment, wanted, &form, marks) &&
@@ -217,5 +209,5 @@ bool tags_mark_equal(const struct segment *segment, const struct tag *wanted, st
 
 bool tags_mark_range(const struct segment *segment, const struct range *range, struct tag_marks marks)
 {
-    return mark_all_keys(segment, (struct tag_test){ range->name, .range = range }, marks);
+    return mark_all_keys(segment, test_of_range(range), marks);
 }

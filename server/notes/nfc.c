@@ -1,5 +1,5 @@
-/* spelling.c - canonically equivalent texts, see spelling.h. Unicode's tables are those of utf8proc. */
-#include "server/notes/spelling.h"
+/* nfc.c - canonically equivalent texts, see nfc.h. Unicode's tables are those of utf8proc. */
+#include "server/notes/nfc.h"
 
 #include <string.h>
 #include <sys/param.h>
@@ -40,7 +40,7 @@ static bool may_change(const char *text, size_t length)
     return !is_all_stable;
 }
 
-const char *spelling_compose(const char *text, size_t *length, struct buffer *copy)
+const char *nfc_compose(const char *text, size_t *length, struct buffer *copy)
 {
     if (!may_change(text, *length))
         return text;
@@ -58,29 +58,29 @@ const char *spelling_compose(const char *text, size_t *length, struct buffer *co
 }
 
 /* The Kelvin sign, the Greek question mark and the Greek varia are equivalent to characters of ASCII. */
-bool spelling_is_unique(const char *text)
+bool nfc_is_unique(const char *text)
 {
     while ((signed char)*text > 0 && *text != 'K' && *text != ';' && *text != '`')
         text++;
     return !*text;
 }
 
-int spelling_compare(const char *one, size_t one_length, const char *other, size_t other_length, bool *has_failed)
+int nfc_compare(const char *one, size_t one_length, const char *other, size_t other_length, bool *has_failed)
 {
     AUTO_BUFFER struct buffer one_copy = { 0 };
     AUTO_BUFFER struct buffer other_copy = { 0 };
-    one = spelling_compose(one, &one_length, &one_copy);
-    other = spelling_compose(other, &other_length, &other_copy);
+    one = nfc_compose(one, &one_length, &one_copy);
+    other = nfc_compose(other, &other_length, &other_copy);
     *has_failed |= one_copy.failed || other_copy.failed;
 
     int order = memcmp(one, other, MIN(one_length, other_length));
     return order ? order : (one_length > other_length) - (one_length < other_length);
 }
 
-bool spelling_equals(const char *one, const char *other, bool *has_failed)
+bool nfc_equals(const char *one, const char *other, bool *has_failed)
 {
     return !strcmp(one, other) ||
-           (!spelling_is_unique(one) && !spelling_compare(one, strlen(one), other, strlen(other), has_failed));
+           (!nfc_is_unique(one) && !nfc_compare(one, strlen(one), other, strlen(other), has_failed));
 }
 
 /* Gives the characters of a text's NFD but for the marks, whose order differs between spellings. */
@@ -110,7 +110,7 @@ static int32_t next_starter(struct starters *starters)
     }
 }
 
-size_t spelling_mismatch(const char *wanted, const char *text)
+size_t nfc_mismatch(const char *wanted, const char *text)
 {
     struct starters expected = { .at = wanted }, found = { .at = text };
     for (int32_t starter; (starter = next_starter(&found));)
