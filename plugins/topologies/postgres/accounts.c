@@ -206,12 +206,16 @@ static const char *write_note(const struct postgres *cluster, json_object *user,
         return NULL;
 
     const char *note = describe_new_database(cluster, name);
-    if (note || database != DATABASE_OWN)
+    if (database != DATABASE_OWN)
         return note;
+
+    if (!note)
+        note = plugin_format(cluster->call,
+                             "its database is %s, not " COMMON_DATABASE ", to which `memories env` leads", name);
+    if (!note)
+        return NULL;
     return plugin_format(cluster->call,
-                         "its database is %s, not " COMMON_DATABASE ", to which `memories env` leads (with defaults: "
-                         "\"1.0\" an application with a new name uses " COMMON_DATABASE ")",
-                         name);
+                         "%s (with defaults: \"1.0\" an application with a new name uses " COMMON_DATABASE ")", note);
 }
 
 /* Users of one role share its password, and the operators share that of app. A recovered cluster has forgotten the
