@@ -1,6 +1,7 @@
 /* numbers.c - how the columns of a table write their numbers, see numbers.h */
 #include "server/bulk/numbers.h"
 
+#include <arpa/inet.h>
 #include <ctype.h>
 #include <stdio.h>
 #include <string.h>
@@ -70,13 +71,19 @@ static bool may_be_code(const char *cell, enum cell_kind kind)
            !strchr(number.plain, '.') && strlen(number.plain) >= CODE_DIGITS_MIN;
 }
 
+/* Addresses of IPv4 are of one form, whatever their digits. */
+static size_t code_length(const char *cell)
+{
+    return inet_pton(AF_INET, cell, &(struct in_addr){ 0 }) == 1 ? INET_ADDRSTRLEN - 1 : strlen(cell);
+}
+
 void numbers_observe(struct column_numbers *column, const char *cell, size_t line)
 {
     bool is_local;
     enum cell_kind kind = kind_of(cell, &is_local);
     if (kind <= CELL_AMBIGUOUS) {
-        bool fits = !count_numbers(column) || column->code_bytes == strlen(cell);
-        column->code_bytes = fits && may_be_code(cell, kind) ? strlen(cell) : 0;
+        bool fits = !count_numbers(column) || column->code_bytes == code_length(cell);
+        column->code_bytes = fits && may_be_code(cell, kind) ? code_length(cell) : 0;
     }
 
     column->counts[kind]++;

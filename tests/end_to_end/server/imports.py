@@ -228,7 +228,7 @@ class Imports(unittest.TestCase):
 
     def test_a_column_that_leaves_doubt_stays_as_it_is(self) -> None:
         for cells in ("1,234|14", "1.234|14", "12,5|3.5", "1,2|1,2,3", "007|1,5", "12,50 €|3 €", "$5|$1,200",
-                      "660 123 456|664 555 111", "192.168.100.200"):
+                      "660 123 456|664 555 111", "192.168.100.200", "192.168.100.200|10.100.100.100"):
             values, warning = self.column(cells.split("|"))
             self.assertEqual("|".join(values), cells)
             self.assertIn('column "size"', warning)
