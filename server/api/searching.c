@@ -34,7 +34,8 @@ int api_search(struct request *request, struct query query, hit_taker *take, voi
     struct queued_search queued;
     if (search_queue_enter(queue, request->space, &queued, &request->problem))
         return request->problem.status;
-    int status = search_page(api->search, &query, take, context, &searched->outcome, &request->problem);
+    int status =
+        search_page(api->search, &query, &request->arena, take, context, &searched->outcome, &request->problem);
     search_queue_leave(queue, &queued);
     const struct problem *unused = &searched->outcome.unused_vector;
     return !status && has_own_vector && unused->status ? warn(request, "", unused, searched) : status;

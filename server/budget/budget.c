@@ -23,8 +23,8 @@ static const struct {
     size_t divisor, bytes_max;
 } shares[SHARES] = {
     [SHARE_ALL] = { 1, UNBOUNDED },     [SHARE_INDEXES] = { 4, UNBOUNDED }, [SHARE_WORK] = { 4, UNBOUNDED },
-    [SHARE_PAGE] = { 16, UNBOUNDED },   [SHARE_CURSORS] = { 32, 64 * MIB }, [SHARE_BODIES] = { 16, UNBOUNDED },
-    [SHARE_LISTING] = { 128, 4 * MIB }, [SHARE_ANSWERS] = { 8, UNBOUNDED },
+    [SHARE_PAGE] = { 16, UNBOUNDED },   [SHARE_BODIES] = { 16, UNBOUNDED }, [SHARE_LISTING] = { 128, 4 * MIB },
+    [SHARE_ANSWERS] = { 8, UNBOUNDED },
 };
 
 static atomic_size_t all_bytes = UNBOUNDED, indexes_bytes_max = UNBOUNDED, freed_bytes;

@@ -16,7 +16,6 @@ enum share {
     SHARE_WORK,    /* of the searches and builds that run: see allowance.h */
     SHARE_PAGE,    /* the notes of one answer to a search */
     SHARE_LISTING, /* those of one page of a listing, an export or the changes; each reader may be making one */
-    SHARE_CURSORS,
     SHARE_BODIES,  /* of all requests */
     SHARE_ANSWERS, /* that are being sent */
     SHARES

@@ -1,121 +1,82 @@
-/* cursors.c - keeps cursors until they expire or others need the memory, see cursors.h */
+/* cursors.c - reads and writes the text of a cursor, see cursors.h */
 #include "server/search/cursors.h"
 
-#include <stdio.h>
-#include <sys/random.h>
+#include "common/base/fnv.h"
 
-#include "common/base/cleanup.h"
-#include "common/base/hex.h"
-#include "server/budget/budget.h"
+#define DIGITS "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
+#define BASE (sizeof DIGITS - 1)
+#define TIME_DIGITS 10
+#define HEAD_DIGITS (CURSOR_HASH_DIGITS + TIME_DIGITS)
 
-#define CURSORS_MAX 4096 /* they are looked through one by one */
-#define IDLE_MS (CURSOR_IDLE_MINUTES * 60 * 1000)
-
-struct cursor *cursor_new(const char *space, uint64_t fingerprint)
+/* The last `count` digits, the lowest first. */
+static void write_digits(uint64_t number, char *digits, size_t count)
 {
-    unsigned char random[CURSOR_NAME_DIGITS / 2];
-    struct cursor *cursor = getrandom(random, sizeof random, 0) == sizeof random ? malloc(sizeof *cursor) : NULL;
-    if (!cursor)
-        return NULL;
-
-    *cursor = (struct cursor){ .fingerprint = fingerprint, .references = 1 };
-    hex_write(random, sizeof random, cursor->name);
-    snprintf(cursor->space, sizeof cursor->space, "%s", space);
-    return cursor;
+    for (size_t i = 0; i < count; i++, number /= BASE)
+        digits[i] = DIGITS[number % BASE];
 }
 
-void cursor_unref(struct cursor **held)
+static int64_t read_time(const char digits[TIME_DIGITS])
 {
-    struct cursor *cursor = STEAL(*held);
-    if (!cursor || --cursor->references)
-        return;
-
-    free(cursor->hits);
-    buffer_clear(&cursor->ids);
-    free(cursor);
+    uint64_t number = 0;
+    for (size_t i = TIME_DIGITS; i--;)
+        number = number * BASE + (uint64_t)(strchr(DIGITS, digits[i]) - DIGITS);
+    return (int64_t)number;
 }
 
-static size_t bytes_of(const struct cursor *cursor)
+static void write_head(const struct cursor *cursor, size_t count, char head[HEAD_DIGITS])
 {
-    return sizeof *cursor + cursor->capacity * sizeof *cursor->hits + cursor->ids.capacity;
+    char *time = head + CURSOR_HASH_DIGITS;
+    write_digits((uint64_t)cursor->begun_us, time, TIME_DIGITS);
+
+    uint64_t checksum = fnv1a_64(cursor->fingerprint, time, TIME_DIGITS);
+    checksum = fnv1a_64(checksum, cursor->hashes, count * CURSOR_HASH_DIGITS);
+    write_digits(checksum, head, CURSOR_HASH_DIGITS);
 }
 
-/* ---- With the lock ---- */
-
-static void drop(struct cursors *cursors, struct cursor *cursor)
+static void hash_id(const char *id, char hash[CURSOR_HASH_DIGITS])
 {
-    TAILQ_REMOVE(&cursors->by_use, cursor, link);
-    cursors->count--;
-    cursors->bytes -= bytes_of(cursor);
-    cursor_unref(&cursor);
+    write_digits(fnv1a_64(FNV1A_64_START, id, strlen(id)), hash, CURSOR_HASH_DIGITS);
 }
 
-static void drop_expired(struct cursors *cursors, int64_t now_ms)
+bool cursor_is_well_formed(const char *text)
 {
-    for (struct cursor *oldest; (oldest = TAILQ_FIRST(&cursors->by_use)) && now_ms - oldest->used_ms > IDLE_MS;)
-        drop(cursors, oldest);
+    size_t length = strspn(text, DIGITS);
+    return !text[length] && length > HEAD_DIGITS && (length - HEAD_DIGITS) % CURSOR_HASH_DIGITS == 0 &&
+           (length - HEAD_DIGITS) / CURSOR_HASH_DIGITS < LIMIT_MAX;
 }
 
-/* A space that has half of all gives up its own, so it can't end the paging of others. */
-static struct cursor *choose_victim(const struct cursors *cursors, const char *space)
+bool cursor_read(struct cursor *cursor, const char *text)
 {
-    struct cursor *cursor, *own_oldest = NULL;
-    size_t own_count = 0, own_bytes = 0;
-    TAILQ_FOREACH(cursor, &cursors->by_use, link)
-    {
-        if (strcmp(cursor->space, space))
-            continue;
-        own_oldest = own_oldest ?: cursor;
-        own_count++;
-        own_bytes += bytes_of(cursor);
-    }
-    bool has_half = own_count > cursors->count / 2 || own_bytes > cursors->bytes / 2;
-    return has_half ? own_oldest : TAILQ_FIRST(&cursors->by_use);
+    if (!cursor_is_well_formed(text))
+        return false;
+    cursor->begun_us = read_time(text + CURSOR_HASH_DIGITS);
+    cursor->count = strlen(text + HEAD_DIGITS) / CURSOR_HASH_DIGITS;
+    memcpy(cursor->hashes, text + HEAD_DIGITS, cursor->count * CURSOR_HASH_DIGITS);
+
+    char head[HEAD_DIGITS];
+    write_head(cursor, cursor->count, head);
+    return !memcmp(head, text, HEAD_DIGITS);
 }
 
-/* ---- Without it ---- */
-
-void cursors_init(struct cursors *cursors)
+void cursor_write(struct buffer *text, const struct cursor *cursor, size_t count)
 {
-    *cursors = (struct cursors){ .lock = PTHREAD_MUTEX_INITIALIZER };
-    TAILQ_INIT(&cursors->by_use);
+    char head[HEAD_DIGITS];
+    write_head(cursor, count, head);
+    buffer_add_bytes(text, head, HEAD_DIGITS);
+    buffer_add_bytes(text, cursor->hashes, count * CURSOR_HASH_DIGITS);
 }
 
-void cursors_clear(struct cursors *cursors)
+bool cursor_has(const struct cursor *cursor, const char *id)
 {
-    while (cursors->count)
-        drop(cursors, TAILQ_FIRST(&cursors->by_use));
-    pthread_mutex_destroy(&cursors->lock);
+    char hash[CURSOR_HASH_DIGITS];
+    hash_id(id, hash);
+    for (size_t i = 0; i < cursor->count; i++)
+        if (!memcmp(cursor->hashes[i], hash, sizeof hash))
+            return true;
+    return false;
 }
 
-void cursors_keep(struct cursors *cursors, struct cursor *cursor, int64_t now_ms)
+void cursor_add(struct cursor *cursor, const char *id)
 {
-    LOCK_SCOPE(&cursors->lock);
-    drop_expired(cursors, now_ms);
-    while (cursors->count &&
-           (cursors->count == CURSORS_MAX || cursors->bytes + bytes_of(cursor) > budget_of(SHARE_CURSORS)))
-        drop(cursors, choose_victim(cursors, cursor->space));
-
-    cursor->references++;
-    cursor->used_ms = now_ms;
-    TAILQ_INSERT_TAIL(&cursors->by_use, cursor, link);
-    cursors->count++;
-    cursors->bytes += bytes_of(cursor);
-}
-
-struct cursor *cursors_find(struct cursors *cursors, const char *text, int64_t now_ms)
-{
-    LOCK_SCOPE(&cursors->lock);
-    drop_expired(cursors, now_ms);
-    struct cursor *cursor = TAILQ_FIRST(&cursors->by_use);
-    while (cursor && strncmp(cursor->name, text, CURSOR_NAME_DIGITS))
-        cursor = TAILQ_NEXT(cursor, link);
-    if (!cursor)
-        return NULL;
-
-    cursor->references++;
-    cursor->used_ms = now_ms;
-    TAILQ_REMOVE(&cursors->by_use, cursor, link);
-    TAILQ_INSERT_TAIL(&cursors->by_use, cursor, link);
-    return cursor;
+    hash_id(id, cursor->hashes[cursor->count++]);
 }

@@ -1,61 +1,33 @@
 /*
- * cursors.h - the hits of searches that are being paged through, within a share of the memory
+ * cursors.h - the state of a paged search, which the client keeps as a text so that any server can continue
  *
- * A cursor has only ids and scores, which never change. The notes are read when their page is asked for.
+ * Each write changes all scores a little, so no score marks a place among the hits. A cursor therefore lists the hits
+ * that were given. Its text is a checksum, a time, and a hash of each of their ids, all in base 62.
  */
 #ifndef SERVER_SEARCH_CURSORS_H
 #define SERVER_SEARCH_CURSORS_H
 
-#include <pthread.h>
-#include <stdatomic.h>
-#include <sys/queue.h>
-
 #include "common/base/buffer.h"
-#include "common/service/http/tokens.h"
-#include "server/notes/note.h"
+#include "server/notes/filter.h"
 
-#define CURSOR_NAME_DIGITS 32
-#define CURSOR_IDLE_MINUTES 15
-
-struct kept_hit {
-    int64_t revision, updated_us; /* of the note that was found */
-    double score;
-    uint32_t id_at; /* in `ids` */
-    bool by_text, by_vector;
-};
+#define CURSOR_HASH_DIGITS 6 /* two of LIMIT_MAX ids have the same in one of 100,000 searches */
 
 struct cursor {
-    char name[CURSOR_NAME_DIGITS + 1]; /* random */
-    char space[SPACE_BYTES_MAX + 1];
-    uint64_t fingerprint; /* of its query */
-    bool is_approximate, is_at_limit;
-    struct kept_hit *hits;
-    size_t count, capacity;
-    struct buffer ids; /* each with its NUL */
-
-    atomic_uint references;
-    int64_t used_ms; /* with the lock, as is the link */
-    TAILQ_ENTRY(cursor) link;
+    uint64_t fingerprint; /* of its space and query; the text has it only within the checksum */
+    int64_t begun_us;     /* notes that were created later are no hits */
+    size_t count;
+    char hashes[LIMIT_MAX][CURSOR_HASH_DIGITS];
 };
 
-struct cursors {
-    pthread_mutex_t lock;
-    TAILQ_HEAD(, cursor) by_use; /* the longest unused first */
-    size_t count, bytes;
-};
+/* Whether the text has the form of a cursor. */
+bool cursor_is_well_formed(const char *text);
+/* Fills in all but the fingerprint. False if the text was written with another one, or has been changed. */
+bool cursor_read(struct cursor *cursor, const char *text);
+/* Adds the text of a cursor that has only the first `count` hits. */
+void cursor_write(struct buffer *text, const struct cursor *cursor, size_t count);
 
-void cursors_init(struct cursors *cursors);
-void cursors_clear(struct cursors *cursors);
-
-/* An empty one with one reference; NULL if memory runs out. */
-struct cursor *cursor_new(const char *space, uint64_t fingerprint);
-/* Does nothing for NULL. */
-void cursor_unref(struct cursor **cursor);
-#define AUTO_CURSOR __attribute__((cleanup(cursor_unref)))
-
-/* Keeps one that is complete, and drops others to make room. The times are monotonic. */
-void cursors_keep(struct cursors *cursors, struct cursor *cursor, int64_t now_ms);
-/* A new reference to the one whose name begins the text; or NULL. */
-struct cursor *cursors_find(struct cursors *cursors, const char *text, int64_t now_ms);
+bool cursor_has(const struct cursor *cursor, const char *id);
+/* It has fewer than LIMIT_MAX. */
+void cursor_add(struct cursor *cursor, const char *id);
 
 #endif

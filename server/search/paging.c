@@ -1,23 +1,17 @@
-/*
- * paging.c - gives a page of hits, see paging.h
- *
- * Each write changes all scores a little, so no score marks a place among the hits. A cursor therefore keeps the whole
- * order of its first search. Its text is "NAME-RANK": asking for a page again gives the same page.
- */
+/* paging.c - gives a page of hits, see paging.h */
 #include "server/search/paging.h"
 
-#include "common/base/array.h"
+#include <sys/param.h>
+
 #include "common/base/cleanup.h"
-#include "common/base/clock.h"
 #include "common/base/fnv.h"
 #include "common/service/json/json_value.h"
 #include "server/budget/allowance.h"
 #include "server/budget/budget.h"
-#include "server/search/private.h"
+#include "server/search/cursors.h"
 #include "server/store/rows.h"
 
 #define CURSOR_START "start"
-#define RANK_DIGITS_MAX 4
 #define SMALL_NOTE_BYTES 1024 /* the escapes of JSON are counted only in larger ones */
 
 /* ---- The request ---- */
@@ -99,10 +93,13 @@ bool paging_goes_on(const struct query *query)
 
 void paging_add_next(struct buffer *answer, const struct search_outcome *outcome, size_t rank)
 {
-    if (rank && *outcome->cursor)
-        buffer_printf(answer, ",\"next_cursor\":\"%s-%zu\"", outcome->cursor, rank);
-    else if (rank)
+    if (rank && outcome->cursor) {
+        buffer_add(answer, ",\"next_cursor\":\"");
+        cursor_write(answer, outcome->cursor, rank);
+        buffer_add(answer, "\"");
+    } else if (rank) {
         buffer_printf(answer, ",\"next_offset\":%zu", rank);
+    }
 }
 
 /* ---- A page ---- */
@@ -139,185 +136,92 @@ static int offer_hit(const struct hit *hit, void *context, struct problem *probl
     return page->take(hit, page->context, problem);
 }
 
-/* ---- The first page of a cursor ---- */
+/* ---- A page of a cursor ---- */
 
-struct opening {
+struct walk {
     struct cursor *cursor;
     struct page *page;
 };
 
-static int keep_hit(const struct hit *hit, void *context, struct problem *problem)
+/* Its rank counts the hits that were given before it. */
+static int offer_if_new(const struct hit *hit, void *context, struct problem *problem)
 {
-    const struct opening *opening = context;
-    struct cursor *cursor = opening->cursor;
-    if (!ARRAY_RESERVE(cursor->hits, cursor->capacity, cursor->count + 1))
-        return problem_no_memory(problem);
+    const struct walk *walk = context;
+    struct cursor *cursor = walk->cursor;
+    cursor->begun_us = MAX(cursor->begun_us, hit->note.created_us); /* another server's clock may be ahead */
+    if (walk->page->next_rank || cursor_has(cursor, hit->note.id))
+        return 0;
 
-    cursor->hits[cursor->count++] = (struct kept_hit){ .revision = hit->note.revision,
-                                                       .updated_us = hit->note.updated_us,
-                                                       .score = hit->score,
-                                                       .id_at = (uint32_t)cursor->ids.length,
-                                                       .by_text = hit->by_text,
-                                                       .by_vector = hit->by_vector };
-    buffer_add_bytes(&cursor->ids, hit->note.id, strlen(hit->note.id) + 1);
-    return cursor->ids.failed ? problem_no_memory(problem) : offer_hit(hit, opening->page, problem);
-}
-
-static int open_cursor(struct search *search, struct query query, struct page *page, struct search_outcome *outcome,
-                       struct problem *problem)
-{
-    AUTO_CURSOR struct cursor *cursor = cursor_new(query.filter.space, query.fingerprint);
-    if (!cursor)
-        return problem_no_memory(problem);
-    query.limit = LIMIT_MAX;
-    if (search_run(search, &query, keep_hit, &(struct opening){ cursor, page }, outcome, problem))
-        return problem->status;
-
-    cursor->is_approximate = outcome->is_approximate;
-    cursor->is_at_limit = outcome->is_at_limit;
-    memcpy(outcome->cursor, cursor->name, sizeof cursor->name);
-    if (cursor->count > 1) /* the caller may show less than the page */
-        cursors_keep(&search->cursors, cursor, clock_monotonic_ms());
-    return 0;
-}
-
-/* ---- Its further pages ---- */
-
-struct revisit {
-    const struct cursor *cursor;
-    size_t rank;
-    struct page *page;
-    bool is_changed;    /* the note was written again, */
-    int64_t updated_us; /* at this time */
-};
-
-static const char *kept_id(const struct revisit *revisit)
-{
-    return revisit->cursor->ids.data + revisit->cursor->hits[revisit->rank].id_at;
-}
-
-static int offer_kept(const struct revisit *revisit, const struct note *note, struct problem *problem)
-{
-    const struct kept_hit *kept = &revisit->cursor->hits[revisit->rank];
-    struct hit hit = { .note = *note,
-                       .score = kept->score,
-                       .by_text = kept->by_text,
-                       .by_vector = kept->by_vector,
-                       .rank = revisit->rank };
-    hit.note.vector = NULL;
-    hit.note.dimensions = 0;
-    return offer_hit(&hit, revisit->page, problem);
-}
-
-static int offer_if_unchanged(const struct note *note, void *context, struct problem *problem)
-{
-    struct revisit *revisit = context;
-    const struct kept_hit *kept = &revisit->cursor->hits[revisit->rank];
-    revisit->is_changed = note->revision != kept->revision || note->updated_us != kept->updated_us;
-    revisit->updated_us = note->updated_us;
-    return revisit->is_changed ? 0 : offer_kept(revisit, note, problem);
-}
-
-static int offer_if_found(const struct hit *hit, void *context, struct problem *problem)
-{
-    const struct revisit *revisit = context;
-    return strcmp(hit->note.id, kept_id(revisit)) ? 0 : offer_kept(revisit, &hit->note, problem);
-}
-
-/* A changed note keeps its place if it is still a hit. Only the notes of its instant are searched, so none outranks it.
- */
-static int search_changed(struct search *search, const struct query *asked, struct revisit *revisit,
-                          struct problem *problem)
-{
-    const struct period then = { .begins_us = revisit->updated_us, .ends_us = revisit->updated_us };
-    const struct clause conditions = { .filters = &asked->filter, .filter_count = 1 };
-    struct query query = *asked;
-    query.limit = LIMIT_MAX;
-    query.may_approximate = false;
-    if (revisit->updated_us)
-        query.filter = (struct filter){ .space = asked->filter.space,
-                                        .updated = &then,
-                                        .clauses = &conditions,
-                                        .clause_count = filter_conditions(&asked->filter) > 0 };
-
-    allowance_release(); /* a search may wait for the index */
-    size_t page_bytes = revisit->page->bytes;
-    int status = search_run(search, &query, offer_if_found, revisit, &(struct search_outcome){ 0 }, problem);
-    allowance_take(page_bytes);
+    struct hit ranked = *hit;
+    ranked.rank = cursor->count;
+    int status = offer_hit(&ranked, walk->page, problem);
+    if (!walk->page->next_rank)
+        cursor_add(cursor, hit->note.id);
     return status;
 }
 
-static int revisit_hit(struct search *search, const struct query *query, struct revisit revisit,
+static int open_cursor(struct search *search, struct query query, struct walk *walk, struct search_outcome *outcome,
                        struct problem *problem)
 {
-    for (int64_t searched_us = -1;; searched_us = revisit.updated_us) {
-        int status =
-            store_get(search->store, query->filter.space, kept_id(&revisit), offer_if_unchanged, &revisit, problem);
-        if (status || !revisit.is_changed || revisit.updated_us == searched_us)
-            return status == 404 ? 0 : status;
-
-        size_t count = revisit.page->count;
-        if (search_changed(search, query, &revisit, problem))
-            return problem->status;
-        if (revisit.page->count > count || revisit.page->next_rank)
-            return 0;
-        /* It is no hit any more, unless it was written once more meanwhile. */
-    }
+    walk->cursor->begun_us = instant_now_us();
+    query.limit = LIMIT_MAX;
+    return search_run(search, &query, offer_if_new, walk, outcome, problem);
 }
 
-/* 0 if the text is not that of a cursor. */
-static size_t rank_in(const char *text)
+/* Searches again, without the notes that were created since: they would change the scores, and displace hits. */
+static int follow_cursor(struct search *search, struct query query, struct walk *walk, struct search_outcome *outcome,
+                         struct problem *problem)
 {
-    if (strspn(text, "0123456789abcdef") != CURSOR_NAME_DIGITS || text[CURSOR_NAME_DIGITS] != '-')
-        return 0;
-    const char *rank = text + CURSOR_NAME_DIGITS + 1;
-    size_t digits = strspn(rank, "0123456789");
-    return digits <= RANK_DIGITS_MAX && !rank[digits] ? strtoul(rank, NULL, 10) : 0;
-}
-
-static int follow_cursor(struct search *search, const struct query *query, struct page *page,
-                         struct search_outcome *outcome, struct problem *problem)
-{
-    size_t rank = rank_in(query->cursor);
-    if (!rank)
+    struct cursor *cursor = walk->cursor;
+    if (!cursor_is_well_formed(query.cursor))
         return not_a_cursor(problem);
-    AUTO_CURSOR struct cursor *cursor = cursors_find(&search->cursors, query->cursor, clock_monotonic_ms());
-    if (!cursor)
-        return problem_set(problem, 410, "cursor_gone",
-                           "this server does not have the cursor: another server has made it, this one has restarted, "
-                           "or it was unused for %d minutes or displaced by newer ones; begin again with \"cursor\": "
-                           "\"" CURSOR_START "\", and send all pages to one server",
-                           CURSOR_IDLE_MINUTES);
-    if (strcmp(cursor->space, query->filter.space) || cursor->fingerprint != query->fingerprint)
+    if (!cursor_read(cursor, query.cursor))
         return problem_invalid(problem, "cursor",
-                               "it belongs to another search; repeat the space and all members of the first page, of "
-                               "which only the limit may change");
-    if (rank >= cursor->count)
-        return not_a_cursor(problem);
+                               "it belongs to another search, or has been changed; repeat the space and all members of "
+                               "the first page, of which only the limit may change");
 
-    *outcome = (struct search_outcome){ .revision = store_checkpoint(search->store).revision,
-                                        .is_approximate = cursor->is_approximate,
-                                        .is_at_limit = cursor->is_at_limit };
-    memcpy(outcome->cursor, cursor->name, sizeof cursor->name);
-    for (; rank < cursor->count && !page->next_rank; rank++)
-        if (revisit_hit(search, query, (struct revisit){ .cursor = cursor, .rank = rank, .page = page }, problem))
-            return problem->status;
-    return 0;
+    const struct period since = { .begins_us = cursor->begun_us + 1, .ends_us = INT64_MAX };
+    const struct filter newer = { .created = &since };
+    AUTO_FREE struct clause *clauses = calloc(query.filter.clause_count + 1, sizeof *clauses);
+    if (!clauses)
+        return problem_no_memory(problem);
+    for (size_t i = 0; i < query.filter.clause_count; i++)
+        clauses[i] = query.filter.clauses[i];
+    clauses[query.filter.clause_count++] = (struct clause){ .filters = &newer, .filter_count = 1, .is_negated = true };
+    query.filter.clauses = clauses;
+
+    walk->page->limit = MIN(query.limit, LIMIT_MAX - cursor->count);
+    query.limit = MIN(cursor->count + query.limit + 1, LIMIT_MAX); /* one more tells whether there is a next page */
+    return search_run(search, &query, offer_if_new, walk, outcome, problem);
+}
+
+static int page_by_cursor(struct search *search, const struct query *query, struct arena *arena, struct page *page,
+                          struct search_outcome *outcome, struct problem *problem)
+{
+    struct walk walk = { .cursor = arena_take(arena, 1, sizeof *walk.cursor), .page = page };
+    if (!walk.cursor)
+        return problem_no_memory(problem);
+    const char *space = query->filter.space;
+    *walk.cursor = (struct cursor){ .fingerprint = fnv1a_64(query->fingerprint, space, strlen(space)) };
+
+    int status = paging_goes_on(query) ? follow_cursor(search, *query, &walk, outcome, problem)
+                                       : open_cursor(search, *query, &walk, outcome, problem);
+    outcome->cursor = walk.cursor;
+    if (page->next_rank == LIMIT_MAX) { /* further hits have moved up, in the place of deleted ones */
+        page->next_rank = 0;
+        outcome->is_at_limit = true;
+    }
+    return status;
 }
 
 /* ---- Any page ---- */
 
-int search_page(struct search *search, const struct query *query, hit_taker *take, void *context,
+int search_page(struct search *search, const struct query *query, struct arena *arena, hit_taker *take, void *context,
                 struct search_outcome *outcome, struct problem *problem)
 {
     struct page page = { .take = take, .context = context, .limit = query->limit };
-    int status;
-    if (!query->cursor)
-        status = search_run(search, query, offer_hit, &page, outcome, problem);
-    else if (paging_goes_on(query))
-        status = follow_cursor(search, query, &page, outcome, problem);
-    else
-        status = open_cursor(search, *query, &page, outcome, problem);
+    int status = query->cursor ? page_by_cursor(search, query, arena, &page, outcome, problem)
+                               : search_run(search, query, offer_hit, &page, outcome, problem);
     allowance_release();
 
     if (!status && page.next_rank) {

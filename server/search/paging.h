@@ -11,8 +11,8 @@ int paging_parse_query(struct json_span json, struct arena *arena, struct query 
 /* Whether it has a cursor, and asks for a later page than the first. */
 bool paging_goes_on(const struct query *query);
 
-/* As search_run, for a client. */
-int search_page(struct search *search, const struct query *query, hit_taker *take, void *context,
+/* As search_run, for a client. The outcome's cursor lies in the arena. */
+int search_page(struct search *search, const struct query *query, struct arena *arena, hit_taker *take, void *context,
                 struct search_outcome *outcome, struct problem *problem);
 
 /* Adds the member "next_offset" or "next_cursor", with a comma before it, for a page that begins with the hit of this

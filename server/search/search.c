@@ -12,7 +12,6 @@
 #include "server/notes/note.h"
 #include "server/search/by_both.h"
 #include "server/search/context.h"
-#include "server/search/private.h"
 
 /* For a brief query, single sentences with its words are equally good, so that their age decides. */
 #define SENTENCE_TERMS 14
@@ -23,6 +22,12 @@
 #define SHORTENED_BYTES_MIN 32
 #define ATTEMPTS_MAX 3 /* each after the first has an index that was mended */
 
+struct search {
+    struct store *store;
+    struct splitter *splitter;
+    struct index *index;
+};
+
 int search_open_with(struct store *store, const struct index_settings *settings, struct search **result,
                      struct problem *problem)
 {
@@ -30,7 +35,6 @@ int search_open_with(struct store *store, const struct index_settings *settings,
     if (!search)
         return problem_no_memory(problem);
     search->store = store;
-    cursors_init(&search->cursors);
     int status = splitter_open(&search->splitter, problem);
     if (status || (status = index_open(store, search->splitter, settings, &search->index, problem))) {
         search_close(search);
@@ -51,7 +55,6 @@ void search_close(struct search *search)
         return;
     index_close(search->index);
     splitter_close(search->splitter);
-    cursors_clear(&search->cursors);
     free(search);
 }
 

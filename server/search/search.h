@@ -4,7 +4,6 @@
 
 #include "server/index/figures.h"
 #include "server/index/settings.h"
-#include "server/search/cursors.h"
 #include "server/store/store.h"
 
 struct search;
@@ -39,8 +38,8 @@ struct search_outcome {
     bool is_at_limit;             /* there is no next page, but there may be more hits than LIMIT_MAX */
     size_t used_text_bytes;       /* the whole text would have needed too much memory; 0: it was used */
     /* Only of search_page */
-    bool is_page_cut;                    /* it has ended before its limit, since its notes are large */
-    char cursor[CURSOR_NAME_DIGITS + 1]; /* its name; "" without one */
+    bool is_page_cut;            /* it has ended before its limit, since its notes are large */
+    const struct cursor *cursor; /* with the hits of this page; or NULL */
 };
 
 /* Gives the hits, the best first. Without text and vector they are the notes that were written last. Many threads may

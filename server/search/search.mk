@@ -5,4 +5,4 @@ server_sources += %D%/baseline.c %D%/best.c %D%/best.h %D%/by_both.c %D%/by_both
 	%D%/shortlist.h %D%/text_bounds.c %D%/text_query.c %D%/text_score.c \
 	%D%/text_score.h %D%/text_kernels.c %D%/text_kernels.h %D%/view.c %D%/view.h \
 	%D%/phrases.c %D%/phrases.h %D%/variants.c
-server_sources += %D%/cursors.c %D%/cursors.h %D%/paging.c %D%/paging.h %D%/private.h
+server_sources += %D%/cursors.c %D%/cursors.h %D%/paging.c %D%/paging.h

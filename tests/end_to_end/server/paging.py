@@ -1,4 +1,4 @@
-"""A cursor gives each hit of its first search once, whatever is written meanwhile, or says why it can't."""
+"""A cursor gives each hit of its first search once, on any server, whatever is written meanwhile."""
 import itertools
 import json
 import unittest
@@ -62,9 +62,10 @@ class Paging(unittest.TestCase):
                 pages.append(page)
                 self.write([note_of(f"new{next(serials)}") for _ in range(120)])
                 self.write([note_of(name, time="2026") for name in (expected[0], expected[-1])])
-            self.assertEqual(ids(pages), expected)
+            self.assertEqual(ids(pages[:1]), expected[:10])
+            self.assertCountEqual(ids(pages), expected)
             self.assertEqual([len(page["memories"]) for page in pages], [10] * 10)
-            self.assertEqual(pages[-1]["memories"][-1]["text"], "Hail")
+            self.assertEqual([hit["id"] for page in pages for hit in page["memories"] if "time" in hit], expected[-1:])
             self.assertFalse(any("warnings" in page or "next_offset" in page for page in pages))
 
     def test_what_is_deleted_or_no_hit_any_more_does_not_come(self) -> None:
@@ -80,7 +81,7 @@ class Paging(unittest.TestCase):
         self.assertEqual(ids([page]), order[13:])
         self.assertNotIn("next_cursor", page)
 
-    def test_a_cursor_serves_only_its_own_search_and_server(self) -> None:
+    def test_a_cursor_serves_only_its_own_search(self) -> None:
         self.write([note_of(number) for number in range(30)])
         query = {"query": "hail", "cursor": self.search({"query": "hail", "cursor": "start"})["next_cursor"]}
         for other in {"query": "rain"}, {"tags": {"user": "ann"}}, {"vector": [1, 0]}:
@@ -89,10 +90,32 @@ class Paging(unittest.TestCase):
         self.expect_refusal({**query, "offset": 10}, 400, "either a cursor or an offset")
         for wrong in 10, "10", query["cursor"] + "0", query["cursor"][1:]:
             self.expect_refusal({**query, "cursor": wrong}, 400, '"start" is expected')
+        self.expect_refusal({**query, "cursor": query["cursor"][:-6]}, 400, "has been changed")
 
-        self.server.stop()
-        self.server.start()
-        self.expect_refusal(query, 410, "begin again")
+    def test_any_server_with_the_notes_continues_a_cursor(self) -> None:
+        notes = [note_of(number, number, created="2026-05-03T14:00:00Z") for number in range(30)]
+        notes[12]["created"] = "2999-01-01T00:00:00Z"  # by a clock that is ahead
+        self.write(notes)
+        first, self.server = self.server, self.enterContext(Server())
+        self.write(notes)
+        servers = itertools.cycle([first, self.server])
+
+        for query in QUERIES:
+            pages = []
+            for page in self.pages(query):
+                pages.append(page)
+                self.server = next(servers)
+            self.assertEqual(ids(pages), ids([self.search({**query, "limit": 30})]))
+            self.server = next(servers)
+
+    def test_deleting_each_page_ends_at_the_limit_with_a_warning(self) -> None:
+        self.write([note_of(number, tags={"page": number // 300}) for number in range(1200)])
+        pages = []
+        for number, page in enumerate(self.pages({"limit": 300})):
+            pages.append(page)
+            self.server.ask("DELETE", f"/v1/memories?tag.page={3 - number}")
+        self.assertEqual(ids(pages), [str(number) for number in range(1199, 199, -1)])
+        self.assertIn("a search ends after 1000 hits", pages[-1]["warnings"][0])
 
     def test_the_last_page_warns_of_the_limit(self) -> None:
         self.write([note_of(number, number) for number in range(1001)])

@@ -1,8 +1,7 @@
-/* test_budget.c - which limit the budget follows, and how searches and cursors share it */
+/* test_budget.c - which limit the budget follows, and how searches share it */
 #include "common/base/fs.h"
 #include "server/budget/allowance.h"
 #include "server/budget/budget.h"
-#include "server/search/cursors.h"
 #include "tests/unit/server/store/fixture.h"
 
 #define MIB ((size_t)1 << 20)
@@ -74,44 +73,11 @@ START_TEST(large_searches_take_turns)
     ck_assert(!is_wrong);
 }
 
-static struct cursor *keep_cursor(struct cursors *cursors, const char *space)
-{
-    struct cursor *cursor = cursor_new(space, 0);
-    ck_assert(cursor && buffer_extend(&cursor->ids, 50000));
-    cursors_keep(cursors, cursor, 0);
-    return cursor;
-}
-
-static bool is_kept(struct cursors *cursors, const struct cursor *cursor, int64_t minutes)
-{
-    AUTO_CURSOR struct cursor *found = cursors_find(cursors, cursor->name, minutes * 60000);
-    return found;
-}
-
-START_TEST(cursors_expire_and_a_space_displaces_its_own)
-{
-    struct cursors cursors;
-    budget_set(64 * MIB, SIZE_MAX);
-    cursors_init(&cursors);
-    AUTO_CURSOR struct cursor *of_ann = keep_cursor(&cursors, "ann"), *of_bob = keep_cursor(&cursors, "bob");
-    for (int i = 0; i < 100; i++)
-        cursor_unref(&(struct cursor *){ keep_cursor(&cursors, "bob") });
-    ck_assert_uint_le(cursors.bytes, budget_of(SHARE_CURSORS));
-    ck_assert(!is_kept(&cursors, of_bob, 0));
-
-    ck_assert(is_kept(&cursors, of_ann, CURSOR_IDLE_MINUTES));
-    ck_assert(is_kept(&cursors, of_ann, 2 * CURSOR_IDLE_MINUTES));
-    ck_assert(!is_kept(&cursors, of_ann, 3 * CURSOR_IDLE_MINUTES + 1));
-    ck_assert_uint_eq(cursors.bytes, 0);
-    cursors_clear(&cursors);
-}
-
 int main(void)
 {
     TCase *tests = new_case();
     tcase_add_loop_test(tests, the_least_limit_of_the_cgroup_and_its_parents_counts, 0, ARRAY_COUNT(cgroups));
     tcase_add_test(tests, without_a_limit_indexes_leave_the_machine_to_others);
     tcase_add_test(tests, large_searches_take_turns);
-    tcase_add_test(tests, cursors_expire_and_a_space_displaces_its_own);
     return run_case("budget", tests);
 }
