@@ -12,6 +12,7 @@
 #include <time.h>
 
 #include "common/base/cleanup.h"
+#include "common/base/clock.h"
 #include "server/store/rows.h"
 
 #define NEW_SUFFIX ".new"
@@ -86,6 +87,16 @@ int64_t files_bytes(const struct files *files, const char *name)
 {
     struct stat file;
     return fstatat(files->directory, name, &file, 0) ? 0 : file.st_size;
+}
+
+int64_t files_idle_ms(const struct files *files, const char *name)
+{
+    struct stat file;
+    if (fstatat(files->directory, name, &file, 0))
+        return INT64_MAX;
+
+    int64_t idle_ms = clock_now_ms() - ((int64_t)file.st_mtim.tv_sec * 1000 + file.st_mtim.tv_nsec / 1000000);
+    return idle_ms < 0 ? INT64_MAX : idle_ms;
 }
 
 bool files_cut_reserve(const struct files *files, int64_t bytes)

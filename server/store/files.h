@@ -42,6 +42,8 @@ int files_lock(struct files *files, const char *directory, struct problem *probl
 void files_close(struct files *files);
 /* The size of a file in the directory; 0 if there is none. */
 int64_t files_bytes(const struct files *files, const char *name);
+/* How long ago it was last written; INT64_MAX if that is unknown. */
+int64_t files_idle_ms(const struct files *files, const char *name);
 /* Cuts the reserve down to this size. Returns whether it was larger. */
 bool files_cut_reserve(const struct files *files, int64_t bytes);
 

@@ -71,6 +71,7 @@ int64_t room_shortfall(struct room *room);
 
 struct shrinking {
     bool is_cutting, is_reported;
+    bool has_turn;          /* a replica has drawn the time of its next rewrite */
     int64_t notes;          /* at the last step */
     int64_t removals;       /* of all time, when the pages were last sampled */
     double misjudged_waste; /* the share of the file that the last rewrite was expected to gain, and has not */

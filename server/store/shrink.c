@@ -25,7 +25,8 @@
 #define PATIENCE_MS 3000  /* of a write that waits for the copy */
 #define BACKOFF_MS_MIN 60000
 #define BACKOFF_MS_MAX 3600000
-#define STEPS_PER_CALL 10000 /* of SQLite's virtual machine, for its progress handler */
+#define SPREAD_MS_PER_MIB 500 /* many times what a rewrite takes */
+#define STEPS_PER_CALL 10000  /* of SQLite's virtual machine, for its progress handler */
 
 struct size {
     int64_t page_bytes, bytes, free_bytes;
@@ -153,9 +154,25 @@ static void report_delay(struct store *store, int64_t waste_bytes, const char *w
     store->writer.shrinking.is_reported = true;
 }
 
+/* The replicas of a log see the same deletions at the same moment. A random wait keeps them from pausing together. */
+static int64_t draw_turn(struct shrinking *shrinking, const struct size *size)
+{
+    uint32_t random;
+    sqlite3_randomness(sizeof random, &random);
+    int64_t spread_ms = MIN((size->bytes >> 20) * SPREAD_MS_PER_MIB, BACKOFF_MS_MAX);
+    int64_t wait_ms = WIPE_DELAY_MS + random % (spread_ms + 1);
+
+    shrinking->has_turn = true;
+    shrinking->rest_until_ms = clock_monotonic_ms() + wait_ms;
+    return wait_ms;
+}
+
 static int64_t try_rewrite(struct store *store, const struct size *size, double waste)
 {
     struct shrinking *shrinking = &store->writer.shrinking;
+    if (store->role == STORE_REPLICA && !shrinking->has_turn)
+        return draw_turn(shrinking, size);
+
     int64_t waste_bytes = (int64_t)(waste * (double)size->bytes);
     int64_t needed_bytes = (size->bytes - waste_bytes) * 5 / 2 + GAIN_BYTES_MIN; /* for the copy, and the log */
     if (!has_disk_space(store, needed_bytes)) {

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -11,6 +12,9 @@
 #include "common/base/condition.h"
 #include "server/store/private.h"
 #include "server/store/rows.h"
+
+#define SYNCED_BYTES_PER_MS 32768 /* by a slow disk */
+#define SYNC_MS_MAX 120000
 
 static void free_store(struct store *store)
 {
@@ -184,6 +188,13 @@ int store_check_progress(struct store *store, int64_t limit_ms, struct problem *
     int64_t lasted_ms = store->writing_since_ms ? clock_monotonic_ms() - store->writing_since_ms : 0;
     pthread_mutex_unlock(&store->lock);
     if (lasted_ms <= limit_ms)
+        return 0;
+
+    /* SQLite reports no progress while it copies a rewritten file to the log, or the log to the database. The files'
+     * times show that, but not the sync after either, which has at most the bytes of the log to write. */
+    int64_t idle_ms = MIN(files_idle_ms(&store->files, WAL_FILE), files_idle_ms(&store->files, DATABASE_FILE));
+    int64_t sync_ms = MIN(files_bytes(&store->files, WAL_FILE) / SYNCED_BYTES_PER_MS, SYNC_MS_MAX);
+    if (MIN(lasted_ms, idle_ms) - sync_ms <= limit_ms)
         return 0;
     return problem_set(problem, 503, "store_stalled", "a write to the notes has not ended for %d s; check their disk",
                        (int)(lasted_ms / 1000));

@@ -26,7 +26,7 @@ bool store_is_suspect(struct store *store);
 /* For a primary: 503 from the moment at which its files are found removed or replaced. It takes no more changes then,
  * and reads from the files that it still has open. */
 int store_check_files(struct store *store, struct problem *problem);
-/* 503 while one write has lasted for more than `limit_ms`, as on a disk that stalls. */
+/* 503 while one write has not advanced for more than `limit_ms`, as on a disk that stalls. */
 int store_check_progress(struct store *store, int64_t limit_ms, struct problem *problem);
 
 /* ---- Changing ---- */

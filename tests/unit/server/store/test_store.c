@@ -262,6 +262,71 @@ START_TEST(a_write_that_hangs_is_told_until_it_ends)
     store_close(shared.store);
 }
 
+#define SCATTERED_NOTES 1000
+
+/* Deletes every other note, so that only a rewrite gains much. */
+static struct store *open_scattered(enum store_role role)
+{
+    struct store *store = open_store("store", STORE_PRIMARY);
+    static char ids[SCATTERED_NOTES][8], text[3500];
+    static struct change changes[SCATTERED_NOTES];
+    memset(text, 'x', sizeof text - 1);
+    for (size_t i = 0; i < SCATTERED_NOTES; i++) {
+        snprintf(ids[i], sizeof ids[i], "%zu", i);
+        changes[i] = writing(ids[i], text);
+    }
+    OK(store_change(store, changes, SCATTERED_NOTES, &(int64_t){ 0 }, &problem));
+
+    for (size_t i = 0; i < SCATTERED_NOTES / 2; i++)
+        changes[i] = deleting(ids[2 * i]);
+    OK(store_change(store, changes, SCATTERED_NOTES / 2, &(int64_t){ 0 }, &problem));
+    store_close(store);
+    return open_store("store", role);
+}
+
+static atomic_int disk_delay_us;
+
+static ssize_t write_slowly(int file, const void *bytes, size_t count, off_t offset)
+{
+    if (count > 1024) /* a page */
+        usleep((useconds_t)disk_delay_us);
+    return pwrite(file, bytes, count, offset);
+}
+
+START_TEST(a_rewrite_that_advances_is_no_stall)
+{
+    sqlite3_vfs *system = sqlite3_vfs_find("unix");
+    system->xSetSystemCall(system, "pwrite", (sqlite3_syscall_ptr)write_slowly);
+    system->xSetSystemCall(system, "pwrite64", (sqlite3_syscall_ptr)write_slowly);
+    struct store *store = open_scattered(STORE_PRIMARY);
+    int64_t bytes = files_bytes(&store->files, DATABASE_FILE);
+
+    while (files_bytes(&store->files, DATABASE_FILE) == bytes) {
+        if (files_bytes(&store->files, WAL_FILE)) /* the second half has begun */
+            disk_delay_us = 20000;
+        OK(store_check_progress(store, 3000, &problem));
+        usleep(1000);
+    }
+
+    disk_delay_us = 0;
+    store_close(store);
+    system->xSetSystemCall(system, NULL, NULL);
+}
+
+START_TEST(a_replica_waits_before_a_rewrite)
+{
+    struct store *store = open_scattered(STORE_REPLICA);
+    int64_t bytes = files_bytes(&store->files, DATABASE_FILE);
+    while (!store->writer.shrinking.rest_until_ms) {
+        ck_assert_int_eq(files_bytes(&store->files, DATABASE_FILE), bytes);
+        usleep(1000);
+    }
+
+    while (files_bytes(&store->files, DATABASE_FILE) == bytes)
+        usleep(1000);
+    store_close(store);
+}
+
 static void *read_steadily(void *context)
 {
     struct shared *shared = context;
@@ -332,6 +397,8 @@ int main(void)
     tcase_add_test(tests, pages_end_at_4_mib_or_when_their_taker_says);
     tcase_add_test(tests, changes_that_wait_together_share_a_commit);
     tcase_add_test(tests, a_write_that_hangs_is_told_until_it_ends);
+    tcase_add_test(tests, a_rewrite_that_advances_is_no_stall);
+    tcase_add_test(tests, a_replica_waits_before_a_rewrite);
     tcase_add_test(tests, steady_readers_see_one_revision_and_leave_the_log_short);
     tcase_add_test(tests, a_wait_ends_with_its_revision_its_time_or_the_server);
     return run_case("store", tests);
