@@ -25,16 +25,31 @@ lacks -rF "$first" trace "$MEMORIES_STATE_DIR"/memories* "$MEMORIES_STATE_DIR/lo
 echo "the server follows its node's limit of memory, and status tells of a kill by the kernel"
 group=/sys/fs/cgroup/memory/$(cut -d ' ' -f 3 "$(find "$MEMORIES_STATE_DIR/local" -path '*/node1/lock')")
 has_budget() { [ "$(call GET /metrics)" = 200 ] && grep -qx "memories_memory_budget_bytes $1" "$test_dir/answer"; }
+server_pid() {
+    while read -r pid; do
+        if grep -qsx memories-server "/proc/$pid/comm"; then echo "$pid"; fi
+    done <"$group/cgroup.procs"
+}
+exhaust_memory() {
+    # shellcheck disable=SC2016 # for the inner shell
+    expect 137 sh -c 'echo $$ >"$0" && exec python3 -c "b\" \" * 600_000_000"' "$group/cgroup.procs"
+}
 if [ -w "$group/memory.limit_in_bytes" ]; then
     echo 0 >"$group/memory.swappiness"
     echo 512M >"$group/memory.limit_in_bytes"
     wait_until 10 has_budget 536870912
 
-    while read -r pid; do
-        if grep -qsx memories-server "/proc/$pid/comm"; then echo 1000 >"/proc/$pid/oom_score_adj"; fi
-    done <"$group/cgroup.procs"
-    # shellcheck disable=SC2016 # for the inner shell
-    expect 137 sh -c 'echo $$ >"$0" && exec python3 -c "b\" \" * 600_000_000"' "$group/cgroup.procs"
+    exhaust_memory
+    sleep 8 # nothing shows that the kill of this other process has expired
+    killed=$(server_pid)
+    kill -9 "$killed"
+    wait_until 30 test ! -e "/proc/$killed"
+    wait_until 30 has_budget 536870912
+    expect 0 memories status one
+    case $out$err in *"lack of memory"*) fail "an ordinary kill is blamed on memory: $out$err" ;; esac
+
+    echo 1000 >"/proc/$(server_pid)/oom_score_adj"
+    exhaust_memory
     wait_until 30 has_budget 536870912
     expect 0 memories status one
     contains "$out$err" "node1: the kernel has killed a process of memories-server for lack of memory"

@@ -26,6 +26,7 @@
 #include "plugins/providers/local/node/record.h"
 #include "plugins/providers/local/node/service.h"
 
+#define KILL_COUNT_INTERVAL_MS 3000
 #define COMMAND_STOP_MS 2000
 #define OWN_LOG_BYTES_MAX (1 << 20)
 #define EXPIRE_EVERY_MS 3600000
@@ -60,7 +61,8 @@ struct supervisor {
     struct metrics metrics;
     struct monitoring monitoring;
     int64_t expire_at_ms; /* when old logs are looked for again */
-    int64_t memory_kills; /* of the kernel, as far as they are accounted for */
+    int64_t memory_kills; /* of the kernel, as far as they are accounted for, or have expired */
+    int64_t counted_kills, count_kills_at_ms;
     struct commands commands;
     struct service *services;
     size_t service_count;
@@ -172,6 +174,16 @@ static void note_memory_kill(struct supervisor *supervisor, struct service *serv
     supervisor->memory_kills++;
     service->memory_kill_ms = clock_now_ms();
     log_file_printf(&supervisor->log, "the kernel has killed service %s for lack of memory", service->definition->name);
+}
+
+/* A kill that no service's end has followed for a whole interval was that of another process, such as a job. */
+static void expire_memory_kills(struct supervisor *supervisor)
+{
+    supervisor->memory_kills = MAX(supervisor->memory_kills, supervisor->counted_kills);
+    supervisor->counted_kills = metrics_memory_kills(&supervisor->metrics);
+
+    bool has_counter = supervisor->metrics.meters->memory >= 0;
+    supervisor->count_kills_at_ms = has_counter ? clock_monotonic_ms() + KILL_COUNT_INTERVAL_MS : INT64_MAX;
 }
 
 static void end_if_over(struct supervisor *supervisor, struct service *service)
@@ -298,6 +310,8 @@ static void run_timers(struct supervisor *supervisor)
         if (!supervisor->stopping && service->state == SERVICE_WAITING && service->start_at_ms <= now)
             start_service(supervisor, service, &error);
     }
+    if (supervisor->count_kills_at_ms <= now)
+        expire_memory_kills(supervisor);
     if (supervisor->metrics.next_ms <= now)
         measure(supervisor);
 }
@@ -306,6 +320,7 @@ static void run_timers(struct supervisor *supervisor)
 static int time_left(const struct supervisor *supervisor)
 {
     int64_t next = MIN(supervisor->metrics.next_ms, supervisor->commands.kill_at_ms);
+    next = MIN(next, supervisor->count_kills_at_ms);
     array_each(supervisor->services, supervisor->service_count, service) {
         next = MIN(next, service->kill_at_ms);
         if (!supervisor->stopping && service->state == SERVICE_WAITING && service->start_at_ms < next)
