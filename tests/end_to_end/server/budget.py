@@ -70,6 +70,9 @@ class Budget(unittest.TestCase):
             self.assertRegex(answer["warnings"][0], r"only the first \d+ bytes of the query")
         self.assertNotIn("warnings", self.search("large", query=query[:6000]))
 
+        cursor = self.search("large", query=query, cursor="start")["next_cursor"]
+        self.assertIn("bytes of the query", self.search("large", query=query, cursor=cursor)["warnings"][0])
+
         required = {"query": f'"10000" {query}', "require_phrases": True}
         refusal = self.server.ask("POST", "/v1/search?space=large", required)
         self.assertEqual((refusal.status, refusal.json["error"]["code"]), (413, "too_large"), refusal)

@@ -117,6 +117,16 @@ class Paging(unittest.TestCase):
         self.assertEqual(ids(pages), [str(number) for number in range(1199, 199, -1)])
         self.assertIn("a search ends after 1000 hits", pages[-1]["warnings"][0])
 
+    def test_each_page_warns_of_unknown_notes_and_quotes_no_deleted_one(self) -> None:
+        self.write([note_of(number, tags={"area": "5"}) for number in range(30)])
+        self.write([note_of(name, tags={"area": name}) for name in ("secret", "vague")])
+        pages = self.pages({"query": "hail", "tags": {"area": {"gte": 1}}})
+        for page in next(pages), next(pages):
+            self.assertRegex(page["warnings"][0], "can't be evaluated for 2 memories.*secret")
+
+        self.server.ask("DELETE", "/v1/memories/secret")
+        self.assertRegex(next(pages)["warnings"][0], "can't be evaluated for 1 memory.*vague")
+
     def test_the_last_page_warns_of_the_limit(self) -> None:
         self.write([note_of(number, number) for number in range(1001)])
         pages = list(self.pages({"query": "hail", "limit": 250}))
