@@ -216,6 +216,14 @@ enum truth filter_judge(const struct filter *filter, const struct note *note)
     return judge_filter(filter, note).truth;
 }
 
+/* Of a range that is unknown for this value. */
+static const char *unfit_bound(const struct range *range, const char *text)
+{
+    struct comparand value = comparand_of(text, strlen(text));
+    bool is_lower = judge_bound(&value, &range->lower, true) == TRUTH_UNKNOWN;
+    return (is_lower ? range->lower.value.text : range->upper.value.text) ?: "";
+}
+
 /* A wildcard gets no example: among literal values it stands for shared notes, and the others are somebody else's. */
 void filter_explain(const struct filter *filter, const struct note *note, struct problem *reason)
 {
@@ -229,7 +237,7 @@ void filter_explain(const struct filter *filter, const struct note *note, struct
                         "the tag \"%.60s\" of the memory \"%.60s\" is \"%.60s\", which can't be compared with the "
                         "bound \"%.40s\"; numbers such as 1200.5, times such as 2026-05-03 and other texts compare "
                         "only with their own kind",
-                        found->name, note->id, found->value, range->lower.value.text ?: range->upper.value.text ?: "");
+                        found->name, note->id, found->value, unfit_bound(range, found->value));
     else if (tag_is_wildcard(wanted))
         problem_invalid(reason, NULL,
                         "\"*\" is not a wildcard, and the tag \"%.60s\" has other values; for any value, write "

@@ -228,6 +228,11 @@ class Unknowns(Case):
             self.assertEqual(ids(answer["memories"]), ["a"])
             self.assertNotIn("secret", warning_of(answer))
 
+    def test_a_warning_names_the_bound_that_is_of_another_kind(self) -> None:
+        self.store(a={"size": 5})
+        answer = self.ask("POST", "/v1/search", {"tags": {"size": {"gte": 1, "lt": "2026-05"}}})
+        self.assertIn('with the bound "2026-05"', warning_of(answer))
+
     def test_a_warning_stays_within_the_rest_of_the_filter(self) -> None:
         self.store(a={"user": "ann", "size": "big"}, b={"user": "bob", "size": "12,5"}, c={"user": "cy", "size": 3})
         self.ask("POST", "/v1/memories", [{"text": "", "tags": {"user": "cy", "size": "secret"}}], space="other")
