@@ -125,12 +125,13 @@ language_set languages_by_letters(struct key word)
     return set;
 }
 
-bool has_question_word(struct key characters)
+bool has_function_word(struct key characters)
 {
     static const char *const words[] = { "什",   "么",   "麼",   "哪",   "谁",   "誰",   "吗",   "嗎",   "呢",
                                          "何",   "怎",   "几",   "幾",   "多少", "どこ", "いつ", "だれ", "どの",
                                          "なに", "なん", "なぜ", "どん", "どれ", "どう", "엇",   "몇",   "누구",
-                                         "누가", "어디", "언제", "어떤", "어떻", "어느", "얼마", "무슨" };
+                                         "누가", "어디", "언제", "어떤", "어떻", "어느", "얼마", "무슨", "的",
+                                         "の",   "は",   "を",   "が",   "です", "ます" };
     for (size_t i = 0; i < ARRAY_COUNT(words); i++)
         if (memmem(characters.bytes, characters.length, words[i], strlen(words[i])))
             return true;

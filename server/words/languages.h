@@ -28,9 +28,9 @@ typedef uint32_t language_set;
 /* Those that have all letters of a word in folded case. */
 language_set languages_by_letters(struct key word);
 
-/* Whether one or two characters of Chinese, Japanese or Korean ask a question. Such words are rare in notes, but tell
- * nothing about them. */
-bool has_question_word(struct key characters);
+/* Whether one or two characters of Chinese, Japanese or Korean have a question word or a particle. These tell nothing
+ * about a note, though a pair with one may be rare. */
+bool has_function_word(struct key characters);
 
 /* English words, each with the forms that no stemmer leads back to it: "go/went/gone buy/bought". */
 extern const char irregular_words[];

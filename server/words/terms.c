@@ -377,7 +377,7 @@ static float share_of(struct key characters, const struct word *run)
     int32_t first = read_character(&(const char *){ characters.bytes });
     bool may_be_ending = characters.bytes > run->begin && first >= 0xAC00 && first <= 0xD7A3; /* Hangul */
     return worth_of(MATCH_PART) * (may_be_ending ? ENDING_SHARE : 1) *
-           (has_question_word(characters) ? STOP_WORD_SHARE : 1);
+           (has_function_word(characters) ? STOP_WORD_SHARE : 1);
 }
 
 /* One or two characters. Only a query has the other kana, so that they take no room in the index. */
