@@ -9,7 +9,7 @@ MASKS = [
     (r"\b20\d\d-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z", "<time>"),
     (r"\b(?!127\.0\.0\.1\b|0\.0\.0\.0\b)\d+\.\d+\.\d+\.\d+\b", "<address>"),
     (r"\b[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}\b", "<uuid>"),
-    (r"^[0-9a-f]{8,16}-[0-9a-f]{8,}$", "<hex>-<hex>"),  # a lineage: etcd's id of a cluster has no leading zeros
+    (r"\b[0-9a-f]{8,16}-[0-9a-f]{16}\b", "<hex>-<hex>"),  # a lineage: etcd's id of a cluster has no leading zeros
     (r"(?<![0-9a-z])[0-9a-f]{16,}\b", "<hex>"),
     (r"(://[\w-]+):[^@/ ]+@", r"\1:<password>@"),
 ]
