@@ -68,7 +68,7 @@ pkginclude_HEADERS = include/memories/actions.h include/memories/care.h include/
 pkginclude_HEADERS += include/memories/kit.h
 nodist_pkginclude_HEADERS = include/memories/version.h
 
-# Libtool's .la files have no use in an installed tree; a plugin's would even be dangerous (docs/plugins.md).
+# Libtool's .la files have no use in an installed tree; a plugin's would even be dangerous (docs/sdk/plugins.md).
 # To automake, plugins are data: "exec" is not in their directory's name.
 installed_plugins = $(notdir $(plugin_LTLIBRARIES))
 install-exec-hook:

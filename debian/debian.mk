@@ -1,4 +1,4 @@
-# The Debian packages (docs/install.md). tests/packages.sh holds their lists against what is installed.
+# The Debian packages (docs/operating/install.md). tests/packages.sh holds their lists against what is installed.
 EXTRA_DIST += %D%/changelog
 EXTRA_DIST += %D%/control
 EXTRA_DIST += %D%/copyright

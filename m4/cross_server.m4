@@ -1,4 +1,4 @@
-dnl cross_server.m4 - finds what builds the static server for the other kind of node (server/cross.mk, docs/install.md)
+dnl cross_server.m4 - finds what builds the static server for the other kind of node (server/cross.mk, docs/operating/install.md)
 dnl
 dnl That is arm64 on x86_64, and x86_64 on arm64. Debian's cross compilers look into the directories of multiarch.
 dnl The default sysroot is cross-root in the build directory, if scripts/cross-setup.sh has made it.

@@ -1,4 +1,4 @@
-# parts.m4 - the switches that omit parts of memories from a build (docs/building.md)
+# parts.m4 - the switches that omit parts of memories from a build (docs/sdk/building.md)
 
 # PARTS_PROGRAM(NAME, HELP)
 # -------------------------

@@ -1,5 +1,5 @@
 #!/bin/sh
-# minimal.sh - builds, installs and tests the minimal build as docs/building.md says, and follows the first pages with it
+# minimal.sh - builds, installs and tests the minimal build as docs/sdk/building.md says, and follows the first pages with it
 #
 # It installs packages, and memories into /usr/local. So run it only through `make fresh-minimal`, which starts it in the
 # tarball's sources, as root of a Debian with nothing but its minimum.
@@ -22,7 +22,7 @@ make() (
     [ $# -gt 0 ] || { echo "User and system time of the shell, and of make:" && times; }
 )
 
-sed -n '/^```sh$/,/^```$/{/^```/!p}' docs/building.md >"$test_dir/commands"
+sed -n '/^```sh$/,/^```$/{/^```/!p}' docs/sdk/building.md >"$test_dir/commands"
 # shellcheck disable=SC1091 # it was just written
 . "$test_dir/commands"
 unset -f make

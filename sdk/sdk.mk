@@ -177,5 +177,3 @@ dist_aclocal_DATA = sdk/m4/memories.m4
 
 dist_man_MANS += docs/man/memories-plugin.1 docs/man/memories-host.3 docs/man/memories-provider.3 \
 	docs/man/memories-topology.3
-dist_doc_DATA = docs/abi-changelog.md docs/documents.md docs/embedding.md docs/nodes.md docs/plugins.md \
-	docs/first-plugin.md docs/first-program.md docs/drivers.md docs/plugins-any-language.md docs/python.md docs/schema.md

@@ -1,5 +1,5 @@
 #!/bin/sh
-# installed_guide.sh - the commands of docs/first-plugin.md and plugins.md work with nothing but the installed package
+# installed_guide.sh - the commands of docs/sdk/first-plugin.md and plugins.md work with nothing but the installed package
 # shellcheck disable=SC2154 # the directories: of installcheck-guide in Makefile.am
 . "$srcdir/tests/assert.sh"
 . "$srcdir/tests/end_to_end/lib/guide.sh"
@@ -15,6 +15,6 @@ at_exit delete_nodes
 mkdir "$test_dir/work"
 cp "$docdir"/examples/plugins/*.c "$test_dir/work"
 export MEMORIES_SPACE_ENOUGH_MIB=512 # the guide shows no warning, however full this disk is
-follow_guide docs/first-plugin.md 8
-follow_page docs/plugins.md 22
+follow_guide docs/sdk/first-plugin.md 8
+follow_page docs/sdk/plugins.md 22
 equal "$(memories list --json)" '[]'

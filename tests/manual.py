@@ -11,27 +11,27 @@ GUIDE_MAX_WORDS = 12_000
 
 # What a reader searches for, and a page that has it in a heading or in the first sentence below one.
 WORDS = {
-    "backoff": "agent.md",
-    "cron": "concepts.md",
-    "disaster recovery": "concepts.md",
-    "drain": "gateway.md",
-    "drift": "concepts.md",
-    "failover": "concepts.md",
+    "backoff": "operating/agent.md",
+    "cron": "operating/concepts.md",
+    "disaster recovery": "operating/concepts.md",
+    "drain": "internals/gateway.md",
+    "drift": "operating/concepts.md",
+    "failover": "operating/concepts.md",
     "full-text search": "server/search.md",
-    "graceful shutdown": "gateway.md",
-    "high availability": "concepts.md",
+    "graceful shutdown": "internals/gateway.md",
+    "high availability": "operating/concepts.md",
     "hybrid search": "server/search.md",
-    "orphan": "concepts.md",
-    "restore test": "backup.md",
-    "retention": "backup.md",
-    "reverse proxy": "gateway.md",
-    "rolling restart": "concepts.md",
-    "rolling update": "concepts.md",
-    "self-healing": "agent.md",
+    "orphan": "operating/concepts.md",
+    "restore test": "operating/backup.md",
+    "retention": "operating/backup.md",
+    "reverse proxy": "internals/gateway.md",
+    "rolling restart": "operating/concepts.md",
+    "rolling update": "operating/concepts.md",
+    "self-healing": "operating/agent.md",
     "semantic": "server/search.md",
-    "TLS termination": "load-balancer.md",
-    "troubleshooting": "troubleshooting.md",
-    "zero downtime": "load-balancer.md",
+    "TLS termination": "operating/load-balancer.md",
+    "troubleshooting": "operating/troubleshooting.md",
+    "zero downtime": "operating/load-balancer.md",
 }
 HEADING = re.compile(r"^#+ (.*)$", re.M)
 
@@ -111,7 +111,7 @@ class Manual(unittest.TestCase):
         self.assertEqual(printed, [tuple(word or "any" for word in row) for row in checked])
 
     def test_troubleshooting_quotes_real_messages(self):
-        messages = re.findall(r"\*([^*\n]+)\*", prose(DOCS / "troubleshooting.md"))
+        messages = re.findall(r"\*([^*\n]+)\*", prose(DOCS / "operating/troubleshooting.md"))
         self.assertGreater(len(messages), 10)
         text = product_text()
         patterns = {message: ".{0,40}".join(re.escape(part.strip()) for part in message.strip("… ").split("…"))

@@ -1,5 +1,5 @@
 #!/bin/sh
-# minimal.sh - the minimal build of docs/building.md needs no further library, works, and refuses what needs an omitted part
+# minimal.sh - the minimal build of docs/sdk/building.md needs no further library, works, and refuses what needs an omitted part
 #
 # To be cheap, it takes over the objects of this build. `make fresh-minimal` builds from nothing, in a bare Debian.
 . "${srcdir:-.}/tests/env.sh"
@@ -17,7 +17,7 @@ contains "$err" '--enable-server takes yes or no'
 
 # ---- The libraries that configure looks for, and what make and `make check` compile ----
 
-switches=$(sed -n 's,^\.\./configure ,,p' "$srcdir/docs/building.md")
+switches=$(sed -n 's,^\.\./configure ,,p' "$srcdir/docs/sdk/building.md")
 # shellcheck disable=SC2086 # a list of words
 expect 0 "$srcdir/configure" $switches --prefix="$prefix" CFLAGS=-O0
 equal "$(echo "$out" | sed -n 's/^checking for \(.*\) >= .*/\1/p' | words)" 'check json-c libcrypto libcurl sqlite3 yaml-0.1'

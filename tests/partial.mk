@@ -1,4 +1,4 @@
-# The tests of a build that omits parts (docs/building.md). Each folder's .mk selects its programs. Most scripts use several
+# The tests of a build that omits parts (docs/sdk/building.md). Each folder's .mk selects its programs. Most scripts use several
 # parts, so a script runs in such a build only if it is named here. It must then skip where a tool such as python3 is missing.
 partial_scripts = tests/relocation.sh tests/tarball.sh
 partial_scripts += tests/abi/abidiff.sh tests/abi/exports.sh tests/abi/headers.sh tests/abi/layout.sh

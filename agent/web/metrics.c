@@ -1,4 +1,4 @@
-/* metrics.c - /metrics, see routes.h. docs/agent-page.md has their list. */
+/* metrics.c - /metrics, see routes.h. docs/operating/agent-page.md has their list. */
 #include "agent/web/routes.h"
 
 #include <inttypes.h>

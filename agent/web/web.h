@@ -1,4 +1,4 @@
-/* web.h - serves the page and /metrics on loopback, see docs/agent-page.md */
+/* web.h - serves the page and /metrics on loopback, see docs/operating/agent-page.md */
 #ifndef AGENT_WEB_WEB_H
 #define AGENT_WEB_WEB_H
 

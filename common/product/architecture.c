@@ -1,4 +1,4 @@
-/* architecture.c - which of the installation's programs are for which processor (docs/install.md) */
+/* architecture.c - which of the installation's programs are for which processor (docs/operating/install.md) */
 #include "common/product/architecture.h"
 
 #include <elf.h>

@@ -1,5 +1,5 @@
 /*
- * architecture.h - which of the installation's programs are for which processor (docs/install.md)
+ * architecture.h - which of the installation's programs are for which processor (docs/operating/install.md)
  *
  * Those for this machine lie in installed_images().path. Below it, a directory such as "arm64" has those for another
  * one.

@@ -1,4 +1,4 @@
-/* conditions.h - what each part of a deployment reports about its health (docs/status.md) */
+/* conditions.h - what each part of a deployment reports about its health (docs/operating/status.md) */
 #ifndef COMMON_PRODUCT_CONDITIONS_H
 #define COMMON_PRODUCT_CONDITIONS_H
 

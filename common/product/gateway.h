@@ -1,4 +1,5 @@
-/* gateway.h - what core, plugins and the program agree on about the gateway of a node (docs/load-balancer.md) */
+/* gateway.h - what core, plugins and the program agree on about the gateway of a node (docs/operating/load-balancer.md)
+ */
 #ifndef COMMON_PRODUCT_GATEWAY_H
 #define COMMON_PRODUCT_GATEWAY_H
 
@@ -20,7 +21,7 @@
 #define GATEWAY_CHECK_PORT 8436
 #define GATEWAY_CHECK_PATH "/healthz"
 #define GATEWAY_STATUS_PATH "/status"
-#define GATEWAY_RENEW_PATH "/renew/" /* and then HMAC/ID/TIME (docs/gateway-certificates.md) */
+#define GATEWAY_RENEW_PATH "/renew/" /* and then HMAC/ID/TIME (docs/internals/gateway-certificates.md) */
 /* There the gateway also makes the workload's health check, which may take so long. */
 #define GATEWAY_HEALTH_PATH "/workload"
 #define GATEWAY_HEALTH_TIMEOUT_MS 2000

@@ -1,5 +1,5 @@
 /*
- * omission.h - the parts that configure's switches have omitted from this installation (docs/building.md)
+ * omission.h - the parts that configure's switches have omitted from this installation (docs/sdk/building.md)
  *
  * `make install` lists them in the file `omitted` of installed_images(), so that a plugin which was built separately
  * finds them too. A complete build has no such file, even if some of its Debian packages are not installed.

@@ -1,5 +1,6 @@
 /*
- * rules.h - the behaviours in which releases differ, selected by the configuration key `defaults` (docs/defaults.md)
+ * rules.h - the behaviours in which releases differ, selected by the configuration key `defaults`
+ * (docs/operating/defaults.md)
  *
  * The core decides them from the table in operations/config/rules.c. A topology's `plan` finds the decisions in its
  * request. All other code finds them in the spec.

@@ -1,4 +1,4 @@
-/* site_defaults.h - the settings of a gateway without the rule site_features (docs/defaults.md) */
+/* site_defaults.h - the settings of a gateway without the rule site_features (docs/operating/defaults.md) */
 #ifndef COMMON_PRODUCT_SITE_DEFAULTS_H
 #define COMMON_PRODUCT_SITE_DEFAULTS_H
 

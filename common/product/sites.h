@@ -1,4 +1,4 @@
-/* sites.h - what core and plugins agree on about a deployment's sites (docs/domains.md) */
+/* sites.h - what core and plugins agree on about a deployment's sites (docs/operating/domains.md) */
 #ifndef COMMON_PRODUCT_SITES_H
 #define COMMON_PRODUCT_SITES_H
 

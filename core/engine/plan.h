@@ -1,7 +1,7 @@
 /*
  * plan.h - the operations that lead from the observed to the desired state; pure functions
  *
- * Resources, states and operations are as in store.h and docs/documents.md. What happens to a resource that is
+ * Resources, states and operations are as in store.h and docs/sdk/documents.md. What happens to a resource that is
  *
  *   not recorded, or recorded but never finished ("planned")    create
  *   recorded, but does not exist any more ("lost")              create, with a new generation

@@ -60,7 +60,7 @@ int document_check(const char *schema_text, json_object *document, const struct 
               memories_error_message(problem));
     if (memories_error_where(problem))
         error_where(error, "%s", memories_error_where(problem));
-    error_hint(error, "this is a defect of the plugin %s; docs/documents.md describes the document", plugin->path);
+    error_hint(error, "this is a defect of the plugin %s; docs/sdk/documents.md describes the document", plugin->path);
     return MEMORIES_INTERNAL;
 }
 

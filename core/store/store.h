@@ -253,7 +253,7 @@ int store_audit_knows_deleted(struct store *store, const char *id_or_name, bool 
 /* The entries after number *after (0: all). *after becomes the number of the last one. */
 json_object *store_audit_after(struct store *store, const char *deployment, int64_t *after, memories_error **error);
 
-/* ---- How much history is kept; the store removes the rest by itself (docs/store.md) ---- */
+/* ---- How much history is kept; the store removes the rest by itself (docs/operating/store.md) ---- */
 
 /* The last entries of a deployment's audit trail, beside its first one. */
 #define STORE_AUDIT_KEPT 2000

@@ -1,8 +1,9 @@
 /*
  * schema.h - JSON Schema, with messages for people
  *
- * docs/schema.md lists the keywords of draft 2020-12 that it knows. A schema is compiled first. So an unknown keyword,
- * a wrong pattern or a wrong reference is an error of the schema, and never a check that silently does nothing.
+ * docs/sdk/schema.md lists the keywords of draft 2020-12 that it knows. A schema is compiled first. So an unknown
+ * keyword, a wrong pattern or a wrong reference is an error of the schema, and never a check that silently does
+ * nothing.
  */
 #ifndef CORE_VALIDATOR_SCHEMA_H
 #define CORE_VALIDATOR_SCHEMA_H

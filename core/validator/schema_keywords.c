@@ -334,7 +334,7 @@ static int fail_keyword(struct compiler *compiler, const char *name)
     if (meant)
         error_hint(compiler->error, "did you mean `%s`?", meant);
     else
-        error_hint(compiler->error, "docs/schema.md lists the keywords");
+        error_hint(compiler->error, "docs/sdk/schema.md lists the keywords");
     return MEMORIES_INTERNAL;
 }
 

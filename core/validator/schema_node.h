@@ -7,7 +7,8 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-/* ---- format.c: the values of JSON Schema's `format` keyword that memories knows; docs/schema.md lists them ---- */
+/* ---- format.c: the values of JSON Schema's `format` keyword that memories knows; docs/sdk/schema.md lists them ----
+ */
 
 /* What a text names on this machine, to be packed into a bundle. */
 enum named_files { NAMES_NOTHING, NAMES_FILE, NAMES_FILE_OR_DIRECTORY };

@@ -1,4 +1,4 @@
-/* provider-paper.c - a whole provider, whose machines are files (docs/plugins.md)
+/* provider-paper.c - a whole provider, whose machines are files (docs/sdk/plugins.md)
  *
  * It shows a provider's duties without a cloud: batches, tokens, marks and power. It has no `update`, so every change
  * replaces a machine.

@@ -1,4 +1,4 @@
-/* topology-pair.c - a whole topology: a primary and a standby that run the same command (docs/plugins.md) */
+/* topology-pair.c - a whole topology: a primary and a standby that run the same command (docs/sdk/plugins.md) */
 #include <json-c/json.h>
 #include <memories/plugin.h>
 #include <stdio.h>

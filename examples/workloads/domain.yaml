@@ -1,4 +1,4 @@
-# A web server under your domain, with a certificate that renews itself (docs/domains.md).
+# A web server under your domain, with a certificate that renews itself (docs/operating/domains.md).
 #
 #     memories deploy examples/workloads/domain.yaml --set network.domain=YOUR.NAME     # prints the DNS record to make
 #     memories status shop                                                              # until it has its certificate

@@ -226,7 +226,7 @@ MEMORIES_API void memories_context_set_reveal(memories_context *context, int rev
 
 /* Reads a YAML or JSON file, which contains either topology, provider, name and config, or only the config. "-" is
  * standard input. The syntax is checked here; the content is checked when the configuration is used. Then the files
- * and directories that it names are read too (docs/shipping.md). A relative path in the file begins in the file's
+ * and directories that it names are read too (docs/internals/shipping.md). A relative path in the file begins in the file's
  * directory; one from standard input, memories_config_parse or memories_config_set in the working directory. */
 MEMORIES_API memories_config *memories_config_load(memories_context *context, const char *path, memories_error **error);
 /* The same for a text in memory. name: for errors, which also have the line. Since 1.2 it may be "", for a text that no
@@ -621,7 +621,7 @@ static inline struct memories_backup_options memories_backup_options_init(void)
  * the file is written. options may be NULL.
  * Returns {"deployment_id", "file", "bytes", "sealed", "keep": [{"path", "why"}], "warnings": [text]}, with "empty":
  * true if the deployment has no data, "lost": true if the backup lacks data that are lost, "unconfirmed": true if
- * it is of a copy that may lack the latest writes, "data" and "losses" as in the file's header (docs/formats.md), and
+ * it is of a copy that may lack the latest writes, "data" and "losses" as in the file's header (docs/internals/formats.md), and
  * what the topology says about the data, such as etcd's "revision". "keep" has the other files that a restoration
  * needs. The caller frees it with memories_free. MEMORIES_UNSUPPORTED: this topology has no backups. Since 1.2. */
 MEMORIES_API char *memories_backup(memories_context *context, const char *id, const char *file,
@@ -997,7 +997,7 @@ MEMORIES_API int memories_isolate_plugin(memories_context *context, const char *
  * whole process, and only plugins that were not used yet: otherwise MEMORIES_CONFLICT. */
 
 /* Writes each call between the core and a plugin to `fd`, as lines of JSON without secrets (described in
- * docs/plugins.md). The caller keeps fd, and has to leave it open as long as the process runs. */
+ * docs/sdk/plugins.md). The caller keeps fd, and has to leave it open as long as the process runs. */
 MEMORIES_API int memories_trace_plugin(memories_context *context, const char *plugin, int fd, memories_error **error);
 /* Makes a call fail. text: "PLUGIN:SLOT:N:ERROR", for example "provider-local:create:2:transient". The Nth call of this
  * slot, from 1, fails with ERROR (see memories_code_name), and the plugin is not called. With ":after" at the end, for

@@ -14,8 +14,8 @@
  *
  * Text is UTF-8 and NUL-terminated. Times are milliseconds. Sizes in documents carry their unit in the key's name.
  *
- * docs/plugins.md explains how to write a plugin; memories-provider(3), memories-topology(3) and memories-host(3) are
- * the reference; docs/documents.md describes every JSON document named here.
+ * docs/sdk/plugins.md explains how to write a plugin; memories-provider(3), memories-topology(3) and memories-host(3) are
+ * the reference; docs/sdk/documents.md describes every JSON document named here.
  */
 #ifndef MEMORIES_PLUGIN_H
 #define MEMORIES_PLUGIN_H
@@ -340,7 +340,7 @@ struct memories_provider_ops {
     /* o  Finds all objects of a deployment (request: {"deployment": id}), or of all deployments (null), without any
      *    record. Result: {"resources": […], "choices": those that prepare has made for this deployment, as far as they
      *    can be seen}. If the request has "resources", the result also has {"changed", "secrets"} of them
-     *    (docs/documents.md). Without it, or without choices, a lost store can't be recovered. */
+     *    (docs/sdk/documents.md). Without it, or without choices, a lost store can't be recovered. */
     int32_t (*discover)(void *instance, struct memories_call *call, const char *request);
 
     /* o  Measurements of the nodes. request: {"metrics", "start_ms", "end_ms", "period_s", "resources"}. Result:
@@ -348,7 +348,7 @@ struct memories_provider_ops {
     int32_t (*metrics)(void *instance, struct memories_call *call, const char *request);
 
     /* o  Sends the text of logs. request: {"node" or null, "lines", "follow", "resources"}; since 1.2 it has more
-     *    members if the description has "log_timestamps" (docs/documents.md). */
+     *    members if the description has "log_timestamps" (docs/sdk/documents.md). */
     int32_t (*logs)(void *instance, struct memories_call *call, const char *request);
 
     /* o  Since 1.1. Whether the provider can work from this machine: which account it uses, in which place, and what is
@@ -359,13 +359,13 @@ struct memories_provider_ops {
 
     /* o  Since 1.1. How many calls of the service's API a new deployment takes if all goes well. It sends no requests.
      *    request: {"choices", "operations": [{"operation", "key", "type", "inputs" as lowered}]}; the instance has just
-     *    answered prepare. Since 1.2 also for changes, if the description says so (docs/documents.md). Result:
+     *    answered prepare. Since 1.2 also for changes, if the description says so (docs/sdk/documents.md). Result:
      *    {"calls": [{"step", "action", "count"}], "more"}. Without it `memories plan --calls` is refused. */
     int32_t (*estimate)(void *instance, struct memories_call *call, const char *request);
 
     /* o  Since 1.2. The state of the programs on the nodes, from the service that keeps them running. It only reads,
      *    and only what costs nothing. request: {"lines", "resources"}. Result: {"programs": [{"node", "name", "state",
-     *    "exit", "restarts", "short_runs", "up_ms", "last_lines"}]} (docs/documents.md). Without it, only a topology
+     *    "exit", "restarts", "short_runs", "up_ms", "last_lines"}]} (docs/sdk/documents.md). Without it, only a topology
      *    that asks the program itself notices that it keeps ending. */
     int32_t (*programs)(void *instance, struct memories_call *call, const char *request);
 
@@ -383,7 +383,7 @@ struct memories_provider_ops {
 
     /* o  Since 1.3. Creates, reads, lists and deletes objects at an address whose scheme the description has in
      *    "schemes". The instance was opened with that "place", and for no deployment. request: {"operations",
-     *    "timeout_ms"}. Result: {"results"}, one for each (docs/documents.md). Without it the provider keeps neither
+     *    "timeout_ms"}. Result: {"results"}, one for each (docs/sdk/documents.md). Without it the provider keeps neither
      *    shared state nor backups. */
     int32_t (*objects)(void *instance, struct memories_call *call, const char *request);
 

@@ -1,5 +1,5 @@
 /*
- * acme.h - gets and renews the certificates of a gateway's sites (docs/gateway-certificates.md)
+ * acme.h - gets and renews the certificates of a gateway's sites (docs/internals/gateway-certificates.md)
  *
  * Threads do all that waits: for DNS, for peers, for the authority. The gateway's loop gives the threads the settings,
  * and takes the pairs of chain and key. Only the last two functions may be called by other threads than the loop's.

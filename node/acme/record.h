@@ -1,4 +1,5 @@
-/* record.h - what a gateway knows of one certificate, and its JSON for the disk and for peers (docs/formats.md) */
+/* record.h - what a gateway knows of one certificate, and its JSON for the disk and for peers
+ * (docs/internals/formats.md) */
 #ifndef NODE_ACME_RECORD_H
 #define NODE_ACME_RECORD_H
 

@@ -1,4 +1,5 @@
-/* settings.h - the member "acme" of a gateway's settings, with the files that it names (docs/gateway-certificates.md)
+/* settings.h - the member "acme" of a gateway's settings, with the files that it names
+ * (docs/internals/gateway-certificates.md)
  */
 #ifndef NODE_ACME_SETTINGS_H
 #define NODE_ACME_SETTINGS_H

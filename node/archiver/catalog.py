@@ -1,4 +1,4 @@
-"""Reads and writes the catalog, which lists what an archive can restore: docs/formats.md.
+"""Reads and writes the catalog, which lists what an archive can restore: docs/internals/formats.md.
 
 A writer alternates between two objects, so the loss of one costs at most a round. Their names have its generation and
 an *epoch*, which grows with each start and after some rounds. So a writer that was replaced can't overwrite the

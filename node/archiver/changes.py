@@ -1,4 +1,4 @@
-"""Writes change sets: tar archives of what has changed since the previous transfer. See docs/formats.md.
+"""Writes change sets: tar archives of what has changed since the previous transfer. See docs/internals/formats.md.
 
 A run of restic makes about twenty requests, and stores each changed directory's whole listing. A change set is one
 request, and is as large as the change. Whatever is large or unusual is left to restic.

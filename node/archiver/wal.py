@@ -1,4 +1,4 @@
-"""The write-ahead log as an archive has it: docs/formats.md.
+"""The write-ahead log as an archive has it: docs/internals/formats.md.
 
 A *log* of the catalog is an unbroken row of segments with its base backups. pgBackRest has the complete segments. The
 segment that is being written is in *pieces*. A *mark* is a time by the node's clock with the log's position at that
@@ -15,7 +15,7 @@ SEGMENT_BYTES = 16 * MIB
 SEGMENT_S = 600  # the limit for the transfer of one
 RESTORED = "memories.restored"  # among restored data: a random text, which tells them from those that they come from
 SEGMENT_FILE = r"([0-9A-F]{24})-([0-9a-f]{40})"  # pgBackRest appends the SHA-1 of the content
-TABLESPACES = "the database has tablespaces, so it can be restored only by hand: see docs/archive-by-hand.md"
+TABLESPACES = "the database has tablespaces, so it can be restored only by hand: see docs/operating/archive-by-hand.md"
 
 
 class Mark(NamedTuple):

@@ -60,7 +60,7 @@ void answers_write_defaults(struct buffer *text);
 /* Why the gateway has answered with this status, by a rule or after a failure. NULL if it has no such answer. */
 const char *answers_find_cause(unsigned status, bool is_by_rule);
 
-/* ---- request_log.c: a line on standard output for each request (docs/gateway.md) ----
+/* ---- request_log.c: a line on standard output for each request (docs/internals/gateway.md) ----
  *
  * HAProxy writes its records to a pipe, and drops them rather than wait. A thread takes many at a time, and words them.
  */

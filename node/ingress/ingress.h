@@ -1,5 +1,6 @@
 /*
- * ingress.h - the gateway of a node: stands between a load balancer and programs that come and go (docs/gateway.md)
+ * ingress.h - the gateway of a node: stands between a load balancer and programs that come and go
+ * (docs/internals/gateway.md)
  *
  * HAProxy carries the traffic and checks the targets. This process owns the listeners, follows the settings and DNS,
  * and controls HAProxy by its runtime API. No client's byte passes through it.

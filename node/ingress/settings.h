@@ -1,4 +1,4 @@
-/* settings.h - the file that tells a node's gateway its routes (docs/gateway.md) */
+/* settings.h - the file that tells a node's gateway its routes (docs/internals/gateway.md) */
 #ifndef NODE_INGRESS_SETTINGS_H
 #define NODE_INGRESS_SETTINGS_H
 

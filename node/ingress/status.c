@@ -60,7 +60,7 @@ static void check_by_http(const struct health_check *check, const char *address,
         write_reason(&target->reply.body, result);
 }
 
-/* Checks once, and writes the JSON object of docs/gateway.md. `host` is for the header of that name. */
+/* Checks once, and writes the JSON object of docs/internals/gateway.md. `host` is for the header of that name. */
 static void health_check_run(const struct health_check *check, const char *host, struct buffer *result)
 {
     const char *address = check->target.host;

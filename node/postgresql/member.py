@@ -18,7 +18,7 @@ SETTINGS = json.loads((HERE / "settings.json").read_text())
 AUTHORITY, CERTIFICATE, KEY = (str(HERE.parent / "tls" / name) for name in ("ca.crt", "node.crt", "node.key"))
 # We work in postgres/run, which has the socket.
 MEMBER = Server(Path("../data"), SETTINGS["port"], f"/proc/{os.readlink('/proc/self')}/cwd", SETTINGS)
-# Keys in etcd; docs/formats.md describes ours.
+# Keys in etcd; docs/internals/formats.md describes ours.
 ORDERS, UPGRADE, SUPERSEDED = "/memories/orders", "/memories/upgrade", "/memories/superseded"
 PATRONI = "/service/postgres/"
 

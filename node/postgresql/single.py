@@ -1,4 +1,5 @@
-"""The service memories-database of a standalone. It begins in the node's data directory; docs/formats.md has its files.
+"""The service memories-database of a standalone. It begins in the node's data directory.
+docs/internals/formats.md has its files.
 
     serve            creates the cluster if there is none, from the dump if there is one, and serves at $PGHOST
     relay COMMAND…   with `uses` in place of `database`: moves the data there, once, and becomes the gateway to them

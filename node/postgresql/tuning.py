@@ -119,7 +119,8 @@ class DiskGuard(threading.Thread):
             while not self.is_full:
                 time.sleep(0.1)
                 self.measure()
-            say("the disk is full, so the database is read-only; docs/postgres/settings.md tells how to drop a table")
+            say("the disk is full, so the database is read-only; "
+                "docs/topologies/postgres/settings.md tells how to drop a table")
             self.stop_writers()
             while self.is_full:
                 time.sleep(1)

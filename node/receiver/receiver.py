@@ -1,4 +1,4 @@
-"""The part of shipping that a node gets with its bootstrap; see docs/shipping.md.
+"""The part of shipping that a node gets with its bootstrap; see docs/internals/shipping.md.
 
     launch %c NAME [STAND-IN…]   waits for a service's settings, and becomes its program; the stand-in runs meanwhile
     enter %c NAME COMMAND…       runs a command with a service's variables

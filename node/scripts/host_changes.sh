@@ -50,7 +50,7 @@ compare_database() {
             "run there: apt-mark manual postgresql-$version"
     elif [ "$newest" != "$version" ] && ! echo "$packages" | grep -qw "postgresql-$version"; then
         echo "~database_version the data stay with PostgreSQL $version, though $newest is installed; to move them, see" \
-            docs/postgres/upgrade.md
+            docs/topologies/postgres/upgrade.md
     fi
 }
 

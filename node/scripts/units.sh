@@ -4,7 +4,7 @@
 #     sh -c "$(cat units.sh)" sh LOG_DIRECTORY UNITS LINES
 #
 # UNITS: how the names of the services' units begin. For each service it prints one line, and then the last LINES lines of its
-# log, each behind a "|". The words are those of "Programs" in docs/documents.md:
+# log, each behind a "|". The words are those of "Programs" in docs/sdk/documents.md:
 #
 #     NAME STATE RESTARTS SHORT_RUNS STARTED_S UP_S [exit CODE | signal NUMBER]
 #

@@ -38,7 +38,7 @@ def exposed_ports(config: Document) -> list[int]:
 
 
 def web_port(container: Container, config: Document) -> int:
-    """docs/application/images.md has the order."""
+    """docs/operating/application/images.md has the order."""
     exposed, own = exposed_ports(config), image_variables(config).get("PORT", "")
     if container.port:
         return container.port

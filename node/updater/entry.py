@@ -33,7 +33,7 @@ class Published:
 
 @dataclass(frozen=True)
 class Container:
-    """The member `container` of a service; docs/shipping.md describes it. Without a source, the image is built."""
+    """The member `container` of a service (docs/internals/shipping.md). Without a source, the image is built."""
     image: str = ""
     archive: str = ""  # the reference of a bundle
     is_workloads: bool = False

@@ -1,4 +1,4 @@
-"""The settings that the sender ships; docs/shipping.md has their JSON."""
+"""The settings that the sender ships; docs/internals/shipping.md has their JSON."""
 from __future__ import annotations
 
 import re
@@ -127,7 +127,7 @@ class Builder:
     volume: str = ""  # has the data directory
     user: str = ""  # of the services with that volume, in place of the image's
     working_dir: str = ""  # likewise
-    services: list[Document] = field(default_factory=list)  # the workload's; docs/shipping.md has the members
+    services: list[Document] = field(default_factory=list)  # the workload's; docs/internals/shipping.md has the members
     keep: list[str] = field(default_factory=list)  # that of the settings, which on such a node have none
 
     @property
@@ -170,7 +170,7 @@ class Settings:
     jobs_wait_s: int = 0
     has_acme: bool = False
     has_direct_gateway: bool = False
-    confine_jobs: bool = True  # This and the next two fields are rules, see docs/defaults.md.
+    confine_jobs: bool = True  # This and the next two fields are rules, see docs/operating/defaults.md.
     isolate_root: bool = True
     repeat_release: bool = True
     is_unreadable: bool = False  # They are a later release's, and only `document` has them.

@@ -3,7 +3,7 @@
  *
  * A file has three parts: a line with the format; a line of JSON, the header, that says what it is a backup of; and the
  * data, as the topology gave them. Bundles, if there are any, come before the data (bundles.h). In a sealed file all
- * but the first line is encrypted (sealing.h). docs/formats.md has more.
+ * but the first line is encrypted (sealing.h). docs/internals/formats.md has more.
  */
 #ifndef OPERATIONS_ARCHIVE_FORMAT_H
 #define OPERATIONS_ARCHIVE_FORMAT_H

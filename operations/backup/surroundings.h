@@ -1,7 +1,7 @@
 /*
  * surroundings.h - what a deployment of another topology has to know beside the data of a backup
  *
- * These are members of a backup's header (docs/formats.md): "omitted", "used", "pins" and "data_directory".
+ * These are members of a backup's header (docs/internals/formats.md): "omitted", "used", "pins" and "data_directory".
  */
 #ifndef OPERATIONS_BACKUP_SURROUNDINGS_H
 #define OPERATIONS_BACKUP_SURROUNDINGS_H

@@ -136,8 +136,9 @@ void late_addresses_explain(const char *provider, json_object *spec, json_object
 
     error_cause(error, "provider %s learns the address only after it has created the node, which needs it beforehand",
                 provider);
-    error_hint(error,
-               "use another provider, or ask the author of %s to name an `address_resource` (docs/documents.md) or to "
-               "write a machine driver (docs/drivers.md)",
-               provider);
+    error_hint(
+        error,
+        "use another provider, or ask the author of %s to name an `address_resource` (docs/sdk/documents.md) or to "
+        "write a machine driver (docs/sdk/drivers.md)",
+        provider);
 }

@@ -194,7 +194,7 @@ static int check_shipped(const struct knowledge *known, json_object *node, const
         AUTO_FREE char *problem = machine ? text_format(FOR_OTHER, what ? what : name, built_for, machine, has) : NULL;
         /* A build without a sysroot, like that of Debian's packages, has all but the worker. */
         AUTO_FREE char *remedy = shipped->is_folder && architecture_has(has, GATEWAY_PROGRAM)
-                                     ? text_format("copy the one for %s as docs/install.md tells", has)
+                                     ? text_format("copy the one for %s as docs/operating/install.md tells", has)
                                      : architecture_remedy(has);
         AUTO_FREE char *hint = offer_types(known, remedy, built_for);
         return tell_lack(shipped, MEMORIES_INVALID, problem, hint, notes, error);

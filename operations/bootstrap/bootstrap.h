@@ -1,4 +1,4 @@
-/* bootstrap.h - replaces the specifiers in the bootstraps of a spec (docs/documents.md) */
+/* bootstrap.h - replaces the specifiers in the bootstraps of a spec (docs/sdk/documents.md) */
 #ifndef OPERATIONS_BOOTSTRAP_BOOTSTRAP_H
 #define OPERATIONS_BOOTSTRAP_BOOTSTRAP_H
 
@@ -41,7 +41,7 @@ int architecture_check(json_object *config, json_object *spec, json_object *desc
  * differ, or neither tells. Borrowed. */
 const char *architecture_expected(json_object *spec, json_object *description, json_object *choices);
 
-/* Adds `lacking` to the request of a provider's doctor (docs/documents.md). 0 or non-zero. */
+/* Adds `lacking` to the request of a provider's doctor (docs/sdk/documents.md). 0 or non-zero. */
 int architecture_tell_lacking(json_object *request);
 
 #endif

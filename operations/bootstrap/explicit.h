@@ -2,8 +2,8 @@
  * explicit.h - makes a bootstrap bring along what it relies on, for providers that do not promise it
  *
  * Topologies and users rely on more than a bootstrap says: programs start in %d, find the system's programs, and so on
- * (docs/nodes.md). A provider promises all that with "plain_bootstraps". Any other one gets a bootstrap that says it in
- * the terms of ABI 1.0.
+ * (docs/sdk/nodes.md). A provider promises all that with "plain_bootstraps". Any other one gets a bootstrap that says
+ * it in the terms of ABI 1.0.
  *
  * A node of a spec records in "memories_explicit" what its provider gets in that form, as in
  * {"commands": true, "services": true, "users": {"patroni": "own"}, "ports": [8437]}. The bootstrap on record stays as

@@ -1,5 +1,6 @@
 /*
- * shipment.h - what of a bootstrap reaches its node by way of the receiver, and not of the provider (docs/shipping.md)
+ * shipment.h - what of a bootstrap reaches its node by way of the receiver, and not of the provider
+ * (docs/internals/shipping.md)
  *
  * A topology asks for that with "shipment" in a bootstrap. The files, the commands, and the services' commands and
  * variables then move into this member, which providers never get: so a new version changes no resource.
@@ -66,7 +67,7 @@ int shipment_rename_user(json_object *node, const char *service, const char *use
 /* Takes the shipments out of the copy of a spec that a provider gets. */
 void shipments_strip(json_object *spec);
 
-/* ---- gateway.c: how the gateway of a load balancer gets to a node (docs/load-balancer.md) ----
+/* ---- gateway.c: how the gateway of a load balancer gets to a node (docs/operating/load-balancer.md) ----
  *
  * A topology names the gateway's files in "memories_gateway" of a bootstrap. The service is made here, since its
  * options depend on the provider's choices. It is always shipped, so that new routes and certificates restart no node.

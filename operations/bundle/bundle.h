@@ -2,7 +2,7 @@
  * bundle.h - files of the user that a deployment keeps: references to them, and their place in the state directory
  *
  * A bundle is a manifest (manifest.h) and the objects that it names. An object is the content of one file. Each is
- * named by its SHA-256, so bundles share what they have in common. docs/formats.md has more.
+ * named by its SHA-256, so bundles share what they have in common. docs/internals/formats.md has more.
  *
  *     bundles/manifests/DIGEST   is there only while all its objects are
  *     bundles/objects/SHA256

@@ -5,7 +5,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/text.h"
 
-/* tests/unit/operations/config/test_rules.c compares the table in docs/defaults.md with this one. */
+/* tests/unit/operations/config/test_rules.c compares the table in docs/operating/defaults.md with this one. */
 const struct rule default_rules[] = {
     {
         .name = RULE_WITHHOLD_PRIVATE_FILES,

@@ -1,4 +1,5 @@
-/* rules.h - the values of the key `defaults`, and the table of all rules in which they differ (docs/defaults.md) */
+/* rules.h - the values of the key `defaults`, and the table of all rules in which they differ
+ * (docs/operating/defaults.md) */
 #ifndef OPERATIONS_CONFIG_RULES_H
 #define OPERATIONS_CONFIG_RULES_H
 

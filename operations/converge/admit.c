@@ -1,8 +1,8 @@
 /*
  * admit.c - an update lets this machine in before all else
  *
- * Who moves to another address is left without an answer by a cloud's nodes (choices.operators, docs/documents.md). To
- * release nodes, or to replace lost ones, the other nodes have to be reached: so the firewall is changed first, and
+ * Who moves to another address is left without an answer by a cloud's nodes (choices.operators, docs/sdk/documents.md).
+ * To release nodes, or to replace lost ones, the other nodes have to be reached: so the firewall is changed first, and
  * nothing else. One resource may hold all of its rules, so these are made of the recorded spec: what the update changes
  * in them waits until it is accepted.
  */

@@ -26,8 +26,8 @@ struct port_finding {
     json_object *socket; /* borrowed from the listeners */
 };
 
-/* For a port that has just taken no connection at `address`. awaited: as in docs/documents.md, "Converge". listeners:
- * of listeners_ask. is_silent: the connection was not refused either. */
+/* For a port that has just taken no connection at `address`. awaited: as in docs/sdk/documents.md, "Converge".
+ * listeners: of listeners_ask. is_silent: the connection was not refused either. */
 struct port_finding port_find_fault(json_object *awaited, const char *address, json_object *listeners, bool is_silent);
 
 /* Begins with zeros. */
@@ -69,7 +69,7 @@ struct peer_watch {
     int64_t probes; /* so far */
 };
 
-/* For each answer of a wait. request: of the topology's slot. peers: of its answer, as in docs/documents.md,
+/* For each answer of a wait. request: of the topology's slot. peers: of its answer, as in docs/sdk/documents.md,
  * "Converge"; may be NULL. Fails if a port stays blocked. */
 int peer_watch_look(struct peer_watch *watch, struct session *session, json_object *request, json_object *peers,
                     memories_error **error);

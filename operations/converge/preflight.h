@@ -1,5 +1,5 @@
 /*
- * preflight.h - the check before a machine is deleted for a successor (docs/documents.md, "Before a replacement")
+ * preflight.h - the check before a machine is deleted for a successor (docs/sdk/documents.md, "Before a replacement")
  *
  * It asks three questions: is the attached disk the recorded one, can the successor be created, and can it read the
  * data? A change asks them before it is recorded. The engine's hook repeats the first two for work that was resumed.

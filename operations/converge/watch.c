@@ -95,7 +95,7 @@ static int give_up(const struct watch *watch, json_object *program, memories_err
     return advise(watch, error);
 }
 
-/* No waiting brings a program its data back (docs/documents.md, "Data: lineage and revision"). */
+/* No waiting brings a program its data back (docs/sdk/documents.md, "Data: lineage and revision"). */
 static bool lacks_its_data(const struct watch *watch, json_object *program)
 {
     return data_check_is_emptied(watch->session, program) && program_is_waiting(program);

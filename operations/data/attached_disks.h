@@ -1,5 +1,6 @@
 /*
- * attached_disks.h - whether a machine has the data disk that memories gave it ("data_disk_input" in docs/documents.md)
+ * attached_disks.h - whether a machine has the data disk that memories gave it ("data_disk_input" in
+ * docs/sdk/documents.md)
  *
  * A person can exchange the disk in a cloud's console, which is how a snapshot is restored. Such a disk is foreign
  * until `heal --disk` adopts it.

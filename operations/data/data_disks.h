@@ -1,5 +1,6 @@
 /*
- * data_disks.h - the disks that have the nodes' data, and outlive their machines ("is_data_disk" in docs/documents.md)
+ * data_disks.h - the disks that have the nodes' data, and outlive their machines ("is_data_disk" in
+ * docs/sdk/documents.md)
  *
  * A node whose machine is replaced while its data disk stays loses nothing. To the topology that is a reboot: the node
  * is not released, and does not join again.

@@ -2,7 +2,7 @@
  * team.h - the shared state at a place: its keys, and the catalog of its logs
  *
  * Both are one object, and each change creates its next version. So of two who want a name one gets it, and no log
- * begins unseen by a rekey. docs/formats.md has the layout.
+ * begins unseen by a rekey. docs/internals/formats.md has the layout.
  *
  * Errors, here and in the other headers of this folder:
  *     MEMORIES_TRANSIENT     the place could not be reached

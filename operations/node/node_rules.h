@@ -1,4 +1,4 @@
-/* node_rules.h - what a deployment's rules (docs/defaults.md) add to the settings that a node is sent */
+/* node_rules.h - what a deployment's rules (docs/operating/defaults.md) add to the settings that a node is sent */
 #ifndef OPERATIONS_NODE_NODE_RULES_H
 #define OPERATIONS_NODE_NODE_RULES_H
 

@@ -1,4 +1,4 @@
-/* receiver.h - talks to the receiver of a node (docs/shipping.md) */
+/* receiver.h - talks to the receiver of a node (docs/internals/shipping.md) */
 #ifndef OPERATIONS_NODE_RECEIVER_H
 #define OPERATIONS_NODE_RECEIVER_H
 

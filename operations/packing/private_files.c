@@ -1,4 +1,4 @@
-/* private_files.c - which files of a directory may hold secrets (docs/shipping.md) */
+/* private_files.c - which files of a directory may hold secrets (docs/internals/shipping.md) */
 #include <fnmatch.h>
 #include <string.h>
 #include <sys/param.h>

@@ -31,7 +31,7 @@ enum rotation {
     ROTATION_AT_ONCE /* the former one's key is lost: nodes refuse each other until all have certificates of the next */
 };
 
-/* ---- shipper.c: the only identity that receivers accept (docs/shipping.md) ----
+/* ---- shipper.c: the only identity that receivers accept (docs/internals/shipping.md) ----
  *
  * It is made for each use and never written down, so nothing can hand it out. */
 
@@ -83,7 +83,7 @@ int secrets_renew_holder(struct secrets *secrets, const char *holder, const char
 int secrets_prepare_for(struct secrets *secrets, json_object *spec, json_object *choices, enum secrets_renewal renewal,
                         memories_error **error);
 
-/* The text behind "secret:node/node1/key" and its like (docs/documents.md); belongs to `secrets`, which caches it. Safe
+/* The text behind "secret:node/node1/key" and its like (docs/sdk/documents.md); belongs to `secrets`, which caches it. Safe
  * from several threads. NULL and an error when there is none. */
 const char *secrets_get(struct secrets *secrets, const char *reference, size_t *bytes, memories_error **error);
 
@@ -138,7 +138,7 @@ bool secrets_lack_authority(const struct secrets *secrets);
 /* inheritance.c: copies the authority, the client's pair, the tokens and the sites' keys. It can be repeated. */
 int secrets_inherit(struct secrets *heir, const struct secrets *owner, memories_error **error);
 /* After that: adds a chain to the request of the certificate `id` of a spec, so that gateways begin with it. records:
- * of the predecessor's gateway (docs/formats.md). MEMORIES_NOT_FOUND, without an error: none has one for its key. */
+ * of the predecessor's gateway (docs/internals/formats.md). MEMORIES_NOT_FOUND, without an error: none has one for its key. */
 int secrets_inherit_chain(struct secrets *heir, const char *id, json_object *records, memories_error **error);
 
 /* Removes the directory, without overwriting the files. */

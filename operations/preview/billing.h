@@ -1,4 +1,4 @@
-/* billing.h - what a provider bills for a design, by "billed" in its resource types (docs/documents.md) */
+/* billing.h - what a provider bills for a design, by "billed" in its resource types (docs/sdk/documents.md) */
 #ifndef OPERATIONS_PREVIEW_BILLING_H
 #define OPERATIONS_PREVIEW_BILLING_H
 

@@ -37,7 +37,7 @@ static int refuse_without_address(const struct session *session, const char *key
                                   memories_error **error)
 {
     error_set(error, MEMORIES_INTERNAL, "%s is not ready with an output \"address\" for %s", key, node);
-    error_hint(error, "this is a defect of the provider %s; see `address_resource` in docs/documents.md",
+    error_hint(error, "this is a defect of the provider %s; see `address_resource` in docs/sdk/documents.md",
                session->provider->name);
     return MEMORIES_INTERNAL;
 }

@@ -1,4 +1,4 @@
-/* defaults.h - which defaults a deployment has, and where they are stored (docs/defaults.md) */
+/* defaults.h - which defaults a deployment has, and where they are stored (docs/operating/defaults.md) */
 #ifndef OPERATIONS_RECORD_DEFAULTS_H
 #define OPERATIONS_RECORD_DEFAULTS_H
 

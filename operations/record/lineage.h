@@ -1,7 +1,7 @@
 /*
  * lineage.h - the rules by which copies of data are held against what is on record
  *
- * docs/documents.md ("Data: lineage and revision") describes a set of data and its copies. On record a set has
+ * docs/sdk/documents.md ("Data: lineage and revision") describes a set of data and its copies. On record a set has
  *
  *     "lineage", "revision"  whose they are, and the highest revision that the current copies have had in common
  *     "lost"                 true, with "best": the node with the best copy that was seen last, if there was one

@@ -1,7 +1,7 @@
 /*
  * migration.h - the journal of `migrate`, which both deployments have as PENDING_MIGRATION
  *
- * docs/formats.md describes its members. operations/migration does the work.
+ * docs/internals/formats.md describes its members. operations/migration does the work.
  */
 #ifndef OPERATIONS_RECORD_MIGRATION_H
 #define OPERATIONS_RECORD_MIGRATION_H

@@ -21,7 +21,7 @@ enum reason {
 };
 
 struct reason_traits {
-    const char *word;    /* "reason" in requests to plugins (docs/documents.md), and the event of the audit trail */
+    const char *word;    /* "reason" in requests to plugins (docs/sdk/documents.md), and the event of the audit trail */
     const char *status;  /* while a change of the design is carried out; NULL: it is no such change */
     const char *unseen;  /* the status when the resources exist, and nobody has waited for the deployment to work */
     bool has_new_config; /* the caller has given another configuration, which the topology checks */

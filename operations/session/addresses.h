@@ -4,7 +4,7 @@
 
 #include "operations/session/session.h"
 
-/* ---- balancer.c: what a deployment's record and resources say of its load balancer (docs/documents.md) ---- */
+/* ---- balancer.c: what a deployment's record and resources say of its load balancer (docs/sdk/documents.md) ---- */
 
 /* `load_balancer` of the record's spec, borrowed; NULL if the nodes have no gateways. */
 json_object *balancer_of(json_object *record);
@@ -36,7 +36,7 @@ int balancer_add_second_addresses(json_object *record, json_object *hosts);
 /* ---- static_ips.c: public addresses that are reserved before their nodes are created (network.static_ips) ----
  *
  * A cloud tells such an address only when it has reserved it, and yet the node's certificate has to contain it. So the
- * provider names the resource that holds the address ("access_resource" in the node's choices, docs/documents.md).
+ * provider names the resource that holds the address ("access_resource" in the node's choices, docs/sdk/documents.md).
  * These resources are created first, then the certificates are made, and then everything else is created. */
 
 /* {node: key of the resource that holds its address}. New reference; NULL without memory. */

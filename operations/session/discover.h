@@ -4,7 +4,7 @@
 
 #include "operations/session/session.h"
 
-/* The answer of the provider's slot `discover`. resources: see docs/documents.md; NULL: to list what exists. New
+/* The answer of the provider's slot `discover`. resources: see docs/sdk/documents.md; NULL: to list what exists. New
  * reference. */
 json_object *provider_discover(const struct plugin *provider, void *instance,
                                const struct call_environment *environment, json_object *resources,

@@ -1,4 +1,4 @@
-/* log_request.h - which log lines plugins are asked for, see docs/documents.md */
+/* log_request.h - which log lines plugins are asked for, see docs/sdk/documents.md */
 #ifndef OPERATIONS_SESSION_LOG_REQUEST_H
 #define OPERATIONS_SESSION_LOG_REQUEST_H
 

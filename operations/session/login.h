@@ -5,7 +5,7 @@
 #include "core/loader/run.h"
 #include "operations/session/session.h"
 
-/* See "Enter" in docs/documents.md. */
+/* See "Enter" in docs/sdk/documents.md. */
 struct login_request {
     json_object *node, *words;
     const char *service, *restart;

@@ -78,7 +78,7 @@ int static_ips_check(struct session *session, json_object *holders, memories_err
             continue;
         error_set(error, MEMORIES_INTERNAL, "%s has no output \"%s\" with the address of %s",
                   json_object_get_string(key), output, node);
-        error_hint(error, "this is a defect of the provider %s; see `static_address` in docs/documents.md",
+        error_hint(error, "this is a defect of the provider %s; see `static_address` in docs/sdk/documents.md",
                    session->provider->name);
         return MEMORIES_INTERNAL;
     }

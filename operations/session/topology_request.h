@@ -20,11 +20,11 @@ json_object *session_refreshed_request(struct session *session, const char *reas
 json_object *session_topology_request_of(struct session *session, json_object *record, const char *reason,
                                          json_object *resources, memories_error **error);
 
-/* The answer of the topology's slot `status` (docs/documents.md). programs: as programs_ask returns them; NULL if the
- * caller does not judge its health. New reference. */
+/* The answer of the topology's slot `status` (docs/sdk/documents.md). programs: as programs_ask returns them; NULL if
+ * the caller does not judge its health. New reference. */
 json_object *session_topology_status(struct session *session, json_object *resources, json_object *programs,
                                      memories_error **error);
-/* How far a status goes. Each is a field of its request (docs/documents.md). */
+/* How far a status goes. Each is a field of its request (docs/sdk/documents.md). */
 enum status_depth {
     STATUS_MAY_LOG_IN = 1 << 0,
     STATUS_VERIFY = 1 << 1,

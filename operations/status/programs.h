@@ -14,8 +14,8 @@
 /* A program that does not answer so soon after its start may yet do so. */
 #define PROGRAM_STARTING_MS 20000
 
-/* An array as in docs/documents.md; empty if the provider can't tell. lines: how many of the last lines of each program
- * are wanted. whole (may be NULL): the provider's answer, which also has alerts, or NULL; a new reference, too.
+/* An array as in docs/sdk/documents.md; empty if the provider can't tell. lines: how many of the last lines of each
+ * program are wanted. whole (may be NULL): the provider's answer, which also has alerts, or NULL; a new reference, too.
  * New reference; NULL without memory. */
 json_object *programs_ask(struct session *session, json_object *resources, uint32_t lines, json_object **whole);
 /* The same for all resources on record, without lines. NULL also if the store fails. */

@@ -8,7 +8,7 @@
 /* ---- alerts.c: what nodes report of the alerts in `monitoring` ---- */
 
 /* Adds those that are raised to a status document: "alerts". raised: as the provider's slot `programs` has them
- * (docs/documents.md), or NULL. 0 or MEMORIES_NO_MEMORY. */
+ * (docs/sdk/documents.md), or NULL. 0 or MEMORIES_NO_MEMORY. */
 int alerts_put(json_object *status, json_object *raised);
 /* Adds those that an entry of "space" raises. rules: of care_alerts. */
 int alerts_put_space(json_object *status, json_object *rules, json_object *disk);
@@ -33,7 +33,7 @@ int host_changes_report(json_object *status, const char *id, json_object *progra
 /* Adds "jobs", and their warnings, to the status of a deployment that has some. They say nothing of its health. */
 int jobs_report(struct session *session, json_object *resources, json_object *status, memories_error **error);
 
-/* ---- site_status.c: the sites' certificates, as all gateways have them (docs/domains.md) ---- */
+/* ---- site_status.c: the sites' certificates, as all gateways have them (docs/operating/domains.md) ---- */
 
 /* Takes "certificates" out of the entries of gateways_ask, and returns them as one list: an item for each name where a
  * gateway tells that, with the gateway's "node" and "address". New reference. */
@@ -55,7 +55,7 @@ int path_check(struct session *session, json_object *resources, json_object *pro
 
 /* ---- members.c: what the core adds to the members of a status, so that a program can tell why one is not healthy ----
  *
- * docs/documents.md has the meaning of each field. The functions return 0 or MEMORIES_NO_MEMORY. */
+ * docs/sdk/documents.md has the meaning of each field. The functions return 0 or MEMORIES_NO_MEMORY. */
 
 /* For members that are not healthy: "reached", and "program" or "starting", by what their nodes have told of
  * `programs`. */
@@ -98,8 +98,8 @@ void unattended_say(struct session *session, json_object *before);
  *     {"node", "address", "health", "reason", "gateway", "since_ms", "message", "routes"}
  *
  * `address` is null unless the node runs. `health` and `reason` are the balancer's, as `resources` have them, and null
- * if the node is not its member. The others are the gateway's /status (docs/gateway.md), whose state is `gateway`; that
- * is "down" without an answer, and then "check_port" is "open", "closed" or "filtered". New reference.
+ * if the node is not its member. The others are the gateway's /status (docs/internals/gateway.md), whose state is
+ * `gateway`; that is "down" without an answer, and then "check_port" is "open", "closed" or "filtered". New reference.
  */
 json_object *gateways_ask(struct session *session, json_object *names, json_object *resources, memories_error **error);
 
@@ -115,14 +115,14 @@ int gateways_report(struct session *session, json_object *resources, json_object
 
 /* ---- addresses.c: connects to the addresses that clients are given, where no health check does ---- */
 
-/* The ports of the balancer, and "ports_to_check" of a topology's answer (docs/documents.md), in the
+/* The ports of the balancer, and "ports_to_check" of a topology's answer (docs/sdk/documents.md), in the
  * form of these. New reference; NULL without memory. */
 json_object *addresses_list(const struct session *session, json_object *resources, json_object *answer);
 
 /* Begins to ask the sites among these ports, which a topology's answer does not change. 0 or non-zero. */
 int addresses_begin(struct site_probe *probe, json_object *ports);
 
-/* Connects to all of these ports at the same time. Returns "address_checks" of docs/documents.md, with an entry for
+/* Connects to all of these ports at the same time. Returns "address_checks" of docs/sdk/documents.md, with an entry for
  * each port. New reference. begun: by addresses_begin, or NULL. */
 json_object *addresses_check(struct session *session, json_object *ports, struct site_probe *begun,
                              memories_error **error);

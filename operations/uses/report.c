@@ -73,7 +73,7 @@ bool uses_has_passwords(json_object *user, json_object *used)
                       uses_get(record_spec(used), "passwords"));
 }
 
-/* The label with which an account's password is derived from a token (docs/documents.md). New string, or NULL. */
+/* The label with which an account's password is derived from a token (docs/sdk/documents.md). New string, or NULL. */
 static char *label_of(json_object *account)
 {
     const char *name = json_get_string(account, "name");

@@ -110,7 +110,7 @@ static int add_history(const struct blueprint *blueprint, struct session *other,
                      JSON_BOOL("had_namesake", uses_had_namesake(other, blueprint->name)));
 }
 
-/* What the other's topology is told of this deployment (docs/documents.md). New reference; NULL without memory. */
+/* What the other's topology is told of this deployment (docs/sdk/documents.md). New reference; NULL without memory. */
 static json_object *describe_user(const struct reading *reading, struct session *other, json_object *entry)
 {
     const struct blueprint *blueprint = reading->blueprint;

@@ -1,4 +1,5 @@
-/* openings.h - the firewall's rules of a spec by which memories manages the nodes (spec.operators, docs/documents.md)
+/* openings.h - the firewall's rules of a spec by which memories manages the nodes (spec.operators,
+ * docs/sdk/documents.md)
  */
 #ifndef PLUGINS_COMMON_OPENINGS_H
 #define PLUGINS_COMMON_OPENINGS_H

@@ -6,7 +6,7 @@
 #include "sdk/kit/spec.h"
 
 #define SERVER_PORT 8000
-/* The port by which a node gets programs and files (docs/shipping.md). */
+/* The port by which a node gets programs and files (docs/internals/shipping.md). */
 #define RECEIVER_PORT SPEC_RECEIVER_PORT
 
 /* ---- Planning ---- */
@@ -101,7 +101,7 @@ struct server_health {
 /* Judges the answer to GET /healthz. */
 struct server_health server_judge(struct memories_call *call, const struct memories_http_response *response);
 
-/* ---- Which notes they are: the set SERVER_DATA_SET of docs/documents.md, "Data: lineage and revision" ---- */
+/* ---- Which notes they are: the set SERVER_DATA_SET of docs/sdk/documents.md, "Data: lineage and revision" ---- */
 
 #define SERVER_DATA_SET "notes"
 

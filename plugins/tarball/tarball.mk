@@ -1,5 +1,5 @@
 # `make dist-plugins` writes a source tarball for each plugin, even an omitted one, and `make dist-provider-aws` writes one
-# (docs/plugin-tarballs.md). The provider local has none: it needs helper programs that are installed with the core.
+# (docs/sdk/plugin-tarballs.md). The provider local has none: it needs helper programs that are installed with the core.
 EXTRA_DIST += %D%/make_tarball.py %D%/template/Makefile.am.in %D%/template/README.md.in %D%/template/configure.ac.in
 
 tarball_directory = .

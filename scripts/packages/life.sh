@@ -219,7 +219,7 @@ from_usr_local() {
 
     get install --reinstall memories
     grep -q 'another installation in /usr/local' apt.log || fail "no warning of /usr/local"
-    sed -n '/^    cd \/usr\/local$/,/^$/p' /usr/share/doc/memories/install.md | sed 's/sudo //' | sh -e
+    sed -n '/^    cd \/usr\/local$/,/^$/p' /usr/share/doc/memories/operating/install.md | sed 's/sudo //' | sh -e
     left=$(find /usr/local -ipath '*memories*')
     [ -z "$left" ] || fail "left of the last release: $left"
     hash -r

@@ -1,5 +1,5 @@
 #!/bin/sh
-# record.sh - deploys the guide's example to a booted test host, and draws the terminal as docs/first-deployment.svg
+# record.sh - deploys the guide's example to a booted test host, and draws the terminal as docs/images/first-deployment.svg
 #
 # As root, in a build directory: tests/run scripts/picture/record.sh. It needs what tests/end_to_end/examples/guide.sh does.
 . "${srcdir:-.}/tests/env.sh"
@@ -18,4 +18,4 @@ record "memories init --provider ssh --set 'hosts=[admin@web1.example.org]' --se
 record "memories deploy memories.yaml"
 wait_until 60 has_certificate
 record "curl https://shop.example.org"
-python3 "$srcdir/scripts/picture/draw.py" 110 <"$test_dir/terminal" >"$srcdir/docs/first-deployment.svg"
+python3 "$srcdir/scripts/picture/draw.py" 110 <"$test_dir/terminal" >"$srcdir/docs/images/first-deployment.svg"

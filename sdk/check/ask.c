@@ -286,7 +286,7 @@ static void on_problem(const struct schema_problem *problem, void *user_data)
 {
     const struct problems *problems = user_data;
     check_break(problems->check, RULE_DOCUMENTS, problems->slot,
-                problem->hint ? problem->hint : "docs/documents.md describes the document", "%s: %s", problem->path,
+                problem->hint ? problem->hint : "docs/sdk/documents.md describes the document", "%s: %s", problem->path,
                 problem->message);
 }
 

@@ -147,7 +147,7 @@ struct secrets *check_secrets(struct check *check, const char *deployment, json_
 /* Where they are. New string; NULL without memory. */
 char *check_secrets_directory(const struct check *check, const char *deployment);
 
-/* Requests as in docs/documents.md. New references. */
+/* Requests as in docs/sdk/documents.md. New references. */
 json_object *check_request(struct check *check, const char *deployment);
 json_object *check_plan_request(struct check *check, const char *deployment);
 

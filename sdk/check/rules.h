@@ -1,4 +1,4 @@
-/* rules.h - the names of the rules in docs/plugins.md, which failures cite */
+/* rules.h - the names of the rules in docs/sdk/plugins.md, which failures cite */
 #ifndef SDK_CHECK_RULES_H
 #define SDK_CHECK_RULES_H
 

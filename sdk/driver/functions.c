@@ -67,7 +67,7 @@ int32_t functions_init(const struct memories_host *host, struct memories_call *c
     const struct memories_kit_driver *own = memories_kit_own_driver;
     if (own->description && own->create && own->list && own->destroy)
         return MEMORIES_OK;
-    return plugin_fail(call, MEMORIES_INTERNAL, NULL, "see docs/drivers.md",
+    return plugin_fail(call, MEMORIES_INTERNAL, NULL, "see docs/sdk/drivers.md",
                        "a machine driver needs a description, and functions that create, list and delete machines");
 }
 

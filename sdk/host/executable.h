@@ -1,5 +1,5 @@
 /*
- * executable.h - makes a plugin of any program, see docs/plugins-any-language.md
+ * executable.h - makes a plugin of any program, see docs/sdk/plugins-any-language.md
  *
  * The program is started once for each call of a slot, and exchanges lines of JSON with this process. To the core,
  * the result is an isolated plugin like any other.

@@ -18,7 +18,7 @@ struct balancer_file {
 /* Replaces a member of "acme" in the plan's settings, if they order certificates. The value is borrowed. */
 void balancer_set_acme(struct balancer_setup *plan, struct spec *spec, const char *key, json_object *value);
 
-/* Gives the plan's settings the workload's health check (docs/gateway.md). The value is borrowed. */
+/* Gives the plan's settings the workload's health check (docs/internals/gateway.md). The value is borrowed. */
 void balancer_set_health(struct balancer_setup *plan, struct spec *spec, json_object *health);
 
 /* How long requests wait while nothing can serve them. */

@@ -1,4 +1,4 @@
-/* sites.h - config.network.domain, sites and acme: what balancer_plan makes of them (docs/domains.md) */
+/* sites.h - config.network.domain, sites and acme: what balancer_plan makes of them (docs/operating/domains.md) */
 #ifndef SDK_KIT_SITES_H
 #define SDK_KIT_SITES_H
 

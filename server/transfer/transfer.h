@@ -1,9 +1,9 @@
 /*
  * transfer.h - what the files of memories-transfer share
  *
- * The program reads the data of a backup (docs/formats.md), counts its notes or its workload's files, and writes them
- * as the data of another topology. Notes pass through a store in the scratch directory, so memory does not grow with
- * them. Each function returns 0, or the status of its problem.
+ * The program reads the data of a backup (docs/internals/formats.md), counts its notes or its workload's files, and
+ * writes them as the data of another topology. Notes pass through a store in the scratch directory, so memory does not
+ * grow with them. Each function returns 0, or the status of its problem.
  */
 #ifndef SERVER_TRANSFER_TRANSFER_H
 #define SERVER_TRANSFER_TRANSFER_H

@@ -571,7 +571,7 @@ wrong_schemas:
     schema: {colour: red}
     expect:
       - '#: the schema is wrong: unknown keyword `colour`'
-      - '  docs/schema.md lists the keywords'
+      - '  docs/sdk/schema.md lists the keywords'
   - name: 'unknown keyword, deep inside'
     schema: {properties: {a: {items: {anyOf: [{typ: string}]}}}}
     expect:

@@ -25,7 +25,7 @@ for language; do
     fi
     expect 0 memories-plugin check --live --timeout 300 --tap $plugin
     printf '%s\n' "$out" | sed -n '/# SKIP/!s/^ok [0-9]* - \(live-[a-z]*\):.*/\1/p' | sort >passed
-    grep -o '`live-[a-z]*`' "$srcdir/docs/plugins.md" | tr -d '`' | sort -u | diff - passed
+    grep -o '`live-[a-z]*`' "$srcdir/docs/sdk/plugins.md" | tr -d '`' | sort -u | diff - passed
     sed -n 's/^\.B live\\-/live-/p' "$srcdir/docs/man/memories-plugin.1" | sort | diff - passed
     nothing_is_left
 done

@@ -12,4 +12,4 @@ cp provider-planted/*.[ch] .
 sed s/duo/planted/g "$srcdir/tests/kit/duo/topology.c" >topology.c
 cp "$srcdir"/examples/plugins/*.c .
 export PLACE_PLUGIN="$builddir/tests/plugins/place/.libs/provider-jar.so"
-python3 "$srcdir/tests/kit/mistakes.py" "$srcdir/tests/kit/mistakes.txt" "$srcdir/docs/plugins.md"
+python3 "$srcdir/tests/kit/mistakes.py" "$srcdir/tests/kit/mistakes.txt" "$srcdir/docs/sdk/plugins.md"

@@ -10,7 +10,7 @@ install -m 755 "$srcdir/examples/plugins/provider-sheet.exec" plugins
 
 # variant [CASE] - the manual's topology, with this case of sh before its own
 variant() {
-    sed -n '/^```sh topology-idle/,/^```$/p' "$srcdir/docs/plugins-any-language.md" |
+    sed -n '/^```sh topology-idle/,/^```$/p' "$srcdir/docs/sdk/plugins-any-language.md" |
         CASE=${1:-} awk '!/^```/ { print } /^case/ { print ENVIRON["CASE"] }' >$idle
     chmod 755 $idle
 }

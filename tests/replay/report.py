@@ -1,4 +1,4 @@
-"""Reads the report of a trial (docs/trial-report.md), and names its calls as the cloud's simulator does."""
+"""Reads the report of a trial (docs/internals/trial-report.md), and names its calls as the cloud's simulator does."""
 
 import collections
 import importlib

@@ -1,5 +1,5 @@
 /*
- * memories/kit/answer.h - the answers of a topology's converge, release, act and status (docs/documents.md)
+ * memories/kit/answer.h - the answers of a topology's converge, release, act and status (docs/sdk/documents.md)
  *
  * The functions that return a document give a new reference for memories_kit_plugin_result, or NULL without memory.
  */

@@ -15,10 +15,11 @@ MEMORIES_BEGIN_DECLS
 struct memories_kit_balancer_primary {
     const char *const *targets; /* each "host:port" */
     size_t target_count;
-    int check_port;           /* where the primary alone answers the offer's check, by TLS */
-    int direct_port;          /* the default for clients where they connect to the gateways themselves */
-    json_object *check_steps; /* in place of that check: bytes to send and to expect (docs/gateway.md); borrowed */
-    bool check_tls;           /* these go by TLS */
+    int check_port;  /* where the primary alone answers the offer's check, by TLS */
+    int direct_port; /* the default for clients where they connect to the gateways themselves */
+    json_object
+        *check_steps; /* in place of that check: bytes to send and to expect (docs/internals/gateway.md); borrowed */
+    bool check_tls;   /* these go by TLS */
 };
 
 /* A TCP port of the topology that a balancer may take. */

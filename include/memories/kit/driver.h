@@ -2,7 +2,7 @@
  * memories/kit/driver.h - makes a provider of four functions that create, list, delete and switch machines
  *
  * The kit logs in to the machines, and installs the nodes as the provider ssh does. It needs plugin ABI 1.5. See
- * memories-kit-driver(3), and docs/drivers.md for the documents.
+ * memories-kit-driver(3), and docs/sdk/drivers.md for the documents.
  */
 #ifndef MEMORIES_KIT_DRIVER_H
 #define MEMORIES_KIT_DRIVER_H

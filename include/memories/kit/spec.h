@@ -1,5 +1,5 @@
 /*
- * memories/kit/spec.h - how a topology's `plan` builds its spec (docs/documents.md)
+ * memories/kit/spec.h - how a topology's `plan` builds its spec (docs/sdk/documents.md)
  *
  * A failed allocation is remembered in the struct and told by memories_kit_spec_finish, so that building reads straight
  * on.

@@ -1,7 +1,8 @@
 /*
  * compose.h - turns a Compose file into a configuration of the topology swarmed or standalone
  *
- * The specification is at github.com/compose-spec/compose-spec; docs/compose.md says what becomes of each key.
+ * The specification is at github.com/compose-spec/compose-spec; docs/operating/compose.md says what becomes of each
+ * key.
  *
  * Each part takes the keys that it understands out of the file's tree, and leaves a note on what it can't carry over.
  * Keys that are left at the end get a note too, so that none is dropped without a word. Scalars of the tree are text.

@@ -64,8 +64,8 @@ static json_object *redact_string(const char *name, json_object *string)
     return hidden ? json_object_new_string(REDACTED) : json_ref(string);
 }
 
-/* Members that contain what the programs on a node get (docs/documents.md, "Bootstrap"). There may be secrets in them,
- * even if their names do not say so. */
+/* Members that contain what the programs on a node get (docs/sdk/documents.md, "Bootstrap"). There may be secrets in
+ * them, even if their names do not say so. */
 enum given { GIVEN_NOTHING, GIVEN_VARIABLES, GIVEN_WORDS, GIVEN_CONTENT };
 
 static enum given what_is_given(const char *name, json_object *value)

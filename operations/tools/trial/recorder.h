@@ -1,5 +1,5 @@
 /*
- * recorder.h - records a provider's calls to its cloud for the report of a trial (docs/trial-report.md)
+ * recorder.h - records a provider's calls to its cloud for the report of a trial (docs/internals/trial-report.md)
  *
  * It also records the calls of the provider's slots that have caused them, so that they can be replayed without the
  * core and without nodes. All is made anonymous before it is kept.
@@ -33,7 +33,7 @@ json_object *recorder_report(struct recorder *recorder, json_object *report);
 
 /* ---- exchange.c: one request to a cloud with its reply, as a trial's report has it ---- */
 
-/* Adds to `entry` what docs/trial-report.md lists for a call, from "action" on. Not 0 without memory. */
+/* Adds to `entry` what docs/internals/trial-report.md lists for a call, from "action" on. Not 0 without memory. */
 int exchange_describe(json_object *entry, struct anonymous *anonymous, const struct memories_http_request *request,
                       const struct memories_http_response *response);
 

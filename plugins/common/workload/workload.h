@@ -81,7 +81,7 @@ int32_t static_site_expand(struct spec *spec, json_object *workload);
 /* Adds the workload's `build`, `static` and `keep` to the bootstrap's shipment, and what they need to its packages. */
 int32_t build_plan(struct spec *spec, json_object *workload, json_object *bootstrap);
 
-/* ---- images.c: programs that run in containers (docs/application/images.md) ---- */
+/* ---- images.c: programs that run in containers (docs/operating/application/images.md) ---- */
 
 /* Whether the workload or a service has a key that only a container can have. */
 bool images_are_named(json_object *workload);
@@ -93,7 +93,7 @@ int32_t images_expand(struct spec *spec, json_object *workload);
 /* For forms_expand, once `web` has its port: says which further ports lead to each container. */
 int32_t images_publish(struct spec *spec, json_object *workload);
 
-/* ---- jobs.c: the commands that a workload's node runs at set times (docs/application/jobs.md) ---- */
+/* ---- jobs.c: the commands that a workload's node runs at set times (docs/operating/application/jobs.md) ---- */
 
 /* Checks the jobs, and adds them to the shipment. workload: may be NULL. services: those that a job may name. */
 int32_t jobs_plan(struct spec *spec, json_object *workload, json_object *services, json_object *shipment);

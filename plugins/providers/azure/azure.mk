@@ -82,7 +82,7 @@ plugins_providers_azure_provider_azure_la_SOURCES =
 plugins_providers_azure_provider_azure_la_LDFLAGS = $(plugin_ldflags)
 plugins_providers_azure_provider_azure_la_LIBADD = plugins/providers/azure/libazure.la $(azure_libs)
 CLEANFILES += $(azure_json:.json=.description.c)
-EXTRA_DIST += $(azure_json) docs/providers/azure.md
+EXTRA_DIST += $(azure_json)
 
 # The custom role of the manual is what `memories doctor azure` asks about: azure_role[].
 EXTRA_DIST += docs/providers/azure-role.json

@@ -90,7 +90,7 @@ plugins_providers_gcp_provider_gcp_la_SOURCES =
 plugins_providers_gcp_provider_gcp_la_LDFLAGS = $(plugin_ldflags)
 plugins_providers_gcp_provider_gcp_la_LIBADD = plugins/providers/gcp/libgcp.la $(gcp_libs)
 CLEANFILES += $(gcp_json:.json=.description.c)
-EXTRA_DIST += $(gcp_json) docs/providers/gcp.md
+EXTRA_DIST += $(gcp_json)
 
 # The custom role of the manual is what `memories doctor gcp` asks about: gcp_role[].
 EXTRA_DIST += docs/providers/gcp-role.json

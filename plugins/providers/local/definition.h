@@ -2,7 +2,7 @@
  * definition.h - node.json, the definition of a node: what its supervisor runs, and the provider's own record of the
  * node
  *
- * docs/providers/local-node.md describes the supervisor's part. The provider adds "inputs" (without the bootstrap, with
+ * docs/internals/local-node.md describes the supervisor's part. The provider adds "inputs" (without the bootstrap, with
  * the network's addresses) and, in the bootstrap, the files that it writes before each start. A file with a secret
  * contains a reference only.
  */

@@ -74,7 +74,6 @@ plugins_providers_local_liblocal_la_CFLAGS = $(plugin_cflags)
 plugins_providers_local_provider_local_la_SOURCES =
 plugins_providers_local_provider_local_la_LDFLAGS = $(plugin_ldflags)
 plugins_providers_local_provider_local_la_LIBADD = plugins/providers/local/liblocal.la $(plugin_libs)
-EXTRA_DIST += docs/providers/local.md
 
 if WITH_LOCAL
 noinst_LTLIBRARIES += plugins/providers/local/liblocal.la

@@ -28,7 +28,7 @@ batch_slot firewall_put, firewall_read;
 
 /* ---- rules.c: a deployment's table for nft(8), which filters the ports of its listeners and no others ---- */
 
-/* The rule close_ports (docs/defaults.md). */
+/* The rule close_ports (docs/operating/defaults.md). */
 bool rules_close_ports(json_object *spec);
 
 /* spec.listeners; for a topology that has none, its bootstraps' ports in that form. New reference; NULL: no memory. */

@@ -19,7 +19,7 @@ bool sites_are_shared(json_object *spec);
 bool sites_is_outer(json_object *spec, json_object *listener);
 bool sites_is_inner(json_object *spec, json_object *listener);
 
-/* The claim, see docs/formats.md. It is the same for all hosts; NULL if the spec shares no sites. */
+/* The claim, see docs/internals/formats.md. It is the same for all hosts; NULL if the spec shares no sites. */
 int32_t sites_write_claim(struct memories_call *call, json_object *spec, json_object *choices, const char **text);
 
 /* Gives a visited host a finding for each name that another deployment has there. */

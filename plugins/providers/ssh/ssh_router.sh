@@ -8,7 +8,7 @@
 #     rival   prints who has port 80 and how to end that, if the router goes without the port
 #     retry   waits until port 80 is free, and gives it to the router
 #
-# For the first three, the caller holds the host's lock. docs/formats.md says what deployments of different versions share.
+# For the first three, the caller holds the host's lock. docs/internals/formats.md says what deployments of different versions share.
 version=4
 set -eu
 umask 077

@@ -34,7 +34,7 @@ plugins_topologies_consensus_topology_consensus_la_SOURCES =
 plugins_topologies_consensus_topology_consensus_la_LDFLAGS = $(plugin_ldflags)
 plugins_topologies_consensus_topology_consensus_la_LIBADD = plugins/topologies/consensus/libconsensus.la $(plugin_libs) $(OPENSSL_LIBS)
 CLEANFILES += $(consensus_json:.json=.description.c)
-EXTRA_DIST += $(consensus_json) docs/topologies/consensus.md
+EXTRA_DIST += $(consensus_json)
 
 if WITH_CONSENSUS
 noinst_LTLIBRARIES += plugins/topologies/consensus/libconsensus.la

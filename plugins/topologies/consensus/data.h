@@ -1,5 +1,5 @@
 /*
- * data.h - which data the members have (docs/documents.md, "Data: lineage and revision")
+ * data.h - which data the members have (docs/sdk/documents.md, "Data: lineage and revision")
  *
  * data.c compares the members with what the core has on record, and reports their copies. lineage.c tells one
  * cluster's data from another's, and verify.c finds copies that differ.

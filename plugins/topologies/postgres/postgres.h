@@ -90,7 +90,8 @@ const char *postgres_encode(struct memories_call *call, const char *text);
 #define POSTGRES_ON(cluster, node) \
     (&(struct postgresql_node){ (cluster)->call, (cluster)->request, postgres_name(node), NULL })
 const char *postgres_name(const struct node *node);
-/* Whether a rule of the defaults 1.1 applies (docs/defaults.md). document: a spec, a request of plan, or a `user`. */
+/* Whether a rule of the defaults 1.1 applies (docs/operating/defaults.md). document: a spec, a request of plan, or a
+ * `user`. */
 bool postgres_has_rule(json_object *document, const char *rule);
 /* Whether some nodes have not had their turn in an update. */
 bool postgres_is_rolling(const struct postgres *cluster);

@@ -52,7 +52,7 @@ int32_t cache_report(struct memories_call *call, json_object *request, json_obje
 /* The slot `status` with "held": saves what was written since then, as by the command backup.before. */
 int32_t cache_answer_held(struct memories_call *call);
 
-/* ---- shipment.c: a workload whose files come from the deploying machine (docs/shipping.md) ---- */
+/* ---- shipment.c: a workload whose files come from the deploying machine (docs/internals/shipping.md) ---- */
 
 bool shipment_is_wanted(json_object *workload);
 /* Refuses a workload that takes the port or the name of the receiver. */
@@ -60,14 +60,14 @@ int32_t shipment_check(struct spec *spec, json_object *workload, const int *port
 /* Adds "shipment" to a bootstrap that has its services already. */
 void shipment_add(struct spec *spec, json_object *workload, json_object *bootstrap);
 
-/* ---- containers.c: programs that run in containers (docs/application/images.md) ---- */
+/* ---- containers.c: programs that run in containers (docs/operating/application/images.md) ---- */
 
 /* Completes a bootstrap's service for this program. */
 void containers_add_service(struct spec *spec, json_object *workload, json_object *program, json_object *service);
 /* Adds to a bootstrap what its images need. */
 void containers_plan(struct spec *spec, json_object *workload, json_object *bootstrap);
 
-/* ---- overlap.c: a service whose new version starts beside the old one (docs/application/updates.md) ---- */
+/* ---- overlap.c: a service whose new version starts beside the old one (docs/operating/application/updates.md) ---- */
 
 #define OVERLAP_SLOTS 2
 
@@ -81,7 +81,7 @@ int overlap_port(json_object *spec, int port, size_t slot);
 /* When the spec has its gateway: tells the node's updater, and lets the health check reach both slots. */
 void overlap_add(struct spec *spec, json_object *bootstrap);
 
-/* ---- balancing.c: a standalone behind a load balancer (docs/load-balancer.md) ---- */
+/* ---- balancing.c: a standalone behind a load balancer (docs/operating/load-balancer.md) ---- */
 
 /* When the spec has the node, with its ports, and `health`: adds the balancer and the node's gateway. */
 int32_t balancing_plan(struct spec *spec, json_object *bootstrap, bool is_server);

@@ -20,7 +20,7 @@ plugins_topologies_standalone_topology_standalone_la_LDFLAGS = $(plugin_ldflags)
 plugins_topologies_standalone_topology_standalone_la_LIBADD = plugins/topologies/standalone/libstandalone.la \
 	plugins/common/libpostgresql.la $(plugin_libs)
 CLEANFILES += $(standalone_json:.json=.description.c)
-EXTRA_DIST += $(standalone_json) docs/topologies/standalone.md
+EXTRA_DIST += $(standalone_json)
 
 if WITH_STANDALONE
 noinst_LTLIBRARIES += plugins/topologies/standalone/libstandalone.la

@@ -92,7 +92,7 @@ plugins_topologies_swarmed_topology_swarmed_la_LDFLAGS = $(plugin_ldflags)
 plugins_topologies_swarmed_topology_swarmed_la_LIBADD = plugins/topologies/swarmed/libswarmed.la $(plugin_libs) \
 	$(OPENSSL_LIBS)
 CLEANFILES += $(swarmed_json:.json=.description.c) %D%/images/export.py.c %D%/volumes/recreate.py.c
-EXTRA_DIST += $(swarmed_json) %D%/images/export.py %D%/volumes/recreate.py docs/topologies/swarmed.md
+EXTRA_DIST += $(swarmed_json) %D%/images/export.py %D%/volumes/recreate.py
 
 if WITH_SWARMED
 noinst_LTLIBRARIES += plugins/topologies/swarmed/libswarmed.la

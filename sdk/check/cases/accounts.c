@@ -1,4 +1,4 @@
-/* accounts.c - the case for the accounts of services, which a provider promises in its choices (docs/nodes.md) */
+/* accounts.c - the case for the accounts of services, which a provider promises in its choices (docs/sdk/nodes.md) */
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "sdk/check/cases/nodes.h"

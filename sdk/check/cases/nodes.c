@@ -1,4 +1,4 @@
-/* nodes.c - cases for what topologies rely on in a provider's nodes (docs/nodes.md) */
+/* nodes.c - cases for what topologies rely on in a provider's nodes (docs/sdk/nodes.md) */
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>

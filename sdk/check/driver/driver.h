@@ -1,5 +1,5 @@
 /*
- * driver.h - what the check does for a machine driver (docs/drivers.md)
+ * driver.h - what the check does for a machine driver (docs/sdk/drivers.md)
  *
  * The kit is the same in every driver, so the cases hold the author's four functions to their contract. Machines are
  * ordered through the kit, and looked at in the list as the author gives it. Functions that return bool or a document

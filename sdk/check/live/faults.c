@@ -26,7 +26,7 @@ void live_requests(struct live *live)
     live_works(live, "after requests that have failed, and a `check` of release");
 }
 
-/* ---- The processes of a node (docs/providers/local-node.md) ------------------------------------------------------ */
+/* ---- The processes of a node (docs/internals/local-node.md) ------------------------------------------------------ */
 
 /* The process that listens at the node's socket; 0 if none does. The path to it may be too long for an address. */
 static pid_t find_supervisor(struct live *live)

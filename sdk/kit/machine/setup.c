@@ -133,7 +133,8 @@ static void add_units(const struct setup *setup, struct setup_files *list, json_
             setup_service_variables(setup->call, setup->layout, service), "0600");
 }
 
-/* Such a service is a launcher, whose command has the stand-in's behind the service's name (docs/shipping.md). */
+/* Such a service is a launcher, whose command has the stand-in's behind the service's name
+ * (docs/internals/shipping.md). */
 static bool is_stand_in(json_object *bootstrap, const char *program)
 {
     json_object *command = json_get(json_find(json_get_array(bootstrap, "services"), "name", program), "command");

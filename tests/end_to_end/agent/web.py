@@ -116,7 +116,7 @@ class Served(unittest.TestCase):
     def test_promtool_finds_nothing(self):
         metrics = self.agent.get("/metrics").body.decode()
         self.assertIn(f'memories_node_healthy{{deployment="{speaker.id}",name="speaker",node="node1"}} ', metrics)
-        with open(os.path.join(os.environ["srcdir"], "docs/agent-page.md")) as file:
+        with open(os.path.join(os.environ["srcdir"], "docs/operating/agent-page.md")) as file:
             manual = file.read()
         self.assertEqual(set(re.findall(r"# TYPE (\w+)", metrics)), set(re.findall(r"`(memories_\w+)", manual)))
         if not shutil.which("promtool"):

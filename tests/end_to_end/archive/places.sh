@@ -78,7 +78,7 @@ kept_past() {
     owner=$AWS_ACCESS_KEY_ID:$AWS_SECRET_ACCESS_KEY node=AKIAARCHIVE:restricted
     echo "s3.configure -apply -user shop-archive -access_key ${node%:*} -secret_key ${node#*:}" | weed shell -master 127.0.0.1:9333 >/dev/null
     # The manual's policy, as the bucket's: given to the user by `weed shell`, it grants nothing.
-    policy=$(sed -n "/--policy-document/,/'\$/{s/.*--policy-document//; s/'//; s/BUCKET/bucket/g; p}" "$srcdir/docs/archive.md")
+    policy=$(sed -n "/--policy-document/,/'\$/{s/.*--policy-document//; s/'//; s/BUCKET/bucket/g; p}" "$srcdir/docs/operating/archive.md")
     s3_as "$owner" PUT '?policy=' "$(echo "$policy" | jq '.Statement[].Principal = "arn:aws:iam::*:user/shop-archive"')"
     wait_until 20 s3_as $node GET '' >/dev/null
     set_versioning "$owner" Enabled

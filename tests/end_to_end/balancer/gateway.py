@@ -1,4 +1,4 @@
-"""memories-gateway with the real HAProxy, as docs/gateway.md describes it."""
+"""memories-gateway with the real HAProxy, as docs/internals/gateway.md describes it."""
 import contextlib
 import glob
 import http.client

@@ -1,4 +1,4 @@
-"""The sites of memories-gateway with the real HAProxy, as docs/gateway.md describes them."""
+"""The sites of memories-gateway with the real HAProxy, as docs/internals/gateway.md describes them."""
 import functools
 import glob
 import http.client

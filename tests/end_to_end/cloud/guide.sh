@@ -1,5 +1,5 @@
 #!/bin/sh
-# guide.sh - the configuration in docs/cloud.md works on the simulator of AWS, and the state directory moves as in docs/team.md
+# guide.sh - the configuration in docs/operating/cloud.md works on the simulator of AWS, and the state directory moves as in docs/operating/team.md
 . "${srcdir:-.}/tests/env.sh"
 . "$srcdir/tests/end_to_end/lib/aws.sh"
 . "$srcdir/tests/end_to_end/lib/guide.sh"
@@ -8,7 +8,7 @@ aws_machines
 refuse_logins # these machines have no sshd
 start_aws
 mkdir "$test_dir/work"
-follow_guide docs/cloud.md 0
+follow_guide docs/operating/cloud.md 0
 equal "$(memories validate notes.yaml)" "notes.yaml: valid (standalone on aws)"
 expect 0 memories plan notes.yaml
 expect 0 memories deploy notes.yaml

@@ -1,5 +1,5 @@
 #!/bin/sh
-# team.sh - docs/team.md does what it says of a shared account: who acts is on record, and a second change is refused
+# team.sh - docs/operating/team.md does what it says of a shared account: who acts is on record, and a second change is refused
 . "${srcdir:-.}/tests/env.sh"
 . "$srcdir/tests/end_to_end/lib/guide.sh"
 for program in jq python3 redis-server; do command -v $program >/dev/null || skip "$program is not installed"; done
@@ -9,7 +9,7 @@ cp -R "$srcdir/examples/application" "$test_dir/work"
 chmod -R u+w "$test_dir/work"
 # The page's updates need not be watched for ten seconds.
 sed -i "s,^config:,&\n  update: {watch_s: 0}," "$test_dir/work/memories.yaml"
-follow_guide docs/team.md 8
+follow_guide docs/operating/team.md 8
 expect 0 memories events shop
 contains "$out" "ann as $account@$(uname -n)"
 

@@ -1,5 +1,5 @@
 #!/bin/sh
-# embedding.sh - the programs in docs/first-program.md and memories(3) are complete: they compile as they stand, and do what is said;
+# embedding.sh - the programs in docs/sdk/first-program.md and memories(3) are complete: they compile as they stand, and do what is said;
 # and a program that loads the library while it runs stays as it was
 . "${srcdir:-.}/tests/env.sh"
 . "$srcdir/tests/end_to_end/lib/guide.sh"
@@ -13,7 +13,7 @@ cc() {
 export PKG_CONFIG_PATH="$builddir/core${PKG_CONFIG_PATH:+:$PKG_CONFIG_PATH}"
 
 cd "$test_dir"
-follow_page docs/first-program.md 2
+follow_page docs/sdk/first-program.md 2
 contains "$out" '90 %'
 expect 2 "$test_dir/site"
 expect 1 "$test_dir/site" nothing.yaml

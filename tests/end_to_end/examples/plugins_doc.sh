@@ -1,5 +1,5 @@
 #!/bin/sh
-# plugins_doc.sh - docs/first-plugin.md and plugins.md do what they say: examples are compiled, commands typed, their output compared
+# plugins_doc.sh - docs/sdk/first-plugin.md and plugins.md do what they say: examples are compiled, commands typed, their output compared
 . "${srcdir:-.}/tests/env.sh"
 . "$srcdir/tests/end_to_end/lib/guide.sh"
 for tool in make pkg-config; do
@@ -20,8 +20,8 @@ export PKG_CONFIG_PATH="$test_dir/pkgconfig${PKG_CONFIG_PATH:+:$PKG_CONFIG_PATH}
 pkg-config --exists json-c || skip "pkg-config does not find json-c"
 
 cp "$srcdir"/examples/plugins/*.c "$test_dir/work"
-follow_guide docs/first-plugin.md 8
-follow_page docs/plugins.md 24
+follow_guide docs/sdk/first-plugin.md 8
+follow_page docs/sdk/plugins.md 24
 equal "$(memories list --json)" '[]'
 [ ! -e "$MEMORIES_STATE_DIR/paper" ] || equal "$(ls "$MEMORIES_STATE_DIR/paper")" ''
 

@@ -1,5 +1,5 @@
 #!/bin/sh
-# production.sh - a Django site with shared state and an archive moves to a database with failover, by docs/postgres/moving.md
+# production.sh - a Django site with shared state and an archive moves to a database with failover, by docs/topologies/postgres/moving.md
 #
 # With MEMORIES_TEST_PACKAGES=DIRECTORY, memories is that of the Debian packages there.
 . "${srcdir:-.}/tests/env.sh"
@@ -37,7 +37,7 @@ begin_orders tea
 nothing_lost "before the move"
 
 echo "the database moves, under load"
-open_guide docs/postgres/moving.md
+open_guide docs/topologies/postgres/moving.md
 follow_to db.yaml
 begin_orders milk
 follow_to workload.database=null

@@ -11,7 +11,7 @@ follow_in() (
     echo "followed $2"
 )
 
-follow_first_plugin() { follow_in plugin docs/first-plugin.md 8; }
-follow_first_program() { follow_in program docs/first-program.md 2; }
+follow_first_plugin() { follow_in plugin docs/sdk/first-plugin.md 8; }
+follow_first_program() { follow_in program docs/sdk/first-program.md 2; }
 # After follow_first_program, whose files it builds.
-follow_cmake_and_meson() { follow_in program docs/cmake-meson.md 2; }
+follow_cmake_and_meson() { follow_in program docs/sdk/cmake-meson.md 2; }

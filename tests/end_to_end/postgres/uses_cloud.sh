@@ -1,5 +1,5 @@
 #!/bin/sh
-# uses_cloud.sh [CLOUD] - the recipe of docs/postgres/applications.md: the database's firewall follows the application
+# uses_cloud.sh [CLOUD] - the recipe of docs/topologies/postgres/applications.md: the database's firewall follows the application
 . "${srcdir:-.}/tests/env.sh"
 cloud=${1:-aws}
 # shellcheck source=tests/end_to_end/lib/aws.sh
@@ -15,7 +15,7 @@ cloud_seen_as 203.0.113.1
 cd "$test_dir" || exit 1
 
 for file in db.yaml shop.yaml; do
-    sed -n "/^    # $file/,/^\$/s/^    //p" "$srcdir/docs/postgres/applications.md" |
+    sed -n "/^    # $file/,/^\$/s/^    //p" "$srcdir/docs/topologies/postgres/applications.md" |
         sed 's/uses: .db./uses: [{name: db, database: app}]/' >$file # where this machine sees its rows
     expect 0 memories deploy $file --provider "$cloud" --set "region=$cloud_region"
 done

@@ -1,4 +1,4 @@
-"""The examples of docs/server.md, in their order, print what stands below each."""
+"""The examples of docs/server/README.md, in their order, print what stands below each."""
 import json
 import re
 import string
@@ -8,7 +8,7 @@ import urllib.parse
 
 from client_tools import Gateway, check_examples, read_document
 
-MANUAL = read_document("server.md")
+MANUAL = read_document("server/README.md")
 
 
 class Manual(unittest.TestCase):

@@ -1,5 +1,5 @@
 #!/bin/sh
-# manual.sh - the examples of docs/server.md work
+# manual.sh - the examples of docs/server/README.md work
 . "${srcdir:-.}/tests/env.sh"
 . "$srcdir/tests/end_to_end/server/clients/find.sh"
 need_gateway

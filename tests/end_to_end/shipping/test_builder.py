@@ -1,4 +1,4 @@
-"""A swarm's builder, as docs/shipping.md describes it; builder.sh runs this."""
+"""A swarm's builder, as docs/internals/shipping.md describes it; builder.sh runs this."""
 import base64
 import fcntl
 import io

@@ -1,4 +1,4 @@
-"""Jobs and one-off commands on a node, as docs/application/jobs.md describes them; test_receiver.py runs this."""
+"""Jobs and one-off commands on a node (docs/operating/application/jobs.md); test_receiver.py runs this."""
 import json
 import os
 import pwd

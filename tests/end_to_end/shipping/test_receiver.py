@@ -1,4 +1,4 @@
-"""The receiver and its launchers as docs/shipping.md describes them; receiver.sh runs this."""
+"""The receiver and its launchers as docs/internals/shipping.md describes them; receiver.sh runs this."""
 import gzip
 import hashlib
 import json

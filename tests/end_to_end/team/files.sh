@@ -147,8 +147,8 @@ expect 0 job show site
 equal "$(keys job)" "$former_keys"
 gone site
 
-echo "the workflow of docs/team.md deploys, and then updates"
-sed -n '/^ *run: |$/,/^ *exit 5$/{/run:/d;s/shop/site/;p}' "$srcdir/docs/team.md" >step
+echo "the workflow of docs/operating/team.md deploys, and then updates"
+sed -n '/^ *run: |$/,/^ *exit 5$/{/run:/d;s/shop/site/;p}' "$srcdir/docs/operating/team.md" >step
 # shellcheck disable=SC2016 # for the step's shell, whose first update finds the deployment busy
 sed -i '1i sleep() { :; }; memories() { [ "$1" != update ] || [ -e busy ] || { : >busy; return 5; }; command memories "$@"; }' step
 cp site.yaml memories.yaml

@@ -61,7 +61,7 @@ int32_t bucket_read_part(const struct bucket_call *bucket, const struct bucket_o
  * ---- Unfinished uploads ----
  *
  * A service does not tell which program an upload belongs to. So where they do not expire, each of ours has a note
- * while it lasts (docs/formats.md), by which a later one aborts it. No upload fails for a note's sake.
+ * while it lasts (docs/internals/formats.md), by which a later one aborts it. No upload fails for a note's sake.
  */
 
 static struct bucket_request note_request(const struct bucket_call *bucket, enum bucket_verb verb, const char *mark)

@@ -1,5 +1,5 @@
 /*
- * discovery.h - the slot `discover` of a cloud's provider (docs/documents.md)
+ * discovery.h - the slot `discover` of a cloud's provider (docs/sdk/documents.md)
  *
  * It finds the objects of deployments by their marks, without a record. When it is asked about resources that were
  * found like this, it tells which of their inputs differ from the objects, and the secrets in their machines' user

@@ -1,5 +1,5 @@
 /*
- * successors.h - `prepare` for the reasons "successors" and "adopt" (docs/documents.md, "Before a replacement")
+ * successors.h - `prepare` for the reasons "successors" and "adopt" (docs/sdk/documents.md, "Before a replacement")
  *
  * Both have the recorded choices and no spec. What a cloud has to be asked is in its struct successor_terms.
  */

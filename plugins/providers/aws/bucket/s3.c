@@ -164,7 +164,8 @@ static int32_t compose(struct cloud *cloud, struct memories_call *call, struct b
 
 /* ---- Reading ---- */
 
-#define PERMISSION_HINT "docs/team/places.md lists the permissions that are needed; who is asking: memories doctor aws"
+#define PERMISSION_HINT \
+    "docs/operating/team/places.md lists the permissions that are needed; who is asking: memories doctor aws"
 #define CREDENTIALS_HINT \
     "check the credentials; ?profile=NAME in the address gives the bucket others than the nodes have"
 #define REGION_HINT "name the bucket's region in the address: ?region=NAME"
@@ -195,7 +196,7 @@ static const struct {
     { "NoSuchBucket", MEMORIES_NOT_FOUND,
       "create the bucket (aws s3 mb s3://NAME); for a service other than AWS, add ?endpoint=https://HOST to "
       "the address, or set AWS_ENDPOINT_URL_S3" },
-    { "NotImplemented", MEMORIES_UNSUPPORTED, "docs/team/places.md says what a service has to support" },
+    { "NotImplemented", MEMORIES_UNSUPPORTED, "docs/operating/team/places.md says what a service has to support" },
 };
 
 /* A bare 404 may be a proxy's, so only S3's own word counts. The response to HEAD has none. */

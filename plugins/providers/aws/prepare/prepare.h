@@ -1,7 +1,7 @@
 /*
  * prepare.h - the preflight: what is available, in which zones, and at which addresses
  *
- * Its choices, as they are recorded (docs/documents.md):
+ * Its choices, as they are recorded (docs/sdk/documents.md):
  *
  *     {"home": {"account", "region", "partition"}, "system",
  *      "images": {"x86_64": {"id", "asked", "root_device", "size": the least for its disk, in GB,

@@ -1,7 +1,7 @@
 /*
  * prepare.h - the preflight: what is available, in which zones, and at which addresses
  *
- * Its choices, as they are recorded (docs/documents.md):
+ * Its choices, as they are recorded (docs/sdk/documents.md):
  *
  *     {"home": {"subscription", "group", "region", "existing": true when the group was there before},
  *      "images": {"x86_64": {"reference": as Azure takes it, "size": the least for its disk, in GB, "asked"}}, of nodes

@@ -1,7 +1,7 @@
 /*
  * prepare.h - the preflight: what is available, in which zones, and at which addresses
  *
- * Its choices, as they are recorded (docs/documents.md):
+ * Its choices, as they are recorded (docs/sdk/documents.md):
  *
  *     {"home": {"project", "region"},
  *      "images": {"x86_64": {"id": path, "size": the least for its disk, in GB, "asked": what was asked for}}, of nodes

@@ -213,7 +213,7 @@ static int add_service(json_object *services)
     return failed;
 }
 
-/* node.json, as docs/providers/local-node.md has it. NULL: no memory. */
+/* node.json, as docs/internals/local-node.md has it. NULL: no memory. */
 static json_object *define(const struct balancer *balancer)
 {
     struct fabric_names names;

@@ -1,4 +1,4 @@
-/* definition.c - node.json as the supervisor uses it (docs/providers/local-node.md) */
+/* definition.c - node.json as the supervisor uses it (docs/internals/local-node.md) */
 #include "plugins/providers/local/node/definition.h"
 
 #include <ctype.h>

@@ -1,4 +1,4 @@
-/* definition.h - node.json as the supervisor uses it (docs/providers/local-node.md) */
+/* definition.h - node.json as the supervisor uses it (docs/internals/local-node.md) */
 #ifndef LOCAL_NODE_DEFINITION_H
 #define LOCAL_NODE_DEFINITION_H
 

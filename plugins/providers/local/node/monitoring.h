@@ -1,4 +1,4 @@
-/* monitoring.h - what is watched on a node: alerts, and how old its logs become (docs/providers/local-node.md) */
+/* monitoring.h - what is watched on a node: alerts, and how old its logs become (docs/internals/local-node.md) */
 #ifndef LOCAL_NODE_MONITORING_H
 #define LOCAL_NODE_MONITORING_H
 
@@ -48,7 +48,7 @@ void monitoring_judge(struct monitoring *monitoring, const struct node_sample *s
 /* The raised alerts, for the supervisor's status. NULL: no memory. */
 json_object *monitoring_describe(const struct monitoring *monitoring);
 
-/* ---- metrics.c: measures a node and writes the samples (docs/providers/local-node.md) ---- */
+/* ---- metrics.c: measures a node and writes the samples (docs/internals/local-node.md) ---- */
 
 /* ---- connections.c: network traffic of a node that shares the machine's network ----
  *

@@ -5,7 +5,7 @@
  * after the process that has started it has ended:
  *
  *     DIRECTORY/            0700, made by the provider, as are the four directories below
- *         node.json         0600, what to run; written by the provider before each start (docs/providers/local-node.md)
+ *         node.json         0600, what to run; written by the provider before each start (docs/internals/local-node.md)
  *         config/           files of the bootstrap, keys among them; written by the provider
  *         data/             HOME and working directory of the services
  *         log/              SERVICE.log, SERVICE.log.1 …; commands.log; supervisor.log

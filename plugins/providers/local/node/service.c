@@ -209,8 +209,8 @@ static bool is_halted(pid_t pid)
            processes_have_halted(pid);
 }
 
-/* The process is still `receiver.py launch CONFIGURATION NAME` (docs/shipping.md). With further words it runs a
- * stand-in, of which the topology judges. */
+/* The process is still `receiver.py launch CONFIGURATION NAME` (docs/internals/shipping.md). With further words it runs
+ * a stand-in, of which the topology judges. */
 static bool is_launcher(pid_t pid)
 {
     static const char mark[] = "/shipping/receiver.py\0launch";

@@ -1,4 +1,5 @@
-/* gateway_reports.c - what the gateways tell of themselves and of their targets (GET /status in docs/gateway.md) */
+/* gateway_reports.c - what the gateways tell of themselves and of their targets (GET /status in
+ * docs/internals/gateway.md) */
 #include <string.h>
 
 #include "common/base/array.h"

@@ -1,8 +1,8 @@
 /*
  * gateways.c - the service memories-gateway in the swarm: its definition, its nodes, and its ports
  *
- * It has a task on each node with LABEL_GATEWAY. A task that is told to end drains first (docs/gateway.md), so Docker's
- * own ways to end one lose no request.
+ * It has a task on each node with LABEL_GATEWAY. A task that is told to end drains first (docs/internals/gateway.md),
+ * so Docker's own ways to end one lose no request.
  */
 
 #include "plugins/topologies/swarmed/gateways/gateways.h"

@@ -1,7 +1,7 @@
 /*
  * layers.c - what is in the layers of the images that memories builds: the worker's programs, and the user's bundles
  *
- * docs/formats.md has the format of a bundle's manifest.
+ * docs/internals/formats.md has the format of a bundle's manifest.
  */
 #include <errno.h>
 #include <fts.h>

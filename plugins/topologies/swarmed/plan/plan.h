@@ -37,8 +37,9 @@ int32_t plan_files(struct spec *spec, json_object *asked, size_t index, json_obj
 /* Gives it one of Docker's secrets that only its owner can read, and returns that. */
 json_object *plan_secret(struct spec *spec, json_object *service, const char *path, const char *content);
 
-/* image_port.c: a service of the spec has this member if its image decides its port (docs/application/images.md).
- * The builder pins that port among the "tools"; the first function does so for an archive. Non-zero: no memory. */
+/* image_port.c: a service of the spec has this member if its image decides its port
+ * (docs/operating/application/images.md). The builder pins that port among the "tools"; the first function does so for
+ * an archive. Non-zero: no memory. */
 #define IMAGE_PORT "image_port"
 int ports_pin_archive(json_object *service, json_object *configuration, json_object *result);
 bool ports_await_builder(struct swarm *swarm);

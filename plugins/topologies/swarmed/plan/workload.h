@@ -1,5 +1,5 @@
 /*
- * workload.h - plans config.workload on a swarm (docs/application/swarm.md)
+ * workload.h - plans config.workload on a swarm (docs/operating/application/swarm.md)
  *
  * Each program becomes an entry of config.services, which plan_services.c then checks and writes out like the user's
  * own. One manager, the builder, gets a shipment: it builds the image, runs the jobs, and has the files that last.

@@ -2,7 +2,7 @@
  * server_copies.c - which notes the tasks of the server have, and what may become of them
  *
  * memories-db begins no store by itself, and a task of memories-api drops no notes by itself. One order lets them do
- * both. docs/documents.md, "Data: lineage and revision", says when it may be given.
+ * both. docs/sdk/documents.md, "Data: lineage and revision", says when it may be given.
  */
 #include "common/base/cleanup.h"
 #include "common/base/json.h"

@@ -1,8 +1,8 @@
 /*
  * release_command.c - when the release command runs, and what its outcome means
  *
- * The rules are those of a standalone: docs/application/migrations.md. An outcome is recorded in the history before its
- * job is removed. A job that has failed stays until the next command, so that its output can be read.
+ * The rules are those of a standalone: docs/operating/application/migrations.md. An outcome is recorded in the history
+ * before its job is removed. A job that has failed stays until the next command, so that its output can be read.
  */
 #include <string.h>
 #include <sys/param.h>

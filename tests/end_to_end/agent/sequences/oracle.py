@@ -13,7 +13,7 @@ from machine import marks_below, marks_in_file
 from watch import Passes, trace
 
 BACKUP_EVERY_S = 15 * 60
-# docs/agent.md: a status may be unknown for ten minutes, and then unhealthy for five.
+# docs/operating/agent.md: a status may be unknown for ten minutes, and then unhealthy for five.
 STATED_S = 15 * 60 + 2 * watch.PASS_S
 # Programs, their checks and their timeouts keep real time. They get so much of it before the stated time begins.
 REAL_GRACE_S = 60

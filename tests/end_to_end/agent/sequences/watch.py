@@ -12,7 +12,7 @@ from typing import Any
 from basics import PATIENCE_S, TROUBLE, exchange
 
 WEBHOOK_PORT, METRICS_PORT = 9469, 9470
-PASS_S = 30  # docs/agent.md
+PASS_S = 30  # docs/operating/agent.md
 BEGAN = time.monotonic()
 
 

@@ -1,5 +1,5 @@
 /* test_optional_members.c - what plugins tell the core of firewalls, addresses, logins, containers and their groups of
- * nodes (docs/documents.md): with values of their own, without them, and with wrong ones */
+ * nodes (docs/sdk/documents.md): with values of their own, without them, and with wrong ones */
 #include <openssl/pem.h>
 #include <openssl/x509v3.h>
 #include <stdlib.h>

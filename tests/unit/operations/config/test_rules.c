@@ -20,7 +20,7 @@ START_TEST(the_manual_has_exactly_the_table)
     AUTO_FREE char *rows = buffer_take(&table);
 
     size_t bytes;
-    AUTO_FREE char *path = text_format("%s/docs/defaults.md", getenv("srcdir") ? getenv("srcdir") : ".");
+    AUTO_FREE char *path = text_format("%s/docs/operating/defaults.md", getenv("srcdir") ? getenv("srcdir") : ".");
     AUTO_FREE char *page = file_read(path, 1 << 20, &bytes, NULL);
     ck_assert_ptr_nonnull(page);
     if (!strstr(page, rows)) {

@@ -167,7 +167,7 @@ START_TEST(a_read_takes_three_round_trips_at_most)
 }
 END_TEST
 
-/* The objects were made by another program, as docs/formats.md describes them. */
+/* The objects were made by another program, as docs/internals/formats.md describes them. */
 START_TEST(format_1_stays_readable)
 {
     AUTO_FREE char *file = text_format("%s/tests/data/shared-state-1.json", getenv("srcdir") ? getenv("srcdir") : ".");
