@@ -25,8 +25,11 @@ FLAG_FUNCTIONS = {"COMMON_FLAG": "common_flags", "OWN_FLAG": "own_flags"}
 
 class Option(NamedTuple):
     name: str
+    letter: Optional[str]
+    argument: Optional[str]
     help: str
     commands: list[str]
+    scope: Optional[str]  # such as SCOPE_COMMON, for an option without `commands`
     keyword: Optional[str]  # None: Python has none
     flag_function: Optional[str]
     flag: Optional[str]
@@ -39,14 +42,17 @@ class Option(NamedTuple):
 
 def parse_option(row: str) -> Option:
     row = re.sub(r'"\n +"', "", row)  # joins adjacent string literals
-    head = re.match(rf"\w+,\s+({STRING}),\s+\S+,\s+(?:{STRING}|NULL),\s+\w+,\s+({STRING}),", row)
+    head = re.match(rf"\w+,\s+({STRING}),\s+(?:0|'(.)'),\s+(?:({STRING})|NULL),\s+\w+,\s+({STRING}),", row)
     if not head:
         sys.exit(f"options.def: the row {row.partition(',')[0]} does not have the form given at the top of the file")
 
-    name, help_text = map(json.loads, head.groups())
+    name, letter, help_text = json.loads(head[1]), head[2], json.loads(head[4])
+    argument = json.loads(head[3]) if head[3] else None
+    scope = re.search(r"\.scope = (\w+)", row)
     traits = {key: json.loads(value) for key, value in re.findall(rf"\.(\w+) = ({STRING})", row)}
     keyword = traits.get("keyword", name.replace("-", "_")) or None
-    option = Option(name, help_text, traits.get("commands", "").split(), keyword, None, None)
+    option = Option(name, letter, argument, help_text, traits.get("commands", "").split(), scope[1] if scope else None,
+                    keyword, None, None)
 
     # A keyword with another name has another meaning too, like `wait` for --no-wait. Its method sets the flag.
     flag = re.search(r"(\w+_FLAG)\(MEMORIES_(\w+)\)", row)

@@ -34,6 +34,29 @@ $tells" "memories-$command.1:
 $has"
 done
 
+if type python3 >/dev/null 2>&1; then
+    generator=scripts/generate_man_options.py
+    python3 -B "$srcdir/$generator" --check || fail "the options in the man pages are out of date"
+
+    # A new option makes the check fail, until the generator has run.
+    copy=$test_dir/copy
+    mkdir "$copy"
+    tar -C "$srcdir" -cf - "$generator" scripts/roff.py sdk/python/generate_options.py common/product/options.def \
+        cli/commands.c docs/man | tar -C "$copy" -xf -
+    chmod -R u+w "$copy"
+    cat >>"$copy/common/product/options.def" <<'END'
+DECLARE_OPTION(GENTLY, "gently", 'g', "N", WORDS_NONE, "wait N times as long as --timeout", .commands = "heal")
+END
+    expect 1 python3 -B "$copy/$generator" --check
+    contains "$err" "memories-heal.1 is out of date"
+    expect 0 python3 -B "$copy/$generator"
+    equal "$out" "updated docs/man/memories-heal.1"
+    contains "$(cat "$copy/docs/man/memories-heal.1")" '\fB\-g\fR, \fB\-\-gently\fR \fIN\fR
+Wait \fIN\fR times as long as \fB\-\-timeout\fR.'
+else
+    skip_part "python3 is not here to check the generated options"
+fi
+
 for code in 0 1 2 3 4 5 6; do
     contains "$(page memories.1)" ".B $code"
 done
