@@ -61,12 +61,12 @@ print_steps() {
             if (!seen[next_step]++) { printf "    %-48s %6.1f s\n", step, $1 - since; step = next_step; since = $1 }
         }
         BEGIN { step = "checks, packages, accounts and units" }
-        /bringing node1 its files/ { begin("upload") }
+        /sending files to node1/ { begin("upload") }
         /running the build/ { begin("build: venv, pip, static files") }
         /running command/ { begin("commands") }
         /running the start of the database/ { begin("database") }
         /running the release command/ { begin("migrations") }
-        /waiting until it works/ { begin("start and health checks") }
+        /waiting until the deployment is healthy/ { begin("start and health checks") }
         END { begin("") }'
 }
 

@@ -36,16 +36,16 @@ static char *default_state_dir(memories_error **error)
     if (!home)
         home = own_home;
     if (!home) {
-        error_set(error, MEMORIES_FAILED, "no place for the state directory: HOME is not set");
-        error_hint(error, "set MEMORIES_STATE_DIR to a directory of yours");
+        error_set(error, MEMORIES_FAILED, "can't locate the state directory: HOME is not set");
+        error_hint(error, "set MEMORIES_STATE_DIR to a directory that you own");
         return NULL;
     }
     if (*home != '/') { /* each working directory would have records of its own */
-        error_set(error, MEMORIES_INVALID, "no place for the state directory: HOME is \"%s\", not an absolute path",
+        error_set(error, MEMORIES_INVALID, "can't locate the state directory: HOME is \"%s\", not an absolute path",
                   home);
         error_hint(error,
-                   "correct HOME, or set MEMORIES_STATE_DIR to a directory of yours; earlier versions have kept "
-                   "records in %s/.local/state/memories, below the directory where they were run",
+                   "correct HOME, or set MEMORIES_STATE_DIR to a directory that you own; earlier versions stored "
+                   "their records in %s/.local/state/memories, below the directory where they were run",
                    home);
         return NULL;
     }
@@ -74,7 +74,7 @@ static int read_seconds(const char *name, int64_t *ms, memories_error **error)
         return 0;
     error_set(error, MEMORIES_INVALID, "\"%s\" is not a number of seconds from 1 to %d", text, SECONDS_MAX);
     error_where(error, "%s", name);
-    error_hint(error, "unset it to wait as long as the provider thinks fit");
+    error_hint(error, "unset the variable to use the provider's default timeout");
     return MEMORIES_INVALID;
 }
 
@@ -84,8 +84,9 @@ static int refuse_address(const char *state_dir, memories_error **error)
     if (!path_is_address(state_dir) || access(state_dir, F_OK) == 0)
         return 0;
     return error_with_hint(error, MEMORIES_INVALID,
-                           "give --state-dir or MEMORIES_STATE_DIR a path; if it is one, write ./ before it",
-                           "the state directory has to be on this machine, but its name is an address");
+                           "set --state-dir or MEMORIES_STATE_DIR to a local path; if the value is a local path, put "
+                           "./ before it",
+                           "the state directory must be on this machine, but its name looks like a URL");
 }
 
 memories_context *memories_context_new(const struct memories_context_options *options, memories_error **error)

@@ -50,7 +50,8 @@ static json_object *find_secrets(memories_context *context, json_object *record,
         return schema_secrets(schema, config) ?: error_null(error);
     }
 
-    AUTO_FREE char *warning = text_format("every string is hidden, since any may be a secret: %s", missing->message);
+    AUTO_FREE char *warning =
+        text_format("all string values are hidden, because any of them may be a secret: %s", missing->message);
     context_say(context, MEMORIES_EVENT_WARNING, record_id(record), NULL, warning);
 
     AUTO_JSON json_object *texts = json_object_new_array();
@@ -189,11 +190,12 @@ static void refuse(struct filling *filling, const char *id, bool is_gone)
 {
     memories_error *one = NULL;
     error_set(&one, MEMORIES_INVALID,
-              is_gone ? "this stands for a value of %s, which is not on record here"
-                      : "this stands for a value that %s no longer has",
+              is_gone ? "this is a placeholder for a value of %s, but that deployment is not recorded on this machine"
+                      : "this is a placeholder for a value that %s no longer has",
               id);
     error_where(&one, "%s", filling->path.data);
-    error_hint(&one, "write the value in its place, or secret:NAME, and give that with --secret NAME=FILE");
+    error_hint(&one, "replace the placeholder with the value, or with secret:NAME, and provide that secret with "
+                     "--secret NAME=FILE");
     error_chain(&filling->wrong, one);
 }
 

@@ -30,10 +30,10 @@ static int add_question(struct session *session, json_object *recorded, const ch
 {
     json_object *wanted = find_disk(session, record_resources(session->record), node);
     if (!wanted || !json_get_bool(session->provider->description, "adopts_disks", false))
-        return error_with_hint(error, MEMORIES_UNSUPPORTED, "bring data back from a backup: memories restore ID FILE",
-                               "%s of %s has no data disk that another one could replace", node, session->id);
+        return error_with_hint(error, MEMORIES_UNSUPPORTED, "restore the data from a backup: memories restore ID FILE",
+                               "%s of %s has no data disk to replace", node, session->id);
     if (json_has_string(pending_get(session->record, PENDING_REPLACING), node))
-        return error_with_hint(error, MEMORIES_CONFLICT, "first finish what was begun: memories resume ID",
+        return error_with_hint(error, MEMORIES_CONFLICT, "first finish the interrupted operation: memories resume ID",
                                "%s of %s is being replaced", node, session->id);
 
     json_object *outputs = resource_outputs(find_machine(session, recorded, node));
@@ -111,7 +111,7 @@ json_object *adoption_begin(struct session *session, json_object *disks, memorie
     json_each_member(disks, node, given) {
         json_object *outputs = json_get_object(json_get(answer, "disks"), node);
         if (!outputs || !choices) {
-            error_set(error, MEMORIES_INTERNAL, "provider %s: prepare gave no disk for %s, or no choices",
+            error_set(error, MEMORIES_INTERNAL, "provider %s: `prepare` returned no disk for %s, or no choices",
                       session->provider->name, node);
             return NULL;
         }
@@ -133,5 +133,5 @@ void adoption_undo(struct session *session, json_object *adoption)
     session_mark_stale(session);
     if (store_resource_adopt(session->store, session->id, session->lease->fence, json_get(adoption, "former"), NULL))
         session_printf(session, MEMORIES_EVENT_WARNING, "adopt",
-                       "the disk stays adopted, so the next update gives it to the node");
+                       "the disk remains adopted, so the next update attaches it to the node");
 }

@@ -123,7 +123,7 @@ int member_list_ask(struct session *session, const struct update *update, json_o
         /* The node may have left the cluster already, and can't come back with the data that it has. */
         error_set(error, MEMORIES_CONFLICT, "no node can join %s before the replacement of %s is finished", session->id,
                   json_string_at(replacing, 0));
-        error_hint(error, "finish it with: memories resume %s", session->id);
+        error_hint(error, "finish the replacement with: memories resume %s", session->id);
         return MEMORIES_CONFLICT;
     }
     AUTO_JSON json_object *answer = NULL;

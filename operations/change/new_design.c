@@ -39,8 +39,11 @@ static int check_nodes(struct session *session, json_object *before, json_object
         redesign_count_staying(before, after) == redesign_count_nodes(after))
         return 0;
     if (!session->topology->ops.topology.release) {
-        error_set(error, MEMORIES_UNSUPPORTED, "the new configuration has other nodes than %s", session->id);
-        error_hint(error, "topology %s changes nodes in place; deploy the new configuration beside it instead",
+        error_set(error, MEMORIES_UNSUPPORTED, "the new configuration has a different set of nodes than %s",
+                  session->id);
+        error_hint(error,
+                   "topology %s only changes existing nodes in place; deploy the new configuration as a "
+                   "separate deployment instead",
                    session->topology->name);
         return MEMORIES_UNSUPPORTED;
     }

@@ -78,12 +78,15 @@ static int hold_up(struct session *used, const char *user, const char *why, bool
         return MEMORIES_TIMEOUT;
 
     if (cuts_off && !atomic_load(&used->context->cancel)) {
-        session_printf(used, MEMORIES_EVENT_WARNING, "rotate", "%s is cut off until it is updated: %s", user, why);
+        session_printf(used, MEMORIES_EVENT_WARNING, "rotate", "%s can't connect until it is updated: %s", user, why);
         return 0;
     }
-    error_set(error, MEMORIES_CONFLICT, "%s has not got its new password, so its former one still works", user);
+    error_set(error, MEMORIES_CONFLICT, "%s has not received its new password, so its previous password still works",
+              user);
     error_cause(error, "%s", why);
-    error_hint(error, "mend that, and run again: memories rotate %s --passwords; --cut-off goes on without it",
+    error_hint(error,
+               "fix the cause, and run again: memories rotate %s --passwords; --cut-off continues without "
+               "that deployment",
                used->id);
     return MEMORIES_CONFLICT;
 }
@@ -99,7 +102,7 @@ static int hand_over(struct session *used, bool cuts_off, memories_error **error
         if (require_time(used, error))
             return MEMORIES_TIMEOUT;
 
-        session_printf(used, MEMORIES_EVENT_PHASE, "rotate", "handing %s its password", uses_name_of(user));
+        session_printf(used, MEMORIES_EVENT_PHASE, "rotate", "sending the new password to %s", uses_name_of(user));
         if (user_update(used->context, user, &problem) &&
             hold_up(used, uses_name_of(user), memories_error_message(problem), cuts_off, error))
             return MEMORIES_CONFLICT;
@@ -115,8 +118,10 @@ static int require_users(struct session *used, bool cuts_off, memories_error **e
         return error_no_memory(error);
     json_each_while(users, user, !cuts_off && is_rotating(used->record))
         if (lags(user, used->record))
-            return hold_up(used, uses_name_of(user), "its update has kept the variables", false, error);
-    return absent ? hold_up(used, absent, "this machine has no record of it as a user", cuts_off, error) : 0;
+            return hold_up(used, uses_name_of(user), "its update did not change its environment variables", false,
+                           error);
+    return absent ? hold_up(used, absent, "this machine has no record that it uses this deployment", cuts_off, error)
+                  : 0;
 }
 
 /* ---- The rounds ---- */
@@ -130,7 +135,7 @@ static int plan_round(struct session *used, json_object *spec, memories_error **
         return MEMORIES_FAILED;
     if (rotates_tokens(used->record) && !json_says(status, "status", "running") &&
         !json_get_bool(status, "can_roll", false))
-        return error_with_hint(error, MEMORIES_CONFLICT, "bring all of it back first, with `memories heal`",
+        return error_with_hint(error, MEMORIES_CONFLICT, "repair the deployment first, with `memories heal`",
                                "%s is not healthy, and a rolling restart needs all of its nodes", used->id);
     int64_t generation = json_get_int(passwords_of(used->record), "generation", 0);
     int64_t stand_ins = json_get_int(passwords_of(used->record), "stand_ins", 0);
@@ -177,16 +182,20 @@ static int require_support(struct session *used, memories_error **error)
     json_object *tokens = tokens_of(record_spec(used->record));
     json_each_member(json_get(record_spec(used->record), SPEC_ROTATION), name, spare)
         if (!json_has_string(tokens, name) || (spare && !json_has(tokens, spare)))
-            return error_set(error, MEMORIES_INTERNAL, "topology %s: `tokens` lacks \"%s\" of `rotation`, or its spare",
+            return error_set(error, MEMORIES_INTERNAL,
+                             "topology %s: `tokens` lacks \"%s\", which `rotation` lists, or lacks its spare "
+                             "token",
                              used->topology->name, name);
     if (rotates_tokens(used->record) && !certificates_are_changeable(used->provider, record_resources(used->record)))
-        return error_set(error, MEMORIES_UNSUPPORTED, "provider %s can't give other secrets to nodes that are there",
+        return error_set(error, MEMORIES_UNSUPPORTED, "provider %s can't replace the secrets of existing nodes",
                          used->provider->name);
     if (has_accounts(used->record) || rotates_tokens(used->record))
         return 0;
     error_set(error, MEMORIES_UNSUPPORTED, "%s has no passwords that can be rotated", used->id);
-    error_cause(error, "the topology %s does not say that its nodes can take other ones", used->topology->name);
-    error_hint(error, "a database of an earlier release gets them with: memories update %s", used->id);
+    error_cause(error, "the topology %s does not declare that its nodes support password rotation",
+                used->topology->name);
+    error_hint(error, "a database that an earlier release deployed supports rotation after: memories update %s",
+               used->id);
     return MEMORIES_UNSUPPORTED;
 }
 

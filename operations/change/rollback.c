@@ -84,9 +84,10 @@ static void advise_corrected(const struct session *session, memories_error **err
     }
     AUTO_FREE char *kept = STEAL((*error)->hint);
     bool says_so = kept && !strncmp(kept, "correct ", strlen("correct "));
-    const char *health = text_equals(record_status(session->record), "degraded") ? "but is degraded" : "and works";
-    error_hint(error, "%s%s%s is back at the configuration that worked before, %s%s", kept ? kept : "",
-               kept ? "; " : "", session->id, health, says_so ? "" : "; correct the new one and update again");
+    const char *health = text_equals(record_status(session->record), "degraded") ? "but is degraded" : "and is healthy";
+    error_hint(error, "%s%s%s was rolled back to its last working configuration, %s%s", kept ? kept : "",
+               kept ? "; " : "", session->id, health,
+               says_so ? "" : "; correct the new configuration and update again");
 }
 
 /* A configuration that has worked may fail now because of the data: a new version may have migrated them. */
@@ -97,7 +98,7 @@ static void advise_backup(const struct session *session, const memories_error *p
         return;
     AUTO_FREE char *kept = STEAL((*error)->hint);
     error_deployment_hint(error,
-                          "%s%sif the new version has changed the data, bring the former ones back with: memories "
+                          "%s%sif the new version has changed the data, restore the previous data with: memories "
                           "restore %s FILE",
                           kept ? kept : "", kept ? "; " : "", session->id);
 }
@@ -106,9 +107,11 @@ static void advise_backup(const struct session *session, const memories_error *p
 static void advise_left(const struct session *session, memories_error *problem, memories_error **error)
 {
     memories_error *more = NULL;
-    error_set(&more, memories_error_code(problem), "%s did not go back to the configuration that worked", session->id);
+    error_set(&more, memories_error_code(problem), "%s could not be rolled back to its last working configuration",
+              session->id);
     error_cause(&more, "%s", memories_error_message(problem));
-    error_hint(&more, "it is left as it is; look with: memories status %s", session->id);
+    error_hint(&more, "the deployment is left in its current state; check the status with: memories status %s",
+               session->id);
     advise_backup(session, problem, &more);
     memories_error_free(problem);
     error_chain(error, more);
@@ -122,7 +125,7 @@ static void advise_way_back(struct session *session, memories_error **error)
         store_release_find(session->store, session->id, STORE_LATEST_RELEASE, &working, NULL) || !working)
         return;
     AUTO_FREE char *kept = STEAL((*error)->hint);
-    error_hint(error, "%s%sgo on with: memories resume %s; or go back with: memories update %s --rollback",
+    error_hint(error, "%s%scontinue with: memories resume %s; or roll back with: memories update %s --rollback",
                kept ? kept : "", kept ? "; " : "", session->id, session->id);
 }
 
@@ -145,7 +148,7 @@ static int go_back(struct session *session, json_object *release, const char *fa
     const struct update update = update_to(release, failure);
     AUTO_JSON json_object *detail = json_object_new_object();
     session_printf(session, MEMORIES_EVENT_PHASE, "roll back",
-                   "going back to the configuration that worked as release %" PRId64, update.restores);
+                   "rolling back to the last working configuration, release %" PRId64, update.restores);
     session_audit(session, "roll back", json_set_int(detail, "release", update.restores) ? NULL : STEAL(detail));
     return connection_use_release(session, release, error) ? MEMORIES_FAILED
                                                            : change_carry_out(session, &update, flags, error);

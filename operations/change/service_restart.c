@@ -22,14 +22,14 @@ static int refuse_unknown(const struct session *session, const char *service, js
     AUTO_FREE char *list = failed ? NULL : names_list(names);
     error_set(error, MEMORIES_NOT_FOUND, "%s has no service \"%s\"", session->id, service);
     if (list && *list)
-        error_hint(error, "it has: %s", list);
+        error_hint(error, "available services: %s", list);
     return MEMORIES_NOT_FOUND;
 }
 
 static int refuse(const struct session *session, const char *kind, const struct plugin *plugin, memories_error **error)
 {
-    error_set(error, MEMORIES_UNSUPPORTED, "%s %s can't restart one service alone", kind, plugin->name);
-    error_hint(error, "restart the nodes with all that runs on them: memories restart %s", session->id);
+    error_set(error, MEMORIES_UNSUPPORTED, "%s %s does not support restarting a single service", kind, plugin->name);
+    error_hint(error, "restart the nodes with all of their services: memories restart %s", session->id);
     return MEMORIES_UNSUPPORTED;
 }
 

@@ -69,8 +69,8 @@ int update_check_refuse_losses(json_object *check, memories_error **error)
         return 0;
     const char *hint = text_of(first, "hint");
     error_set(error, MEMORIES_UNSUPPORTED, "the change leaves data behind on %s", text_of(first, "node"));
-    error_cause(error, "%s%s", text_of(first, "reason"), json_count(losses) > 1 ? " (memories plan names more)" : "");
-    error_hint(error, "%s%sto go on without the data, add --allow-data-loss", hint, *hint ? "; " : "");
+    error_cause(error, "%s%s", text_of(first, "reason"), json_count(losses) > 1 ? " (memories plan lists more)" : "");
+    error_hint(error, "%s%sto continue without the data, add --allow-data-loss", hint, *hint ? "; " : "");
     return MEMORIES_UNSUPPORTED;
 }
 
@@ -80,6 +80,6 @@ void update_check_say(struct session *session, json_object *check)
     json_each(settings, setting)
         session_printf(session, MEMORIES_EVENT_PHASE, "change", "change %s", text_of(setting, "text"));
     json_each(losses, loss)
-        session_printf(session, MEMORIES_EVENT_WARNING, "left behind", "data are left behind on %s: %s",
+        session_printf(session, MEMORIES_EVENT_WARNING, "left behind", "data is left behind on %s: %s",
                        text_of(loss, "node"), text_of(loss, "reason"));
 }

@@ -86,7 +86,7 @@ static int keep_irreversible(struct session *session, json_object *release, memo
             if (json_set(json_ensure_object(config, section), key, json_ref(value)))
                 return error_no_memory(error);
             session_printf(session, MEMORIES_EVENT_WARNING, "roll back",
-                           "%s.%s is not rolled back, because the data depend on it; keep its new value in your file",
+                           "%s.%s is not rolled back, because the data depends on it; keep its new value in your file",
                            section, key);
         }
     }
@@ -129,8 +129,8 @@ static int keep_whole_archive(struct session *session, json_object *release, jso
                 "backup.archive and its secrets are not rolled back; change them with an update");
     if (previous && present && care_archive_keep_s(previous) > care_archive_keep_s(present))
         session_printf(session, MEMORIES_EVENT_WARNING, "roll back",
-                       "backup.archive.keep stays %s, so the archive still deletes all older moments. To get that "
-                       "release's longer value back, run: memories update %s --set backup.archive.keep=%s",
+                       "backup.archive.keep stays %s, so the archive still deletes all older restore points. To "
+                       "restore that release's longer retention, run: memories update %s --set backup.archive.keep=%s",
                        care_archive_keep(present), session->id, care_archive_keep(previous));
     return copy_archive(release, last);
 }
@@ -185,8 +185,9 @@ static void omit_services_role(struct session *session, json_object *config)
 
     json_object_object_del(config, key);
     session_printf(session, MEMORIES_EVENT_WARNING, "roll back",
-                   "%s is not brought back, because it would open backup.archive.role to the services. If they need "
-                   "it, set it in an update that gives the archive keys in place of its role",
+                   "%s is not rolled back, because that would give the services access to backup.archive.role. If "
+                   "the services need this key, set it in an update that gives the archive access keys instead of a "
+                   "role",
                    key);
 }
 
@@ -216,14 +217,14 @@ static int keep_archive(struct session *session, json_object *release, memories_
 
 static json_object *refuse_none(const struct session *session, memories_error **error)
 {
-    error_set(error, MEMORIES_CONFLICT, "no configuration is known with which %s worked before", session->id);
+    error_set(error, MEMORIES_CONFLICT, "%s has no earlier working configuration to roll back to", session->id);
     return NULL;
 }
 
 static json_object *refuse_unknown(const struct session *session, int64_t number, memories_error **error)
 {
     error_set(error, MEMORIES_NOT_FOUND, "%s has no release %" PRId64, session->id, number);
-    error_hint(error, "the last %d are kept; they are listed by: memories releases %s", STORE_RELEASES_MAX,
+    error_hint(error, "the last %d releases are kept; list them with: memories releases %s", STORE_RELEASES_MAX,
                session->id);
     return NULL;
 }
@@ -255,7 +256,7 @@ static json_object *stay(struct session *session, int64_t number, memories_error
     session_printf(session, MEMORIES_EVENT_WARNING, "note", "%s is at release %" PRId64 " already%s", session->id,
                    number,
                    pending_get(session->record, PENDING_ROLLED_BACK)
-                       ? ", since its last update was rolled back; to go further back, give the number of a release"
+                       ? ", because its last update was rolled back; to roll back further, specify a release number"
                        : "");
     return releases_recorded(session->store, session->record, error);
 }

@@ -42,8 +42,8 @@ void care_lock_release(memories_context *context)
 static int refuse(const memories_context *context, const char *path, int reason, memories_error **error)
 {
     if (reason == EAGAIN) {
-        error_set(error, MEMORIES_BUSY, "another process looks after the deployments of %s", context->state_dir);
-        error_hint(error, "one is enough; to replace it, end the process that has %s open", path);
+        error_set(error, MEMORIES_BUSY, "another process already manages the deployments of %s", context->state_dir);
+        error_hint(error, "only one such process can run; to replace it, stop the process that has %s open", path);
         return MEMORIES_BUSY;
     }
     error_set(error, MEMORIES_FAILED, "can't lock the state directory");

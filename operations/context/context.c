@@ -113,7 +113,7 @@ static int make_state_dir(memories_context *context, memories_error **error)
                                directory_make(context->state_dir, 0700, &problem));
     if (!failed)
         return 0;
-    error_hint(&problem, "name another directory for what is on record: --state-dir, or MEMORIES_STATE_DIR");
+    error_hint(&problem, "choose another state directory: --state-dir, or MEMORIES_STATE_DIR");
     /* MEMORIES_NOT_FOUND is only for the thing that the caller asked for */
     if (failed == MEMORIES_NOT_FOUND)
         failed = problem->code = MEMORIES_FAILED;
@@ -164,7 +164,8 @@ int context_open_provider(memories_context *context, const memories_config *conf
 {
     *questions = (struct provider_questions){ 0 };
     if (!config->provider)
-        return error_with_hint(error, MEMORIES_INVALID, "name it: --provider aws, say", "the provider is not known");
+        return error_with_hint(error, MEMORIES_INVALID, "specify a provider, for example: --provider aws",
+                               "the provider is not known");
     int failed = FIRST_FAILURE(context_check(context, error), make_state_dir(context, error));
     struct http_client *http = failed ? NULL : context_http(context, error);
     questions->provider = http ? context_provider(context, config->provider, config->config, error) : NULL;

@@ -178,7 +178,7 @@ static int let_in(struct session *session, const struct admission_change *change
         return error_no_memory(error);
     if (!json_object_object_length(openings))
         return 0;
-    session_say(session, MEMORIES_EVENT_PHASE, "admit", "letting in those who manage the nodes from now on");
+    session_say(session, MEMORIES_EVENT_PHASE, "admit", "allowing access from the addresses that manage the nodes");
     int failed = record(session, openings, change, error);
     const struct engine_exceptions exceptions = { .nodes = nodes };
     return failed ? failed : session_run_engine_except(session, wanted, false, &exceptions, error);
@@ -347,8 +347,8 @@ static int admit_machine(struct session *session, memories_error **error)
 static void warn_left_out(struct session *session, const memories_error *problem)
 {
     if (problem)
-        session_printf(session, MEMORIES_EVENT_WARNING, "admit", "can't let this machine in to the nodes: %s",
-                       memories_error_message(problem));
+        session_printf(session, MEMORIES_EVENT_WARNING, "admit",
+                       "can't allow this machine through the nodes' firewall: %s", memories_error_message(problem));
 }
 
 int session_enter(struct session *session, memories_error **error)
@@ -397,7 +397,7 @@ bool session_admit_reader(struct session *session)
 
     AUTO_ERROR memories_error *problem = NULL;
     if (!with_own_lease(session, admit_machine, &problem))
-        session_say(session, MEMORIES_EVENT_WARNING, "note", "the nodes' firewall lets this machine in from now on");
+        session_say(session, MEMORIES_EVENT_WARNING, "note", "the nodes' firewall now allows access from this machine");
     warn_left_out(session, problem);
     return !problem;
 }

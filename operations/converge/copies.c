@@ -77,9 +77,9 @@ static int add_loss(const struct session *session, json_object *losses, const ch
 {
     if (json_find(losses, "node", node))
         return 0;
-    AUTO_FREE char *reason = text_format("no other node is seen to have its data (%s)", name);
-    AUTO_FREE char *rescue = text_format("see what is left with `memories status %s`, and save it with `memories "
-                                         "backup %s FILE`",
+    AUTO_FREE char *reason = text_format("no other node is known to have a copy of its data (%s)", name);
+    AUTO_FREE char *rescue = text_format("check which data remains with `memories status %s`, and save the data with "
+                                         "`memories backup %s FILE`",
                                          session->id, session->id);
     json_object *loss = reason && rescue ? json_add_new_object(losses) : NULL;
     return json_set_string(loss, "node", node) | json_set_string(loss, "reason", reason) |
@@ -127,11 +127,11 @@ static int give_up_lost(struct session *session, const char *name, json_object *
     json_object *survivor = find_survivor(set, leaving);
     if (!survivor)
         return json_set_bool(risk->given_up, name, true) ? error_no_memory(error) : 0;
-    error_set(error, MEMORIES_CONFLICT, "%s of %s %s the data (%s) that the others have lost",
+    error_set(error, MEMORIES_CONFLICT, "%s of %s %s the data (%s) that the other nodes have lost",
               json_get_string(survivor, "node"), session->id,
               lineage_kind_of(set, survivor) == COPY_OWN ? "still has" : "may still have", name);
     error_hint(error,
-               "save them with `memories backup %s FILE`, and bring them back with `memories restore %s FILE`; or "
+               "save the data with `memories backup %s FILE`, and restore it with `memories restore %s FILE`; or "
                "replace that node too: memories heal %s --node NODE",
                session->id, session->id, session->id);
     return MEMORIES_CONFLICT;
@@ -196,7 +196,8 @@ int copies_require_consent(json_object *losses, const char *otherwise, memories_
         const char *own = json_get_string(loss, "rescue"), *rescue = own ? own : otherwise;
         if (!rescue)
             continue;
-        error_set(error, MEMORIES_CONFLICT, "%s would be replaced, and its data lost", json_get_string(loss, "node"));
+        error_set(error, MEMORIES_CONFLICT, "%s would be replaced, and its data would be lost",
+                  json_get_string(loss, "node"));
         error_cause(error, "%s", json_get_string(loss, "reason"));
         error_hint(error, "%s; then add --allow-data-loss", rescue);
         return MEMORIES_CONFLICT;
@@ -227,8 +228,9 @@ int copies_add_doubts(struct session *session, json_object *replaced, json_objec
         if (!json_has_string(holders, node) || !session_type_is(session, resource, "is_node") ||
             resource_state(resource) == RESOURCE_LOST || json_find(losses, "node", node))
             continue;
-        failed = json_add_object(losses, JSON_TEXT("node", node),
-                                 JSON_TEXT("reason", "its topology does not tell whether another node has its data"));
+        failed = json_add_object(
+            losses, JSON_TEXT("node", node),
+            JSON_TEXT("reason", "the topology does not report whether another node has a copy of its data"));
     }
     return !failed ? 0 : resources ? error_no_memory(error) : MEMORIES_FAILED;
 }
@@ -305,11 +307,11 @@ int copies_require_saved(struct session *session, const char *const *nodes, memo
         if (!json_get_bool(best, "backup_only", false) || (nodes && !text_is_listed(node, nodes)) ||
             coverage_includes(set, best))
             continue;
-        error_set(error, MEMORIES_CONFLICT, "the last copy of lost data (%s) would end with %s of %s", name, node,
-                  session->id);
+        error_set(error, MEMORIES_CONFLICT, "the last remaining copy of the data (%s) would be deleted with %s of %s",
+                  name, node, session->id);
         error_hint(
             error,
-            "save them with `memories backup %s FILE`, or give them up with `memories heal %s --allow-data-loss`",
+            "save the data with `memories backup %s FILE`, or discard it with `memories heal %s --allow-data-loss`",
             session->id, session->id);
         return MEMORIES_CONFLICT;
     }

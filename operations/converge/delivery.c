@@ -45,7 +45,8 @@ static int refuse_broken_receiver(const struct delivery *delivery, memories_erro
         return 0;
 
     AUTO_FREE char *text = program_describe(program, true);
-    return error_set(error, MEMORIES_FAILED, "%s", text ? text : "the receiver keeps ending");
+    return error_set(error, MEMORIES_FAILED, "%s",
+                     text ? text : "the service that receives shipped files keeps exiting");
 }
 
 static int refuse_blocked_port(struct delivery *delivery, memories_error **error)
@@ -312,7 +313,7 @@ int delivery_run(struct delivery *delivery, json_object *node, json_object *ship
     if (!settings)
         return MEMORIES_FAILED;
 
-    AUTO_FREE char *doing = text_format("bringing %s its files", name);
+    AUTO_FREE char *doing = text_format("sending files to %s", name);
     if (!doing || own_programs_add(delivery->programs, name, settings))
         return error_no_memory(error);
 
@@ -332,7 +333,7 @@ int delivery_run(struct delivery *delivery, json_object *node, json_object *ship
         .needed_service = RECEIVER_SERVICE,
         .request = request,
         .doing = doing,
-        .too_late = "did not get its files",
+        .too_late = "did not receive its files",
         .user_data = delivery,
     };
     return FIRST_FAILURE(session_repeat(session, &steps, &answer, error), take_outcome(delivery, answer, error),

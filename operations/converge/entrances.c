@@ -72,11 +72,12 @@ static void warn_of_gateways(struct session *session, json_object *addresses)
     for (size_t i = 0; former && i < json_count(addresses); i++)
         if (!json_has(former, json_at(addresses, i)))
             session_printf(session, MEMORIES_EVENT_WARNING, "balance",
-                           "%s has a gateway now: add it to your DNS records", json_string_at(addresses, i));
+                           "%s now runs a gateway: add this address to your DNS records", json_string_at(addresses, i));
     for (size_t i = 0; i < json_count(former); i++)
         if (!json_has(addresses, json_at(former, i)))
             session_printf(session, MEMORIES_EVENT_WARNING, "balance",
-                           "%s has no gateway any more: remove it from your DNS records", json_string_at(former, i));
+                           "%s no longer runs a gateway: remove this address from your DNS records",
+                           json_string_at(former, i));
 }
 
 int entrances_put(struct session *session, json_object *resources, json_object *result)

@@ -147,18 +147,20 @@ static int refuse(const struct passage *passage, json_object *missed, memories_e
 {
     const char *id = passage->session->id, *name = json_get_string(missed, "name");
     const char *why = json_get_string(missed, "message");
-    error_set(error, MEMORIES_CONFLICT, "%s of %s is left running, because too few members would work without it",
+    error_set(error, MEMORIES_CONFLICT,
+              "%s of %s is left running, because the cluster would have too few healthy "
+              "members without this node",
               json_string_at(passage->gate->waiting, 0), id);
-    error_cause(error, "%s does not work%s%s", name, why ? ": " : "", why ? why : "");
+    error_cause(error, "%s is not healthy%s%s", name, why ? ": " : "", why ? why : "");
     if (json_says(missed, "state", "stopped"))
-        error_deployment_hint(error, "first start it with: memories start %s", id);
+        error_deployment_hint(error, "first start the stopped node with: memories start %s", id);
     else if (json_says(missed, "state", "lost") || json_says(missed, "state", "broken") ||
              json_get_bool(missed, "needs_copy", false))
-        error_deployment_hint(error, "first replace it with: memories heal %s", id);
+        error_deployment_hint(error, "first replace the failed node with: memories heal %s", id);
     else
         error_deployment_hint(error,
-                              "first bring it back with: memories restart %s --node %s; if that does not help, "
-                              "replace it with: memories heal %s --node %s",
+                              "first restart the failed node with: memories restart %s --node %s; if that does not "
+                              "help, replace it with: memories heal %s --node %s",
                               id, name, id, name);
     ERROR_MARK(error, is_from_gate);
     return MEMORIES_CONFLICT;
@@ -177,10 +179,12 @@ static int await_missed(struct passage *passage, json_object *members, bool is_s
     if (!is_electing && now_ms - passage->starting_ms >= hoped_ms)
         return refuse(passage, missed, error);
     const char *name = json_get_string(missed, "name"), *why = json_get_string(missed, "message");
-    AUTO_FREE char *text = text_format("%s has to work before another node is restarted%s%s (if it hangs: memories "
+    AUTO_FREE char *text = text_format("%s must be healthy before another node is restarted%s%s (if it hangs: memories "
                                        "restart %s --node %s)",
                                        name, why ? ": " : "", why ? why : "", passage->session->id, name);
-    return !text || json_set_string(answer, "message", is_electing ? "waiting for a majority" : text) ||
+    return !text ||
+                   json_set_string(answer, "message",
+                                   is_electing ? "waiting for a majority of the members to be available" : text) ||
                    json_set_int(answer, "poll_after_ms",
                                 now_ms - passage->began_ms < RETURN_MS ? LOOK_MS : LOOK_SLOWLY_MS)
                ? error_no_memory(error)
@@ -228,8 +232,8 @@ int gate_next_turn(struct session *session, const struct gate *gate, json_object
     const struct session_steps steps = { .slot_name = "gate",
                                          .ask = look,
                                          .request = request,
-                                         .doing = "waiting until a node can be spared",
-                                         .too_late = "could not spare a node",
+                                         .doing = "waiting until a node can be taken out of service safely",
+                                         .too_late = "could not safely take a node out of service",
                                          .user_data = &passage };
     /* Most often the gate is open, and nobody need hear of it. */
     bool is_open = !look(&answer, &passage, NULL) && json_get_bool(answer, "done", false);

@@ -145,13 +145,14 @@ static struct finding ask_nodes(struct session *session)
 
 static int refuse(const struct session *session, memories_error **error)
 {
-    error_set(error, MEMORIES_CONFLICT, "the shared state of %s is older than what its nodes have received",
+    error_set(error, MEMORIES_CONFLICT, "the shared state of %s is older than the state that its nodes last received",
               session->id);
     error_cause(error,
-                "the bucket was set back, or lacks work from a cache, so this change could ship previous secrets");
+                "the bucket was reverted, or lacks changes that are still in another machine's cache, so this change "
+                "could send previous secrets to the nodes");
     error_hint(error,
-               "on the machine that changed it last, run: memories state push --from-cache; or accept the older state "
-               "with: memories update %s --allow-downgrade",
+               "on the machine that last changed the deployment, run: memories state push --from-cache; or accept "
+               "the older state with: memories update %s --allow-downgrade",
                session->id);
     return MEMORIES_CONFLICT;
 }
@@ -160,7 +161,8 @@ static void warn_of_older(struct session *session)
 {
     session_printf(
         session, MEMORIES_EVENT_WARNING, "state",
-        "the shared state of %s is older than what its nodes have received, so they may get previous secrets",
+        "the shared state of %s is older than the state that its nodes last received, so the nodes may get previous "
+        "secrets",
         session->id);
 }
 
@@ -169,8 +171,8 @@ static void warn_of_silence(struct session *session)
 {
     if (json_first_entry(record_secrets(session->record)) && !shipment_of(json_at(record_nodes(session->record), 0)))
         session_printf(session, MEMORIES_EVENT_WARNING, "state",
-                       "no node of %s answers a login, so none confirms that the shared state is current; if the "
-                       "bucket was set back, the nodes may get previous secrets",
+                       "can't log in to any node of %s to confirm that the shared state is current; if the bucket "
+                       "was reverted, the nodes may get previous secrets",
                        session->id);
 }
 
@@ -214,8 +216,8 @@ static void write_stamp(struct session *session, json_object *node, json_object 
     AUTO_ERROR memories_error *problem = NULL;
     if (stamp && !json_equal(stamp, stored) && private_store_write(session, node, STAMP_FILE, stamp, &problem))
         session_printf(session, MEMORIES_EVENT_WARNING, "state",
-                       "%s would not notice a shared state that lacks this change: %s", resource_node(node),
-                       memories_error_message(problem));
+                       "can't record this change on %s, so that node would not detect an outdated shared state: %s",
+                       resource_node(node), memories_error_message(problem));
 }
 
 /* Does for nodes without shipments what a receiver does with each shipment. */

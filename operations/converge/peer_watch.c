@@ -102,8 +102,8 @@ int peer_watch_look(struct peer_watch *watch, struct session *session, json_obje
     const char *source = output_of(from, "private_address");
     error_set(error, MEMORIES_FAILED, "%s", watch->port.finding);
     error_hint(error,
-               "let all nodes reach each other there, in their firewalls (such as on %s: ufw allow proto tcp from %s "
-               "to any port %d) and in the hoster's, and run the command again",
+               "allow traffic between all nodes on that port, in their firewalls (such as on %s: ufw allow proto tcp "
+               "from %s to any port %d) and in the hosting provider's firewall, and run the command again",
                json_get_string(to, "name"), source ? source : "ADDRESS", port);
     return MEMORIES_FAILED;
 }

@@ -112,11 +112,13 @@ static char *describe(const struct port_finding *finding, json_object *awaited)
         return text_format("port %d of %s is blocked: %s listens on %s, but no connection from this machine arrives",
                            (int)json_get_int(finding->socket, "port", 0), node, service, place);
     if (json_get(finding->socket, "in_container"))
-        return text_format("%s on %s listens on %s in its container, where no request arrives", service, node, place);
+        return text_format("%s on %s listens on %s inside its container, where requests from outside can't reach it",
+                           service, node, place);
     if (finding->fault == PORT_WRONG_ADDRESS)
         return text_format("%s on %s listens on %s only, where clients can't reach it", service, node, place);
     if (json_count(json_get(awaited, "ports")) > 1)
-        return text_format("%s on %s listens on %s, but not on the port in its variable PORT", service, node, place);
+        return text_format("%s on %s listens on %s, but not on the port in its environment variable PORT", service,
+                           node, place);
     return text_format("%s on %s listens on %s, but not on port %d", service, node, place,
                        json_object_get_int(json_at(json_get(awaited, "ports"), 0)));
 }
@@ -128,23 +130,28 @@ static int give_up(const struct port_watch *watch, const struct session *session
     error_set(error, MEMORIES_FAILED, "%s", watch->finding);
     if (finding->fault == PORT_BLOCKED) {
         error_hint(error,
-                   "open it in the node's firewall (such as: ufw allow %d/tcp), in the hoster's and in this network's, "
-                   "and run the command again; if this machine has a new address, let it in with: memories update %s",
+                   "open the port in the firewalls of the node (such as: ufw allow %d/tcp), the hosting provider and "
+                   "your own network, and run the command again; if this machine has a new IP address, allow that "
+                   "address with: memories update %s",
                    port, session->id);
         return MEMORIES_FAILED;
     }
     if (json_get(finding->socket, "in_container")) {
-        error_hint(error, "have it listen on 0.0.0.0, name that port in the service's key `port`, and run the command "
-                          "again; if it only listens there later in its start, set health.start_period_s");
+        error_hint(error, "make the service listen on 0.0.0.0, set the service's key `port` to that port, and run "
+                          "the command again; if the service opens the port later during startup, set "
+                          "health.start_period_s");
         return MEMORIES_FAILED;
     }
     error_hint(
-        error, "%s, and run the command again; if it only does so later in its start, set health.start_period_s",
+        error,
+        "%s, and run the command again; if the service opens the port later during startup, set "
+        "health.start_period_s",
         finding->fault == PORT_WRONG_ADDRESS
             ? json_says(finding->socket, "address", "0.0.0.0")
-                  ? "the node has an address of IPv6: have it listen on :: or on %a"
-                  : "have it listen on 0.0.0.0 or on %a, as by --host 0.0.0.0"
-            : "have it listen on 0.0.0.0, at $PORT if it has that variable, or else at the port of its health check");
+                  ? "the node has an IPv6 address: make the service listen on :: or on %a"
+                  : "make the service listen on 0.0.0.0 or on %a, for example with its option --host 0.0.0.0"
+            : "make the service listen on 0.0.0.0, on port $PORT if that variable is set, or else on the port of its "
+              "health check");
     return MEMORIES_FAILED;
 }
 
@@ -248,9 +255,13 @@ int port_refuse_taken(struct session *session, json_object *resources, json_obje
         if (json_get_string(socket, "service") || !json_has(json_get(awaited, "ports"), json_get(socket, "port")) ||
             !is_for_clients(socket, address, true))
             continue;
-        error_set(error, MEMORIES_FAILED, "%s on %s keeps ending, and another program of that host has its port %d",
+        error_set(error, MEMORIES_FAILED,
+                  "%s on %s keeps exiting, and another program on that host is using its port %d",
                   json_get_string(program, "name"), node, port);
-        error_hint(error, "end that one (`ss -ltnp sport = :%d` on the host names it), or choose another port", port);
+        error_hint(error,
+                   "stop the other program (find it with `ss -ltnp sport = :%d` on the host), or choose "
+                   "another port",
+                   port);
         return MEMORIES_FAILED;
     }
     return 0;
@@ -281,8 +292,8 @@ bool port_warn_of_foreign(struct session *session, json_object *resources)
     int port = find_foreign_port(listeners, json_get(overlap, "ports"), address);
     if (port)
         session_printf(session, MEMORIES_EVENT_WARNING, "connect",
-                       "another program of this machine listens on port %d, and gets the requests for %s; "
-                       "`ss -ltnp sport = :%d` names it. Unless %s has started that program, end it, or set "
+                       "another program on this machine listens on port %d, and receives the requests for %s; find "
+                       "it with `ss -ltnp sport = :%d`. Unless %s started that program, stop it, or set "
                        "update.overlap to false",
                        port, json_get_string(overlap, "service"), port, json_get_string(overlap, "service"));
     return port;

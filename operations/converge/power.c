@@ -92,9 +92,9 @@ int power_switch_keys(struct session *session, json_object *keys, bool stopped, 
 static int refuse_switching(const struct session *session, json_object *machine, memories_error **error)
 {
     const char *state = resource_doubt(machine) ? "being changed" : resource_state_name(machine);
-    error_set(error, MEMORIES_CONFLICT, "%s of %s can't be switched off and on: it is %s", resource_node(machine),
+    error_set(error, MEMORIES_CONFLICT, "can't stop and start %s of %s: the machine is %s", resource_node(machine),
               session->id, state);
-    error_hint(error, "bring it back with: memories heal %s", session->id);
+    error_hint(error, "repair the node with: memories heal %s", session->id);
     return MEMORIES_CONFLICT;
 }
 
@@ -123,7 +123,7 @@ int power_switch_all(struct session *session, json_object *lost, bool stopped, m
 int power_switch_others(struct session *session, bool stopped, memories_error **error)
 {
     session_say(session, MEMORIES_EVENT_PHASE, stopped ? "stop" : "start",
-                stopped ? "switching the other nodes off" : "switching the other nodes on");
+                stopped ? "stopping the other nodes" : "starting the other nodes");
     AUTO_JSON json_object *lost = session_find_lost(session, error);
     return lost ? power_switch_all(session, lost, stopped, error) : MEMORIES_FAILED;
 }

@@ -213,7 +213,8 @@ static void explain_refusal(const struct session *session, json_object *successo
 
     AUTO_FREE char *nodes = json_join(successors, "node", ", ", 3);
     memories_error *more = NULL;
-    error_set(&more, memories_error_code(*error), "no machine was deleted: the check of a new one for %s has failed",
+    error_set(&more, memories_error_code(*error),
+              "no machine was deleted, because the check of a replacement machine for %s failed",
               nodes ? nodes : session->id);
     ERROR_MARK(error, is_from_creation);
     error_chain(error, more);

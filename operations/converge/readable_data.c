@@ -66,14 +66,14 @@ static int check_architecture(const struct check *check, const char *node, const
         return 0;
     if (!check->owner)
         return warn(check, node,
-                    text_format("its data disk moves from %s to %s as it is; a database in it may need a dump and a "
-                                "restore",
+                    text_format("its data disk moves from %s to %s without conversion; a database on the disk may "
+                                "need a dump and a restore",
                                 from, to),
                     error);
 
-    error_set(error, MEMORIES_UNSUPPORTED, "%s would get %s's files from %s on an %s machine", node, check->owner, from,
-              to);
-    error_cause(error, "they depend on the architecture, so an index could miss rows without an error");
+    error_set(error, MEMORIES_UNSUPPORTED, "%s would get %s's data files from %s on an %s machine", node, check->owner,
+              from, to);
+    error_cause(error, "the data files depend on the CPU architecture, so an index could silently miss rows");
     error_hint(error,
                "keep a machine type with %s; or run `memories backup %s FILE`, and deploy the new configuration with "
                "--from FILE",
@@ -85,10 +85,14 @@ static int refuse_system(const struct check *check, const char *node, const char
 {
     const char *id = check->session->id;
     error_set(error, MEMORIES_UNSUPPORTED, "%s's files on %s would move %s", check->owner, node, move);
-    error_cause(error, "another system may lack their version of %s, or sort text differently", check->owner);
+    error_cause(error,
+                "another operating system may lack the version of %s that wrote the files, or may sort text "
+                "differently",
+                check->owner);
     error_hint(error,
-               "set `image` back; or run `memories backup %s FILE`, and deploy the new configuration with --from FILE; "
-               "or, if the new image has that version, add --allow-data-loss and rebuild the indexes afterwards",
+               "revert the key `image`; or run `memories backup %s FILE`, and deploy the new configuration with "
+               "--from FILE; or, if the new image has that version, add --allow-data-loss and rebuild the indexes "
+               "afterwards",
                id);
     return MEMORIES_UNSUPPORTED;
 }
@@ -101,8 +105,8 @@ static int check_system(const struct check *check, const char *node, memories_er
         return 0;
 
     const char *from = json_get_string(change, "from"), *to = json_get_string(change, "to");
-    AUTO_FREE char *move =
-        text_format("from %s to %s", from ? from : "an unknown system", to ? to : "an image of an unknown system");
+    AUTO_FREE char *move = text_format("from %s to %s", from ? from : "an unknown operating system",
+                                       to ? to : "an image with an unknown operating system");
     if (!move)
         return error_no_memory(error);
 

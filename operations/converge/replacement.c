@@ -208,12 +208,13 @@ static int refuse_gone(struct session *session, json_object *loss, memories_erro
     error_set(error, MEMORIES_CONFLICT, "%s of %s %s", node, session->id, json_get_string(loss, "reason"));
     ERROR_MARK(error, needs_heal);
     if (session->topology->ops.topology.release) {
-        error_deployment_hint(error, "replace it with: memories heal %s", session->id);
+        error_deployment_hint(error, "replace the lost node with: memories heal %s", session->id);
         return MEMORIES_CONFLICT;
     }
-    error_cause(error, "a new %s begins without its data%s%s", node, path ? ", which was in " : "", path ? path : "");
+    error_cause(error, "a replacement for %s starts without its data%s%s", node, path ? ", which was in " : "",
+                path ? path : "");
     error_hint(error,
-               "replace it and lose the data with: memories heal %s --node %s, or the same command with "
+               "replace the node and lose its data with: memories heal %s --node %s, or the same command with "
                "--allow-data-loss",
                session->id, node);
     return MEMORIES_CONFLICT;
@@ -228,16 +229,17 @@ int replacement_refuse(struct session *session, json_object *losses, memories_er
     if (json_get_bool(first, "gone", false))
         return refuse_gone(session, first, error);
     AUTO_FREE char *nodes = list_nodes(session, losses);
-    error_set(error, MEMORIES_UNSUPPORTED, "the change replaces %s, and the data there will be lost",
+    error_set(error, MEMORIES_UNSUPPORTED, "the change replaces %s, and the data stored there will be lost",
               nodes ? nodes : session->id);
     error_cause(error, "%s%s%s", json_get_string(first, "reason"), path ? "; the data is in " : "", path ? path : "");
     if (json_get_bool(first, "shrinks", false))
         error_hint(error,
-                   "to keep the data, give each disk at least the size that it has; to lose it, add --allow-data-loss");
+                   "to keep the data, do not make any disk smaller than its current size; to discard the data, add "
+                   "--allow-data-loss");
     else
         error_hint(error,
-                   "to keep the data, deploy the new configuration beside %s and move it over; to lose it, add "
-                   "--allow-data-loss",
+                   "to keep the data, deploy the new configuration alongside %s and move the data over; to discard "
+                   "the data, add --allow-data-loss",
                    session->id);
     return MEMORIES_UNSUPPORTED;
 }
@@ -247,7 +249,7 @@ void replacement_say(struct session *session, json_object *losses)
     json_each(losses, loss) {
         const char *reason = json_get_string(loss, "reason");
         bool lacks_subject = reason && (text_after(reason, "is ") || text_after(reason, "has "));
-        session_printf(session, MEMORIES_EVENT_WARNING, "loss", "what %s stores is deleted: %s%s",
+        session_printf(session, MEMORIES_EVENT_WARNING, "loss", "the data stored on %s will be deleted: %s%s",
                        json_get_string(loss, "node"), lacks_subject ? "it " : "", reason);
     }
 }
@@ -273,7 +275,7 @@ int replacement_approve(struct session *session, const struct plan *plan, const 
     /* Running nodes are changed in turns, each when the whole works again, and without the lost ones it will not. Those
      * whose certificates have ended are changed all at once. */
     if (except->nodes && !except->are_not_lost && plan->unit_count && !session->command.certificates_ended)
-        return error_set(error, MEMORIES_CONFLICT, "nodes of %s are lost", session->id);
+        return error_set(error, MEMORIES_CONFLICT, "some nodes of %s no longer exist", session->id);
     /* If the deployment has never worked, its nodes have stored nothing yet. `delete` is meant to take all data. */
     if (!record_has_worked(session->record) || record_has_goal(session->record, "deleted"))
         return 0;

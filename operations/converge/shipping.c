@@ -50,11 +50,12 @@ int shipping_warn(struct session *session, const char *node, memories_error *pro
     json_object *stand_in = shipment_stand_in(first_shipment(session->record));
     bool has_arrived = pending_get(session->record, PENDING_ARRIVED);
     session_printf(session, MEMORIES_EVENT_WARNING, "ship",
-                   "%s could not be brought to %s, which %s: %s%s; try again with: memories start %s",
+                   "%s could not be sent to %s, which %s: %s%s; try again with: memories start %s",
                    json_get_string(stand_in, "for"), node,
-                   has_arrived ? "goes on with what it has" : json_get_string(stand_in, "lack"), reason ? reason : "",
-                   problem->output ? " (it installs HAProxy from the node's package mirror, and its output is in the "
-                                     "log of memories-receiver)"
+                   has_arrived ? "keeps running with its current files" : json_get_string(stand_in, "lack"),
+                   reason ? reason : "",
+                   problem->output ? " (the node installs HAProxy from its package mirror; the installer's output is "
+                                     "in the log of memories-receiver)"
                                    : "",
                    session->id);
     memories_error_free(problem);

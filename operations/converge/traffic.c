@@ -74,7 +74,7 @@ static int repeat(struct session *session, json_object *names, const char *what,
                                          .ask = ask,
                                          .request = request,
                                          .doing = what,
-                                         .too_late = "did not get its load balancer to follow",
+                                         .too_late = "did not finish updating its load balancer",
                                          .extra_ms = INITIAL_MS,
                                          .user_data = &wait };
     return session_repeat(session, &steps, &answer, error);
@@ -118,8 +118,9 @@ static int tell_gateway(struct session *session, json_object *entry, const char 
     if (failed == MEMORIES_CANCELLED || failed == MEMORIES_NO_MEMORY)
         return error_move(error, STEAL(problem));
     if (failed)
-        session_printf(session, MEMORIES_EVENT_WARNING, "balance", "the gateway of %s can't be told to %s: %s",
-                       json_get_string(entry, "node"), order, memories_error_message(problem));
+        session_printf(session, MEMORIES_EVENT_WARNING, "balance",
+                       "the gateway on %s did not accept the command to %s: %s", json_get_string(entry, "node"), order,
+                       memories_error_message(problem));
     if (is_done)
         *is_done = failed || json_get_bool(answer, "done", false);
     return 0;
@@ -195,8 +196,8 @@ static int await_member(json_object **answer, void *user_data, memories_error **
     if (waited_ms(wait) < patience_ms)
         return answer_with(answer, "no member is healthy yet", is_cheap ? POLL_MS : POLL_SLOWLY_MS, error);
     session_printf(session, MEMORIES_EVENT_WARNING, "balance",
-                   "the load balancer has not found a healthy member within %lld s, so requests may fail; look with: "
-                   "memories status %s",
+                   "the load balancer has not found a healthy member within %lld s, so requests may fail; check the "
+                   "status with: memories status %s",
                    (long long)(patience_ms / 1000), session->id);
     return answer_with(answer, NULL, 0, error);
 }
@@ -218,7 +219,7 @@ static int await_drained(json_object **answer, void *user_data, memories_error *
         are_done &= is_done;
     }
     are_done |= waited_ms(wait) > drain_ms(wait->session) + LINGER_MS;
-    return answer_with(answer, are_done ? NULL : "waiting until no request comes any more", POLL_MS, error);
+    return answer_with(answer, are_done ? NULL : "waiting until requests stop arriving", POLL_MS, error);
 }
 
 /* The names of those of `nodes` whose gateways answer. New reference. */
@@ -235,8 +236,7 @@ static json_object *find_gateways(struct session *session, json_object *nodes, m
             return error_null(error);
         if (!answers && message && json_says(entry, "health", "healthy"))
             session_printf(session, MEMORIES_EVENT_WARNING, "balance",
-                           "the gateway of %s does not answer, so the requests that it has may fail: %s", node,
-                           message);
+                           "the gateway on %s does not respond, so its open requests may fail: %s", node, message);
     }
     return entries ? STEAL(found) : NULL;
 }
@@ -270,7 +270,7 @@ int traffic_drain(struct session *session, json_object *nodes, struct drain_rene
     AUTO_JSON json_object *names = find_gateways(session, nodes, error);
     if (!json_count(names))
         return names ? 0 : MEMORIES_FAILED;
-    int failed = repeat(session, others, "waiting until another node takes the requests", await_member, error);
+    int failed = repeat(session, others, "waiting until another node serves the requests", await_member, error);
     return failed || !receiver_port(session) ? failed : drain_gateways(session, names, renewer, error);
 }
 
@@ -284,8 +284,8 @@ static int let_rest(struct session *session, json_object *nodes, memories_error 
         return error_no_memory(error);
     const struct session_steps steps = { .slot_name = "release",
                                          .request = request,
-                                         .doing = "moving the work to other nodes",
-                                         .too_late = "did not move its work" };
+                                         .doing = "moving the workload to other nodes",
+                                         .too_late = "did not move its workload to other nodes" };
     return session_repeat(session, &steps, &answer, error);
 }
 
@@ -302,7 +302,7 @@ int traffic_hand_over(struct session *session, json_object *nodes, memories_erro
     if (!session_can_go_on(session, problem))
         return error_move(error, STEAL(problem));
     AUTO_FREE char *reason = error_reason(problem);
-    session_printf(session, MEMORIES_EVENT_WARNING, "balance", "the %s may cost requests: %s",
+    session_printf(session, MEMORIES_EVENT_WARNING, "balance", "requests may fail during the %s: %s",
                    session->options.reason == FOR_STOP ? "stop" : "restart", reason ? reason : "");
     return 0;
 }
@@ -360,7 +360,7 @@ int traffic_overlap(struct session *session, const char *node, const char *servi
         if (failed)
             return error_move(error, STEAL(problem));
         if (session_is_out_of_time(session))
-            return error_set(error, MEMORIES_TIMEOUT, "%s on %s has not started again in time", service, node);
+            return error_set(error, MEMORIES_TIMEOUT, "%s on %s did not restart in time", service, node);
     }
     return entries ? 0 : MEMORIES_FAILED;
 }
@@ -377,13 +377,14 @@ static int give_up(struct session *session, const char *fault, json_object **ans
 {
     if (session->options.reason != FOR_ROLL_BACK && pending_get(session->record, PENDING_UNTRIED)) {
         error_set(error, MEMORIES_FAILED, "%s", fault);
-        error_hint(error, "let the program listen there, and answer the port's `check`; if it only needs more time, "
-                          "raise network.load_balancer.hold_s; if nothing is to listen there, leave the port out of "
-                          "network.load_balancer.ports");
+        error_hint(error, "make the program listen on that port and respond to the port's `check`; if the program "
+                          "only needs more time, raise network.load_balancer.hold_s; if the port is unused, remove "
+                          "it from network.load_balancer.ports");
         error_from_converge(error, true);
         return MEMORIES_FAILED;
     }
-    session_printf(session, MEMORIES_EVENT_WARNING, "balance", "%s; look with: memories status %s", fault, session->id);
+    session_printf(session, MEMORIES_EVENT_WARNING, "balance", "%s; check the status with: memories status %s", fault,
+                   session->id);
     return FIRST_FAILURE(session_note_degraded(session, fault, error), answer_with(answer, NULL, 0, error));
 }
 
@@ -401,12 +402,13 @@ static void report_http2(struct session *session, json_object *entries)
     json_object *entry = json_find_true(entries, "lacks_http2");
     bool is_demanded = json_get_bool(json_get(record_config(session->record), "network"), "http2", false);
     const char *operation = record_has_worked(session->record) ? "balance" : "change";
-    const char *whose =
-        json_get(record_spec(session->record), "swarm") ? "; a swarm has the one with which memories was built" : "";
+    const char *whose = json_get(record_spec(session->record), "swarm")
+                            ? "; a swarm uses the HAProxy version that memories was built with"
+                            : "";
 
     if (entry)
         session_printf(session, is_demanded ? MEMORIES_EVENT_WARNING : MEMORIES_EVENT_PHASE, operation,
-                       "HTTP/2 is off on %s: it needs HAProxy 2.8.15, 3.0.9 or 3.2, as in Debian 13%s",
+                       "HTTP/2 is disabled on %s: it requires HAProxy 2.8.15, 3.0.9 or 3.2, as in Debian 13%s",
                        json_get_string(entry, "node"), whose);
 }
 
@@ -424,7 +426,7 @@ static int await_programs(json_object **answer, void *user_data, memories_error 
     if (fault && waited_ms(wait) > fault_patience_ms(session))
         return give_up(session, fault, answer, error);
     if (!fault && waited_ms(wait) < LISTEN_MS && !are_all_up(session, entries))
-        return answer_with(answer, "not all of them serve yet", POLL_MS, error);
+        return answer_with(answer, "not all gateways are serving requests yet", POLL_MS, error);
 
     if (!fault)
         report_http2(session, entries);
@@ -434,7 +436,7 @@ static int await_programs(json_object **answer, void *user_data, memories_error 
 int traffic_await(struct session *session, memories_error **error)
 {
     AUTO_JSON json_object *members = json_ref(json_get_array(balancer_of(session->record), "nodes"));
-    int failed = members ? repeat(session, members, "asking the gateways", await_programs, error) : 0;
+    int failed = members ? repeat(session, members, "checking the gateways", await_programs, error) : 0;
     return failed || !members ? failed : repeat(session, members, "waiting for the load balancer", await_member, error);
 }
 
@@ -468,7 +470,7 @@ json_object *traffic_await_addresses(struct session *session, memories_error **e
             return STEAL(checks);
         }
         if (round == 1)
-            session_printf(session, MEMORIES_EVENT_PHASE, "connect", "waiting until %s takes connections",
+            session_printf(session, MEMORIES_EVENT_PHASE, "connect", "waiting until %s accepts connections",
                            json_get_string(dead, "endpoint"));
         if (wait_pause(&wait, round * POLL_MS < POLL_SLOWLY_MS ? round * POLL_MS : POLL_SLOWLY_MS, error))
             return NULL;

@@ -85,7 +85,7 @@ static void warn_unchecked(struct session *session, const memories_error *proble
     if (memories_error_code(problem) == MEMORIES_UNSUPPORTED && !may_be_new)
         return;
     const char *hint = memories_error_hint(problem);
-    session_printf(session, MEMORIES_EVENT_WARNING, "note", "it is not checked that the programs keep running: %s%s%s",
+    session_printf(session, MEMORIES_EVENT_WARNING, "note", "can't check that the programs keep running: %s%s%s",
                    memories_error_message(problem), hint ? "; " : "", hint ? hint : "");
 }
 
@@ -141,7 +141,7 @@ static int ask_all(struct session *session, json_object *resources, json_object 
         if (failed)
             return failed;
         const char *unstarted = pending && !*pending ? find_unstarted(node, programs) : NULL;
-        if (unstarted && !(*pending = text_format("waiting until %s is set up, and starts %s", name, unstarted)))
+        if (unstarted && !(*pending = text_format("waiting for %s to finish its setup and start %s", name, unstarted)))
             return error_no_memory(error);
     }
     return 0;

@@ -64,9 +64,9 @@ static int advise(const struct watch *watch, memories_error **error)
     const char *id = watch->session->id;
     bool is_update = watch->session->options.reason == FOR_UPDATE;
     AUTO_FREE char *logs = consoles_log_commands(watch->session);
-    error_deployment_hint(error, "look with: %s; correct the configuration with: memories update %s FILE%s%s%s",
+    error_deployment_hint(error, "see the logs with: %s; correct the configuration with: memories update %s FILE%s%s%s",
                           logs ? logs : "memories logs", id,
-                          is_update ? ", or go back to the one that worked with: memories update " : "",
+                          is_update ? ", or roll back to the last working configuration with: memories update " : "",
                           is_update ? id : "", is_update ? " --rollback" : "");
     return MEMORIES_FAILED;
 }
@@ -74,23 +74,23 @@ static int advise(const struct watch *watch, memories_error **error)
 static int give_up(const struct watch *watch, json_object *program, memories_error **error)
 {
     AUTO_FREE char *text = program_describe(program, true);
-    error_set(error, MEMORIES_FAILED, "%s", text ? text : "a program keeps ending");
+    error_set(error, MEMORIES_FAILED, "%s", text ? text : "a program keeps exiting");
     const char *id = watch->session->id, *node = json_get_string(program, "node");
     if (json_says(program, "state", "halted"))
-        error_deployment_hint(error, "restart it with: memories heal %s, or: memories restart %s --node %s", id, id,
-                              node);
+        error_deployment_hint(error, "restart the node with: memories heal %s, or: memories restart %s --node %s", id,
+                              id, node);
     else if (program_lacks_disk_space(program))
         error_deployment_hint(error, "a disk of %s was full; free some space there, and run: memories resume %s", node,
                               id);
     else if (!watch->is_new && json_get(programs_signs_of_damage(watch->session), json_get_string(program, "name")))
         error_deployment_hint(error,
-                              "look with: memories logs %s --node %s; if the fault is this node's alone, replace it "
-                              "with: memories heal %s --node %s",
+                              "see the logs with: memories logs %s --node %s; if only this node has the fault, "
+                              "replace it with: memories heal %s --node %s",
                               id, node, id, node);
     else if (!watch->is_new && program_is_given_up(program))
         error_deployment_hint(error,
-                              "look with: memories logs %s --node %s; start it again with: memories restart %s --node "
-                              "%s; or correct the configuration with: memories update %s FILE",
+                              "see the logs with: memories logs %s --node %s; restart the node with: memories "
+                              "restart %s --node %s; or correct the configuration with: memories update %s FILE",
                               id, node, id, node, id);
     return advise(watch, error);
 }
@@ -104,11 +104,12 @@ static bool lacks_its_data(const struct watch *watch, json_object *program)
 static int give_up_without_data(const struct watch *watch, json_object *program, memories_error **error)
 {
     const char *id = watch->session->id, *node = json_get_string(program, "node");
-    error_set(error, MEMORIES_FAILED, "%s on %s has lost its data, and does not start without them",
+    error_set(error, MEMORIES_FAILED, "%s on %s has lost its data, and does not start without it",
               json_get_string(program, "name"), node);
     error_deployment_hint(error,
-                          "see which copies are left with: memories status %s; if the others work, replace it with: "
-                          "memories heal %s --node %s; else bring a backup back with: memories restore %s FILE",
+                          "check which copies of the data remain with: memories status %s; if the other nodes are "
+                          "healthy, replace this node with: memories heal %s --node %s; otherwise restore a backup "
+                          "with: memories restore %s FILE",
                           id, id, node, id);
     return MEMORIES_FAILED;
 }
@@ -117,10 +118,10 @@ static int give_up_damaged(const struct watch *watch, json_object *program, memo
 {
     const char *id = watch->session->id;
     AUTO_FREE char *text = program_describe(program, true);
-    error_set(error, MEMORIES_FAILED, "%s", text ? text : "a program's data are damaged");
+    error_set(error, MEMORIES_FAILED, "%s", text ? text : "a program's data is damaged");
     error_deployment_hint(error,
-                          "if the others work, replace the node with: memories heal %s; else see which copies are "
-                          "left with: memories status %s",
+                          "if the other nodes are healthy, replace the node with: memories heal %s; otherwise check "
+                          "which copies of the data remain with: memories status %s",
                           id, id);
     return MEMORIES_FAILED;
 }
@@ -174,7 +175,7 @@ static int64_t count_endings(struct watch *watch, json_object *answer, json_obje
     if (restarts > json_get_int(runs, "restarts", restarts) && exit && strcmp(exit, "exit 0") &&
         now_ms - seen_ms >= json_get_int(answer, "start_period_ms", START_PERIOD_MS) && !endings++ &&
         !program_is_in_trouble(program))
-        session_printf(watch->session, MEMORIES_EVENT_WARNING, "converge", "%s on %s has ended (%s), and starts again",
+        session_printf(watch->session, MEMORIES_EVENT_WARNING, "converge", "%s on %s exited (%s), and is restarting",
                        json_get_string(program, "name"), json_get_string(program, "node"), exit);
     if (json_fill(runs, JSON_INT("seen_ms", seen_ms), JSON_INT("restarts", restarts), JSON_INT("endings", endings)))
         return -1;
@@ -222,11 +223,11 @@ static int refuse_late(const struct watch *watch, json_object *answer, json_obje
     if (!late)
         return 0;
     const char *message = json_get_string(answer, "message");
-    error_set(error, MEMORIES_TIMEOUT, "%s on %s runs, but does not work within its start period",
+    error_set(error, MEMORIES_TIMEOUT, "%s on %s is running, but did not become healthy within its start period",
               json_get_string(late, "name"), json_get_string(late, "node"));
     if (message)
         error_cause(error, "%s", message);
-    error_hint(error, "correct the health check or the program, or give it more time to start");
+    error_hint(error, "correct the health check or the program, or give the program more time to start");
     return MEMORIES_TIMEOUT;
 }
 
@@ -241,10 +242,11 @@ static int refuse_never_done(struct watch *watch, json_object *answer, memories_
     watch->was_done |= json_get_bool(answer, "done", false);
     if (!watch->is_new || watch->was_done || allowed_ms <= 0 || clock_monotonic_ms() - watch->began_ms < allowed_ms)
         return 0;
-    error_set(error, MEMORIES_FAILED, "the new version does not work within %lld s", (long long)(allowed_ms / 1000));
+    error_set(error, MEMORIES_FAILED, "the new version did not become healthy within %lld s",
+              (long long)(allowed_ms / 1000));
     if (message)
         error_cause(error, "%s", message);
-    error_hint(error, "correct the program or its health check; if it only needs more time, raise "
+    error_hint(error, "correct the program or its health check; if the program only needs more time, raise "
                       "network.load_balancer.hold_s, and health.start_period_s if that is set");
     return MEMORIES_FAILED;
 }
@@ -278,7 +280,7 @@ static int refuse_ended(const struct watch *watch, json_object *programs, memori
     if (!program || (!program_is_in_trouble(program) && count_restarts(programs) <= watch->restarts))
         return 0;
     const char *exit = json_get_string(program, "exit");
-    error_set(error, MEMORIES_FAILED, "%s on %s has ended (%s) while its new version was watched",
+    error_set(error, MEMORIES_FAILED, "%s on %s exited (%s) while its new version was being monitored",
               json_get_string(program, "name"), json_get_string(program, "node"), exit ? exit : "exit 0");
     return advise(watch, error);
 }
@@ -298,7 +300,7 @@ static int watch_version(struct watch *watch, json_object *answer, json_object *
         watch->has_worked = true;
         watch->restarts = count_restarts(programs);
     }
-    AUTO_FREE char *text = text_format("watching the new version for %lld s", (long long)(watch_ms / 1000));
+    AUTO_FREE char *text = text_format("monitoring the new version for %lld s", (long long)(watch_ms / 1000));
     int64_t pause_ms = units_are_used(watch->session) ? UNITS_WATCH_PAUSE_MS : LOOK_EVERY_MS;
     return take_back(answer, text, watch_ms - up_ms < pause_ms ? watch_ms - up_ms : pause_ms, error);
 }
@@ -310,7 +312,7 @@ static int watch_answers(struct watch *watch, json_object *answer, memories_erro
     int64_t now = clock_monotonic_ms(), watch_ms = json_get_int(answer, "watch_ms", 0);
     if (json_get_bool(answer, "done", false)) {
         watch->done_ms = watch->done_ms ? watch->done_ms : now;
-        AUTO_FREE char *text = text_format("watching the new version for %lld s", (long long)(watch_ms / 1000));
+        AUTO_FREE char *text = text_format("monitoring the new version for %lld s", (long long)(watch_ms / 1000));
         return now - watch->done_ms < watch_ms ? take_back(answer, text, ASK_EVERY_MS, error) : 0;
     }
     watch->lapses += watch->done_ms && now - watch->began_ms >= json_get_int(answer, "may_end_ms", 0);
@@ -318,7 +320,7 @@ static int watch_answers(struct watch *watch, json_object *answer, memories_erro
     if (watch->lapses < 2)
         return 0;
     const char *message = json_get_string(answer, "message");
-    error_set(error, MEMORIES_FAILED, "the new version has ceased to work twice while it was watched");
+    error_set(error, MEMORIES_FAILED, "the new version became unhealthy twice while it was being monitored");
     if (message)
         error_cause(error, "%s", message);
     return advise(watch, error);

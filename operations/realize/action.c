@@ -62,9 +62,10 @@ static void advise(const struct session *session, json_object *request, bool is_
         return;
     free(STEAL((*problem)->hint));
     if (down)
-        error_hint(problem, "%s does not run; if the action needs it: memories heal %s", down, session->id);
+        error_hint(problem, "%s is not running; if the action needs that node, repair it with: memories heal %s", down,
+                   session->id);
     else
-        error_hint(problem, "look with: memories status %s", session->id);
+        error_hint(problem, "check the status with: memories status %s", session->id);
 }
 
 /* An action stays pending only if the caller has ended the wait. */
@@ -142,7 +143,7 @@ int action_catch_up(struct session *session, memories_error **error)
 {
     AUTO_ERROR memories_error *problem = NULL;
     if (pending_action_name(session->record) && finish(session, &problem))
-        session_printf(session, MEMORIES_EVENT_WARNING, "act", "the interrupted action is not done: %s",
+        session_printf(session, MEMORIES_EVENT_WARNING, "act", "the interrupted action could not be completed: %s",
                        memories_error_message(problem));
     return problem && atomic_load(&session->context->cancel) ? session_cancelled(session, error) : 0;
 }
@@ -153,6 +154,6 @@ int action_drop_if_moot(struct session *session, memories_error **error)
     bool keeps_data = !pending_get(session->record, PENDING_ABANDONED) && !restore_refuse_pending(session, NULL);
     if (!name || (keeps_data && record_has_goal(session->record, "running")))
         return 0;
-    session_printf(session, MEMORIES_EVENT_WARNING, "act", "the interrupted action %s is given up", name);
+    session_printf(session, MEMORIES_EVENT_WARNING, "act", "the interrupted action %s was abandoned", name);
     return end(session, "abandoned", NULL, error);
 }

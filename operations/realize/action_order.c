@@ -107,11 +107,12 @@ int action_order_renew(json_object *order, const struct plugin *topology, memori
     if (!json_get(actions, name)) {
         error_set(error, MEMORIES_UNSUPPORTED, "topology %s no longer has %s", topology->name, name);
     } else if (settle(order, json_get(actions, name), 0, &problem) == MEMORIES_INVALID) {
-        error_set(error, MEMORIES_UNSUPPORTED, "topology %s no longer takes the arguments of %s", topology->name, name);
+        error_set(error, MEMORIES_UNSUPPORTED, "topology %s no longer accepts the arguments of %s", topology->name,
+                  name);
         error_cause(error, "%s", problem->message);
     } else {
         return problem ? error_move(error, STEAL(problem)) : 0;
     }
-    error_hint(error, "the action is given up, and may be partly done: check the nodes");
+    error_hint(error, "check the nodes: the action was abandoned, and may be partly done");
     return MEMORIES_UNSUPPORTED;
 }

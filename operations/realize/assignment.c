@@ -36,7 +36,7 @@ json_object *assignment_holders(struct session *session, memories_error **error)
 static int refuse_without_address(const struct session *session, const char *key, const char *node,
                                   memories_error **error)
 {
-    error_set(error, MEMORIES_INTERNAL, "%s is not ready with an output \"address\" for %s", key, node);
+    error_set(error, MEMORIES_INTERNAL, "the resource %s is not ready, or has no output \"address\" for %s", key, node);
     error_hint(error, "this is a defect of the provider %s; see `address_resource` in docs/sdk/documents.md",
                session->provider->name);
     return MEMORIES_INTERNAL;

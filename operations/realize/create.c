@@ -93,7 +93,8 @@ static int make_where_room_is(struct session *session, json_object *nodes, memor
         AUTO_ERROR memories_error *problem = NULL;
         int failed = run_engine(session, nodes, &problem);
         if (failed == MEMORIES_CAPACITY && problem->is_from_creation && choose_elsewhere(session)) {
-            session_say(session, MEMORIES_EVENT_PHASE, "place", "what found no capacity is created elsewhere");
+            session_say(session, MEMORIES_EVENT_PHASE, "place",
+                        "retrying in another location for the resources that found no capacity");
             continue;
         }
         if (!failed || !problem->is_from_gate || !may_revive)

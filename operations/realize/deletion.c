@@ -108,10 +108,10 @@ int deletion_remove_record(struct session *session, memories_error **error)
 char *deletion_list_left(struct session *session)
 {
     AUTO_JSON json_object *left = session_recorded(session, NULL);
-    return json_count(left) ? json_join(left, "key", ", ", KEYS_NAMED_MAX) : strdup("the record only");
+    return json_count(left) ? json_join(left, "key", ", ", KEYS_NAMED_MAX) : strdup("only the deployment's record");
 }
 
-#define FORGET_HINT "give up what is gone for good with: memories delete %s --forget"
+#define FORGET_HINT "abandon resources that are permanently gone with: memories delete %s --forget"
 
 void deletion_offer_way_out(const char *id, memories_error **error)
 {
@@ -132,7 +132,7 @@ void deletion_name_left(struct session *session, memories_error **error)
     if (!left)
         return;
     memories_error *more = NULL;
-    error_set(&more, memories_error_code(*error), "%s is deleted as far as possible; left are: %s", session->id, left);
+    error_set(&more, memories_error_code(*error), "%s was only partly deleted; remaining: %s", session->id, left);
     error_hint(&more, "%sfinish with: memories delete %s; or " FORGET_HINT, is_late ? "" : "remove the cause, then ",
                session->id, session->id);
     error_chain(error, more);

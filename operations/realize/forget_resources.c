@@ -27,8 +27,8 @@ int forget_begin_change(memories_context *context, uint32_t flags, memories_erro
     if (failed || !(flags & MEMORIES_FORGET) || !context->purpose.remark)
         return failed;
     return error_with_hint(error, MEMORIES_INVALID,
-                           "leave MEMORIES_FORGET to calls without a purpose, which a person has asked for",
-                           "a program does not give up resources of its own accord");
+                           "use MEMORIES_FORGET only in calls that a person has requested, which have no `purpose`",
+                           "MEMORIES_FORGET is not allowed in automated calls");
 }
 
 struct session *forget_find_session(memories_context *context, const char *id, uint32_t flags, memories_error **error)
@@ -70,7 +70,7 @@ static json_object *reason_of(json_object *line)
 {
     const char *key = json_get_string(line, "key"), *text = json_get_string(line, "error");
     if (!text)
-        return json_object_new_string("its deletion has not ended");
+        return json_object_new_string("its deletion did not finish");
     if (!strncmp(text, key, strlen(key)) && !strncmp(text + strlen(key), ": ", 2))
         text += strlen(key) + 2;
     return json_object_new_string_len(text, (int)strcspn(text, "\n"));
@@ -149,9 +149,10 @@ static void add_contents(struct buffer *text, const struct session *session, jso
 {
     buffer_add(text, "The machine may still run its programs, and hold its data, keys and tokens");
     for (size_t i = 0; i < json_count(secrets); i++)
-        buffer_printf(text, "%s%s", i ? ", " : "; change the secrets that it may know: ", json_string_at(secrets, i));
+        buffer_printf(text, "%s%s",
+                      i ? ", " : "; change the secrets that the machine may know: ", json_string_at(secrets, i));
     if (!record_has_goal(session->record, "deleted"))
-        buffer_printf(text, "; all its keys become worthless with: memories rotate %s --ca", session->id);
+        buffer_printf(text, "; invalidate all of the machine's keys with: memories rotate %s --ca", session->id);
     buffer_add(text, ". ");
 }
 
@@ -161,10 +162,12 @@ static char *describe(const struct session *session, json_object *resource, cons
     struct buffer text = { 0 };
     buffer_printf(&text, "%s (", resource_key(resource));
     add_identity(&text, resource);
-    buffer_printf(&text, ") is forgotten, not deleted: %s. ", reason);
+    buffer_printf(&text, ") was removed from the record, but not deleted: %s. ", reason);
     if (secrets)
         add_contents(&text, session, secrets);
-    buffer_printf(&text, "It may go on costing money until you remove it by hand (provider %s, deployment %s)",
+    buffer_printf(&text,
+                  "The resource may keep costing money until you remove it manually (provider %s, deployment "
+                  "%s)",
                   record_provider(session->record), session->id);
     return buffer_take(&text);
 }
@@ -226,7 +229,7 @@ static int forget_failed(const struct forgetting *work, const memories_error *pr
         return remove_from_record(session, entries, error);
     if (*is_done)
         session_printf(session, MEMORIES_EVENT_WARNING, "forgotten",
-                       "objects with the marks of %s that were not on record may be left: %s", session->id, reason);
+                       "unrecorded resources that are tagged as part of %s may remain: %s", session->id, reason);
     return 0;
 }
 

@@ -69,12 +69,12 @@ static void tell_failure(struct session *session, bool stopped, const memories_e
 {
     const char *where = memories_error_where(problem), *cause = memories_error_cause(problem);
     const char *hint = memories_error_hint(problem);
-    AUTO_FREE char *again = stopped
-                                ? text_format("it is tried again when %s has been started, and is stopped", session->id)
-                                : text_format("try again with: memories resume %s", session->id);
+    AUTO_FREE char *again =
+        stopped ? text_format("the removal is retried the next time %s is started and then stopped", session->id)
+                : text_format("try again with: memories resume %s", session->id);
     session_printf(session, MEMORIES_EVENT_WARNING, "note",
-                   "%s%swhoever may look at machines of %s can still read the nodes' keys and passwords, "
-                   "which could not be taken out: %s%s%s; %s%s%s",
+                   "%s%sanyone who may view machines on %s can still read the nodes' keys and passwords, which could "
+                   "not be removed from the user data: %s%s%s; %s%s%s",
                    where ? where : "", where ? ": " : "", session->provider->name, memories_error_message(problem),
                    cause ? ": " : "", cause ? cause : "", hint ? hint : "", hint ? "; " : "", again ? again : "");
 }
@@ -89,8 +89,7 @@ void forget_secrets(struct session *session, bool stopped)
     if (!nodes)
         return;
 
-    session_say(session, MEMORIES_EVENT_PHASE, "forget",
-                "taking the nodes' secrets out of what the cloud tells of them");
+    session_say(session, MEMORIES_EVENT_PHASE, "forget", "removing the nodes' secrets from the cloud's user data");
     struct engine engine = session_engine(session);
     AUTO_ERROR memories_error *problem = NULL;
     if (engine_forget(&engine, nodes, stopped, &problem))

@@ -44,7 +44,7 @@ int old_keys_settle(struct session *session, json_object *left, memories_error *
     if (!old_keys_are_revoked(session))
         return 0;
     session_say(session, MEMORIES_EVENT_PHASE, "revoke",
-                "the other nodes will get a rolling restart, to refuse the keys of those that left");
+                "the other nodes will get a rolling restart, so that they reject the keys of the removed nodes");
     return session_prepare_secrets(session, error);
 }
 

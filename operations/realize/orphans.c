@@ -161,12 +161,11 @@ static int ask_provider(struct session *session, json_object **found, memories_e
     if (*found)
         return 0;
     if (!may_not_list(problem)) {
-        error_hint(&problem, "run the command again, to look once more for what may be left of %s", session->id);
+        error_hint(&problem, "run the command again to repeat the search for leftover resources of %s", session->id);
         return error_move(error, STEAL(problem));
     }
-    AUTO_FREE char *text =
-        text_format("nobody could look whether something of %s is there beside what is on record: %s", session->id,
-                    memories_error_message(problem));
+    AUTO_FREE char *text = text_format("can't check whether %s has resources that are not recorded: %s", session->id,
+                                       memories_error_message(problem));
     session_say(session, MEMORIES_EVENT_WARNING, NULL, text ? text : memories_error_message(problem));
     return 0;
 }
@@ -320,7 +319,7 @@ static int still_in_doubt(struct session *session, const char *keys, memories_er
 {
     error_set(error, MEMORIES_TIMEOUT, "after %lld s it is still unknown whether %s was created",
               (long long)(session->options.timeout_ms / 1000), keys ? keys : "something");
-    error_deployment_hint(error, "go on with: memories delete %s", session->id);
+    error_deployment_hint(error, "continue with: memories delete %s", session->id);
     return MEMORIES_TIMEOUT;
 }
 
@@ -354,8 +353,8 @@ int orphans_await(struct session *session, memories_error **error)
             break;
         if (!said)
             session_printf(session, MEMORIES_EVENT_PHASE, "look",
-                           "waiting up to %lld s: a request to make %s got no answer, and %s may not show yet "
-                           "what came of it",
+                           "waiting up to %lld s: a request to create %s got no response, and %s may not list the "
+                           "result yet",
                            (long long)(left_ms + 999) / 1000, keys ? keys : "something", session->provider->name);
         said = true;
 
@@ -376,7 +375,9 @@ static int clear(struct session *session, memories_error **error)
     search_clear(&search);
     if (failed || !orphans)
         return failed;
-    session_say(session, MEMORIES_EVENT_PHASE, "clear", "removing what was made twice, for want of an answer");
+    session_say(session, MEMORIES_EVENT_PHASE, "clear",
+                "removing duplicate resources that were created when an unanswered request was "
+                "retried");
     return session_run_engine(session, record_resources(session->record), false, error);
 }
 
@@ -396,9 +397,9 @@ int orphans_remove(struct session *session, memories_error **error)
         return 0;
     /* the deployment works, and nothing of this changes that */
     AUTO_FREE char *text =
-        failed ? text_format("what may have been made twice is not removed yet: %s; the next command on %s tries again",
+        failed ? text_format("possible duplicate resources are not removed yet: %s; the next command on %s tries again",
                              memories_error_message(problem), session->id)
-               : text_format("a request to make %s got no answer; should what came of it show itself later, the next "
+               : text_format("a request to create %s got no response; if the resource appears later, the next "
                              "command on %s removes it",
                              keys ? keys : "something", session->id);
     session_say(session, MEMORIES_EVENT_WARNING, NULL, text);
@@ -417,8 +418,8 @@ int orphans_remove_last(struct session *session, memories_error **error)
         if (failed || !orphans)
             return failed;
         if (looks == LAST_LOOKS_MAX)
-            return error_set(error, MEMORIES_FAILED, "something with the marks of %s comes back after it was removed",
-                             session->id);
+            return error_set(error, MEMORIES_FAILED,
+                             "a resource that is tagged as part of %s reappears after it was removed", session->id);
         failed = session_run_engine(session, NULL, false, error);
         if (failed)
             return failed;
@@ -442,7 +443,7 @@ static int retire(struct session *session, json_object *node, const char *addres
                             &operation, 1, &answer, error);
     if (failed || answer.error)
         return failed ? failed : error_move(error, STEAL(answer.error));
-    session_printf(session, MEMORIES_EVENT_WARNING, "forgotten", "the former %s at %s is %s", key, address,
+    session_printf(session, MEMORIES_EVENT_WARNING, "forgotten", "the previous %s at %s is %s", key, address,
                    deletes ? "deleted with its data" : "stopped, and keeps its data");
     return 0;
 }
@@ -467,15 +468,15 @@ static int retire_all(struct session *session, bool deletes, memories_error **er
     if (count || !deletes)
         return failed;
     return error_with_hint(error, MEMORIES_NOT_FOUND,
-                           "to give up a present node, name it: memories heal ID --node NODE --forget",
-                           "no machine that answers has a former node of %s", session->id);
+                           "to abandon a current node, specify its name: memories heal ID --node NODE --forget",
+                           "no reachable machine has an abandoned node of %s", session->id);
 }
 
 int orphans_stop_former(struct session *session, memories_error **error)
 {
     AUTO_ERROR memories_error *problem = NULL;
     if (retire_all(session, false, &problem))
-        session_printf(session, MEMORIES_EVENT_WARNING, "forgotten", "a node that was given up may still run: %s",
+        session_printf(session, MEMORIES_EVENT_WARNING, "forgotten", "an abandoned node may still be running: %s",
                        memories_error_message(problem));
     return atomic_load(&session->context->cancel) && problem ? session_cancelled(session, error) : 0;
 }
@@ -486,7 +487,8 @@ int orphans_delete_former(struct session *session, memories_error **error)
         return retire_all(session, true, error);
     error_set(error, MEMORIES_CONFLICT, "a node of %s is still being replaced", session->id);
     error_hint(error,
-               "give it up with `memories heal %s --node NODE --forget`, or finish that first: memories resume %s",
+               "abandon the node with `memories heal %s --node NODE --forget`, or finish the replacement first: "
+               "memories resume %s",
                session->id, session->id);
     return MEMORIES_CONFLICT;
 }

@@ -73,8 +73,10 @@ static int require_full_wait(const struct wait *wait, json_object *suspects, mem
     if (!listed)
         return error_no_memory(error);
 
-    error_set(error, MEMORIES_TIMEOUT, "the time limit ended while waiting for an answer from %s", listed);
-    error_hint(error, "run the command again with a longer --timeout: a restart needs %d s without an answer",
+    error_set(error, MEMORIES_TIMEOUT, "timed out while waiting for a response from %s", listed);
+    error_hint(error,
+               "run the command again with a longer --timeout: a node is only restarted after %d s without a "
+               "response",
                SILENCE_MS / 1000);
     return MEMORIES_TIMEOUT;
 }
@@ -84,7 +86,7 @@ static int await_silence(struct session *session, json_object **silent, memories
     AUTO_WAIT struct wait wait = wait_at_most(session, SILENCE_MS);
     json_replace(silent, find_silent(session, NULL, error));
     if (json_first_entry(*silent))
-        session_say(session, MEMORIES_EVENT_PHASE, "heal", "asking the nodes again that did not answer");
+        session_say(session, MEMORIES_EVENT_PHASE, "heal", "retrying the nodes that did not respond");
 
     while (json_first_entry(*silent) && !wait_is_over(&wait)) {
         if (wait_pause(&wait, LOOK_EVERY_MS, error))
@@ -114,7 +116,7 @@ int session_revive_halted(struct session *session, json_object *replaced, memori
 
 static int restart_hung(struct session *session, json_object *chosen, memories_error **error)
 {
-    return session_restart_nodes(session, chosen, "restarting what hangs", error);
+    return session_restart_nodes(session, chosen, "restarting the unresponsive nodes", error);
 }
 
 int session_revive(struct session *session, memories_error **error)
@@ -179,5 +181,7 @@ int session_revive_others(struct session *session, memories_error **error)
     if (require_full_wait(&wait, hung, error))
         return MEMORIES_TIMEOUT;
 
-    return json_object_object_length(hung) ? session_restart_keys(session, hung, "restarting what hangs", error) : 0;
+    return json_object_object_length(hung)
+               ? session_restart_keys(session, hung, "restarting the unresponsive nodes", error)
+               : 0;
 }

@@ -34,7 +34,7 @@ static size_t warn_of_unseen(struct session *session, json_object *resources)
             continue;
         count++;
         session_printf(session, MEMORIES_EVENT_WARNING, "update",
-                       "%s is down or out of reach; this update changes no node, and does not wait for it",
+                       "%s is down or unreachable; this update changes no node, so it does not wait for that node",
                        resource_node(node));
     }
     return count;
@@ -65,9 +65,9 @@ static int check_members(struct session *session, json_object *resources, json_o
         if (!name || !json_get_bool(json_at(before, i), "healthy", false) || json_get_bool(member, "healthy", false))
             continue;
         const char *why = json_get_string(member, "message");
-        error_set(error, MEMORIES_FAILED, "%s was healthy before this update, and is not any more", name);
+        error_set(error, MEMORIES_FAILED, "%s was healthy before this update, but is no longer healthy", name);
         error_cause(error, "%s", why ? why : "the topology gave no reason");
-        error_hint(error, "see whether the firewall's rules let this machine and the other nodes in");
+        error_hint(error, "check whether the firewall rules allow access from this machine and from the other nodes");
         error_from_converge(error, true);
         return MEMORIES_FAILED;
     }

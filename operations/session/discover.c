@@ -9,9 +9,9 @@ json_object *provider_discover(const struct plugin *provider, void *instance,
                                memories_error **error)
 {
     if (!provider->ops.provider.discover) {
-        error_set(error, MEMORIES_UNSUPPORTED, "provider %s can't find objects that are not on record", provider->name);
-        error_hint(error,
-                   "bring memories' state directory back from a backup, or remove the deployment by other means");
+        error_set(error, MEMORIES_UNSUPPORTED, "provider %s can't search for resources that are not recorded",
+                  provider->name);
+        error_hint(error, "restore memories' state directory from a backup, or remove the deployment manually");
         return NULL;
     }
     AUTO_JSON json_object *request =
@@ -22,6 +22,6 @@ json_object *provider_discover(const struct plugin *provider, void *instance,
         error_no_memory(error);
     else if (!call_instance_question(provider, environment, "discover", instance, request, &answer, error) &&
              !json_get_array(answer, "resources"))
-        error_set(error, MEMORIES_INTERNAL, "provider %s: discover gave no resources", provider->name);
+        error_set(error, MEMORIES_INTERNAL, "provider %s: `discover` returned no resources", provider->name);
     return json_get_array(answer, "resources") ? STEAL(answer) : NULL;
 }

@@ -71,7 +71,7 @@ static char *path_of(struct environment *environment, const char *reference, mem
                   { "secret:client/certificate", "client_certificate" },
                   { "secret:client/key", "client_key" } };
     if (!environment->files) {
-        error_set(error, MEMORIES_NOT_FOUND, "this machine has no certificate with which a client could connect to %s",
+        error_set(error, MEMORIES_NOT_FOUND, "this machine has no client certificate for connecting to %s",
                   environment->session->id);
         error_hint(
             error,
@@ -107,8 +107,8 @@ static int add_for_user(struct environment *environment, struct buffer *text, co
     }
     if (!text_begins_with(reference, SECRET_TOKEN))
         return error_with_hint(error, MEMORIES_INVALID,
-                               "to hand that over, pass the files that `memories env` names as secrets",
-                               "can't use %s: its clients need the key that manages it", environment->session->id);
+                               "to share that key anyway, pass the files that `memories env` lists as secrets",
+                               "can't use %s: its clients would need its administrative key", environment->session->id);
     const char *token = secrets_get(environment->session->secrets, reference, NULL, error);
     if (!token)
         return MEMORIES_FAILED;
@@ -184,7 +184,7 @@ static int add_variables(struct environment *environment, json_object *given, me
             return error_move(error, STEAL(problem));
         if (!is_variable(name) || (json && !whole))
             return error_set(error, MEMORIES_INTERNAL,
-                             "topology %s: its environment has %s=%s, which docs/sdk/documents.md does not know",
+                             "topology %s: its environment contains %s=%s, which docs/sdk/documents.md does not define",
                              environment->session->topology->name, name, value ? value : "");
         if (json_set_string(environment->variables, name, environment->lacks_token ? NULL : whole))
             return error_no_memory(error);
@@ -199,7 +199,7 @@ static int resolve_steps(struct environment *environment, memories_error **error
         json_each_member(step, verb, value) {
             AUTO_FREE char *whole = value ? resolve(environment, json_object_get_string(value), error) : NULL;
             if (!whole || !json_object_set_string(value, whole))
-                return error_set(error, MEMORIES_INTERNAL, "topology %s: its route has a wrong step \"%s\"",
+                return error_set(error, MEMORIES_INTERNAL, "topology %s: its route has an invalid step \"%s\"",
                                  environment->session->topology->name, verb);
         }
     }

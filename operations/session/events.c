@@ -63,8 +63,8 @@ void session_printf(struct session *session, uint32_t kind, const char *operatio
 void session_tell_bytes(struct session *session, const char *operation, const char *node, int64_t done, int64_t total)
 {
     AUTO_FREE char *text =
-        total < 100000 ? text_format("%s has got %lld of %lld bytes", node, (long long)done, (long long)total)
-                       : text_format("%s has got %.1f of %.1f MB", node, (double)done / 1e6, (double)total / 1e6);
+        total < 100000 ? text_format("%s has received %lld of %lld bytes", node, (long long)done, (long long)total)
+                       : text_format("%s has received %.1f of %.1f MB", node, (double)done / 1e6, (double)total / 1e6);
     struct memories_event event = { .kind = MEMORIES_EVENT_PROGRESS,
                                     .deployment = session->id,
                                     .operation = operation,

@@ -59,8 +59,8 @@ int filter_prepare_logs(struct session *session, int64_t since_ms, memories_erro
 {
     if (since_ms < register_complete_since_ms(session->record))
         session_printf(session, MEMORIES_EVENT_WARNING, "note",
-                       "lines from before the recovery of %s may show previous values of its secrets; "
-                       "--since leaves them out",
+                       "log lines from before the recovery of %s may show previous values of its secrets; --since "
+                       "excludes those lines",
                        session->id);
     return filter_learn(session, REGISTER_WITH_RELEASES, error);
 }

@@ -56,11 +56,12 @@ static char *describe_move(json_object *entry, json_object *targets)
     if (!json_get_string(entry, "to"))
         return text_format("remove the DNS record of %s, or point it elsewhere", names);
     if (json_get_bool(entry, "in_the_way", false))
-        return text_format("remove the DNS record of %s, because its new address exists only when this one is gone",
+        return text_format("remove the DNS record of %s, because its new address can only be created after this "
+                           "address is released",
                            names);
     if (*addresses)
         return text_format("move the DNS record of %s to %s", names, addresses);
-    return text_format("move the DNS record of %s to %s, which the update tells", names, place);
+    return text_format("move the DNS record of %s to %s, which the update reports", names, place);
 }
 
 json_object *kept_advice(const struct session *session, json_object *spec, json_object *choices, json_object *resources)
@@ -74,9 +75,10 @@ json_object *kept_advice(const struct session *session, json_object *spec, json_
             continue;
         AUTO_FREE char *move = targets ? describe_move(entry, targets) : NULL;
         AUTO_FREE char *line =
-            move ? text_format("%s is kept, because %s: %s; then `memories update %s` lets it go", address,
-                               json_get_bool(entry, "unknown", false) ? "DNS could not be asked whether it names it"
-                                                                      : "DNS names it",
+            move ? text_format("%s is kept, because %s: %s; then `memories update %s` releases the address", address,
+                               json_get_bool(entry, "unknown", false)
+                                   ? "the DNS lookup failed, so a record may still point to it"
+                                   : "a DNS record points to it",
                                move, session->id)
                  : NULL;
         if (!line || json_add_string(lines, line))

@@ -86,7 +86,7 @@ static int take_lease(struct session *session, memories_error **error)
         if (failed != MEMORIES_BUSY || wait_is_over(&wait))
             return failed ? error_move(error, STEAL(problem)) : 0;
         if (wait_pause(&wait, BUSY_LOOK_MS, NULL))
-            return error_set(error, MEMORIES_CANCELLED, "stopped on request, before anything was done to %s",
+            return error_set(error, MEMORIES_CANCELLED, "stopped on request, before any change was made to %s",
                              session->id);
     }
 }
@@ -101,7 +101,7 @@ static int explain_conflict(struct session *session, json_object *record, memori
         return error_move(error, problem);
 
     error_set(error, MEMORIES_CONFLICT, "%s", memories_error_message(problem));
-    error_hint(error, "it was interrupted: finish it with memories resume %s", name);
+    error_hint(error, "the operation was interrupted: finish it with memories resume %s", name);
     memories_error_free(problem);
     return MEMORIES_CONFLICT;
 }

@@ -76,7 +76,8 @@ int lineages_count_losses(struct session *session, int64_t losses, memories_erro
     if (!changed || losses <= json_get_int(changed, "losses", 0))
         return changed ? 0 : MEMORIES_FAILED;
     session_say(session, MEMORIES_EVENT_WARNING, "restore",
-                "this backup was made after a loss of data, and does not bring them back; an earlier one may");
+                "this backup was created after data was lost, and does not contain the lost data; an earlier backup "
+                "may contain it");
     return json_set_int(changed, "losses", losses) ? error_no_memory(error) : lineages_keep(session, changed, error);
 }
 

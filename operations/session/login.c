@@ -29,8 +29,8 @@ static void read_failures(struct login *login, const struct plugin *provider)
     login->exit_code = is_ssh ? 255 : (int)json_get_int(told, "exit_code", 0);
     login->denied = is_ssh ? "Permission denied (" : json_get_string(told, "denied");
     login->untrusted = is_ssh ? "Host key verification failed" : json_get_string(told, "untrusted");
-    login->hint =
-        is_ssh ? "port 22 has to be open, and ssh has to get in without a question" : json_get_string(told, "hint");
+    login->hint = is_ssh ? "port 22 must be open, and ssh must be able to log in without a prompt"
+                         : json_get_string(told, "hint");
 }
 
 /* Only `service_units` has always promised that `enter` runs programs in %d. */
@@ -60,15 +60,15 @@ static int require_key(const struct session *session, memories_error **error)
     const char *users_key =
         json_get_string_or(json_get(session->provider->description, LOGIN_KEY), "instead_of", "key");
     if (login_is_planned(spec))
-        error_set(error, MEMORIES_UNSUPPORTED, "nobody can log in to the nodes: the login key is lost");
+        error_set(error, MEMORIES_UNSUPPORTED, "can't log in to the nodes: the login key is lost");
     else
         error_set(error, MEMORIES_UNSUPPORTED,
-                  "nobody can log in to the nodes: the deployment has no login key, and the configuration has no %s",
+                  "can't log in to the nodes: the deployment has no login key, and the configuration has no %s",
                   users_key);
 
     bool is_default = login_is_planned(spec) || rule_applies(spec, RULE_LOGIN_KEY);
-    error_hint(error, "`memories update %s%s` gives them one, with a restart that keeps their data%s", session->id,
-               json_get_bool(config, LOGIN_KEY, is_default) ? "" : " --set " LOGIN_KEY "=true",
+    error_hint(error, "`memories update %s%s` gives the nodes a login key, with a restart that keeps their data%s",
+               session->id, json_get_bool(config, LOGIN_KEY, is_default) ? "" : " --set " LOGIN_KEY "=true",
                is_default ? "" : " (with defaults: \"1.1\" a deployment gets one by default)");
     return MEMORIES_UNSUPPORTED;
 }
@@ -97,7 +97,8 @@ static int ask_slot(struct session *session, const char *name, json_object *requ
     if (failed)
         return failed;
     if (!json_get_array(*answer, "command"))
-        return error_set(error, MEMORIES_INTERNAL, "provider %s: %s gave no command", session->provider->name, name);
+        return error_set(error, MEMORIES_INTERNAL, "provider %s: %s returned no command", session->provider->name,
+                         name);
     LOCK_SCOPE(&schema_lock);
     return document_check(schema_enter, *answer, session->provider, name, error);
 }
@@ -108,7 +109,8 @@ int login_ask(struct login *login, struct session *session, const struct login_r
     if (!provider->ops.provider.enter)
         return error_with_hint(
             error, MEMORIES_UNSUPPORTED,
-            "its plugin lacks the slot `enter` (since 1.2): ask for a newer one, or log in by other means",
+            "the provider's plugin lacks the function `enter` (since 1.2): get a newer plugin, or log in by other "
+            "means",
             "provider %s %s can't run programs on its nodes", provider->name, provider->version);
     int failed = require_key(session, error);
     if (failed)
@@ -120,7 +122,7 @@ int login_ask(struct login *login, struct session *session, const struct login_r
         return failed;
     json_object *command = json_get_array(login->answer, "command");
     if (!json_count(command))
-        return error_set(error, MEMORIES_INTERNAL, "provider %s: enter gave no command", provider->name);
+        return error_set(error, MEMORIES_INTERNAL, "provider %s: `enter` returned no command", provider->name);
     read_failures(login, provider);
     login->arguments = child_arguments(command);
     return login->arguments ? 0 : error_no_memory(error);
@@ -155,7 +157,7 @@ int login_for_topology(struct session *session, json_object *node, json_object *
     if (session->plugins.unopened)
         return error_set(error, MEMORIES_UNSUPPORTED, "%s", memories_error_message(session->plugins.unopened));
     if (!json_says(node, "state", "ready"))
-        return error_set(error, MEMORIES_TRANSIENT, "%s does not run", command->node);
+        return error_set(error, MEMORIES_TRANSIENT, "%s is not running", command->node);
     if (planned && command->service && !json_find(services, "name", command->service))
         return error_set(error, MEMORIES_NOT_FOUND, "%s has no service \"%s\"", command->node, command->service);
     AUTO_JSON json_object *words = json_object_new_array();

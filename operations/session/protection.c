@@ -22,8 +22,8 @@ int protection_refuse(const struct session *session, const char *what, memories_
     if (!protection_is_in(session, record_config(session->record)))
         return 0;
 
-    error_set(error, MEMORIES_CONFLICT, "%s has `protect: true`, which refuses %s", session->id, what);
-    error_hint(error, "if you mean it, first run: memories update %s --set protect=false", session->id);
+    error_set(error, MEMORIES_CONFLICT, "%s has `protect: true`, which prevents %s", session->id, what);
+    error_hint(error, "to remove the protection, first run: memories update %s --set protect=false", session->id);
     return MEMORIES_CONFLICT;
 }
 

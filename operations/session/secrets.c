@@ -103,11 +103,12 @@ int session_refuse_lost_secrets(struct session *session, memories_error **error)
     if (!json_says(record_recovered(session->record), "secrets", "lost") ||
         secrets_rotation(session->secrets) == ROTATION_AT_ONCE || has_client(session))
         return 0;
-    error_set(error, MEMORIES_UNSUPPORTED, "the certificates of %s are lost, which was recovered without them",
+    error_set(error, MEMORIES_UNSUPPORTED, "the certificates of %s are lost: the deployment was recovered without them",
               session->id);
     error_hint(
         error,
-        "copy %s from the machine that deployed it, or give all nodes new ones, with a pause: memories rotate %s --ca",
+        "copy %s from the machine that created the deployment, or give all nodes new certificates, with downtime: "
+        "memories rotate %s --ca",
         directory ? directory : "the secrets", session->id);
     return MEMORIES_UNSUPPORTED;
 }
@@ -175,7 +176,8 @@ void session_warn_of_valid_keys(struct session *session, json_object *nodes)
         has_valid = has_valid || leaves_valid_key(session, name);
     if (has_valid && certificates_are_used(record_resources(session->record)))
         session_printf(session, MEMORIES_EVENT_WARNING, "note",
-                       "whoever has a copy of a former machine's key can use it until: memories rotate %s --ca",
+                       "anyone who has a copy of a removed machine's key can use it until you run: memories rotate "
+                       "%s --ca",
                        session->id);
 }
 

@@ -93,7 +93,7 @@ json_object *session_refreshed_request(struct session *session, const char *reas
 static json_object *without_nodes(memories_error **error)
 {
     json_object *answer =
-        json_build(JSON_TEXT("status", "unavailable"), JSON_TEXT("message", "it has no nodes now"),
+        json_build(JSON_TEXT("status", "unavailable"), JSON_TEXT("message", "the deployment currently has no nodes"),
                    JSON_NEW("members", json_object_new_array()), JSON_NEW("services", json_object_new_array()));
     return answer ? answer : error_null(error);
 }
@@ -136,7 +136,7 @@ json_object *session_topology_ask(struct session *session, json_object *resource
     if (session->plugins.missing && session_require_open(session, true, error))
         return NULL;
     if (!session->topology->ops.topology.status) {
-        error_set(error, MEMORIES_UNSUPPORTED, "topology %s has no status", session->topology->name);
+        error_set(error, MEMORIES_UNSUPPORTED, "topology %s does not report a status", session->topology->name);
         return NULL;
     }
     if (!json_count(json_get_array(request, "nodes")))
@@ -149,7 +149,7 @@ json_object *session_topology_ask(struct session *session, json_object *resource
     }
     if (json_object_is_type(answer, json_type_object))
         return filter_document(session, STEAL(answer));
-    error_set(error, MEMORIES_INTERNAL, "topology %s: status gave no document", session->topology->name);
+    error_set(error, MEMORIES_INTERNAL, "topology %s: `status` returned no document", session->topology->name);
     return NULL;
 }
 

@@ -61,7 +61,7 @@ static int advise(const struct session *session, const char *what, const char *n
 {
     error_hint(error,
                "install %s %s or later on this machine; until then you can only inspect, back up, stop and delete; "
-               "to go back to the older version, make a backup and run: memories update %s --allow-downgrade",
+               "to downgrade to the older version, create a backup and run: memories update %s --allow-downgrade",
                what, needed, session->id);
     return MEMORIES_UNSUPPORTED;
 }
@@ -71,10 +71,11 @@ static int check_programs(const struct session *session, const char *recorded, m
     if (!software_is_older(PACKAGE_VERSION, recorded))
         return 0;
 
-    error_set(error, MEMORIES_UNSUPPORTED,
-              "the nodes of %s have the setup or programs of memories %s, and this is " PACKAGE_VERSION, session->id,
-              recorded);
-    error_cause(error, "they would get the older ones, which may not read their data");
+    error_set(
+        error, MEMORIES_UNSUPPORTED,
+        "the nodes of %s have the setup or programs of memories %s, but the installed version is " PACKAGE_VERSION,
+        session->id, recorded);
+    error_cause(error, "the nodes would get older programs, which may be unable to read their data");
     return advise(session, "memories", recorded, error);
 }
 
@@ -84,8 +85,8 @@ static int check_designer(const struct session *session, const char *what, const
     if (!software_is_older(installed, recorded))
         return 0;
 
-    error_set(error, MEMORIES_UNSUPPORTED, "%s was designed by %s %s, and this is %s", session->id, what, recorded,
-              installed);
+    error_set(error, MEMORIES_UNSUPPORTED, "%s was last configured by %s %s, but the installed version is %s",
+              session->id, what, recorded, installed);
     error_cause(error, "an older version may not understand the nodes' setup or their data");
     return advise(session, what, recorded, error);
 }

@@ -96,8 +96,8 @@ static int report_gone(const struct session *session, json_object *machine, memo
               engine_node_of(session->provider, machine), session->id);
     error_cause(error, "the provider %s reports its machine as %s", session->provider->name,
                 resource_state_name(machine));
-    error_deployment_hint(error, "look with: memories status %s; continue with: memories %s %s", session->id,
-                          resource_is_lost_or_broken(machine) ? "heal" : "resume", session->id);
+    error_deployment_hint(error, "check the status with: memories status %s; continue with: memories %s %s",
+                          session->id, resource_is_lost_or_broken(machine) ? "heal" : "resume", session->id);
     ERROR_MARK(error, is_from_wait);
     return MEMORIES_FAILED;
 }

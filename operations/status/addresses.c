@@ -95,7 +95,9 @@ static bool is_indirect(json_object *resources)
 static int prepare_visit(json_object *port, const char *site, bool has_no_way)
 {
     int number = (int)json_get_int(port, "port", 0);
-    return json_set_format(port, "hint", "let the port pass the host's firewall (ufw allow %d/tcp) and the hoster's",
+    return json_set_format(port, "hint",
+                           "open the port in the firewalls of the host (ufw allow %d/tcp) and of the "
+                           "hosting provider",
                            number) ||
            json_set_string(port, "site", site) || json_set_bool(port, "indirect", has_no_way) ||
            (site && has_no_way && json_add_string(json_set_new_array(port, "hosts"), site));
@@ -128,7 +130,7 @@ json_object *addresses_list(const struct session *session, json_object *resource
         const char *site = json_get(json_at(balanced, i), "sites") && !text_begins_with(name, "*") ? name : NULL;
         if (json_set_int(port, "port", number) || json_set_new(port, "hosts", json_ref(hosts)) ||
             json_set_string(port, "unchecked", unchecked) ||
-            json_set_string(port, "hint", "look at the load balancer's listener, its health check and the firewall") ||
+            json_set_string(port, "hint", "check the load balancer's listener, its health check and the firewall") ||
             (session->tunnels && prepare_visit(port, site, is_indirect(resources))) ||
             (json_get(port, "site") && add_second(session, ports, port)))
             return NULL;
@@ -180,19 +182,20 @@ static const char *find_excuse(struct session *session, json_object *port,
     if (response->error_code == MEMORIES_UNSUPPORTED && site)
         return "this machine has no route to it";
     if (!is_let_in(session, number))
-        return "it takes no connection from this machine, which the firewall may not let in";
+        return "it accepts no connection from this machine, which the firewall may be blocking";
     if (!site)
         return NULL;
     if (json_get_bool(port, "indirect", false))
-        return "the site works on its host, but does not answer this machine, whose login takes another way than "
-               "visitors";
+        return "the site works on its host, but does not respond to this machine, which logs in over a different "
+               "route than visitors use";
     if (response->status || json_get(port, "second")) /* the name would lead to that server, or to the first address */
         return NULL;
     AUTO_SITE_PROBE struct site_probe probe = { .session = session };
     if (!site_probe_add(&probe, site, site, number, false))
         site_probe_start(&probe);
     return site_probe_await(&probe) && !probe.results->error_code
-               ? "it does not answer this machine, but the site's name does at another address, such as a CDN's"
+               ? "it does not respond to this machine, but the site's domain responds at another address, such as a "
+                 "CDN's"
                : NULL;
 }
 
@@ -205,7 +208,7 @@ static char *describe_failure(json_object *port, const char *endpoint, const str
     if (site)
         return text_format("visitors can't reach %s at %s (%s), though it works on the host; %s", site, endpoint,
                            reason, hint);
-    return text_format("%s takes no connection (%s)%s%s", endpoint, reason, hint ? "; " : "", hint ? hint : "");
+    return text_format("%s accepts no connections (%s)%s%s", endpoint, reason, hint ? "; " : "", hint ? hint : "");
 }
 
 /* responses: those of the port's sample. */
@@ -223,19 +226,19 @@ static int add_check(struct session *session, json_object *checks, json_object *
     const char *unchecked =
         failures ? find_excuse(session, port, &responses[first]) : json_get_string(port, "unchecked");
     if (!failures && !unchecked && !json_get(port, "site") && json_get_bool(port, "indirect", false))
-        unchecked = "it works on its host, but this machine's login takes another way than clients";
+        unchecked = "it works on its host, but this machine logs in over a different route than clients use";
     AUTO_FREE char *endpoint =
                        balancer_endpoint(NULL, sampled_host(port, first, size), (int)json_get_int(port, "port", 0)),
                    *message = NULL;
     if (!endpoint)
         return MEMORIES_NO_MEMORY;
     if (unchecked)
-        message = text_format("%s is unchecked: %s", endpoint, unchecked);
+        message = text_format("%s was not checked: %s", endpoint, unchecked);
     else if (failures)
         message = describe_failure(port, endpoint, &responses[first]);
     else if (size < hosts)
         message =
-            text_format("%s answers, but its port is unchecked on %zu of %zu nodes", endpoint, hosts - size, hosts);
+            text_format("%s responds, but its port was not checked on %zu of %zu nodes", endpoint, hosts - size, hosts);
     const char *result = failures ? "failed" : "ok";
     json_object *check = json_add_new_object(checks);
     return (!message && (failures || size < hosts)) || json_set_string(check, "endpoint", endpoint) ||
@@ -287,7 +290,7 @@ static int doubt_member(json_object *status, json_object *dead)
     json_object *member = json_find(json_get_array(status, "members"), "address", json_get_string(dead, "endpoint"));
     return json_get_bool(member, "healthy", false) &&
            (json_set(member, "healthy", NULL) ||
-            json_set_string(member, "message", "health unknown: this machine gets no connection"));
+            json_set_string(member, "message", "health unknown: this machine can't connect"));
 }
 
 /* Without a login, only the visitors' way tells whether there is an outage. */
@@ -295,7 +298,8 @@ static int tell_if_served(json_object *checks, json_object *status)
 {
     if (json_find(checks, "result", "failed") || json_find(checks, "result", "unchecked") || !json_count(checks))
         return 0;
-    return verdict_warn(status, "the site's ports answer a visitor, so it may be only this machine's login that fails");
+    return verdict_warn(status, "the site's ports respond to visitors, so possibly only the login from this machine "
+                                "is failing");
 }
 
 int addresses_report(struct session *session, json_object *resources, struct site_probe *begun, json_object *status,

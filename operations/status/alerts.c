@@ -13,9 +13,9 @@ static char *describe(json_object *raised)
 {
     const char *node = json_get_string(raised, "node"), *type = json_get_string(raised, "type");
     if (json_says(raised, "type", "space"))
-        return text_format("space of %s: %s", node, json_get_string(raised, "message"));
+        return text_format("disk space of %s: %s", node, json_get_string(raised, "message"));
     bool is_share = type && (!strcmp(type, "cpu") || !strcmp(type, "memory"));
-    const char *unit = is_share ? "%" : "bytes a second";
+    const char *unit = is_share ? "%" : "bytes per second";
     return text_format("%s of %s was at %.1f %s over %lld s, above %.10g %s", type ? type : "a value",
                        node ? node : "a node", json_get_double(raised, "value"), unit,
                        (long long)json_get_int(raised, "duration_s", 0), json_get_double(raised, "threshold"), unit);

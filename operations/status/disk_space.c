@@ -235,9 +235,9 @@ static int warn(json_object *status, json_object *low)
         if (json_get_int(json_at(low, i), "used_percent", 0) > json_get_int(disk, "used_percent", 0))
             disk = json_at(low, i);
     AUTO_FREE char *nodes = json_join(low, "node", ", ", 3);
-    AUTO_FREE char *warning = text_format("low disk space on %s: %s; on %s it holds: %s; remove files, or enlarge it",
-                                          nodes ? nodes : "nodes", json_get_string(disk, "message"),
-                                          json_get_string(disk, "node"), json_get_string(disk, "usage"));
+    AUTO_FREE char *warning = text_format(
+        "low disk space on %s: %s; usage on %s: %s; remove files, or enlarge the disk", nodes ? nodes : "nodes",
+        json_get_string(disk, "message"), json_get_string(disk, "node"), json_get_string(disk, "usage"));
     return verdict_report(status, PART_DISK, CONDITION_WARNING, warning) || json_set_string(disk, "warning", warning);
 }
 
@@ -259,7 +259,8 @@ static int report_condition(json_object *status, const char *faulty_node)
 {
     json_object *faulty = faulty_node ? json_find(json_get(status, "space"), "node", faulty_node) : NULL;
     if (faulty && !json_get(faulty, "free_bytes")) {
-        AUTO_FREE char *why = text_format("the disk of %s refused writes, and could not be checked again", faulty_node);
+        AUTO_FREE char *why =
+            text_format("the disk of %s rejected writes, and could not be checked again", faulty_node);
         return verdict_report(status, PART_DISK, CONDITION_UNKNOWN, why);
     }
     if (json_get(faulty, "read_only")) {
@@ -268,7 +269,7 @@ static int report_condition(json_object *status, const char *faulty_node)
         return verdict_report(status, PART_DISK, CONDITION_DEGRADED, why);
     }
     if (faulty_node) {
-        AUTO_FREE char *why = text_format("the disk of %s is full; remove files, or enlarge it", faulty_node);
+        AUTO_FREE char *why = text_format("the disk of %s is full; remove files, or enlarge the disk", faulty_node);
         return verdict_report(status, PART_DISK, CONDITION_DEGRADED, why);
     }
 

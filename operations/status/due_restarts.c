@@ -34,7 +34,7 @@ static size_t append_reasons(struct buffer *text, json_object *nodes)
         if (!strcmp(json_get_string(program, "restart_due"), "node"))
             buffer_add(text, "(an update needs a reboot)");
         else
-            buffer_printf(text, "(%s runs files that were replaced)", json_get_string(program, "name"));
+            buffer_printf(text, "(%s still runs from files that were replaced)", json_get_string(program, "name"));
     }
     return count;
 }
@@ -46,10 +46,10 @@ int due_restarts_warn(json_object *status, const char *id, json_object *programs
         return MEMORIES_NO_MEMORY;
     size_t asked = (size_t)json_object_object_length(nodes), total = json_count(json_get_array(status, "members"));
     struct buffer text = { 0 };
-    buffer_add(&text, "a restart is due on ");
+    buffer_add(&text, "a restart is required on ");
     size_t due = append_reasons(&text, nodes);
     if (asked < total)
-        buffer_printf(&text, ", and probably on others: %zu of %zu nodes were asked", asked, total);
+        buffer_printf(&text, ", and probably on other nodes: %zu of %zu nodes were checked", asked, total);
     buffer_printf(&text, "; run: memories restart %s", id);
     json_each_member(nodes, node, program)
         if (program && asked == total && due < total)

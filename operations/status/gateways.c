@@ -74,7 +74,7 @@ static int take_silence(json_object *entry, const struct memories_http_response 
                        : response->error_code == MEMORIES_TIMEOUT ? "filtered"
                                                                   : "closed";
     return json_set_string(entry, "check_port", port) ||
-           json_set_string(entry, "message", response->status ? "another program has its port" : response->error);
+           json_set_string(entry, "message", response->status ? "another program is using its port" : response->error);
 }
 
 static int take_answer(json_object *entry, const struct memories_http_response *response)
@@ -122,13 +122,13 @@ char *gateway_fault(json_object *entry)
 {
     const char *node = json_get_string(entry, "node"), *message = json_get_string(entry, "message");
     if (message && !json_says(entry, "gateway", "down"))
-        return text_format("the gateway of %s says: %s", node, message);
+        return text_format("the gateway of %s reports: %s", node, message);
     json_each(json_get_array(entry, "routes"), route) {
         if (!json_get_int(route, "targets", 0) || json_get_int(route, "working", 0))
             continue;
         const char *site = json_get_string(route, "site");
-        return site ? text_format("no program passes the check of %s at the gateway of %s", site, node)
-                    : text_format("no program passes the check of port %d at the gateway of %s",
+        return site ? text_format("no program passes the health check of %s at the gateway of %s", site, node)
+                    : text_format("no program passes the health check of port %d at the gateway of %s",
                                   (int)json_get_int(route, "port", 0), node);
     }
     return NULL;
@@ -193,11 +193,11 @@ static char *find_lapse(const struct session *session, json_object *entry)
     if (record_is_leased(session->record))
         return NULL;
     if (!json_says(entry, "gateway", "serving"))
-        return text_format("the gateway of %s is %s; let it serve with: memories resume %s", node,
+        return text_format("the gateway of %s is %s; return it to service with: memories resume %s", node,
                            json_get_string(entry, "gateway"), session->id);
     bool is_due = json_get_int(entry, "since_ms", 0) > balancer_drain_s(session->record) * 1000 + NOTICE_MS;
     return is_due && json_says(entry, "health", "unhealthy")
-               ? text_format("its load balancer sends no requests to %s%s%s", node, reason ? ": " : "",
+               ? text_format("the load balancer sends no requests to %s%s%s", node, reason ? ": " : "",
                              reason ? reason : "")
                : NULL;
 }
@@ -206,14 +206,15 @@ static char *find_lapse(const struct session *session, json_object *entry)
 static char *find_balancer_trouble(const struct session *session, json_object *resources)
 {
     if (balancer_is_provided(session) && !balancer_address(session, resources))
-        return text_format("its load balancer does not exist; create it with: memories start %s", session->id);
+        return text_format("the load balancer does not exist; create it with: memories start %s", session->id);
     json_each(resources, resource) {
         bool is_balancer = session_type_is(session, resource, "is_balancer");
         if (is_balancer && resource_state(resource) == RESOURCE_STOPPED)
-            return text_format("its load balancer is off; start it with: memories start %s", session->id);
+            return text_format("the load balancer is stopped; start it with: memories start %s", session->id);
         if (resource_hang(resource))
             return text_format("%s%s; restart it with: memories heal %s",
-                               is_balancer ? "its load balancer hangs: " : "", resource_hang(resource), session->id);
+                               is_balancer ? "the load balancer is unresponsive: " : "", resource_hang(resource),
+                               session->id);
     }
     return NULL;
 }
@@ -228,7 +229,7 @@ static char *find_trouble(const struct session *session, json_object *resources,
         trouble = trouble ? trouble : find_lapse(session, entry);
         is_served |= takes_requests(session, entry);
     }
-    return trouble || is_served ? trouble : strdup("no member of its load balancer is healthy");
+    return trouble || is_served ? trouble : strdup("no member of the load balancer is healthy");
 }
 
 /* A shipped gateway is a program of its node, and is restarted with that. Others are the topology's business. */

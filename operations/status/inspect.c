@@ -57,9 +57,10 @@ static int adopt_conditions(json_object *answer, json_object *status)
 static int report_firewalls(const struct session *session, json_object *report, json_object *status)
 {
     json_each_string(json_get_array(report, "without_firewall"), node) {
-        AUTO_FREE char *text = text_format("the firewall of %s was changed and can't be loaded again, so its ports may "
-                                           "be open; run: memories restart %s --node %s",
-                                           node, session->id, node);
+        AUTO_FREE char *text =
+            text_format("the firewall of %s was changed and can't be reloaded, so the node's ports may "
+                        "be open; run: memories restart %s --node %s",
+                        node, session->id, node);
         if (verdict_report(status, PART_NODE, verdict_suspicion(session->record), text))
             return MEMORIES_NO_MEMORY;
     }

@@ -48,9 +48,10 @@ static int add_job(json_object *status, json_object *planned, json_object *told)
 static int warn_of_builder(json_object *status, json_object *node, json_object *told)
 {
     if (!told) {
-        AUTO_FREE char *warning = text_format("the jobs run only on %s, and wait while it is down; runs that are "
-                                              "later than their catch_up_s are skipped",
-                                              json_get_string(node, "name"));
+        AUTO_FREE char *warning =
+            text_format("the jobs run only on %s, and wait while that node is down; a run that is "
+                        "delayed by more than its catch_up_s is skipped",
+                        json_get_string(node, "name"));
         return verdict_warn(status, warning);
     }
 

@@ -96,10 +96,11 @@ int members_doubt(const struct session *session, json_object *resources, json_ob
             !json_get_bool(json_get(by_name, name), "bootstrapped", false))
             failed = json_add_string(unseen, name);
     }
-    if (failed || doubt_all(status, by_name, silent, "does not tell how its programs are: its supervisor hangs"))
+    if (failed ||
+        doubt_all(status, by_name, silent, "does not report the state of its programs: its supervisor is unresponsive"))
         return MEMORIES_NO_MEMORY;
     return doubt_all(status, by_name, unseen,
-                     "is in an unknown state: its provider can't tell, and it has not answered");
+                     "is in an unknown state: its provider can't determine the state, and the node has not responded");
 }
 
 /* ---- Nodes without a machine ---- */
@@ -109,8 +110,8 @@ static int tell_missing(const struct session *session, json_object *status, cons
     const char *known = json_get_string(status, "message");
     AUTO_FREE char *who =
         count > 1 ? text_format("%s and %zu more have", first, count - 1) : text_format("%s has", first);
-    AUTO_FREE char *text = who ? text_format("%s not been created (go on with `memories resume %s`)%s%s", who,
-                                             session->id, known ? "; of the others: " : "", known ? known : "")
+    AUTO_FREE char *text = who ? text_format("%s not been created (continue with `memories resume %s`)%s%s", who,
+                                             session->id, known ? "; the other nodes: " : "", known ? known : "")
                                : NULL;
     if (!text || json_set_string(status, "message", text))
         return MEMORIES_NO_MEMORY;
@@ -171,8 +172,8 @@ int members_doubt_stop(const struct session *session, json_object *resources, js
     if (!key)
         return 0;
 
-    AUTO_FREE char *text = text_format("the programs are stopped, but %s is not switched off, and may be billed "
-                                       "(run `memories stop %s`)",
+    AUTO_FREE char *text = text_format("the programs are stopped, but %s is still powered on, and may be billed (run "
+                                       "`memories stop %s`)",
                                        key, session->id);
     if (!text || json_set_string(status, "message", text))
         return MEMORIES_NO_MEMORY;

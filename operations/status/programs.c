@@ -87,18 +87,18 @@ char *program_describe(json_object *program, bool with_count)
     struct buffer text = { 0 };
     buffer_printf(&text, "%s on %s ", name ? name : "a program", node ? node : "a node");
     if (json_says(program, "state", "halted")) {
-        buffer_add(&text, "does nothing: a signal has halted it");
+        buffer_add(&text, "is suspended by a signal");
         return buffer_take(&text);
     }
     if (program_is_waiting(program) && !program_is_in_trouble(program)) {
         buffer_printf(&text, "has not started: it waits for %s",
-                      json_get_bool(program, "launcher", false) ? "its files, or for a command that comes before it"
+                      json_get_bool(program, "launcher", false) ? "its files, or for a command that must run first"
                                                                 : "its node's setup, or for its start delay");
         return buffer_take(&text);
     }
-    buffer_add(&text, json_says(program, "state", "failed")        ? "has ended for good"
-                      : json_get_int(program, "short_runs", 0) > 1 ? "keeps ending"
-                      : program_is_in_trouble(program)             ? "has ended"
+    buffer_add(&text, json_says(program, "state", "failed")        ? "has exited and will not be restarted"
+                      : json_get_int(program, "short_runs", 0) > 1 ? "keeps exiting"
+                      : program_is_in_trouble(program)             ? "has exited"
                                                                    : "runs");
     int64_t starts = json_get_int(program, "restarts", 0) + 1;
     bool counts = with_count && starts > 1;
@@ -107,7 +107,7 @@ char *program_describe(json_object *program, bool with_count)
     if (counts)
         buffer_printf(&text, "started %lld times", (long long)starts);
     buffer_add(&text, exit || counts ? ")" : "");
-    buffer_add(&text, json_get_bool(program, "damaged", false) ? ": its data are damaged" : "");
+    buffer_add(&text, json_get_bool(program, "damaged", false) ? ": its data is damaged" : "");
     return buffer_take(&text);
 }
 
@@ -296,7 +296,7 @@ static void print_program(struct buffer *text, json_object *program, const char 
     const char *lines = json_get_string(program, "last_lines");
     bool is_said = title && !strcmp(title, message);
     buffer_printf(text, "%s%s%s\n", is_said || !title ? "" : title, is_said || !title ? "" : "; ",
-                  lines ? "its last lines:" : "it has written nothing");
+                  lines ? "its last log lines:" : "it has written no output");
     while (lines && *lines) {
         size_t length = strcspn(lines, "\n");
         buffer_printf(text, "  %.*s\n", (int)length, lines);

@@ -70,18 +70,22 @@ static char *describe(json_object *entry, enum site_state state, const struct fi
     const char *colon = problem ? ": " : "", *why = problem ? problem : "";
     switch (state) {
     case SITE_EXPIRED:
-        return text_format("the certificate of %s has expired at %s%s%s", name, until, colon, why);
+        return text_format("the certificate of %s expired at %s%s%s", name, until, colon, why);
     case SITE_FAILING:
         if (finding->is_unwanted)
-            return text_format("the authority wants the certificate of %s replaced, and may have revoked it: %s", name,
-                               problem ? problem : "the gateways order another; if this stays, run `memories rotate`");
-        return text_format("the certificate of %s ends at %s, and its renewal %s%s", name, until,
+            return text_format("the certificate authority requests that the certificate of %s be replaced, and may "
+                               "have revoked it: %s",
+                               name,
+                               problem ? problem
+                                       : "the gateways are ordering a new certificate; if this warning persists, run "
+                                         "`memories rotate`");
+        return text_format("the certificate of %s expires at %s, and its renewal %s%s", name, until,
                            problem ? "fails: " : "is overdue", why);
     case SITE_WAITING:
         return text_format("%s has no certificate yet%s%s%s%s", name, until ? " on " : "",
                            until ? finding->lacking_node : "", colon, why);
     default:
-        return text_format("the certificate of %s is unknown: no gateway has told of it", name);
+        return text_format("the state of the certificate of %s is unknown: no gateway has reported it", name);
     }
 }
 

@@ -31,8 +31,8 @@ static char *absence_warning(const struct session *session, json_object *record)
 
     struct buffer warning = { 0 };
     json_each_string(keys, key)
-        buffer_printf(&warning, "%s`%s`", warning.length ? ", " : "no agent runs to act on ", key);
-    buffer_printf(&warning, "; %s", is_omitted ? omission.problem : "start one with: memories agent --install");
+        buffer_printf(&warning, "%s`%s`", warning.length ? ", " : "no agent is running to act on ", key);
+    buffer_printf(&warning, "; %s", is_omitted ? omission.problem : "start the agent with: memories agent --install");
     return buffer_take(&warning);
 }
 
@@ -87,7 +87,8 @@ static void say_turned_off(struct session *session, json_object *before)
     for (size_t i = 0; i < ARRAY_COUNT(keys); i++)
         if (json_get(former, keys[i]) && !json_get(record_config(session->record), keys[i]))
             session_printf(session, MEMORIES_EVENT_WARNING, "note",
-                           "this turns `%s` off, since the configuration lacks that key; an update with it turns it on",
+                           "this update disables `%s`, because the configuration lacks that key; to enable it, "
+                           "update again with the key",
                            keys[i]);
 }
 

@@ -43,7 +43,7 @@ for release in "$srcdir"/tests/abi/[0-9]*; do
     1.0 | 1.1)
         expect 1 memories exec old -- true
         # shellcheck disable=SC2016 # no command
-        contains "$err" 'lacks the slot `enter`'
+        contains "$err" 'lacks the function `enter`'
         ;;
     *)
         expect 0 memories exec old -- true

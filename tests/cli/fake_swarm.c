@@ -168,7 +168,7 @@ int memories_autoscale(memories_context *context, const char *id, const struct m
 {
     int failed = strcmp(id, "slow") ? fake_play(context, id, error) : 0;
     if (!failed && !strcmp(id, "alone"))
-        failed = error_set(error, MEMORIES_INVALID, "it can't be scaled by its load: it has no target");
+        failed = error_set(error, MEMORIES_INVALID, "it can't be autoscaled: it has no target");
     if (!strcmp(id, "echo"))
         fake_echo(context, text_format("interval %u period %u flags %u", options->interval_s, options->period_s,
                                        options->flags));

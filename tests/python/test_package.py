@@ -617,7 +617,7 @@ except MemoriesError as error:
         impatient = DeploymentManager(timeout=1)
         with self.assertRaises(TimedOut) as caught:
             impatient.update_deployment(deployment.id, HANGS, roll_back=True)
-        self.assertIn("is back at the configuration that worked before", caught.exception.hint)
+        self.assertIn("was rolled back to its last working configuration", caught.exception.hint)
         self.assertIsNone(caught.exception.deployment_id)
         self.assertEqual(status(deployment), "running")
         manager = DeploymentManager()
@@ -688,7 +688,7 @@ except MemoriesError as error:
         self.assertEqual(one.manager.get_backups(folder)["backups"], one.backups()["backups"])
         one.restore(at=datetime.datetime(2025, 6, 1), passphrase="sesame")
         one.restore(f"file://{folder}", passphrase="sesame")
-        with self.assertRaisesRegex(Invalid, "the first is of"):
+        with self.assertRaisesRegex(Invalid, "the oldest is from"):
             one.manager.deploy_backup(folder, at="2024-01-01T00:00:00Z")
         with self.assertRaises(TypeError):
             one.restore()
@@ -749,7 +749,7 @@ except MemoriesError as error:
         with self.assertLogs("memories", "WARNING") as logged:
             made = caretaker.deploy("standalone", "local", config, secrets={"a": "val%fue\n"})["id"]
         self.addCleanup(caretaker.delete_deployment, made, wait=True)
-        self.assertIn("no agent runs to act on `backup`", "".join(logged.output))
+        self.assertIn("no agent is running to act on `backup`", "".join(logged.output))
         self.assertEqual(caretaker.state_dir, os.environ["MEMORIES_STATE_DIR"])
         self.assertEqual(
             caretaker.get_care(made)["backup"],
@@ -767,7 +767,7 @@ except MemoriesError as error:
             with self.assertRaises(Busy), Caretaker().looking_after():
                 pass
         [warning] = caretaker.get_cluster_status(made)["warnings"]
-        self.assertIn("no agent runs", warning)
+        self.assertIn("no agent is running", warning)
 
     def test_work_with_a_purpose(self):
         deployment = self.deployed()

@@ -38,7 +38,7 @@ static json_object *find_action(struct session *session, const char *name, memor
         if (suggest_name(name, (const char *const[]){ known }, 1))
             error_hint(error, "did you mean \"%s\"?", known);
     }
-    error_hint(error, "list them with: memories action %s", session->id);
+    error_hint(error, "list the actions with: memories action %s", session->id);
     return NULL;
 }
 
@@ -47,7 +47,7 @@ static int refuse_pending(const struct session *session, memories_error **error)
     if (!pending_action_name(session->record))
         return restore_refuse_pending(session, error);
     error_set(error, MEMORIES_CONFLICT, "the action %s was interrupted", pending_action_name(session->record));
-    error_hint(error, "finish that first: memories resume %s", session->id);
+    error_hint(error, "finish the action first: memories resume %s", session->id);
     return MEMORIES_CONFLICT;
 }
 

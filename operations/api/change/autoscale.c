@@ -40,8 +40,7 @@ struct decision {
 
 static int not_scaled(json_object *record, const char *what, const char *hint, memories_error **error)
 {
-    return error_with_hint(error, MEMORIES_INVALID, hint, "%s can't be scaled by its load: %s", record_id(record),
-                           what);
+    return error_with_hint(error, MEMORIES_INVALID, hint, "%s can't be autoscaled: %s", record_id(record), what);
 }
 
 /* A time in the future is from before the clock was set back. It would hold up all scaling until it has come again. */
@@ -57,7 +56,7 @@ static int read_wish(json_object *record, struct decision *decision, memories_er
     json_object *scaled = record_scaled(record);
     decision->group = json_get_string(scaling, "automatic");
     if (!decision->group)
-        return not_scaled(record, "its topology has no group of nodes that may grow",
+        return not_scaled(record, "its topology has no scalable group of nodes",
                           "use a topology that scales: see man memories-autoscale", error);
     json_object *group = json_get_object(json_get_object(scaling, "groups"), decision->group);
     json_object *target = json_get(scaling, "target_cpu_utilization");
@@ -70,11 +69,13 @@ static int read_wish(json_object *record, struct decision *decision, memories_er
     decision->up_ms = past_ms(scaled, "up_ms", decision->now_ms);
     decision->down_ms = past_ms(scaled, "down_ms", decision->now_ms);
     if (!target)
-        return not_scaled(record, "it has no target", "set config.scaling.target_cpu_utilization (memories update)",
-                          error);
+        return not_scaled(record, "it has no target CPU utilization",
+                          "set config.scaling.target_cpu_utilization (memories update)", error);
     const char *key = json_get_string(group, "max_config");
     AUTO_FREE char *hint = text_format("set config.%s (memories update)", key ? key : "swarm.max_nodes");
-    return decision->max ? 0 : hint ? not_scaled(record, "it has no upper bound", hint, error) : error_no_memory(error);
+    return decision->max ? 0
+           : hint        ? not_scaled(record, "it has no maximum number of nodes", hint, error)
+                         : error_no_memory(error);
 }
 
 /* {name: true} of the group's nodes. */

@@ -28,7 +28,7 @@
 
 static int refuse_stopped(const struct session *session, memories_error **error)
 {
-    error_set(error, MEMORIES_CONFLICT, "%s is stopped, and its nodes can only be backed up while they run",
+    error_set(error, MEMORIES_CONFLICT, "%s is stopped, and its nodes can only be backed up while they are running",
               session->id);
     error_hint(error, "start it with: memories start %s", session->id);
     return MEMORIES_CONFLICT;
@@ -39,17 +39,18 @@ static int explain_off(struct session *session, const char *remedy, memories_err
 {
     int code = memories_error_code(problem);
     memories_error *off = NULL;
-    error_set(&off, code, "what was stopped for the backup of %s %s%s", session->id,
-              remedy ? remedy : "could not be started again", remedy ? ", but was not seen to work" : "");
+    error_set(&off, code, "the workload that was stopped for the backup of %s %s%s", session->id,
+              remedy ? remedy : "could not be started again", remedy ? ", but was not confirmed to be healthy" : "");
     if (remedy)
-        error_hint(&off, "look with: memories status %s; finish with: memories resume %s", session->id, session->id);
+        error_hint(&off, "check the status with: memories status %s; finish with: memories resume %s", session->id,
+                   session->id);
     else if (last_good_differs(session))
         error_hint(&off,
-                   "start it with: memories resume %s; if its configuration does not work, go "
-                   "back to the one before with: memories update %s --rollback",
+                   "start the workload with: memories resume %s; if its configuration does not work, roll back to "
+                   "the previous configuration with: memories update %s --rollback",
                    session->id, session->id);
     else
-        error_hint(&off, "start it with: memories resume %s", session->id);
+        error_hint(&off, "start the workload with: memories resume %s", session->id);
     error_chain(error, off);
     error_chain(error, problem);
     return code;
@@ -162,7 +163,7 @@ static void explain_written(const struct backup_output *output, memories_error *
 {
     memories_error *written = NULL;
     error_set(&written, memories_error_code(problem),
-              "the backup was written to %s, and is whole; what failed came after it", output->target.name);
+              "the backup was written to %s and is complete; the failure happened afterwards", output->target.name);
     error_chain(&problem, written);
     error_chain(error, problem);
 }
@@ -174,8 +175,9 @@ static void warn_of_untried(struct session *session, struct backup_output *outpu
         return;
 
     backup_output_warn(output,
-                       "the backup has a configuration that has not worked yet. Keep the previous one and its files "
-                       "for `memories deploy FILE --from BACKUP`, or back up again after `memories rollback %s`",
+                       "the backup contains a configuration that has never run successfully. Keep the previous "
+                       "configuration and its files for `memories deploy FILE --from BACKUP`, or back up again after "
+                       "`memories rollback %s`",
                        session->id);
 }
 
@@ -211,8 +213,8 @@ static int refuse_unable(const struct session *session, memories_error **error)
         return restore_check_provider(session->provider, error);
     if (session->topology->ops.topology.backup)
         return 0;
-    return error_with_hint(error, MEMORIES_UNSUPPORTED, "back up what its programs store with their own tools",
-                           "topology %s can't make backups", session->topology->name);
+    return error_with_hint(error, MEMORIES_UNSUPPORTED, "back up the programs' data with their own tools",
+                           "topology %s does not support backups", session->topology->name);
 }
 
 /* A retired deployment stays stopped, so only its files on this machine can be read. */

@@ -135,7 +135,7 @@ static char *make_free_id(memories_context *context, const memories_config *conf
             return STEAL(id);
     }
     if (store)
-        error_set(error, MEMORIES_CONFLICT, "%d deployments were made in this second", SAME_SECOND_MAX);
+        error_set(error, MEMORIES_CONFLICT, "%d deployments were already created within this second", SAME_SECOND_MAX);
     return NULL;
 }
 
@@ -305,7 +305,7 @@ static void advise_removed(const char *logs, memories_error **error)
         if ((*one)->hint_needs_deployment) {
             free(STEAL((*one)->hint));
             (*one)->hint_needs_deployment = false;
-            error_hint(one, "all of it has been removed again%s%s; to look into it, deploy with --keep-on-failure",
+            error_hint(one, "the failed deployment has been removed%s%s; to investigate, deploy with --keep-on-failure",
                        logs ? ", its logs are kept in " : "", logs ? logs : "");
         } else if ((*one)->output && logs) {
             AUTO_FREE char *advice = STEAL((*one)->hint);
@@ -319,7 +319,7 @@ static void advise_removed(const char *logs, memories_error **error)
 static void roll_back(struct session *session, memories_error **error)
 {
     AUTO_ERROR memories_error *problem = NULL;
-    session_say(session, MEMORIES_EVENT_PHASE, "roll back", "removing what was made");
+    session_say(session, MEMORIES_EVENT_PHASE, "roll back", "removing the resources that were created");
     session_set_timeout(session, 0);
     AUTO_FREE char *logs = kept_logs_save(session, *error);
     if (!session_set_goal(session, "deleted", "deleting", &problem) && !session_realize(session, true, &problem)) {
@@ -328,7 +328,8 @@ static void roll_back(struct session *session, memories_error **error)
     }
     AUTO_FREE char *left = deletion_list_left(session);
     memories_error *more = NULL;
-    error_set(&more, memories_error_code(problem), "removing it again failed; left are: %s", left ? left : "?");
+    error_set(&more, memories_error_code(problem), "removing the failed deployment also failed; remaining: %s",
+              left ? left : "?");
     error_cause(&more, "%s", memories_error_message(problem));
     error_hint(&more, "finish with: memories delete %s", session->id);
     error_chain(&more, STEAL(problem));

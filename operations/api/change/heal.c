@@ -30,7 +30,7 @@
 static int no_such_node(json_object *record, const char *name, memories_error **error)
 {
     error_set(error, MEMORIES_NOT_FOUND, "%s has no node \"%s\"", record_id(record), name);
-    error_hint(error, "`memories status %s` names them", record_id(record));
+    error_hint(error, "list the nodes with `memories status %s`", record_id(record));
     return MEMORIES_NOT_FOUND;
 }
 
@@ -89,7 +89,7 @@ static int can_replace(struct session *session, const struct memories_heal_optio
         return losses ? replacement_refuse(session, losses, error) : MEMORIES_FAILED;
     }
     error_set(error, MEMORIES_UNSUPPORTED, "topology %s can't replace nodes", session->topology->name);
-    error_hint(error, "start what is stopped with: memories start %s", session->id);
+    error_hint(error, "start the stopped nodes with: memories start %s", session->id);
     return MEMORIES_UNSUPPORTED;
 }
 
@@ -101,8 +101,8 @@ static json_object *known_losses(struct session *session, json_object *names, co
     if (!survivor && session->topology->ops.topology.release)
         return STEAL(losses);
     AUTO_JSON json_object *holders = survivor ? json_ref(names) : replacement_holders(session, names);
-    const char *reason = survivor ? "a new cluster begins without what only this node knows"
-                                  : "a new node begins without its data, of which there is no other copy";
+    const char *reason = survivor ? "the new cluster starts without the data that only this node has"
+                                  : "the new node starts without the old node's data, and there is no other copy";
     json_each(holders, holder)
         if (json_add_object(losses, JSON_REF("node", holder), JSON_TEXT("reason", reason)))
             return NULL;
@@ -144,7 +144,8 @@ static int pair_disks(struct healing *healing, uint32_t flags, memories_error **
     if (!disks || !*disks)
         return 0;
     if (!keeps_disks(healing, flags))
-        return error_with_hint(error, MEMORIES_INVALID, hint, "a node can't both adopt a disk and begin without data");
+        return error_with_hint(error, MEMORIES_INVALID, hint,
+                               "a node can't both adopt an existing disk and get a new, empty disk");
 
     healing->adopted = json_object_new_object();
     for (; nodes && *nodes && *disks && **disks && !json_get(healing->adopted, *nodes); nodes++, disks++)
@@ -165,11 +166,11 @@ static int healing_open(struct healing *healing, memories_context *context, cons
     const char *const *nodes = healing->options.nodes;
     healing->is_for_former = flags & MEMORIES_FORGET && !(nodes && *nodes) && !healing->options.force_new_cluster;
     if (healing->is_for_former && !(flags & MEMORIES_ALLOW_DATA_LOSS))
-        return error_with_hint(error, MEMORIES_INVALID, "name them: memories heal ID --node NODE --forget",
-                               "only nodes that are named can be given up");
+        return error_with_hint(error, MEMORIES_INVALID, "specify the nodes: memories heal ID --node NODE --forget",
+                               "abandoning a node requires the node's name");
     if (healing->options.flags & MEMORIES_HEAL_NEW_DISKS && !(nodes && *nodes))
-        return error_with_hint(error, MEMORIES_INVALID, "name them: memories heal ID --node NODE --new-disk",
-                               "only nodes that are named get new disks");
+        return error_with_hint(error, MEMORIES_INVALID, "specify the nodes: memories heal ID --node NODE --new-disk",
+                               "giving a node a new disk requires the node's name");
     if (pair_disks(healing, flags, error))
         return MEMORIES_INVALID;
     healing->session = forget_find_session(context, id, flags, error);
@@ -249,8 +250,8 @@ static void offer_way_out(const struct healing *healing, memories_error **error)
     if (!node)
         return;
     error_set(&more, memories_error_code(*error), "%s is not replaced until its machine is deleted", node);
-    error_hint(&more, "if that is gone for good, give it up with: memories heal %s --node %s --forget", session->id,
-               node);
+    error_hint(&more, "if the machine is permanently gone, abandon it with: memories heal %s --node %s --forget",
+               session->id, node);
     error_chain(error, more);
 }
 

@@ -48,7 +48,8 @@ static int require_power(struct session *session, const struct change *change, m
 {
     if (change->reason != FOR_STOP || session->provider->ops.provider.power)
         return 0;
-    return error_set(error, MEMORIES_UNSUPPORTED, "provider %s can't switch machines off", session->provider->name);
+    return error_set(error, MEMORIES_UNSUPPORTED, "provider %s does not support stopping machines",
+                     session->provider->name);
 }
 
 /* The last deletion that was asked for counts, also against a heal that gives nodes up. */
@@ -189,7 +190,7 @@ static void say_which_is_deleted(struct session *session, const char *given)
     if (!strcmp(given, session->id) || (name && !strcmp(given, name)))
         return;
     session_printf(session, MEMORIES_EVENT_WARNING, "loss",
-                   "\"%s\" is the beginning of %s%s%s%s, which is deleted with all its data", given, session->id,
+                   "\"%s\" is a prefix of %s%s%s%s, which will be deleted with all its data", given, session->id,
                    name ? " (" : "", name ? name : "", name ? ")" : "");
 }
 

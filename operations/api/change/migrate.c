@@ -16,11 +16,14 @@ static int settle_config(const struct session *source, memories_config *config, 
 {
     const char *name = record_name(source->record);
     if (config->backup || config->assignments)
-        return error_set(error, MEMORIES_INVALID, "a migration needs a whole configuration, and takes no backup");
+        return error_set(error, MEMORIES_INVALID,
+                         "a migration requires a complete configuration, and does not accept a backup");
     if (config->name && !text_equals(config->name, name))
         return error_with_hint(error, MEMORIES_INVALID,
-                               "leave the name out: the new deployment gets that of the old one",
-                               "the configuration has the name %s, which is not that of %s", config->name, source->id);
+                               "remove the name from the configuration: the new deployment takes over the name of "
+                               "the old deployment",
+                               "the configuration has the name %s, which is not the name of %s", config->name,
+                               source->id);
 
     return FIRST_FAILURE(config_settle_pair(config, error),
                          environment_require_same(config, record_config(source->record), source->id,
@@ -31,8 +34,8 @@ static int settle_config(const struct session *source, memories_config *config, 
 static int refuse_losses(const struct session *source, json_object *losses, memories_error **error)
 {
     AUTO_FREE char *list = json_join(losses, NULL, "; ", SIZE_MAX);
-    error_set(error, MEMORIES_CONFLICT, "the new deployment can't take all that %s has; nothing was changed",
-              source->id);
+    error_set(error, MEMORIES_CONFLICT,
+              "not all data of %s can be transferred to the new deployment; nothing was changed", source->id);
     error_cause(error, "%s", list ? list : "");
     error_hint(error, "change the configuration, or add --allow-data-loss; the old deployment keeps its data, except "
                       "what a container has written outside of its volumes");

@@ -73,8 +73,8 @@ static int refuse_wrong(memories_context *context, const char *id, const memorie
     if (!store)
         return MEMORIES_FAILED;
     if (record && !strcmp(record_id(record), id)) {
-        error_set(error, MEMORIES_CONFLICT, "%s is on record already", id);
-        error_hint(error, "look at it with: memories show %s", id);
+        error_set(error, MEMORIES_CONFLICT, "the deployment %s is already recorded", id);
+        error_hint(error, "inspect the deployment with: memories show %s", id);
         return MEMORIES_CONFLICT;
     }
     if (!prefix)
@@ -84,10 +84,10 @@ static int refuse_wrong(memories_context *context, const char *id, const memorie
     if (stamp && *stamp && !stamp[strspn(stamp, "0123456789-")])
         return 0;
     error_set(error, MEMORIES_INVALID,
-              "%s is not a deployment of topology %s on provider %s, as the configuration has it", id, config->topology,
+              "%s does not match the configuration, which specifies topology %s on provider %s", id, config->topology,
               config->provider);
     config_name_file(config, error);
-    error_hint(error, "give the whole id, and the configuration that it was deployed with");
+    error_hint(error, "specify the full deployment id, and the configuration that it was deployed with");
     return MEMORIES_INVALID;
 }
 
@@ -96,16 +96,17 @@ static int require_found(const struct recovery *recovery, json_object *answer)
     const struct session *session = recovery->session;
     if (!json_count(json_get_array(answer, "resources"))) {
         const char *place = json_get_string(answer, "place");
-        error_set(recovery->error, MEMORIES_NOT_FOUND, "provider %s has nothing of %s%s%s", session->provider->name,
-                  session->id, place ? " in " : "", place ? place : "");
-        error_hint(recovery->error, "%slist what is there with: memories recover --provider %s",
-                   place ? "look elsewhere, or " : "", session->provider->name);
+        error_set(recovery->error, MEMORIES_NOT_FOUND, "provider %s has no resources of %s%s%s",
+                  session->provider->name, session->id, place ? " in " : "", place ? place : "");
+        error_hint(recovery->error, "%slist the existing deployments with: memories recover --provider %s",
+                   place ? "try another location, or " : "", session->provider->name);
         return MEMORIES_NOT_FOUND;
     }
     if (!session->provider->ops.provider.prepare || json_get_object(answer, "choices"))
         return 0;
-    return error_with_hint(recovery->error, MEMORIES_UNSUPPORTED, "bring memories' state directory back from a backup",
-                           "provider %s finds what is there of %s, but can't tell what it has chosen for it",
+    return error_with_hint(recovery->error, MEMORIES_UNSUPPORTED, "restore memories' state directory from a backup",
+                           "provider %s can find the resources of %s, but can't determine which settings it chose "
+                           "for them",
                            session->provider->name, session->id);
 }
 
@@ -115,8 +116,8 @@ static int require_secrets(struct recovery *recovery)
     json_each_member(recovery->blueprint.secrets, name, value) {
         if (!uses_is_own_secret(name) || json_get(recovery->config->secrets, name))
             continue;
-        error_set(recovery->error, MEMORIES_INVALID, "the value of the secret %s is not on record any more", name);
-        error_hint(recovery->error, "give the one that the programs have: --secret %s=FILE", name);
+        error_set(recovery->error, MEMORIES_INVALID, "the value of the secret %s is no longer stored", name);
+        error_hint(recovery->error, "provide the value that the programs currently use: --secret %s=FILE", name);
         return MEMORIES_INVALID;
     }
     return 0;
@@ -169,7 +170,7 @@ static int note_missing_and_more(struct recovery *recovery)
 {
     json_object *wanted = recovery->blueprint.resources, *there = recovery->adopted;
     size_t missing = 0, more;
-    int failed = note_others(recovery, wanted, there, "is not there: memories resume ", " makes it", &missing);
+    int failed = note_others(recovery, wanted, there, "does not exist: memories resume ", " creates it", &missing);
     recovery->is_whole = !missing;
     return failed ? failed
                   : note_others(recovery, there, wanted, "is not in the configuration: memories update ",
@@ -185,8 +186,8 @@ static int note_changed(struct recovery *recovery, json_object *resource, json_o
     json_each_string_while(names, name, !failed)
         failed = json_set(inputs, name, NULL) ||
                  note(recovery, key,
-                      text_format("%s is not what the configuration says: memories update %s FILE would change it",
-                                  name, recovery->session->id));
+                      text_format("%s differs from the configuration: memories update %s FILE would change it", name,
+                                  recovery->session->id));
     return failed ? error_no_memory(recovery->error) : 0;
 }
 
@@ -236,8 +237,8 @@ static int recover_secrets(struct recovery *recovery, json_object *found, const 
                                secrets_put(session->secrets, reference, json_object_get_string(text), recovery->error));
     if (!failed && login_key_is_lost(session->secrets))
         failed = note(recovery, "login key",
-                      text_format("is lost, and backup, restore, run, exec and logs need one: memories update %s gives "
-                                  "the nodes another, with a restart that keeps their data",
+                      text_format("is lost, but backup, restore, run, exec and logs require it: memories update %s "
+                                  "gives the nodes a new key, with a restart that keeps their data",
                                   session->id));
     if (failed || !has_secrets(recovery))
         return failed;
@@ -251,9 +252,9 @@ static int recover_secrets(struct recovery *recovery, json_object *found, const 
         *known = "lost";
         return note(
             recovery, "certificates",
-            text_format("are lost, so that its nodes can't be spoken with: show, stop, metrics%s and delete "
-                        "work; for all else copy %s from the machine that deployed it, or give all nodes new ones, "
-                        "with a pause: memories rotate %s --ca",
+            text_format("are lost, so this machine can't communicate with the nodes: show, stop, metrics%s and "
+                        "delete still work; for other commands, copy %s from the machine that created the "
+                        "deployment, or give all nodes new certificates, with downtime: memories rotate %s --ca",
                         login_key_is_lost(session->secrets) ? "" : ", logs", directory ? directory : "the secrets",
                         session->id));
     }
@@ -262,9 +263,10 @@ static int recover_secrets(struct recovery *recovery, json_object *found, const 
         return 0;
     return note(
         recovery, "certificates",
-        text_format("were found on the nodes, and the key of their authority is lost: no node that needs one of "
-                    "its own can be added or replaced until you copy ca.key to %s from the machine that deployed "
-                    "it, or replace the authority, with a pause: memories rotate %s --ca",
+        text_format("were found on the nodes, but the key of their certificate authority is lost: no node that needs "
+                    "its own certificate can be added or replaced until you copy ca.key to %s from the machine that "
+                    "created the deployment, or replace the certificate authority, with downtime: memories rotate %s "
+                    "--ca",
                     directory ? directory : "the secrets", session->id));
 }
 
@@ -441,8 +443,8 @@ static void report_assumed_defaults(const struct recovery *recovery)
         return;
     session_printf(
         session, MEMORIES_EVENT_WARNING, "note",
-        "defaults: \"%s\" is assumed; if the deployment had others, such as \"1.0\" from memories 1.0.0, add "
-        "that key to the file and run this before any other change: memories update %s FILE",
+        "defaults: \"%s\" is assumed; if the deployment used other defaults, such as \"1.0\" from memories 1.0.0, "
+        "add that key to the file and run this before any other change: memories update %s FILE",
         defaults_text(DEFAULTS_IMPLICIT), session->id);
 }
 
@@ -450,8 +452,9 @@ static void warn_of_previous_secrets(struct session *session)
 {
     if (register_complete_since_ms(session->record))
         session_say(session, MEMORIES_EVENT_WARNING, "note",
-                    "previous values of secrets can't be recovered: older lines of the logs may show them, and their "
-                    "files are withheld only if this state directory has its fingerprints and its key");
+                    "previous values of secrets can't be recovered, so older log lines may show them; files with "
+                    "those values are excluded only if this state directory still has their fingerprints and the "
+                    "fingerprint key");
 }
 
 /* ---- The record ---- */
@@ -543,7 +546,7 @@ static memories_deployment *attempt(memories_context *context, const char *id, c
 
     if (*detected == DEFAULTS_UNKNOWN && (*detected = find_better_defaults(&recovery)) != DEFAULTS_UNKNOWN) {
         session_printf(session, MEMORIES_EVENT_WARNING, "note",
-                       "the resources match defaults: \"%s\", so the configuration is read again with those",
+                       "the resources match defaults: \"%s\", so the configuration is read again with those defaults",
                        defaults_text(*detected));
         return NULL;
     }

@@ -22,7 +22,8 @@
 static json_object *choose_nodes(struct session *session, const char *const *given, memories_error **error)
 {
     if (!session->provider->ops.provider.power) {
-        error_set(error, MEMORIES_UNSUPPORTED, "provider %s can't switch machines off", session->provider->name);
+        error_set(error, MEMORIES_UNSUPPORTED, "provider %s does not support stopping machines",
+                  session->provider->name);
         return NULL;
     }
     json_object *nodes = record_nodes(session->record);
@@ -31,7 +32,7 @@ static json_object *choose_nodes(struct session *session, const char *const *giv
     for (size_t i = 0; !failed && given && given[i]; i++) {
         if (!json_find(nodes, "name", given[i])) {
             error_set(error, MEMORIES_NOT_FOUND, "%s has no node \"%s\"", session->id, given[i]);
-            error_hint(error, "`memories status %s` names them", session->id);
+            error_hint(error, "list the nodes with `memories status %s`", session->id);
             return NULL;
         }
         failed = !json_has_string(names, given[i]) && json_add_string(names, given[i]);
@@ -63,8 +64,9 @@ static int record_service(struct session *session, const struct memories_restart
                           memories_error **error)
 {
     if (options->nodes)
-        return error_with_hint(error, MEMORIES_INVALID, "name the service or the nodes, not both",
-                               "service %s is restarted on all its nodes, not on some", options->service);
+        return error_with_hint(error, MEMORIES_INVALID, "specify either the service or the nodes, not both",
+                               "service %s can only be restarted on all of its nodes, not on selected nodes",
+                               options->service);
     return service_restart_record(session, options->service, error);
 }
 

@@ -42,8 +42,8 @@ static int refuse_lost(struct session *session, memories_error **error)
             continue;
         error_set(error, MEMORIES_CONFLICT, "%s of %s is %s", node, session->id, resource_state_name(resource));
         error_hint(error,
-                   "deploy the backup beside it: memories deploy --from FILE --name NEW; or, unless a cluster has lost "
-                   "its majority, replace the node first with: memories heal %s --node %s",
+                   "deploy the backup as a new deployment: memories deploy --from FILE --name NEW; or, unless a "
+                   "cluster has lost its majority, replace the node first with: memories heal %s --node %s",
                    session->id, node);
         return MEMORIES_CONFLICT;
     }
@@ -58,7 +58,7 @@ static int refuse_foreign(struct session *session, const struct backup_file *fil
     if (!title || has_application || !json_get(json_get(file->header, "config"), "workload"))
         return 0;
     return error_with_hint(error, MEMORIES_INVALID,
-                           "deploy the backup beside it: memories deploy --from FILE --name NEW",
+                           "deploy the backup as a new deployment: memories deploy --from FILE --name NEW",
                            "%s is a backup of an application, and %s runs %s", file->name, session->id, title);
 }
 
@@ -69,8 +69,10 @@ static int refuse_moved(const struct session *session, json_object *then, memori
         json_equal(json_get(json_get(then, "workload"), "database"), json_get(json_get(now, "workload"), "database")))
         return 0;
     return error_with_hint(error, MEMORIES_CONFLICT,
-                           "deploy that moment beside it: memories deploy --from ADDRESS --at TIME --name NEW",
-                           "the data of %s have moved between `database` and `uses` since then", session->id);
+                           "restore that point in time as a new deployment: memories deploy --from ADDRESS --at TIME "
+                           "--name NEW",
+                           "the data of %s has moved between `database` and `uses` since that point in time",
+                           session->id);
 }
 
 static int put_on_record(struct session *session, json_object *state, memories_error **error)
@@ -96,7 +98,8 @@ static int put_on_record_with_release(struct session *session, json_object *stat
         .reason = FOR_UPDATE, .config = wanted, .former_secrets = secrets, .restoring = state
     };
     session_set_reason(session, FOR_UPDATE);
-    session_say(session, MEMORIES_EVENT_PHASE, "restore", "going back to the release that ran then");
+    session_say(session, MEMORIES_EVENT_PHASE, "restore",
+                "rolling back to the release that was running at that point in time");
     int failed = FIRST_FAILURE(packing_replace_paths(session->context, &config, session->topology->name,
                                                      session->provider->name, session->record, error),
                                session_use_config(session, wanted, error), redesign_record(session, &update, 0, error));
@@ -125,13 +128,13 @@ static void tell_origin(struct session *session, const struct backup_file *file,
         session_printf(session, MEMORIES_EVENT_WARNING, "restore", "%s is a backup of another deployment: %s",
                        file->name, id);
     session_printf(session, MEMORIES_EVENT_WARNING, is_lost ? "loss" : "restore",
-                   "all data of %s are replaced by the backup of %s of %s", session->id,
+                   "all data of %s is replaced by the backup of %s from %s", session->id,
                    json_get_string_or(file->header, "name", id), json_get_string_or(file->header, "created_at", "?"));
     inventory_warn_of_restore(session);
     AUTO_JSON json_object *users = uses_find_users(session);
     json_each(users, user)
-        session_printf(session, MEMORIES_EVENT_WARNING, "restore", "that includes the data which %s keeps there",
-                       uses_name_of(user));
+        session_printf(session, MEMORIES_EVENT_WARNING, "restore",
+                       "this includes the data that %s stores in this deployment", uses_name_of(user));
 }
 
 /* For a new deployment that was begun with a backup on another machine. It may have no nodes yet. */

@@ -30,8 +30,8 @@ static int require_reach(struct session *session, memories_error **error)
     if (!certificates_are_used(record_resources(session->record)))
         return error_set(error, MEMORIES_UNSUPPORTED, "the nodes of %s have no certificates", session->id);
     if (!certificates_are_changeable(session->provider, record_resources(session->record)))
-        return error_set(error, MEMORIES_UNSUPPORTED,
-                         "provider %s can't give other certificates to nodes that are there", session->provider->name);
+        return error_set(error, MEMORIES_UNSUPPORTED, "provider %s can't replace the certificates of existing nodes",
+                         session->provider->name);
     return 0;
 }
 
@@ -45,8 +45,8 @@ static int require_authority(struct session *session, memories_error **error)
     error_set(error, MEMORIES_UNSUPPORTED, "the %s of the certificate authority of %s is not on this machine",
               has_certificate ? "key" : "certificate", session->id);
     error_hint(error,
-               "copy %s%s from the machine that deployed it, or replace the authority, with a pause: "
-               "memories rotate %s --ca",
+               "copy %s%s from the machine that created the deployment, or replace the certificate authority, with "
+               "downtime: memories rotate %s --ca",
                has_certificate ? "ca.key to " : "", place, session->id);
     return MEMORIES_UNSUPPORTED;
 }
@@ -65,7 +65,7 @@ static int require_healthy(struct session *session, memories_error **error)
     error_set(error, MEMORIES_CONFLICT, "%s is %s, and a rolling restart needs all of its nodes", session->id, word);
     if (message)
         error_cause(error, "%s", message);
-    error_hint(error, "bring all of it back first: memories heal %s", session->id);
+    error_hint(error, "repair the deployment first: memories heal %s", session->id);
     return MEMORIES_CONFLICT;
 }
 
@@ -89,14 +89,16 @@ static int refuse_others(struct session *session, memories_error **error)
     if (!more)
         return 0;
     size_t named = json_count(record_nodes(session->record));
-    error_set(error, MEMORIES_CONFLICT, "%s has %zu nodes, and its configuration on record names %zu", session->id,
+    error_set(error, MEMORIES_CONFLICT, "%s has %zu nodes, but its stored configuration lists %zu", session->id,
               named + more, named);
-    error_cause(error, "the others would get no certificates of the new authority");
+    error_cause(error, "the unlisted nodes would get no certificates from the new certificate authority");
     /* Without any certificates no node can be released. */
     bool can_go = !session_refuse_lost_secrets(session, NULL);
     error_hint(error,
-               "recover it again, with a FILE that names all %zu and MEMORIES_STATE_DIR set to an empty directory%s%s",
-               named + more, can_go ? "; or remove the others first: memories start " : "", can_go ? session->id : "");
+               "recover the deployment again, with a FILE that lists all %zu nodes and MEMORIES_STATE_DIR set to an "
+               "empty directory%s%s",
+               named + more, can_go ? "; or remove the unlisted nodes first: memories start " : "",
+               can_go ? session->id : "");
     return MEMORIES_CONFLICT;
 }
 
@@ -117,7 +119,8 @@ static void say_at_once(struct session *session)
 {
     bool runs = !record_has_goal(session->record, "stopped");
     session_printf(session, MEMORIES_EVENT_WARNING, "note",
-                   "the key of the certificate authority is lost: all nodes get certificates of a new one %s%s",
+                   "the key of the certificate authority is lost: all nodes get certificates from a new certificate "
+                   "authority %s%s",
                    runs ? "at the same time, and the cluster pauses until they have them"
                         : "when you start them: memories start ",
                    runs ? "" : session->id);
@@ -162,7 +165,7 @@ static memories_deployment *rotate_passwords(memories_context *context, const ch
                                              memories_error **error)
 {
     if ((what & ~MEMORIES_ROTATE_CUT_OFF) != MEMORIES_ROTATE_PASSWORDS || flags & MEMORIES_NO_WAIT) {
-        error_set(error, MEMORIES_INVALID, "passwords are rotated by a call of their own, which waits");
+        error_set(error, MEMORIES_INVALID, "passwords must be rotated in a separate call that waits for completion");
         error_hint(error, "run: memories rotate %s --passwords", id ? id : "ID");
         return NULL;
     }

@@ -27,13 +27,16 @@ static int no_such_group(memories_context *context, json_object *record, const c
     const char *id = record_id(record), *topology = record_topology(record);
     error_set(error, MEMORIES_INVALID, "%s has no group of nodes \"%s\" that can be scaled", id, group);
     if (groups)
-        error_hint(error, "topology %s scales: %s", topology, listed ? listed : "");
+        error_hint(error, "topology %s can scale these groups: %s", topology, listed ? listed : "");
     else if (can_update_nodes(context, record))
-        error_hint(error, "the nodes stand in the configuration: change them there, then run: memories update %s FILE",
+        error_hint(error,
+                   "the nodes are listed in the configuration: change them there, then run: memories update "
+                   "%s FILE",
                    id);
     else if (json_get(record_config(record), "workload"))
         error_hint(error,
-                   "topology %s has a fixed set of nodes; the same workload runs on several with topology: swarmed",
+                   "topology %s has a fixed set of nodes; to run the same workload on several nodes, use topology: "
+                   "swarmed",
                    topology);
     else
         error_hint(error, "topology %s has a fixed set of nodes", topology);
@@ -90,7 +93,7 @@ memories_deployment *scale_nodes(memories_context *context, const char *id, cons
     if (!record)
         return NULL;
     if (!count) {
-        error_set(error, MEMORIES_INVALID, "no number of nodes to scale %s to", record_id(record));
+        error_set(error, MEMORIES_INVALID, "no number of nodes was specified for scaling %s", record_id(record));
         return NULL;
     }
     AUTO_JSON json_object *config = scaled_config(context, record, sizes, count, error);

@@ -29,7 +29,8 @@
 static int check_fixed(json_object *record, const memories_config *config, memories_error **error)
 {
     const char *id = record_id(record), *provider = record_provider(record);
-    static const char move[] = "to move a deployment to another one: memories update ID --set " ENVIRONMENT_KEY "=NAME";
+    static const char move[] =
+        "to move a deployment to another environment: memories update ID --set " ENVIRONMENT_KEY "=NAME";
     if (!config->assignments && environment_require_same(config, record_config(record), id, move, error))
         return MEMORIES_INVALID;
     /* the deployment may be on another provider than its configuration names, see config_provider_for_all */
@@ -42,11 +43,11 @@ static int check_fixed(json_object *record, const memories_config *config, memor
     for (size_t i = 0; i < ARRAY_COUNT(fixed); i++) {
         if (!fixed[i].wanted || !strcmp(fixed[i].wanted, fixed[i].present))
             continue;
-        error_set(error, MEMORIES_INVALID, "the %s of %s is %s and can't become %s", fixed[i].what, id,
+        error_set(error, MEMORIES_INVALID, "the %s of %s is %s and can't be changed to %s", fixed[i].what, id,
                   fixed[i].present, fixed[i].wanted);
         config_name_file(config, error);
         if (config->topology && !text_equals(config->topology, record_topology(record)))
-            error_hint(error, "hand it over to a new deployment with: memories migrate %s FILE", id);
+            error_hint(error, "migrate to a new deployment with: memories migrate %s FILE", id);
         else
             error_hint(error, "deploy the configuration as a new deployment");
         return MEMORIES_INVALID;
@@ -117,7 +118,7 @@ static int check_protection(const struct session *session, const memories_config
     bool is_asked = json_get(wanted, PROTECT_KEY) && changes_only_protection(session, config, wanted);
     if (is_asked || protection_is_in(session, wanted))
         return 0;
-    return protection_refuse(session, "a configuration without it", error);
+    return protection_refuse(session, "a configuration without that key", error);
 }
 
 static int find_drift(struct session *session, json_object **drift, memories_error **error)

@@ -110,7 +110,7 @@ char *memories_alerts(memories_context *context, const char *id, memories_error 
             return NULL;
     if (!json_set_new_array(result, "alerts") || alerts_put(result, raised) ||
         (judgement.has_unsized &&
-         json_set_string(result, "warning", "an alert on memory needs the nodes' size: set hardware.memory.ram")))
+         json_set_string(result, "warning", "a memory alert requires the nodes' memory size: set hardware.memory.ram")))
         return error_null(error);
     return json_result(result, error);
 }

@@ -197,7 +197,8 @@ static int refuse_moved(const struct listening *listening, memories_error **erro
     AUTO_JSON json_object *records = store_deployment_list(listening->store, true, error);
     if (!records || json_find(records, "id", listening->id))
         return records ? 0 : MEMORIES_FAILED;
-    return error_with_hint(error, MEMORIES_NOT_FOUND, "follow it again on a machine that has it now",
+    return error_with_hint(error, MEMORIES_NOT_FOUND,
+                           "follow the events again on a machine that now has the deployment",
                            "%s has moved into or out of the shared state", listening->id);
 }
 

@@ -83,7 +83,7 @@ static int check_text(const char *text, const char *name, size_t bytes_max, memo
         return MEMORIES_INVALID;
     if (*text && strnlen(text, bytes_max + 1) <= bytes_max)
         return 0;
-    return error_set(error, MEMORIES_INVALID, "%s has to have 1 to %zu bytes", name, bytes_max);
+    return error_set(error, MEMORIES_INVALID, "%s must be 1 to %zu bytes long", name, bytes_max);
 }
 
 /* The detail of a remark. name: of the argument `text`. New reference. */
@@ -142,7 +142,7 @@ static int list_warnings(const char *const *texts, json_object **warnings, memor
 {
     for (size_t i = 0; texts && texts[i]; i++) {
         if (i == MEMORIES_WARNINGS_MAX)
-            return error_set(error, MEMORIES_INVALID, "there may be %d warnings at most", MEMORIES_WARNINGS_MAX);
+            return error_set(error, MEMORIES_INVALID, "at most %d warnings are allowed", MEMORIES_WARNINGS_MAX);
         if (check_text(texts[i], "a warning", MEMORIES_REMARK_BYTES_MAX, error))
             return MEMORIES_INVALID;
         if (json_add_string(*warnings ? *warnings : (*warnings = json_object_new_array()), texts[i]))
@@ -166,6 +166,6 @@ int memories_care_warn(memories_context *context, const char *id, const char *co
     if (!record)
         return error_move(error, STEAL(problem));
     if (strcmp(record_id(record), id) != 0)
-        return error_set(error, MEMORIES_INVALID, "\"%s\" is not the whole id of a deployment", id);
+        return error_set(error, MEMORIES_INVALID, "\"%s\" is not a full deployment id", id);
     return warnings_write(context->state_dir, id, warnings, error);
 }

@@ -62,8 +62,8 @@ char *memories_doctor(memories_context *context, const memories_config *given, m
     if (questions.provider->ops.provider.doctor) {
         result = examine(&questions, error);
     } else {
-        error_set(error, MEMORIES_UNSUPPORTED, "provider %s has no checks of its own", questions.provider->name);
-        error_hint(error, "`memories plan FILE` says what it misses for a deployment");
+        error_set(error, MEMORIES_UNSUPPORTED, "provider %s has no diagnostic checks", questions.provider->name);
+        error_hint(error, "run `memories plan FILE` to see what is missing for a deployment");
     }
     context_close_provider(&questions);
     return json_result(result, error);

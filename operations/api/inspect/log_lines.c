@@ -216,8 +216,8 @@ static void *follow_services(void *argument)
 static void advise_plain_logs(const struct session *session, memories_error **error)
 {
     AUTO_FREE char *known = STEAL((*error)->hint);
-    error_hint(error, "without options that need times, memories logs %s reads the files on the nodes%s%s", session->id,
-               known ? "; else " : "", known ? known : "");
+    error_hint(error, "without the options that require timestamps, memories logs %s reads the files on the nodes%s%s",
+               session->id, known ? "; else " : "", known ? known : "");
 }
 
 /* If the provider has no logs, those of the services are shown all the same. */
@@ -291,13 +291,13 @@ static int read_options(struct log_request *wanted, const struct memories_log_op
                                     .console = options.flags & MEMORIES_LOG_CONSOLE,
                                     .timestamps = true };
     if (wanted->console && (wanted->follow || options.service || options.since || options.until))
-        return error_set(error, MEMORIES_INVALID, "a console can't be followed, and has no services and no times");
+        return error_set(error, MEMORIES_INVALID, "console output can't be followed, or filtered by service or time");
     if (read_bound(options.since, "since", &wanted->since_ms, error) ||
         read_bound(options.until, "until", &wanted->until_ms, error))
         return MEMORIES_INVALID;
     if (!options.until || wanted->since_ms <= wanted->until_ms)
         return 0;
-    return error_with_hint(error, MEMORIES_INVALID, "give the earlier time as since",
+    return error_with_hint(error, MEMORIES_INVALID, "set `since` to the earlier time",
                            "since (%s) is later than until (%s)", options.since, options.until);
 }
 
@@ -307,8 +307,8 @@ static int require_times(const struct plugin *plugin, bool has_logs, memories_er
     if (!has_logs || json_get_bool(plugin->description, "log_timestamps", false))
         return 0;
     return error_with_hint(error, MEMORIES_UNSUPPORTED,
-                           "without options that need times, memories logs prints them log by log",
-                           "%s does not tell when its logs' lines were written", plugin->name);
+                           "without the options that require timestamps, memories logs prints one log after another",
+                           "%s does not report timestamps for log lines", plugin->name);
 }
 
 static int read_in_order(struct reader *reader, memories_error **error)

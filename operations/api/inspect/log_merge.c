@@ -123,7 +123,7 @@ static int open_file(struct log_merge *merge, memories_error **error)
         return error_no_memory(error);
     merge->fd = mkostemp(path, O_CLOEXEC);
     if (merge->fd < 0)
-        return error_set_errno(error, errno, "can't make a file in %s for the lines that are to be put in order",
+        return error_set_errno(error, errno, "can't create a temporary file in %s for sorting the log lines",
                                merge->directory);
     unlink(path);
     return 0;
@@ -146,7 +146,7 @@ static int spill(struct log_merge *merge, memories_error **error)
     }
     off_t begin = merge->file_bytes;
     if (write_all(merge->fd, sorted, length))
-        return error_set_errno(error, errno, "can't write the lines that are to be put in order to %s",
+        return error_set_errno(error, errno, "can't write the log lines to a temporary file in %s for sorting",
                                merge->directory);
     merge->file_bytes += (off_t)length;
     if (!ARRAY_APPEND(merge->pieces, merge->piece_count, (struct piece){ .at = begin, .end = merge->file_bytes }))
@@ -168,7 +168,8 @@ static int fill(struct log_merge *merge, struct piece *piece, size_t wanted, mem
     size_t count = MIN(piece->capacity - piece->count, (size_t)(piece->end - piece->at));
     ssize_t got = read_all_at(merge->fd, piece->bytes + piece->count, count, (uint64_t)piece->at);
     if (got != (ssize_t)count)
-        return error_set_errno(error, got < 0 ? errno : EIO, "can't read the lines again that were to be put in order");
+        return error_set_errno(error, got < 0 ? errno : EIO,
+                               "can't read the log lines from the temporary file for sorting");
     piece->count += count;
     piece->at += got;
     return 0;

@@ -45,7 +45,7 @@ static json_object *metric_names(const char *const *names, memories_error **erro
             continue;
         if (!find_metric(names[i])) {
             error_set(error, MEMORIES_INVALID, "there is no metric \"%s\"", names[i]);
-            error_hint(error, "metrics are cpu_utilization, memory_usage, disk_io, network_traffic");
+            error_hint(error, "the available metrics are cpu_utilization, memory_usage, disk_io, network_traffic");
             return NULL;
         }
         if (json_add_string(array, names[i]))
@@ -75,13 +75,13 @@ static int parse_range(const char *start, const char *end, uint32_t period_s, st
     if (range->start_ms >= range->end_ms) {
         const char *last = CLOCK_TEXT(range->end_ms, false);
         return error_with_hint(error, MEMORIES_INVALID,
-                               "without an end it is now, and without a start an hour before the end",
+                               "the end defaults to now, and the start defaults to one hour before the end",
                                "the start, %s, is not before the end, %s", CLOCK_TEXT(range->start_ms, false), last);
     }
     if ((range->end_ms - range->start_ms) / 1000 / range->period_s <= POINTS_MAX)
         return 0;
-    return error_with_hint(error, MEMORIES_INVALID, "ask for a shorter time or a longer period", "more than %d points",
-                           POINTS_MAX);
+    return error_with_hint(error, MEMORIES_INVALID, "request a shorter time range or a longer period",
+                           "the query would return more than %d data points", POINTS_MAX);
 }
 
 /* ---- Asking ---- */

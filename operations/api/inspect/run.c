@@ -30,7 +30,7 @@ static int require_named(const struct session *session, json_object *list, const
     AUTO_FREE char *known = names ? names_list(names) : NULL;
     error_set(error, MEMORIES_NOT_FOUND, "%s has no %s \"%s\"", session->id, noun, name);
     if (known && *known)
-        error_hint(error, "it has: %s", known);
+        error_hint(error, "available: %s", known);
     return MEMORIES_NOT_FOUND;
 }
 
@@ -169,7 +169,7 @@ static int run_words(memories_context *context, json_object *way, bool shares_in
         return error_no_memory(error);
     AUTO_FD int input = shares_input ? fcntl(STDIN_FILENO, F_DUPFD_CLOEXEC, STDERR_FILENO + 1) : -1;
     if (shares_input && input < 0)
-        return error_set_errno(error, errno, "can't pass standard input on");
+        return error_set_errno(error, errno, "can't forward standard input");
     const struct child child = { .arguments = words,
                                  .input = shares_input ? input : 0,
                                  .given = streams->input,
@@ -186,7 +186,7 @@ static int run_words(memories_context *context, json_object *way, bool shares_in
     if (result.end == CHILD_STOPPED)
         return error_set(error, MEMORIES_CANCELLED, "stopped on request");
     if (result.end == CHILD_LATE)
-        return error_set(error, MEMORIES_TIMEOUT, "the program has not ended within the time limit");
+        return error_set(error, MEMORIES_TIMEOUT, "the program did not exit within the time limit");
     if (result.code < 0 && !result.signal)
         return error_set(error, MEMORIES_FAILED, "the exit code is unknown: this process ignores SIGCHLD");
     return result.signal ? 128 + result.signal : result.code;
@@ -205,8 +205,9 @@ static int run(memories_context *context, const char *id, const struct memories_
         return MEMORIES_INVALID;
     bool shares_input = options.flags & MEMORIES_EXEC_INPUT;
     if (options.flags & MEMORIES_EXEC_TERMINAL)
-        return error_with_hint(error, MEMORIES_INVALID, "ask for the program's words, and run them in your terminal",
-                               "MEMORIES_EXEC_TERMINAL: the library gives programs no terminal");
+        return error_with_hint(error, MEMORIES_INVALID,
+                               "request the program's command line instead, and run it in your terminal",
+                               "MEMORIES_EXEC_TERMINAL: the library can't run a program in a terminal");
     if (streams.input && (job || shares_input))
         return error_set(error, MEMORIES_INVALID, "`input` can't be given %s",
                          job ? "to a job" : "with MEMORIES_EXEC_INPUT");

@@ -89,7 +89,7 @@ static json_object *list_programs(struct session *session, json_object *resource
     if (!services)
         return error_null(error);
     error_set(error, MEMORIES_UNSUPPORTED, "topology %s has no services", session->topology->name);
-    error_hint(error, "`memories status %s` shows what there is", session->id);
+    error_hint(error, "run `memories status %s` to see the deployment's nodes", session->id);
     return NULL;
 }
 
@@ -104,10 +104,10 @@ static json_object *ask_status(struct session *session, json_object *resources, 
         if (!json_get_bool(status, "services_unknown", false))
             return STEAL(status);
         if (tries == TRIES || wait_is_over(&wait) || !json_says(status, "status", "degraded")) {
-            error_set(error, MEMORIES_TRANSIENT, "the services of %s are not known now", session->id);
+            error_set(error, MEMORIES_TRANSIENT, "can't determine the services of %s right now", session->id);
             if (json_get_string(status, "message"))
                 error_cause(error, "%s", json_get_string(status, "message"));
-            error_hint(error, "look with: memories status %s", session->id);
+            error_hint(error, "check the status with: memories status %s", session->id);
             return NULL;
         }
         if (wait_pause(&wait, PAUSE_MS, error))

@@ -48,12 +48,12 @@ static memories_deployment *gone(memories_context *context, const char *id_or_na
         return NULL;
     if (!json_count(trail)) {
         error_set(error, MEMORIES_NOT_FOUND, "no deployment is known to have had the id or name \"%s\"", id);
-        error_hint(error, "for a deployment that is gone, give its name or its whole id");
+        error_hint(error, "for a deleted deployment, specify its name or its full id");
         return NULL;
     }
     if (store_is_shared(store) && !json_find(trail, "event", "deleted")) {
-        error_set(error, MEMORIES_NOT_FOUND, "%s was taken out of the shared state, and may still exist", id);
-        error_hint(error, "see by whom with: memories events %s", id);
+        error_set(error, MEMORIES_NOT_FOUND, "%s was removed from the shared state, and may still exist", id);
+        error_hint(error, "see who removed it with: memories events %s", id);
         return NULL;
     }
     json_object *json = json_build(JSON_TEXT("deployment_id", id), JSON_TEXT("id", id), JSON_TEXT("status", "deleted"));
@@ -67,7 +67,7 @@ static int refuse_failed(const memories_deployment *deployment, const char *stat
     const char *id = memories_deployment_id(deployment);
     if (strcmp(memories_deployment_status(deployment), "failed") || memories_deployment_holder(deployment, NULL))
         return 0;
-    error_set(error, MEMORIES_FAILED, "%s will not be %s: its last change has failed", id, status);
+    error_set(error, MEMORIES_FAILED, "%s will not become %s: its last change failed", id, status);
     error_hint(error, "see why with: memories events %s; try again with: memories resume %s", id, id);
     return MEMORIES_FAILED;
 }
@@ -131,7 +131,8 @@ static int look(memories_context *context, char **id, const char *status, memori
         warn_rolled_back(session);
     else if (has_status(seen, "interrupted") && !has_status(*other, "interrupted"))
         session_printf(session, MEMORIES_EVENT_WARNING, NULL,
-                       "nobody works on %s: it stays interrupted until the agent or `memories resume %s` goes on",
+                       "no process is working on %s: it stays interrupted until the agent or `memories resume %s` "
+                       "continues the operation",
                        session->id, session->id);
     if (!seen)
         return MEMORIES_FAILED;

@@ -82,7 +82,8 @@ static int require_copy(struct state *state, const struct log *log, memories_err
     if (failed || finding.is_gone || (failed = error_move(error, STEAL(finding.fault))) ||
         (failed = bundles_count_lacking(finding.replica, &lacking, error)) || !lacking)
         return failed;
-    return error_set(error, MEMORIES_FAILED, "the files of %zu of its releases are missing there", lacking);
+    return error_set(error, MEMORIES_FAILED, "the files of %zu of its releases are missing from the shared state",
+                     lacking);
 }
 
 static bool is_cached(const struct state *state, const struct log *log)
@@ -98,9 +99,10 @@ static int refuse_last_copy(const char *of, const char *address, const memories_
     AUTO_FREE char *reason = error_reason(problem);
     error_set(error, MEMORIES_CONFLICT, "this machine may have the last copy of %s, so nothing was removed", of);
     error_where(error, "%s", address);
-    error_cause(error, "%s", reason ? reason : "no memory");
-    error_hint(error, "put it back with `memories state push --from-cache`, or keep it here with `memories state pull "
-                      "ID --from-cache`; team/cache.md of the documentation tells how to leave without the bucket");
+    error_cause(error, "%s", reason ? reason : "out of memory");
+    error_hint(error, "upload the copy with `memories state push --from-cache`, or keep it on this machine with "
+                      "`memories state pull ID --from-cache`; docs/operating/team/cache.md explains how to leave "
+                      "without the bucket");
     return MEMORIES_CONFLICT;
 }
 
@@ -181,7 +183,7 @@ static int require_no_later_entry(struct replica *replica, memories_error **erro
     int failed = log_last_number(&replica->log, &last, state_limits(replica->state), error);
     if (failed || last <= seen)
         return failed;
-    error_set(error, MEMORIES_CONFLICT, "%s may have work on %s that this machine's copy lacks",
+    error_set(error, MEMORIES_CONFLICT, "%s may have changes to %s that this machine's copy lacks",
               place_address(replica->state->place), replica->log.id);
     error_cause(error, "its damaged log goes up to entry %lld, and this machine's cache up to %lld", (long long)last,
                 (long long)seen);
@@ -201,17 +203,18 @@ static int give_up_theirs(const struct finding *finding, struct store *store, bo
     if (failed)
         return failed;
     if (record_is_leased(theirs->record) || record_is_leased(ours.record))
-        return error_with_hint(error, MEMORIES_BUSY, "try again when that work is done", "%s is being worked on", id);
+        return error_with_hint(error, MEMORIES_BUSY, "try again when that operation has finished",
+                               "an operation on %s is in progress", id);
     if (!theirs->store)
         return may_replace ? 0 : require_no_later_entry(finding->replica, error);
     if (summary_follows(&ours, theirs))
         return 0;
     if (may_replace)
         return cache_keep_rows(state, &finding->replica->log, theirs->store, &finding->head, error);
-    error_set(error, MEMORIES_CONFLICT, "%s has work on %s that this machine's copy lacks", address, id);
+    error_set(error, MEMORIES_CONFLICT, "%s has changes to %s that this machine's copy lacks", address, id);
     summary_blame(theirs, error);
-    error_hint(error, "ask who has done it; to replace it all the same, and keep its records on this machine, add "
-                      "--allow-data-loss");
+    error_hint(error, "find out who made the changes; to overwrite them anyway, and keep their records on this "
+                      "machine, add --allow-data-loss");
     return MEMORIES_CONFLICT;
 }
 
@@ -243,7 +246,7 @@ static int put_back(struct state *state, const struct log *log, bool may_replace
     if (!replica_number(replica)) {
         error_set(error, MEMORIES_FAILED, "this machine has no copy of %s", log->id);
         error_cause(error, "%s", memories_error_message(finding.fault));
-        error_hint(error, "run the same command on a machine that has used it");
+        error_hint(error, "run the same command on a machine that has used the deployment");
         return MEMORIES_FAILED;
     }
     if (give_up_theirs(&finding, replica->store, may_replace, error) || bundles_put_back(replica, error) ||
@@ -300,7 +303,9 @@ static int reset(struct state *state, memories_error **error)
     team_rewind(state->team);
     AUTO_ERROR memories_error *problem = NULL;
     if (team_refresh(state->team, NULL, NULL, state_limits(state), &problem) == MEMORIES_NOT_FOUND)
-        return error_with_hint(error, MEMORIES_NOT_FOUND, "put it back with `memories state push --from-cache`",
+        return error_with_hint(error, MEMORIES_NOT_FOUND,
+                               "restore the shared state from this machine's cache with `memories state push "
+                               "--from-cache`",
                                "%s has no shared state to accept", place_address(state->place));
     if (problem)
         return error_move(error, STEAL(problem));

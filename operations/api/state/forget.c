@@ -12,7 +12,7 @@ static int find_log(struct state *state, const char *word, struct log *log, memo
     int failed = state_refresh(state, NULL, error);
     if (failed || team_find(state->team, word, log))
         return failed;
-    return error_with_hint(error, MEMORIES_NOT_FOUND, "give its name or its whole id",
+    return error_with_hint(error, MEMORIES_NOT_FOUND, "specify the deployment's name or its full id",
                            "there is no deployment \"%s\" in the shared state", word);
 }
 
@@ -28,7 +28,7 @@ static int require_damage(struct state *state, const struct log *log, memories_e
     if (problem)
         return error_move(error, STEAL(problem));
     error_set(error, MEMORIES_CONFLICT, "the shared state of %s is not damaged", log->id);
-    error_hint(error, "to take it out of there: memories state pull %s", log->id);
+    error_hint(error, "to move the deployment out of the shared state, run: memories state pull %s", log->id);
     return MEMORIES_CONFLICT;
 }
 

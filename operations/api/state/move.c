@@ -125,15 +125,16 @@ static int refuse_unfinished(json_object *record, memories_error **error)
     if (!record_is_under_way(status) && !text_equals(status, "interrupted") && !pending_get(record, PENDING_ACTION) &&
         !pending_get(record, PENDING_RESTORING))
         return 0;
-    error_set(error, MEMORIES_CONFLICT, "%s has unfinished work", record_id(record));
-    error_hint(error, "finish it first: memories resume %s", record_id(record));
+    error_set(error, MEMORIES_CONFLICT, "%s has an unfinished operation", record_id(record));
+    error_hint(error, "finish the operation first: memories resume %s", record_id(record));
     return MEMORIES_CONFLICT;
 }
 
 static int refuse_taken(const char *where, const char *word, memories_error **error)
 {
-    error_set(error, MEMORIES_CONFLICT, "%s has a deployment %s already", where, word);
-    error_hint(error, "`memories state` shows what is where; a shared one can be pulled to another --state-dir");
+    error_set(error, MEMORIES_CONFLICT, "%s already has a deployment %s", where, word);
+    error_hint(error, "`memories state` shows where each deployment is stored; a shared deployment can be pulled to "
+                      "another --state-dir");
     return MEMORIES_CONFLICT;
 }
 
@@ -155,9 +156,10 @@ static int begin_log(struct move *move, memories_error **error)
     const char *name = record_name(record);
     struct log other;
     if (is_live(move)) {
-        error_set(error, MEMORIES_CONFLICT, "%s has a deployment %s already", place_address(move->state->place),
+        error_set(error, MEMORIES_CONFLICT, "%s already has a deployment %s", place_address(move->state->place),
                   move->id);
-        error_hint(error, "this machine's copy takes its place with: memories state push %s --from-cache", move->id);
+        error_hint(error, "overwrite the shared copy with this machine's copy: memories state push %s --from-cache",
+                   move->id);
         return MEMORIES_CONFLICT;
     }
     if (name && team_find(move->state->team, name, &other))
@@ -189,8 +191,7 @@ static int push(struct move *move, json_object *record, bool is_shared, memories
     if (is_shared)
         return 0;
     if (text_equals(record_provider(record), UNSHARED_PROVIDER))
-        return error_with_hint(error, MEMORIES_UNSUPPORTED,
-                               "team.md of the documentation tells how to share an account",
+        return error_with_hint(error, MEMORIES_UNSUPPORTED, "docs/operating/team.md explains how to share an account",
                                "%s can't be shared: its nodes run on this machine", move->id);
     if (hold_own(move, error) || refuse_unfinished(move->own.record, error) || look(move, &trace, error))
         return MEMORIES_FAILED;
@@ -255,7 +256,9 @@ static int pull_cache(struct move *move, memories_error **error)
     if (failed || shared_secrets_keep(move->context, move->id, error) ||
         store_audit_add(move->context->store, move->id, "from cache", NULL, error))
         return MEMORIES_FAILED;
-    state_warn(move->state, move->id, "%s was not told: if it comes back, other machines still work on %s there",
+    state_warn(move->state, move->id,
+               "%s was not updated: if it becomes available again, other machines can still "
+               "work on %s there",
                place_address(move->state->place), move->id);
     return cache_set_aside(move->state, &replica->log, error);
 }
@@ -279,13 +282,14 @@ static int pull(struct move *move, json_object *record, bool is_shared, memories
         return end_log(move, error) ? MEMORIES_FAILED : finish_pull(move, error);
     if (move->mark && !move->replica)
         context_say(move->context, MEMORIES_EVENT_WARNING, move->id, "state",
-                    "the shared state no longer tells who has pulled it: make sure that nobody else has");
+                    "the shared state no longer records who pulled this deployment: make sure that nobody else has "
+                    "pulled it");
     if (move->mark && (!move->replica || trace == TRACE_LAST))
         return finish_pull(move, error);
     if (move->mark && remove_own(move, error))
         return MEMORIES_FAILED;
-    error_set(error, MEMORIES_NOT_FOUND, "somebody else has pulled or deleted %s meanwhile", move->id);
-    error_hint(error, "see who: memories events %s", move->id);
+    error_set(error, MEMORIES_NOT_FOUND, "somebody else has pulled or deleted %s in the meantime", move->id);
+    error_hint(error, "see who did so with: memories events %s", move->id);
     return MEMORIES_NOT_FOUND;
 }
 

@@ -63,8 +63,8 @@ static int finish(struct state *state, const char *passphrase, memories_error **
                                rekey_logs(state, error), team_rekey_end(state->team, state_limits(state), error));
     if (!failed)
         state_warn(state, NULL,
-                   "if the shared state is lost, backups from before now open only with the former passphrase: keep "
-                   "it, or make new backups");
+                   "if the shared state is lost, existing backups can only be opened with the previous passphrase: "
+                   "keep that passphrase, or create new backups");
     return failed ? failed : state_save(state, error);
 }
 
@@ -78,7 +78,7 @@ int memories_state_rekey(memories_context *context, const char *new_passphrase, 
         !finish(state, new_passphrase, &problem))
         return error_move(error, problem);
     error_set(&more, memories_error_code(problem),
-              "the new passphrase is in use, but some objects still have the former key");
+              "the new passphrase is in use, but some objects are still encrypted with the previous key");
     error_hint(&more, "finish with the same passphrase: memories state rekey");
     error_chain(&problem, more);
     return error_move(error, problem);

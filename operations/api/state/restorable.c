@@ -220,17 +220,17 @@ static int choose(const struct shelf *shelf, json_object *first, const char *at,
 {
     int64_t wanted_ms = INT64_MAX, ms;
     if (at && clock_parse(at, &wanted_ms))
-        return error_set(error, MEMORIES_INVALID, "\"%s\" is not a time of RFC 3339", at);
+        return error_set(error, MEMORIES_INVALID, "\"%s\" is not a time in RFC 3339 format", at);
     json_each(shelf->files, file) {
         if (json_get(file, "number") && !json_says(file, "deployment_id", json_get_string(first, "deployment_id")))
             return error_with_hint(error, MEMORIES_CONFLICT,
-                                   "name one file; they are listed by: memories backups ADDRESS",
+                                   "specify one backup file; list the files with: memories backups ADDRESS",
                                    "%s has backups of several deployments", shelf->folder);
         if (json_get(file, "number") && !clock_parse(json_get_string(file, "at"), &ms) && ms <= wanted_ms)
             *chosen = file;
     }
     return *chosen ? 0
-                   : error_set(error, MEMORIES_INVALID, "no backup in %s is as old as %s: the first is of %s",
+                   : error_set(error, MEMORIES_INVALID, "no backup in %s is as old as %s: the oldest is from %s",
                                shelf->folder, at, json_get_string(first, "at"));
 }
 
@@ -238,7 +238,7 @@ static memories_backup_file *open_chosen(const struct shelf *shelf, json_object 
 {
     const char *path = json_get_string(chosen, "path");
     const char *passphrase = json_get_string(json_get(shelf->care, "backup"), "passphrase");
-    AUTO_FREE char *note = text_format("there is no archive, so this takes the backup %s", path);
+    AUTO_FREE char *note = text_format("there is no archive, so the backup %s is used", path);
     context_say(shelf->context, MEMORIES_EVENT_WARNING, NULL, "restore", note);
     AUTO_BACKUP_SOURCE memories_backup_file *file = memories_backup_file_open(shelf->context, path, error);
     AUTO_ERROR memories_error *problem = NULL;
@@ -258,7 +258,7 @@ memories_backup_file *memories_backups_open(memories_context *context, const cha
     if (may_have_archive(&shelf, options))
         file = memories_archive_open(context, source, at, options, &problem);
     else
-        error_set(&problem, MEMORIES_NOT_FOUND, "there is no archive %s %s, and no backup by the agent",
+        error_set(&problem, MEMORIES_NOT_FOUND, "there is no archive %s %s, and no backup created by the agent",
                   shelf.care ? "of" : "at", source);
     if (file || (problem->code == MEMORIES_NOT_FOUND && !has_own_keys(source, options) && read_files(&shelf, error)))
         return file;

@@ -24,8 +24,8 @@ struct state *verb_begin_shared(memories_context *context, uint32_t flags, memor
     struct state *state = NULL;
     if (verb_begin(context, flags, error) || state_of(context, &state, error) || state)
         return state;
-    error_set(error, MEMORIES_FAILED, "%s has joined no shared state", context->state_dir);
-    error_hint(error, "create one with `memories state init ADDRESS`, or use `memories state join ADDRESS`");
+    error_set(error, MEMORIES_FAILED, "the state directory %s has not joined a shared state", context->state_dir);
+    error_hint(error, "create a shared state with `memories state init ADDRESS`, or use `memories state join ADDRESS`");
     return NULL;
 }
 
@@ -34,8 +34,10 @@ int verb_lock_keys(const memories_context *context, int *lock, memories_error **
     *lock = state_lock(context, true);
     if (*lock >= 0 || errno != EWOULDBLOCK)
         return 0;
-    return error_with_hint(error, MEMORIES_BUSY, "wait until it is done; `memories list` shows what is going on",
-                           "a process works on a shared deployment with the keys in %s", context->state_dir);
+    return error_with_hint(error, MEMORIES_BUSY,
+                           "wait until that process has finished; `memories list` shows the operations in "
+                           "progress",
+                           "another process is working on a shared deployment with the keys in %s", context->state_dir);
 }
 
 int verb_check_passphrase(const char *passphrase, memories_error **error)
@@ -44,15 +46,16 @@ int verb_check_passphrase(const char *passphrase, memories_error **error)
         return error_set(error, MEMORIES_INVALID, "the passphrase begins with a byte order mark");
     if (passphrase && *passphrase && strlen(passphrase) <= PASSPHRASE_BYTES_MAX && !strpbrk(passphrase, "\r\n"))
         return 0;
-    return error_set(error, MEMORIES_INVALID, "a passphrase is one line of 1 to %d bytes", PASSPHRASE_BYTES_MAX);
+    return error_set(error, MEMORIES_INVALID, "a passphrase must be a single line of 1 to %d bytes",
+                     PASSPHRASE_BYTES_MAX);
 }
 
 void verb_warn_if_short(const struct state *state, const char *passphrase)
 {
     if (strlen(passphrase) < PASSPHRASE_BYTES_SAFE)
         state_warn(state, NULL,
-                   "the passphrase is so short that whoever can read %s may guess it: give a longer one to `memories "
-                   "state rekey`",
+                   "the passphrase is so short that anyone who can read %s may guess it: set a longer passphrase "
+                   "with `memories state rekey`",
                    place_address(state->place));
 }
 

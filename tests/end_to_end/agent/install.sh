@@ -54,7 +54,7 @@ lines"
 contains "$err" "it has a control character or is not UTF-8"
 agent_start
 expect 5 agent --install
-contains "$err" "another process looks after the deployments"
+contains "$err" "another process already manages the deployments"
 agent_stop
 equal "$(changes)" ""
 no_unit

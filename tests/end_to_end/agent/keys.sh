@@ -58,7 +58,7 @@ contains "$err" "config.backup.to: the path begins with ~"
 expect 3 memories deploy project/web.yaml "$@" --set backup.to=vault:backups
 contains "$err" "config.backup.to: a path on this machine is wanted, but this is an address"
 expect 1 memories list --state-dir s3://bucket/state
-contains "$err" "its name is an address"
+contains "$err" "its name looks like a URL"
 expect 2 memories list --trace-file vault:trace
 expect 3 memories deploy project/web.yaml "$@" --set backup.every=1.5h
 contains "$err" "A whole number with s, m, h or d behind it"
@@ -66,7 +66,7 @@ equal "$(memories list --json)" '[]'
 
 # ---- Without an agent ----
 
-unattended='no agent runs to act on `backup`, `notify`; start one with: memories agent --install'
+unattended='no agent is running to act on `backup`, `notify`; start the agent with: memories agent --install'
 shows_no_secret memories deploy project/web.yaml "$@" --trace-plugin local --trace-plugin standalone
 contains "$err" "note: $unattended"
 expect 0 memories status web --exit-code
@@ -101,7 +101,7 @@ expect 0 memories stop second
 expect 0 memories status second
 case $out in *"no agent"*) fail "a stopped deployment needs no agent" ;; esac
 expect 0 memories delete second --forget --fault local:destroy:1:failed
-contains "$err" "the secrets that it may know: target. "
+contains "$err" "the secrets that the machine may know: target. "
 
 # ---- The command ----
 
@@ -114,11 +114,11 @@ contains "$err" "apt-get reinstall memories,"
 
 expect 0 memories update web --set backup=null --set notify=null --set healing.after=1h
 expect 0 memories status web
-contains "$out" 'Warning: no agent runs to act on `healing`;'
-memories rollback web 2>&1 | lacks 'this turns'
+contains "$out" 'Warning: no agent is running to act on `healing`;'
+memories rollback web 2>&1 | lacks 'this update disables'
 expect 0 memories rollback web
-contains "$err" 'this turns `backup` off'
-contains "$err" 'this turns `notify` off'
+contains "$err" 'this update disables `backup`'
+contains "$err" 'this update disables `notify`'
 
 # Options reach the agent from both sides of the command, also abbreviated.
 touch "$agent_log"
@@ -128,7 +128,7 @@ wait_until 20 agent_has_started 0
 contains "$(tr '\0' '\n' </proc/$agent_pid/cmdline)" "--state-dir=$MEMORIES_STATE_DIR
 --plugin-path=$MEMORIES_PLUGIN_PATH"
 expect 5 memories agent
-contains "$err" "another process looks after the deployments"
+contains "$err" "another process already manages the deployments"
 expect 0 memories status web
 case $out in *"no agent"*) fail "the agent is not noticed" ;; esac
 agent_stop

@@ -64,7 +64,7 @@ agent_stop
 lose_files grey
 expect 0 memories backup one "$test_dir/late.backup"
 expect 0 memories restore one "$test_dir/late.backup"
-contains "$err" "this backup was made after a loss of data, and does not bring them back"
+contains "$err" "this backup was created after data was lost, and does not contain the lost data"
 equal "$(status_of .losses)" 1
 lose_files blue
 expect 0 memories heal one

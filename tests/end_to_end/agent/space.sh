@@ -53,7 +53,7 @@ fill_to 84
 equal "$(space node) $(space path) $(space size_bytes) $(space used_percent) $(space usage)" "node1 $disk 104857600 84 None"
 expect 0 memories status web
 echo "$out" | finds "^node1  *$disk is 84 % full, with 16\.. MiB of 100.0 MiB free"
-contains "$out" "Alert: space of node1: $disk is 84 % full"
+contains "$out" "Alert: disk space of node1: $disk is 84 % full"
 echo "$out" | lacks "low disk space"
 
 echo "from the limit on"
@@ -74,8 +74,8 @@ with_tool() {
 }
 # shellcheck disable=SC2016 # for the tools
 {
-    with_tool find '[ "$1" != /home ] || exec sleep 60' | finds "low disk space.*it holds: the rest"
-    with_tool stat '[ "$2" != %d ] || kill $PPID' | finds "low disk space.*it holds: unknown"
+    with_tool find '[ "$1" != /home ] || exec sleep 60' | finds "low disk space.*usage on .*: the rest"
+    with_tool stat '[ "$2" != %d ] || kill $PPID' | finds "low disk space.*usage on .*: unknown"
 }
 
 echo "the agent tells once, and repairs nothing"

@@ -102,7 +102,7 @@ cloud_hides $opening
 
 mark_as_working
 expect 0 "$cloud_program" rollback --no-wait node
-contains "$err" "$key is not brought back"
+contains "$err" "$key is not rolled back"
 has_role True
 cloud_hides $opening
 

@@ -58,4 +58,4 @@ echo http://127.0.0.1:1/hook >hook
 expect 0 elsewhere memories update shop --set notify.webhook=secret:hook --secret hook=hook
 expect 0 elsewhere memories stop shop
 expect 0 elsewhere memories delete shop --yes --forget --fault local:destroy:1:failed
-contains "$err" 'the secrets that it may know: archive-passphrase, hook. '
+contains "$err" 'the secrets that the machine may know: archive-passphrase, hook. '

@@ -14,7 +14,7 @@ full() { printf '{"action": "%s", "kind": "capacity", "zone": "us-west-2%s", "co
 
 aws_deploy 0 plain "$(full RunInstances a)"
 contains "$err" "us-west-2a has no capacity for t3.medium now: InsufficientInstanceCapacity"
-contains "$err" "what found no capacity is created elsewhere"
+contains "$err" "retrying in another location for the resources that found no capacity"
 contains "$err" "node node1: us-west-2a has no capacity for t3.medium now: it goes to us-west-2b"
 aws_is "$zones" "['us-west-2b']"
 aws_is "$tokens == len(launches)" True

@@ -76,4 +76,4 @@ contains "$out" "namespaces: "
 contains "$out" "etcd: "
 contains "$out" "memories-server: $MEMORIES_LIBEXEC_DIR/memories-server"
 expect 1 memories doctor fake
-contains "$err" "provider fake has no checks of its own"
+contains "$err" "provider fake has no diagnostic checks"

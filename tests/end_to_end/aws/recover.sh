@@ -50,7 +50,7 @@ contains "$out" "$instance"
 contains "$out" "\"status\":\"running\""
 contains "$out" "\"event\":\"recover\""
 expect 1 memories recover "$id" "$test_dir/watched.yaml"
-contains "$err" "is on record already"
+contains "$err" "is already recorded"
 expect 0 memories recover --provider aws --region us-west-2 --json
 contains "$out" '"recorded":true'
 unchanged "$id" "$test_dir/watched.yaml"
@@ -74,9 +74,9 @@ gone "$id"
 # ---- Wrong ones ----
 
 expect 4 memories recover standalone-aws-20260225-123456 "$test_dir/watched.yaml"
-contains "$err" "provider aws has nothing of standalone-aws-20260225-123456 in us-west-2 of the account 123456789012"
+contains "$err" "provider aws has no resources of standalone-aws-20260225-123456 in us-west-2 of the account 123456789012"
 expect 3 memories recover consensus-aws-20260225-123456 "$test_dir/watched.yaml"
-contains "$err" "is not a deployment of topology standalone on provider aws"
+contains "$err" "does not match the configuration, which specifies topology standalone on provider aws"
 expect 2 memories recover standalone-aws-20260225-123456
 contains "$err" "needs FILE"
 
@@ -87,7 +87,7 @@ expect 137 env MEMORIES_CRASH_AT=20 "$aws_program" deploy --no-wait "$test_dir/p
 aws_is '"vpc" in state, "instance" in state' '(True, False)'
 id=$(last)
 recover_from "$test_dir/plain.yaml"
-contains "$err" "node/node1: is not there: memories resume $id makes it"
+contains "$err" "node/node1: does not exist: memories resume $id creates it"
 equal "$out" "Recovered deployment $id: interrupted"
 expect 0 memories list
 contains "$out" "interrupted"
@@ -104,8 +104,8 @@ expect 0 memories recover --provider aws
 for one in "$id" "$other"; do printf '%s\n' "$out" | finds "^$one  *standalone  *6  *no  *node1 ready$" || fail "no $one in $out"; done
 sed 's/us-west-2/eu-central-1/' "$test_dir/plain.yaml" >"$test_dir/elsewhere.yaml"
 expect 4 memories recover "$other" "$test_dir/elsewhere.yaml"
-contains "$err" "provider aws has nothing of $other in eu-central-1 of the account 123456789012"
-contains "$err" "look elsewhere"
+contains "$err" "provider aws has no resources of $other in eu-central-1 of the account 123456789012"
+contains "$err" "try another location"
 for one in "$other" "$id"; do
     expect 0 memories recover "$one" "$test_dir/plain.yaml"
     equal "$out" "Recovered deployment $one: running"
@@ -145,7 +145,7 @@ if command -v etcd >/dev/null; then
     id=$(identity)
     original=$MEMORIES_STATE_DIR
     recover_from "$test_dir/consensus.yaml"
-    contains "$err" "certificates: were found on the nodes, and the key of their authority is lost"
+    contains "$err" "certificates: were found on the nodes, but the key of their certificate authority is lost"
     await_healthy 3 "$id"
     unchanged "$id" "$test_dir/consensus.yaml"
     expect 0 memories stop "$id"

@@ -34,7 +34,7 @@ recovered() {
     expect 4 memories status "$id"
     expect 0 memories recover "$id" "$test_dir/swarmed.yaml"
     equal "$out" "Recovered deployment $id: $1"
-    case $err in *"not what the configuration says"* | *"not there"*) fail "differs: $err" ;; esac
+    case $err in *"differs from the configuration"* | *"not exist"*) fail "differs: $err" ;; esac
     said=$err
     unchanged
 }
@@ -68,8 +68,8 @@ lost() {
         # shellcheck disable=SC2086 # words
         expect 1 memories $command
         contains "$err" "the certificates of $id are lost"
-        contains "$err" "copy $MEMORIES_STATE_DIR/secrets/$id from the machine that deployed it"
-        contains "$err" "with a pause: memories rotate $id --ca"
+        contains "$err" "copy $MEMORIES_STATE_DIR/secrets/$id from the machine that created the deployment"
+        contains "$err" "with downtime: memories rotate $id --ca"
     done
 }
 MEMORIES_STATE_DIR=$test_dir/bare
@@ -104,7 +104,7 @@ lost
 
 # Those that the configuration on record does not name would be shut out.
 expect 1 memories rotate "$id" --ca
-contains "$err" "recover it again, with a FILE that names all 4"
+contains "$err" "recover the deployment again, with a FILE that lists all 4"
 MEMORIES_STATE_DIR=$test_dir/barest
 secrets=$MEMORIES_STATE_DIR/secrets/$id
 cp "$test_dir/larger.yaml" "$test_dir/swarmed.yaml"

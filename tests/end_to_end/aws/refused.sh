@@ -116,7 +116,7 @@ for command in start resume; do
     contains "$err" "--rollback"
     aws_is "$states" "['stopped']"
     expect 1 "$aws_program" "$command" medium
-    contains "$err" "is back at the configuration that worked before"
+    contains "$err" "was rolled back to its last working configuration"
     aws_is "$node" "$before"
 done
 

@@ -157,7 +157,7 @@ memories deploy "$test_dir/disk.yaml" >"$test_dir/deployed" 2>&1 --set 'workload
 deploys=$!
 let_in node1
 if wait $deploys; then fail "it is said to work: $(cat "$test_dir/deployed")"; fi
-contains "$(cat "$test_dir/deployed")" "workload on node1 keeps ending (exit 3, started"
+contains "$(cat "$test_dir/deployed")" "workload on node1 keeps exiting (exit 3, started"
 contains "$(cat "$MEMORIES_STATE_DIR"/failed/standalone-gcp-*.log)" "==> workload <==
 no such table"
 cloud_is state '{}'

@@ -148,7 +148,7 @@ touch "$FAR.closed"
 for command in backup restore; do
     expect 1 "$cloud_program" $command far "$backup"
     contains "$err" "can't log in to node1 of"
-    contains "$err" "port 22 has to be open"
+    contains "$err" "port 22 must be open"
 done
 equal "$("$cloud_program" list --json | python3 -c 'import json, sys; print(json.load(sys.stdin)[0]["status"])')" running
 rm "$FAR.closed"
@@ -200,7 +200,7 @@ echo 1 >"$FAR.closes"
 touch "$FAR.stuck"
 expect 1 "$cloud_program" backup far "$test_dir/lost"
 contains "$err" "the connection to the node broke while its data were read"
-contains "$err" "what was stopped for the backup of"
+contains "$err" "the workload that was stopped for the backup of"
 contains "$err" "can't start its services"
 rm "$FAR.stuck"
 expect 0 "$cloud_program" resume far

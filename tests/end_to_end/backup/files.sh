@@ -152,13 +152,13 @@ echo "the backup of a new version that keeps ending tells the way back"
 expect 0 memories start one
 expect 1 memories update one --no-rollback --set 'workload.command=[sh, -c, "exit 3"]'
 expect 1 memories backup one "$test_dir/crashing.backup"
-contains "$err" "go back to the one before with: memories update"
+contains "$err" "roll back to the previous configuration with: memories update"
 expect 0 memories update one --rollback
 
 echo "when a new version has spoilt the data for the former one, restore is the way out"
 expect 1 memories update one --set 'workload.command=[sh, -c, "touch bad; exit 3"]'
-contains "$err" "did not go back to the configuration that worked"
-contains "$err" "if the new version has changed the data, bring the former ones back with: memories restore"
+contains "$err" "could not be rolled back to its last working configuration"
+contains "$err" "if the new version has changed the data, restore the previous data with: memories restore"
 
 echo "a workload that does not start again has its backup all the same"
 expect 1 memories backup one "$test_dir/broken.backup"

@@ -16,7 +16,7 @@ is_seen_stopped() { memories status shop >/dev/null 2>&1 && is_stopped; }
 lose_records() {
     rm -f "$MEMORIES_STATE_DIR"/memories.db*
     expect 0 memories recover "$id" "$test_dir/shop.yaml" --name shop
-    case $err in *"not what the configuration says"* | *"is not there"*) fail "differs: $err" ;; esac
+    case $err in *"differs from the configuration"* | *"does not exist"*) fail "differs: $err" ;; esac
     expect 0 memories plan --deployment shop "$test_dir/shop.yaml"
     contains "$out" "0 operations"
 }

@@ -32,7 +32,7 @@ nothing_lost "crash, error, missing program, failing release"
 echo "without a start period, a version that never listens is given up in half the time for which requests wait"
 begin_load "$plain"
 goes_back --set 'workload.command[3]=deaf' --set network.load_balancer.hold_s=60
-contains "$err" "the new version does not work within 30 s"
+contains "$err" "the new version did not become healthy within 30 s"
 nothing_lost deaf
 
 restart_and_renew

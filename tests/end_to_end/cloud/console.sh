@@ -17,7 +17,7 @@ waits_in_vain() {
     for seconds in 1 4 16; do
         cloud_forget
         expect 1 memories resume "$waited" --timeout "$seconds" "$@"
-        case $out$err in *"did not work within"*) break ;; esac
+        case $out$err in *"did not become healthy within"*) break ;; esac
     done
 }
 
@@ -42,7 +42,7 @@ reads_by() {
     cloud_steer faults '[{"action": "'"$1"'", "kind": "refuse"}]'
     waits_in_vain one
     contains "$err" "note: can't read the console of node1: "
-    contains "$err" "did not work within"
+    contains "$err" "did not become healthy within"
 }
 
 start_gcp
@@ -87,7 +87,7 @@ ends_degraded() { memories resume dead --timeout 3 >"$test_dir/dead.log" 2>&1; }
 wait_until 60 ends_degraded
 contains "$(cat "$test_dir/dead.log")" "console of node1: [ 9.1] memories: apt-get failed"
 memories status dead --json | finds '"healthy": *null'
-memories events dead | finds 'running.*degraded: .*:8080 takes no connection'
+memories events dead | finds 'running.*degraded: .*:8080 accepts no connections'
 expect 1 memories wait dead --timeout 1
 contains "$err" "it is degraded"
 cloud_gone dead
@@ -97,7 +97,7 @@ shows "$booted"
 for seconds in 3 12 48; do
     cloud_forget
     expect 1 memories deploy "$test_dir/one.yaml" --timeout "$seconds"
-    case $err in *"did not work within"*) break ;; esac
+    case $err in *"did not become healthy within"*) break ;; esac
 done
 contains "$err" "console of node1: [ 9.1] memories: apt-get failed"
 cloud_is 'calls.index("GetConsoleOutput") < calls.index("TerminateInstances"), state' '(True, {})'

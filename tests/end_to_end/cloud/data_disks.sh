@@ -30,7 +30,7 @@ expect 0 memories status group
 contains "$out" "the data of node1, node2, node3 are kept on their disks"
 case $out in *"data are lost"*) fail "$out" ;; esac
 expect 0 memories heal group
-contains "$err" "former machine's key"
+contains "$err" "removed machine's key"
 equal "$(client get colour --print-value-only)" green
 equal "$(members)" "$founders"
 equal "$(objects disk/)" "$disks"
@@ -39,7 +39,7 @@ different "$(objects node/)" "$machines" "the machines are new"
 # Each command that replaces a machine warns of its key.
 cloud_lose node1
 expect 0 memories start group
-contains "$err" "former machine's key"
+contains "$err" "removed machine's key"
 
 # Sound members that are named take turns, and stay members.
 machines=$(objects node/node2)

@@ -79,7 +79,7 @@ $address") ;; *) fail "$1: ssh was told $told" ;; esac
     rm "$TOLD.units" "$TOLD.well"
 
     expect 1 memories status open --exit-code
-    contains "$out" "Message: workload on node1 keeps ending (exit 3, started 7 times)"
+    contains "$out" "Message: workload on node1 keeps exiting (exit 3, started 7 times)"
     contains "$out" "Last start of workload on node1: 2026-02-25T12:34:56Z"
     contains "$out" "no such table"
     contains "$(memories services open)" "degraded (0 of 1)"
@@ -90,10 +90,10 @@ $address") ;; *) fail "$1: ssh was told $told" ;; esac
     asked='workload={command: [shop], ports: [8000], health: {path: /}}'
     expect 0 "$cloud_program" deploy --no-wait --name closed "$test_dir/closed.yaml" --set "$asked"
     expect 0 memories status closed
-    contains "$err" "last lines of the programs on node1 are unknown: nobody can log in to the nodes"
+    contains "$err" "last lines of the programs on node1 are unknown: can't log in to the nodes"
     cloud_gone closed
     expect 1 memories deploy "$test_dir/open.yaml" --set "$asked" --fault standalone:converge:1:failed
-    contains "$err" "workload on node1 keeps ending (exit 3, started 7 times)"
+    contains "$err" "workload on node1 keeps exiting (exit 3, started 7 times)"
     contains "$(cat "$MEMORIES_STATE_DIR"/failed/standalone-"$1"-*.log)" "no such table"
 }
 

@@ -43,7 +43,7 @@ recovered() {
 refused() {
     expect 1 memories backup "$id" "$test_dir/backup"
     contains "$err" "$1"
-    contains "$err" "\`memories update $id$2\` gives them one, with a restart that keeps their data"
+    contains "$err" "\`memories update $id$2\` gives the nodes a login key, with a restart that keeps their data"
 }
 
 has_own_key() {

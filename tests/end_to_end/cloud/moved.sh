@@ -38,7 +38,7 @@ healthy 3 || fail "$(memories status "$id")"
 
 # Without its record it is found as it is.
 recovered
-case $err in *"not what the configuration says"* | *"no longer to"*) fail "it differs: $err" ;; esac
+case $err in *"differs from the configuration"* | *"no longer to"*) fail "it differs: $err" ;; esac
 expect 0 memories update "$id"
 expect 0 memories plan --deployment "$id" "$test_dir/consensus.yaml"
 contains "$out" ": 0 operations"
@@ -48,7 +48,7 @@ expect 0 memories status "$id" --json
 contains "$out" "0 of 3 members"
 contains "$out" "the firewall lets in 203.0.113.1/32 only (memories update $id lets in this machine)"
 recovered
-contains "$err" "firewall/rules: rules is not what the configuration says: memories update $id FILE would change it"
+contains "$err" "firewall/rules: rules differs from the configuration: memories update $id FILE would change it"
 expect 0 memories status "$id" --json
 contains "$out" "the firewall lets in its former operators only"
 

@@ -115,7 +115,7 @@ for start in start_aws start_gcp start_azure; do
     contains "$out" ": 0 operations"
     # The engines of these machines never answer, so that the new worker is not waited for to the end.
     cloud_seen_as 198.51.100.9
-    expect_timeout "did not work within" "$program" scale swarm --worker-nodes 2
+    expect_timeout "did not become healthy within" "$program" scale swarm --worker-nodes 2
     expect 0 memories export swarm
     contains "$out" "worker_nodes: 2"
     cloud_is '"198.51.100.8/32" in json.dumps(state), "198.51.100.9/32" in json.dumps(state)' "(True, False)"

@@ -50,18 +50,18 @@ cloud_config shop 'key_name: operator'
 echo "a program that keeps ending fails the deployment, and so does a node that can't be set up"
 node_is booting installing cleaning ending
 expect 1 memories deploy "$test_dir/shop.yaml" --name shop
-contains "$err" "memories: workload on node1 keeps ending (exit 3, started 7 times)"
+contains "$err" "memories: workload on node1 keeps exiting (exit 3, started 7 times)"
 contains "$err" "no such table"
 cloud_is state '{}'
 node_is stuck
 expect 1 memories deploy "$test_dir/shop.yaml" --name shop
-contains "$err" "memories: bootstrap on node1 has ended for good (exit 1)"
+contains "$err" "memories: bootstrap on node1 has exited and will not be restarted (exit 1)"
 contains "$err" "these packages can't be installed"
 
 echo "with a health check that does not pass, the deployment fails before its time is over"
 node_is failed
 expect 1 memories deploy "$test_dir/shop.yaml" --name shop --set 'workload={command: [shop], ports: [8000], health: {path: /}}'
-contains "$err" "memories: workload on node1 has ended for good (exit 5)"
+contains "$err" "memories: workload on node1 has exited and will not be restarted (exit 5)"
 
 echo "in the background the new machine's key is learned too, and the program is waited for"
 rm "$FAR.told"
@@ -75,8 +75,8 @@ echo "an update goes back"
 before=$(memories export shop)
 node_is failed failed running # the second login reads the last lines
 expect 1 memories update shop --set 'workload.command=[shop]'
-contains "$err" "workload on node1 has ended for good (exit 5)"
-contains "$err" "is back at the configuration that worked before, and works"
+contains "$err" "workload on node1 has exited and will not be restarted (exit 5)"
+contains "$err" "was rolled back to its last working configuration, and is healthy"
 equal "$(memories export shop)" "$before"
 
 echo "a program may fail while its package is being installed"
@@ -87,12 +87,12 @@ equal "$(cat "$FAR.script")" running
 echo "where nobody gets in, that is said"
 node_is unknown
 expect 0 memories update shop --set 'workload.command=[sleep, 1d]'
-contains "$err" "it is not checked that the programs keep running: memories can't log in to node1"
+contains "$err" "can't check that the programs keep running: memories can't log in to node1"
 expect 1 memories logs shop
 contains "$err" "Host key verification failed"
 cloud_config closed 'login_key: false'
 expect 0 memories deploy "$test_dir/closed.yaml" --name closed
-contains "$err" "it is not checked that the programs keep running: nobody can log in to the nodes"
+contains "$err" "can't check that the programs keep running: can't log in to the nodes"
 expect 1 memories logs closed
 contains "$err" "the nodes' logs are not collected"
 expect 0 memories delete closed
@@ -120,7 +120,7 @@ rm "$FAR/other.log"
 expect 1 memories logs shop --service other
 contains "$err" 'no logs of a service "other"'
 expect 1 memories logs shop --since -1h
-contains "$err" "without options that need times, memories logs"
+contains "$err" "without the options that require timestamps, memories logs"
 
 echo "they are followed over a lost connection, a rotation, and into a new log"
 echo old >"$FAR/workload.log"

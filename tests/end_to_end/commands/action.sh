@@ -170,7 +170,7 @@ last_event_is "done"
 crash
 touch "$ACTING/refuse"
 expect 0 memories restart one
-contains "$err" "the interrupted action is not done"
+contains "$err" "the interrupted action could not be completed"
 has_status running
 rm "$ACTING/refuse"
 
@@ -190,7 +190,7 @@ crash
 describe '{"switch": {"schema": {"properties": {"to": {}, "password": {}}}}}'
 : >"$ACTING/requests"
 expect 1 memories resume one
-contains "$err" "no longer takes the arguments of switch"
+contains "$err" "no longer accepts the arguments of switch"
 test ! -s "$ACTING/requests"
 describe "$actions"
 crash
@@ -206,7 +206,7 @@ is_down() { memories show one | finds 'node/one .* stopped'; }
 wait_until 20 is_down
 touch "$ACTING/hold"
 expect 1 memories action one switch to=b --timeout 5
-contains "$err" "one does not run; if the action needs it: memories heal"
+contains "$err" "one is not running; if the action needs that node, repair it with: memories heal"
 rm "$ACTING/hold"
 expect 0 memories resume one
 last_event_is "done"

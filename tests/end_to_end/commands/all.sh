@@ -73,7 +73,7 @@ expect 0 memories show "$id" --last 2 --json
 equal "$(json '[e["event"] for e in d["audit"]]')" "['create', 'running']"
 expect 2 memories show "$id" --last 0
 expect 2 memories scale "$id" --worker-nodes 5
-contains "$err" "the nodes stand in the configuration: change them there, then run: memories update $id FILE"
+contains "$err" "the nodes are listed in the configuration: change them there, then run: memories update $id FILE"
 
 # by name, by the beginning of its id; never by one that others share
 expect 0 memories show one
@@ -195,7 +195,7 @@ expect 1 memories exec slow -- true
 contains "$err" 'finish what was interrupted with `memories resume standalone-local-'
 expect 1 memories deploy "$test_dir/slow.yaml" --name slow
 contains "$err" "a deployment named slow is there already
-  it was interrupted: finish it with memories resume slow"
+  the operation was interrupted: finish it with memories resume slow"
 memories resume slow >"$test_dir/resumed" 2>&1 &
 resumed=$!
 is_resuming() { memories list | finds resuming; }

@@ -93,7 +93,7 @@ if can_isolate; then
     contains "$out" "data will be lost: node1 ("
     contains "$out" "isolation changed; this can't be undone"
     expect 0 memories update work --set isolation=namespace --allow-data-loss
-    contains "$err" "can't be undone: what node1 stores is deleted: isolation changed"
+    contains "$err" "can't be undone: the data stored on node1 will be deleted: isolation changed"
 else
     skip_part "no namespaces: $why_not"
 fi

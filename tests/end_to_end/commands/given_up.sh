@@ -15,23 +15,23 @@ workload() { pgrep -f "http.server .* --directory $MEMORIES_STATE_DIR"; }
 echo "halted"
 kill -STOP "$(workload)"
 expect 1 memories start site --timeout 300
-contains "$err" "memories: workload on node1 does nothing: a signal has halted it"
+contains "$err" "memories: workload on node1 is suspended by a signal"
 expect 1 memories resume site --timeout 300
-contains "$err" "restart it with: memories heal "
+contains "$err" "restart the node with: memories heal "
 expect 0 memories heal site
 
 echo "ended for good"
 kill -KILL "$(workload)"
 expect 1 memories start site --timeout 300
-contains "$err" "memories: workload on node1 has ended for good"
-contains "$err" "start it again with: memories restart "
+contains "$err" "memories: workload on node1 has exited and will not be restarted"
+contains "$err" "restart the node with: memories restart "
 expect 0 memories restart site --node node1
 
 echo "a halted receiver"
 kill -STOP "$(pgrep -f "$MEMORIES_STATE_DIR.*receiver.py serve")"
 echo 2 >app/version
 expect 1 memories update site site.yaml --timeout 300 --no-rollback
-contains "$err" "memories: memories-receiver on node1 does nothing: a signal has halted it"
+contains "$err" "memories: memories-receiver on node1 is suspended by a signal"
 expect 0 memories restart site --node node1
 
 echo "one that keeps ending because a stranger has its port"
@@ -43,5 +43,5 @@ end_holder() { kill "$holder"; }
 at_exit end_holder
 wait_until 20 test -e held
 expect 1 memories start site --timeout 300
-contains "$err" "memories: workload on node1 keeps ending, and another program of that host has its port 8131"
+contains "$err" "memories: workload on node1 keeps exiting, and another program on that host is using its port 8131"
 expect 0 memories delete site

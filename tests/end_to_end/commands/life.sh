@@ -82,7 +82,7 @@ expect 4 memories deploy "$test_dir/nothing.yaml"
 for directory in /proc/nowhere /etc/passwd /etc/passwd/below; do
     expect 1 memories list --state-dir $directory
     contains "$err" "$directory"
-    contains "$err" "name another directory for what is on record: --state-dir, or MEMORIES_STATE_DIR"
+    contains "$err" "choose another state directory: --state-dir, or MEMORIES_STATE_DIR"
 done
 latin1=$test_dir/$(printf 'caf\351')
 for command in list "plan $three" "deploy $three" "doctor fake"; do
@@ -133,17 +133,17 @@ equal "$(printf %s "$out" | sed 's/.*: //')" running
 expect 0 memories delete slow
 
 # Waiting ends when it was said to, and goes on later.
-expect_timeout "did not work" memories update box "$three" --set fake_converge_ms=60000
-contains "$err" "did not work within $limit_s s: waiting for the nodes"
-contains "$err" "go on with: memories resume $id"
+expect_timeout "did not become healthy" memories update box "$three" --set fake_converge_ms=60000
+contains "$err" "did not become healthy within $limit_s s: waiting for the nodes"
+contains "$err" "continue with: memories resume $id"
 expect 0 memories update box "$three" --timeout 1m
-expect_timeout "did not work" memories deploy "$three" --name late --set fake_converge_ms=60000
-contains "$err" "did not work within $limit_s s"
+expect_timeout "did not become healthy" memories deploy "$three" --name late --set fake_converge_ms=60000
+contains "$err" "did not become healthy within $limit_s s"
 expect 4 memories show late # taken back, however long that takes
 # Work that gets on may take longer than the ten seconds of the provider's nodes, but not than the caller allows.
 expect 0 memories update box "$three" --set fake_converge_ms=10500 --set fake_progress=true
-expect_timeout "did not work" memories update box "$three" --set fake_converge_ms=60000 --set fake_progress=true
-contains "$err" "did not work within $limit_s s"
+expect_timeout "did not become healthy" memories update box "$three" --set fake_converge_ms=60000 --set fake_progress=true
+contains "$err" "did not become healthy within $limit_s s"
 expect 0 memories update box "$three"
 expect 2 memories stop box --timeout soon
 expect 2 memories stop box --timeout 5 --no-wait
@@ -174,7 +174,7 @@ contains "$out" "valid (fake on fake)"
 expect 0 env MEMORIES_PROVIDER=fake memories deploy "$test_dir/cloud.yaml" --name cloud --json
 contains "$out" '"provider":"fake"'
 expect 3 memories update cloud "$test_dir/cloud.yaml"
-contains "$err" "is fake and can't become aws"
+contains "$err" "is fake and can't be changed to aws"
 expect 0 env MEMORIES_PROVIDER=fake memories update cloud "$test_dir/cloud.yaml"
 expect 0 env MEMORIES_PROVIDER=local memories update cloud "$three"
 expect 0 env MEMORIES_PROVIDER=local memories delete cloud

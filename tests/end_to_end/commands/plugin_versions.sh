@@ -42,7 +42,7 @@ echo "an older version is refused"
 install_topology 'VERSION = "1.10.0"'
 for command in heal start update; do
     changes_nothing 1 $command idle
-    contains "$err" "was designed by topology idle 2.0.0, and this is 1.10.0"
+    contains "$err" "was last configured by topology idle 2.0.0, but the installed version is 1.10.0"
 done
 changes_nothing 0 plan idle
 contains "$err" "topology idle changes from 2.0.0 to 1.10.0, which needs --allow-downgrade"

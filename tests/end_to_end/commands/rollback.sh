@@ -44,8 +44,8 @@ before=$(memories export work)
 expect 1 memories update work "$test_dir/broken.yaml" --secret "token=$test_dir/new"
 contains "$err" "(exit 7"
 contains "$err" "fatal: no such table"
-contains "$err" "going back to the configuration that worked"
-contains "$err" "$id is back at the configuration that worked before, and works"
+contains "$err" "rolling back to the last working configuration,"
+contains "$err" "$id was rolled back to its last working configuration, and is healthy"
 case $err in *"memories resume"*) fail "nothing is left to be resumed: $err" ;; esac
 wait_until 10 has_begun "first old-token" "first old-token"
 equal "$(memories export work)" "$before"
@@ -76,7 +76,7 @@ expect 0 memories status work --exit-code
 
 # A health check that never passes ends the update when the start period is over.
 expect 1 memories update work --set 'workload.health={port: 9, start_period_s: 0}'
-contains "$err" "workload on node1 runs, but does not work within its start period"
+contains "$err" "workload on node1 is running, but did not become healthy within its start period"
 case $err in *"correct the "*"correct the "*) fail "the advice is given twice: $err" ;; esac
 contains "$err" ":9: "
 equal "$(memories export work)" "$before"
@@ -88,14 +88,14 @@ expect 1 memories update work --set 'workload.health={port: 9, start_period_s: 0
 
 # A configuration that is refused changes nothing, and there is nothing to go back from.
 expect 3 memories update work --set workload.restart=sometimes --rollback
-case $err in *"going back"*) fail "it went back from nothing: $err" ;; esac
+case $err in *"rolling back"*) fail "it went back from nothing: $err" ;; esac
 expect 2 memories update work "$test_dir/broken.yaml" --rollback --no-rollback
 
 # ---- also in the background, and when an interrupted update is resumed ----
 
 expect 0 memories update work "$test_dir/broken.yaml" --no-wait
 expect 0 memories wait work --timeout 2m --json
-contains "$err" "the last update of $id was rolled back: workload on node1 has ended for good (exit 7)"
+contains "$err" "the last update of $id was rolled back: workload on node1 has exited and will not be restarted (exit 7)"
 contains "$(pick 'd["rolled_back"]' "$out")" "(exit 7)"
 equal "$(memories export work)" "$before"
 expect 0 memories show work
@@ -104,7 +104,7 @@ contains "$out" "Rolled Back: workload on node1"
 expect 1 memories --quiet update work "$test_dir/broken.yaml" --fault local:update:1:failed
 expect 1 memories resume work
 contains "$err" "fatal: no such table"
-contains "$err" "is back at the configuration that worked before, and works"
+contains "$err" "was rolled back to its last working configuration, and is healthy"
 equal "$(memories export work)" "$before"
 
 # What has worked is the way back also if the deployment was stopped since, and start finishes an update too.
@@ -113,12 +113,12 @@ after=$(memories export work)
 expect 0 memories --quiet stop work
 expect 0 memories --quiet update work "$test_dir/broken.yaml" --rollback
 expect 1 memories --quiet start work
-contains "$err" "is back at the configuration that worked before, and works"
+contains "$err" "was rolled back to its last working configuration, and is healthy"
 equal "$(memories export work)" "$after"
 
 # A return counts only when it has worked.
 expect 1 memories --quiet update work "$test_dir/broken.yaml" --fault local:update:2:failed
-contains "$err" "did not go back"
+contains "$err" "could not be rolled back"
 equal "$(pick '"rolled_back" in d' "$(memories show work --json)")" False
 expect 0 memories --quiet resume work
 contains "$(memories show work)" "Rolled Back: workload on node1"
@@ -140,13 +140,13 @@ equal "$(pick 'd["config"]["workload"]["restart"]' "$out")" never
 different "$(memories export work)" "$before" "it went back unasked"
 expect 1 memories status work --exit-code
 expect 1 memories --quiet update work --set workload.environment.PASSWORD=third --rollback
-contains "$err" "is back at the configuration that worked before, and works"
+contains "$err" "was rolled back to its last working configuration, and is healthy"
 equal "$(memories export work)" "$before"
 expect 0 memories status work --exit-code
 
 # It can be asked for later, by itself, and after an update that worked too.
 expect 1 memories --quiet update work "$test_dir/broken.yaml" --no-rollback
-contains "$err" "or go back to the one that worked with: memories update $id --rollback"
+contains "$err" "or roll back to the last working configuration with: memories update $id --rollback"
 expect 0 memories --quiet update work --rollback
 equal "$(memories export work)" "$before"
 expect 0 memories --quiet update work --set workload.environment.PASSWORD=third
@@ -176,12 +176,13 @@ wait_until 10 grep -qx "fifth old-token" "$began"
 # A deployment that has never worked has nothing to go back to.
 expect 1 memories --quiet deploy "$test_dir/broken.yaml" --name never --keep-on-failure
 expect 1 memories wait never --timeout 5m
-contains "$err" "will not be running: its last change has failed"
+contains "$err" "will not be running: its last change failed"
 expect 0 memories wait never --for status=failed
 expect 1 memories --quiet update never "$test_dir/broken.yaml" --rollback
-contains "$err" "did not go back to the configuration that worked: no configuration is known with which"
+contains "$err" "could not be rolled back to its last working configuration: "
+contains "$err" "has no earlier working configuration"
 expect 1 memories --quiet update never --rollback
-contains "$err" "no configuration is known with which"
+contains "$err" "has no earlier working configuration"
 expect 0 memories --quiet delete never
 
 # A way back that fails does not advise going back: that would lead to the configuration which was just left.
@@ -199,8 +200,8 @@ expect 0 memories --quiet delete spoilt
 if can_isolate; then
     expect 1 memories --quiet update work "$test_dir/broken.yaml" --set isolation=namespace --allow-data-loss --rollback
     contains "$err" "fatal: no such table"
-    contains "$err" "$id did not go back to the configuration that worked: the change replaces node1 of $id, and the data there will be lost"
-    contains "$err" "it is left as it is"
+    contains "$err" "$id could not be rolled back to its last working configuration: the change replaces node1 of $id, and the data stored there will be lost"
+    contains "$err" "the deployment is left in its current state"
     expect 0 memories export work
     contains "$out" "isolation: namespace"
 else
@@ -224,6 +225,6 @@ END
 expect 0 memories --quiet deploy "$test_dir/swarm.yaml"
 expect 1 memories update swarm --set 'services[0].command=[/none]'
 contains "$err" "the update of service web has stopped at its first failure"
-contains "$err" "is back at the configuration that worked before, and works"
+contains "$err" "was rolled back to its last working configuration, and is healthy"
 expect 0 memories services swarm --json
 equal "$(pick "[(s['running'], s['status']) for s in d]" "$out")" "[(2, 'running')]"

@@ -42,7 +42,7 @@ expect 0 memories exec one -- sh -c 'kill -STOP "$(cat pid)"'
 
 for action in field older; do
     expect 1 memories action one $action
-    contains "$err" "idle on node1 does nothing: a signal has halted it"
+    contains "$err" "idle on node1 is suspended by a signal"
 done
 expect 0 memories action one other
 

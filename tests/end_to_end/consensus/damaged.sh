@@ -5,7 +5,7 @@ for program in etcd etcdctl; do command -v $program >/dev/null || skip "$program
 cd "$test_dir" || exit 1
 
 client() { (eval "$(memories env one)" && exec etcdctl --command-timeout 60s "$@"); }
-is_named() { memories status one | finds "its data are damaged; .memories heal"; }
+is_named() { memories status one | finds "its data is damaged; .memories heal"; }
 # damage NODE FILE OFFSET…
 damage() {
     file=$(echo "$MEMORIES_STATE_DIR"/local/*/nodes/"$1"/data/etcd/member/$2)
@@ -14,8 +14,8 @@ damage() {
     expect 0 memories stop one
     for offset; do printf XXXXXXXX | dd of="$file" bs=1 seek="$offset" conv=notrunc status=none; done
     expect 1 memories start one --timeout 300
-    contains "$err" "memories: etcd on $node keeps ending"
-    contains "$err" ": its data are damaged"
+    contains "$err" "memories: etcd on $node keeps exiting"
+    contains "$err" ": its data is damaged"
     contains "$err" "memories heal"
     wait_until 30 is_named
     expect 0 memories heal one
@@ -34,11 +34,11 @@ echo "beside a halted member, the cluster does not grow; and heal restarts that 
 etcd_of() { pgrep -f "etcd --name $1 .*$test_dir"; }
 kill -STOP "$(etcd_of node2)"
 expect 1 memories update one --set consensus.min_nodes=5 --timeout 300
-contains "$err" "memories: etcd on node2 does nothing: a signal has halted it"
+contains "$err" "memories: etcd on node2 is suspended by a signal"
 equal "$(basename -a "$MEMORIES_STATE_DIR"/local/*/nodes/* | paste -sd " ")" "node1 node2 node3"
 rm -r "$MEMORIES_STATE_DIR"/local/*/nodes/node3/data/etcd
 kill -KILL "$(etcd_of node3)"
-is_emptied() { memories status one | finds -F "etcd on node3 keeps ending (exit 66"; }
+is_emptied() { memories status one | finds -F "etcd on node3 keeps exiting (exit 66"; }
 wait_until 60 is_emptied
 expect 0 memories heal one --timeout 300
 equal "$(client get --print-value-only colour)" green

@@ -10,9 +10,9 @@ expect 1 memories heal three --node node2 --fault local:destroy:1:failed
 contains "$err" "--node node2 --forget"
 expect 0 memories heal three --node node2 --forget --fault local:destroy:1:failed
 contains "$out" "Forgotten, may still exist: node/node2"
-contains "$err" "is forgotten, not deleted"
-contains "$err" "to refuse the keys of those that left"
-printf '%s\n' "$err" | lacks "restarting what hangs"
+contains "$err" "was removed from the record, but not deleted"
+contains "$err" "so that they reject the keys of the removed nodes"
+printf '%s\n' "$err" | lacks "restarting the unresponsive nodes"
 expect 0 memories status three
 contains "$out" "3 of 3 members are healthy"
 memories events three | finds "forgotten by .*node/node2 (local.node, .*address 127\."

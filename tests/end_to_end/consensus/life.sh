@@ -113,7 +113,7 @@ $directory it's"
     equal "$(pgrep -f "etcd --name .*$test_dir.*$id" | grep -cvxFf "$test_dir/etcds")" 3
     is_running "$id" || fail "not running: $(status "$id")"
     expect 4 memories restart "$id" --service etdc
-    contains "$err" "it has: etcd"
+    contains "$err" "available services: etcd"
 
     # clients hear of addresses that this machine reaches
     wait_until 30 clients_are_told

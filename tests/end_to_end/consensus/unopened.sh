@@ -16,7 +16,7 @@ at_exit unlock
 chattr +i "$database" || is_mutable=yes
 kill -KILL "$etcd_pid"
 [ -z "${is_mutable:-}" ] || skip "this file system or user can't make a file immutable"
-wait_until 60 status_has "etcd on node3 keeps ending"
+wait_until 60 status_has "etcd on node3 keeps exiting"
 expect 0 memories status one
 echo "$out" | lacks "damaged"
 contains "$out" "operation not permitted"

@@ -13,7 +13,7 @@ hoster_faults '{"ignores_shutdown": true}'
 expect 1 memories stop site --timeout 10
 equal "$(machine_of node1 state)" running
 equal "$({ memories status site --json || :; } | jq -r .status)" unavailable
-{ memories status site || :; } | finds "machine/node1 is not switched off"
+{ memories status site || :; } | finds "machine/node1 is still powered on"
 
 echo "a forced shutdown that is denied is reported"
 hoster_faults '{"force_status": 403}'

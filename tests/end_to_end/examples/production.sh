@@ -42,7 +42,7 @@ follow_to db.yaml
 begin_orders milk
 follow_to workload.database=null
 end_load "the move, in which writes fail"
-memories status shop | lacks 'restart is due'
+memories status shop | lacks 'restart is required'
 workers=$(on_host 1 'pgrep gunicorn')
 expect 0 memories backup shop ~/moved.backup
 equal "$(on_host 1 'pgrep gunicorn')" "$workers"

@@ -56,7 +56,7 @@ switch 0 static true
 id=$(instance | sed 's/-node1$//')
 forget_everything
 expect 0 memories recover "$id" "$test_dir/static.yaml"
-case $err in *"not what the configuration says"*) fail "it differs: $err" ;; esac
+case $err in *"differs from the configuration"*) fail "it differs: $err" ;; esac
 
 # A recovered address is known to be gone at once, although its record is new.
 expect 0 "$cloud_program" update --no-wait "$id"

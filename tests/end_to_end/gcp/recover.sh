@@ -56,7 +56,7 @@ cloud_steer faults '[]'
 cloud_is 'sorted(state)' "['disks', 'firewalls', 'networks']"
 id=$(last)
 recover_from "$test_dir/plain.yaml"
-contains "$err" "node/node1: is not there: memories resume $id makes it"
+contains "$err" "node/node1: does not exist: memories resume $id creates it"
 expect 0 "$cloud_program" resume "$id" --no-wait
 cloud_is 'sorted((kind, len(things)) for kind, things in state.items())' "[('disks', 2), ('firewalls', 1), ('instances', 1), ('networks', 1), ('subnetworks', 1)]"
 unchanged "$id" "$test_dir/plain.yaml"
@@ -83,7 +83,7 @@ if command -v etcd >/dev/null && command -v curl >/dev/null; then
     was=$(cloud_ask "$instances")
     recover_from "$test_dir/group.yaml"
     contains "$err" "certificates: are lost"
-    contains "$err" "with a pause: memories rotate $id --ca"
+    contains "$err" "with downtime: memories rotate $id --ca"
     expect 1 memories status "$id"
     expect 0 memories plan --deployment "$id" "$test_dir/group.yaml"
     contains "$out" "Plan for $id: 0 operations"
@@ -112,7 +112,7 @@ if command -v etcd >/dev/null && command -v curl >/dev/null; then
 
     # Found again, the members have what the configuration says, although not their first certificates.
     recover_from "$test_dir/group.yaml"
-    case $err in *"not what the configuration says"*) fail "differs: $err" ;; esac
+    case $err in *"differs from the configuration"*) fail "differs: $err" ;; esac
     expect 0 memories plan --deployment "$id" "$test_dir/group.yaml"
     contains "$out" "Plan for $id: 0 operations"
 

@@ -83,7 +83,7 @@ booted_consensus() {
     cat "$secrets/nodes/node3.crt" "$secrets/nodes/node3.key" >"$test_dir/old.pem"
     contains "$(ask '{}' /v3/cluster/member/list --cert "$test_dir/old.pem" --key "$test_dir/old.pem")" node3
     expect 0 memories heal group --node node3
-    contains "$err" "can use it until: memories rotate $id --ca"
+    contains "$err" "can use it until you run: memories rotate $id --ca"
     expect 0 memories heal group --node node3 --new-disk
     contains "$(ask "{\"key\":\"$colour\"}" /v3/kv/range)" "$green"
     if ask '{}' /v3/cluster/member/list --cert "$test_dir/old.pem" --key "$test_dir/old.pem"; then fail "the old key works"; fi

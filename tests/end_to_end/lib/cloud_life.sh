@@ -51,7 +51,7 @@ END_OF_CONFIG
     cloud_shows PASSWORD=one || fail "a node that may not have booted might lose its secrets"
     cloud_steer faults '[{"action": "'"$1"'", "kind": "refuse", "count": 0}]'
     expect 0 memories resume served
-    contains "$err" "node/node1: whoever may look at machines of $cloud_name can still read the nodes' keys and passwords"
+    contains "$err" "node/node1: anyone who may view machines on $cloud_name can still read the nodes' keys and passwords"
     contains "$err" "try again with: memories resume standalone-"
 }
 
@@ -68,7 +68,7 @@ secrets_get_hidden() {
     nothing_to_do served "$test_dir/served.yaml"
     sed 's/PASSWORD: one/PASSWORD: two/' "$test_dir/served.yaml" >"$test_dir/other.yaml"
     expect 0 memories update served "$test_dir/other.yaml" --set update.watch_s=2
-    contains "$err" "watching the new version for 2 s" # by its health check: nobody can log in
+    contains "$err" "monitoring the new version for 2 s" # by its health check: nobody can log in
     cloud_hides PASSWORD=one PASSWORD=two
 }
 

@@ -19,7 +19,7 @@ recover_from() {
     expect 0 memories recover "$id" "$1"
 }
 
-nothing_differs() { case $err in *"not what the configuration says"* | *"not there"*) fail "differs: $err" ;; esac; }
+nothing_differs() { case $err in *"differs from the configuration"* | *"not exist"*) fail "differs: $err" ;; esac; }
 
 # unchanged ID FILE: there is nothing that an update would do, but to replace a login key that was lost with the record
 unchanged() {

@@ -187,7 +187,7 @@ class Walk:
             assert f"memories update {self.id} --rollback" in ended.stderr, f"no way back: {ended.stderr}"
         if self.step == "delete" and action not in own.NEEDED_TO_DELETE:
             assert not machines, f"not far enough: {machines}\n{ended.stderr}"
-            assert not ended.returncode or "left are: " in ended.stderr, f"no reason: {ended.stderr}"
+            assert not ended.returncode or "remaining: " in ended.stderr, f"no reason: {ended.stderr}"
 
     def refuse(self, rule, number):
         self.prepare()

@@ -127,7 +127,7 @@ static_off_and_on() {
 static_recover() {
     rm -f "$MEMORIES_STATE_DIR"/memories.db*
     keeps_addresses recover "$id" "$test_dir/static.yaml"
-    case $err in *"not what the configuration says"* | *"no longer to"*) fail "it differs: $err" ;; esac
+    case $err in *"differs from the configuration"* | *"no longer to"*) fail "it differs: $err" ;; esac
     keeps_addresses update "$id"
     expect 0 memories plan --deployment "$id" "$test_dir/static.yaml"
     contains "$out" ": 0 operations"

@@ -127,7 +127,7 @@ survives_restart() {
 takes_back_short_life() {
     old=$(get /)
     begin_update short --set update.watch_s=10 --set workload.health.start_period_s=0
-    wait_until 60 grep -q "watching the new version" said
+    wait_until 60 grep -q "monitoring the new version" said
     while kill -0 "$updating" 2>/dev/null; do
         get /crash >/dev/null 2>&1 || :
         sleep 1

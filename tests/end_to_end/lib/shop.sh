@@ -59,7 +59,7 @@ goes_back() {
     before=$(curl -sS "$plain" | cut -d ' ' -f 1)
     memories update shop "$@" 2>update.err && fail "the update with $* has succeeded"
     err=$(cat update.err)
-    contains "$err" "is back at the configuration that worked before"
+    contains "$err" "was rolled back to its last working configuration"
     answers "$before"
 }
 

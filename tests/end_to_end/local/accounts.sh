@@ -65,7 +65,7 @@ in_machine systemctl restart memories-workload
 tells() { memories logs web --lines 100 | finds 'memories: workload runs as memories-workload; if it has to be root, '; }
 wait_until 60 tells
 expect 1 memories resume web --timeout 10
-contains "$err" "one that has to be needs user: root in its configuration"
+contains "$err" "set user: root for a program that requires root"
 
 # ---- Several accounts share the data, whoever has written them; one service is root ----
 
@@ -95,7 +95,7 @@ equal "$(tail -n 1 "$data/sub/made")" side
 expect 0 memories update web --set 'workload.commands=[[sh, -c, "echo new >>commands"]]' \
     --set 'workload.files=[{path: "%c/key", content: hidden}, {path: "%c/new", content: a}]'
 expect 1 memories update web --set 'workload.commands=[[sh, -c, "echo new >>commands"], ["false"]]' --set 'workload.files[1].path="%c/bad"'
-contains "$err" "is back at the configuration that worked before"
+contains "$err" "was rolled back to its last working configuration"
 equal "$(cat "$data/commands")" new
 equal "$(in_machine ls /etc/memories | xargs)" "key new"
 expect 0 memories delete web

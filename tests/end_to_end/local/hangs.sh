@@ -26,7 +26,7 @@ is_healed() {
     contains "$out" "$text"
     memories list | finds degraded
     expect 0 memories heal "$id"
-    contains "$err" "restarting what hangs"
+    contains "$err" "restarting the unresponsive nodes"
     is running || fail "it does not run after: $text"
 }
 
@@ -43,9 +43,9 @@ done
 
 echo "the balancer"
 master() { pgrep -P "$(supervisor balancer)"; }
-is_healed "its load balancer hangs: a signal has halted its HAProxy" "$(pgrep -P "$(master)")"
-is_healed "its load balancer hangs: a signal has halted its HAProxy" "$(master)" "$(pgrep -P "$(master)")"
-is_healed "its load balancer hangs: its supervisor does not answer" "$(supervisor balancer)"
+is_healed "the load balancer is unresponsive: a signal has halted its HAProxy" "$(pgrep -P "$(master)")"
+is_healed "the load balancer is unresponsive: a signal has halted its HAProxy" "$(master)" "$(pgrep -P "$(master)")"
+is_healed "the load balancer is unresponsive: its supervisor does not answer" "$(supervisor balancer)"
 
 echo "the programs of a node"
 is_healed "memories-gateway on node1 does nothing" "$(program --ingress)"
@@ -55,7 +55,7 @@ expect 0 memories delete notes
 echo "a workload without a health check"
 deploy plain 'workload: {command: [sh, -c, "sleep 1000; :"]}'
 is_healed "workload on node1 does nothing" "$(pgrep -P "$(program 'sleep 1000')")"
-is_healed "node1 does not tell how its programs are" "$(supervisor nodes/node1)"
+is_healed "node1 does not report the state of its programs" "$(supervisor nodes/node1)"
 expect 0 memories delete plain
 
 echo "a launcher is not its program"

@@ -61,7 +61,7 @@ wait_until 60 flock -n lock true
 echo "a node that is off"
 expect 0 memories stop box
 expect 0 memories status box
-contains "$(results)" '-11 one does not run'
+contains "$(results)" '-11 one is not running'
 expect 255 "$MEMORIES_LIBEXEC_DIR/memories-node" --enter "$MEMORIES_STATE_DIR"/local/*/nodes/one true
 expect 0 memories delete box
 

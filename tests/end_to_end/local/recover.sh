@@ -6,7 +6,7 @@ command -v etcd >/dev/null || skip "etcd is not installed"
 identity() { printf '%s\n' "$out" | sed -n 's/^Deployment ID: //p'; }
 lose_records() { rm -f "$MEMORIES_STATE_DIR"/memories.db*; }
 unchanged() {
-    case $err in *"not what the configuration says"* | *"is not there"* | *certificates*) fail "differs: $err" ;; esac
+    case $err in *"differs from the configuration"* | *"does not exist"* | *certificates*) fail "differs: $err" ;; esac
     expect 0 memories plan --deployment "$1" "$2"
     contains "$out" "Plan for $1: 0 operations"
 }

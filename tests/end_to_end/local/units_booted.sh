@@ -20,14 +20,14 @@ END
 id=shop
 ending='workload.services[0].command=[sh, -c, "echo no such file; sleep 0.3; exit 4"]'
 expect 1 memories deploy "$test_dir/shop.yaml" --name $id --set "$ending"
-contains "$err" "ends on node1 keeps ending (exit 4, started"
+contains "$err" "ends on node1 keeps exiting (exit 4, started"
 contains "$err" "no such file"
 
 expect 0 memories deploy "$test_dir/shop.yaml" --name $id
 before=$(memories export $id)
 expect 1 memories update $id --set "$ending"
-contains "$err" "ends on node1 keeps ending (exit 4, started"
-contains "$err" "is back at the configuration that worked before, and works"
+contains "$err" "ends on node1 keeps exiting (exit 4, started"
+contains "$err" "was rolled back to its last working configuration, and is healthy"
 equal "$(memories export $id)" "$before"
 
 # A program may end a few times at first.
@@ -38,11 +38,11 @@ expect 0 memories exec $id -- sh -c 'touch broken && systemctl restart memories-
 troubled='[(p["name"], p["exit"], p["last_lines"] and p["last_lines"].splitlines()[-1]) for p in d.get("programs", [])]'
 wait_until 60 holds "$troubled == [('ends', 'exit 3', 'no such table')] and d['programs'][0]['restarts'] > 2" status
 expect 1 memories status $id --exit-code
-contains "$out" "ends on node1 keeps ending (exit 3, started"
+contains "$out" "ends on node1 keeps exiting (exit 3, started"
 contains "$out" "Last start of ends on node1: 20"
 
 expect 0 memories exec $id -- rm broken
 wait_until 60 is_running
 
 expect 0 memories exec $id -- systemctl kill --signal STOP memories-stays.service
-wait_until 60 holds 'd["message"] == "stays on node1 does nothing: a signal has halted it"' status
+wait_until 60 holds 'd["message"] == "stays on node1 is suspended by a signal"' status

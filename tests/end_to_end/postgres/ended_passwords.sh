@@ -81,5 +81,5 @@ expect 0 memories stop db
 expect 0 memories restore db db.backup --yes
 warnings=$err
 is_refused app "$first"
-contains "$warnings" 'the restore sets new ones'
+contains "$warnings" 'the restore sets new passwords'
 equal "$(sql_here 'SELECT user')" app

@@ -95,7 +95,7 @@ expect 0 memories action db switchover
 wait_until 30 sql_of shop 'SELECT 1'
 all_are_refused
 expect 0 memories restore db db.backup --yes
-contains "$err" 'that includes the data which shop keeps there'
+contains "$err" 'this includes the data that shop stores in this deployment'
 expect 0 memories rollback shop 1
 all_are_refused
 memories status shop 2>&1 | lacks "uses as"

@@ -28,7 +28,7 @@ case $(uname -m) in x86_64) machine='\267' ;; *) machine='\076' ;; esac
 # shellcheck disable=SC2059 # an octal escape
 printf "$machine" | dd of=other/memories-server bs=1 seek=18 conv=notrunc 2>/dev/null
 expect 0 env "MEMORIES_IMAGE_DIR=$test_dir/other" memories start one
-contains "$err" "could not be brought to node1, which answers only /healthz and /v1/info"
+contains "$err" "could not be sent to node1, which answers only /healthz and /v1/info"
 contains "$err" "is for another processor"
 contains "$out" ": degraded"
 stands_in || fail "nothing stands in"
@@ -71,7 +71,7 @@ close_receiver() {
 }
 close_receiver
 expect 0 memories start one
-contains "$err" "could not be brought to node1, which goes on with what it has"
+contains "$err" "could not be sent to node1, which keeps running with its current files"
 expect_timeout "waiting for the receiver of node1" memories update one --set 'server.gateway.tokens=[]' --no-rollback
 nft delete table ip closed
 expect 0 memories resume one

@@ -22,7 +22,7 @@ greets() {
 # update_fails PART…
 update_fails() {
     expect 1 memories update shop memories.yaml --quiet
-    for part in "$@" "is back at the configuration that worked before, and works"; do contains "$err" "$part"; done
+    for part in "$@" "was rolled back to its last working configuration, and is healthy"; do contains "$err" "$part"; done
 }
 
 echo "two versions"

@@ -66,7 +66,7 @@ memories run shop --json -- true | lacks hush
 equal "$(memories run shop --service other -- printenv KEY)" other
 expect 127 memories run shop -- no-such-program
 expect 4 memories run shop --job wash
-contains "$err" "it has: clean"
+contains "$err" "available: clean"
 expect 2 memories run shop --job clean -- true
 memories __complete run shop --job "" | finds ^clean
 

@@ -54,7 +54,7 @@ equal "$err" aside
 equal "$(echo piped | memories run shop -- cat)" piped
 equal "$(memories run shop --service other -- sh -c 'echo $KEY')" other
 expect 4 memories run shop --service memories-api -- true
-contains "$err" "it has: main, other"
+contains "$err" "available: main, other"
 
 # ---- A job fails, and recovers in the next version ----
 
@@ -87,7 +87,7 @@ contains "$(cat told)" "as for a backup"
 
 kill -9 "$(supervisor_pid manager-1)"
 wait_until 20 node_is manager-1 stopped
-contains "$(memories status shop || :)" "the jobs run only on manager-1, and wait while it is down"
+contains "$(memories status shop || :)" "the jobs run only on manager-1, and wait while that node is down"
 expect 0 memories start shop
 wait_until 60 memories run shop --job clean
 expect 0 memories delete shop --yes

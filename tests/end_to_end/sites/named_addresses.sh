@@ -34,16 +34,16 @@ turns_balancer_on_and_off() {
     node=$(held address/node1)
     point_at "$node"
     expect 0 memories plan --deployment shop --set network.load_balancer=true
-    contains "$err" "$node is kept, because DNS names it: move the DNS record of shop.test to the load balancer's address"
+    contains "$err" "$node is kept, because a DNS record points to it: move the DNS record of shop.test to the load balancer's address"
     printf '%s\n' "$out" | lacks "delete address/node1"
     update --set network.load_balancer=true
     balancer=$(held balancer)
     contains "$err" "move the DNS record of shop.test to $balancer;"
-    contains "$(memories status shop 2>&1)" "$node is kept, because DNS names it: move the DNS record of shop.test to $balancer;"
+    contains "$(memories status shop 2>&1)" "$node is kept, because a DNS record points to it: move the DNS record of shop.test to $balancer;"
 
     names_are_unknown
     update
-    contains "$err" "$node is kept, because DNS could not be asked"
+    contains "$err" "$node is kept, because the DNS lookup failed, so a record may still point to"
     point_at "$balancer"
     expect 0 "$cloud_program" resume --no-wait shop
     contains "$err" "$node is kept"
@@ -54,7 +54,7 @@ turns_balancer_on_and_off() {
 
     update --set network.load_balancer=false
     node=$(held address/node1)
-    contains "$err" "$balancer is kept, because DNS names it: move the DNS record of shop.test to $node;"
+    contains "$err" "$balancer is kept, because a DNS record points to it: move the DNS record of shop.test to $node;"
     equal "$(held balancer)" "$balancer"
     point_at "$node"
     update
@@ -69,7 +69,7 @@ done
 
 echo "an address that has no successor beside it"
 update --set network.static_ips=false
-contains "$err" "$node is kept, because DNS names it: remove the DNS record of shop.test, because"
+contains "$err" "$node is kept, because a DNS record points to it: remove the DNS record of shop.test, because"
 echo "one of a node that is no site any more"
 update --set network.static_ips=null --set network.domain=null
 contains "$err" "remove the DNS record of shop.test, or point it elsewhere"

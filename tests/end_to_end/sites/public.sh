@@ -32,7 +32,7 @@ config:
     services: {web: ./shop %a $PORT $VERSION, pages: python3 pages.py %a 9000}
 END
 deploy_own_site shop.yaml
-if [ $http_version = 2 ]; then echo "$err" | lacks HTTP/2; else contains "$err" "HTTP/2 is off on node1"; fi
+if [ $http_version = 2 ]; then echo "$err" | lacks HTTP/2; else contains "$err" "HTTP/2 is disabled on node1"; fi
 eval "$(memories env shop)"
 equal "$MEMORIES_ENDPOINT" https://shop.test
 

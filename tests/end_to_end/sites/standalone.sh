@@ -94,7 +94,7 @@ equal "$(acme_orders)" 2
 echo "without sites, the check needs health.host"
 expect 1 memories update shop --set network=null
 contains "$err" "set workload.health.host"
-contains "$err" "is back at the configuration that worked before"
+contains "$err" "was rolled back to its last working configuration"
 expect 0 memories update shop --set network=null --set workload.health.host=shop.test
 contains "$err" "remove the DNS record: shop.test A $address"
 equal "$(code_of --connect-timeout 2 http://shop.test/ || :)" "000 " # refused, or dropped by the firewall

@@ -58,8 +58,8 @@ on_host 1 kill -CONT "$pid"
 
 echo "on another host"
 expect 0 memories heal shop --node node1 --allow-data-loss
-contains "$err" "10.0.0.12 has a gateway now"
-contains "$err" "10.0.0.11 has no gateway any more"
+contains "$err" "10.0.0.12 now runs a gateway"
+contains "$err" "10.0.0.11 no longer runs a gateway"
 answers http://10.0.0.12:8080 two
 expect 0 memories delete shop
 

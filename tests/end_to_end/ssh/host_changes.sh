@@ -55,7 +55,7 @@ tells_nothing
 echo "apt keeps what the node relies on"
 on_host 1 dpkg --remove postgresql
 would_autoremove | lacks 'postgresql\|nftables\|haproxy'
-tells "node1: packages that it needs were removed: postgresql; to install them again, run: memories restart "
+tells "node1: packages that it needs were removed: postgresql; to reinstall them, run: memories restart "
 
 on_host 1 'rm /etc/apt/apt.conf.d/memories_*' # as on a node of an earlier release
 tells "apt may remove the PostgreSQL of the data; run there: apt-mark manual postgresql-15"

@@ -99,7 +99,7 @@ cat >plain.yaml <<'END'
 END
 printf 'Host server.test\n    HostKeyAlias fd00::11\n' >>"$hosts_dir/ssh_config"
 expect 1 memories deploy plain.yaml
-contains "$err" "have it listen on :: or on %a"
+contains "$err" "make the service listen on :: or on %a"
 sed -i 's/0.0.0.0:/%a:/' plain.yaml
 expect 0 memories deploy plain.yaml
 contains "$out" "http://[fd00::11]:9000"

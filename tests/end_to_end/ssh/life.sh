@@ -52,7 +52,7 @@ equal "$(status | jq -c '[.members[] | select(.healthy).name]')" '["node1","node
 echo "hosts are added and reordered meanwhile, and no node moves"
 configure 'host4, host3, "ssh://root@10.0.0.12:22", admin@host1'
 expect 0 memories update cluster cluster.yaml
-contains "$err" "node3 is down or out of reach"
+contains "$err" "node3 is down or unreachable"
 expect 0 memories heal cluster --node node3 --forget --yes
 equal "$(host_of node1) $(host_of node2) $(host_of node3)" "host1 host2 host4"
 

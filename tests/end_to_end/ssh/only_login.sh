@@ -89,7 +89,7 @@ end_logins
 await_remark shop "it has not been well for"
 equal "$(memories status shop --json | jq -r '.members[0].state')" unknown
 expect 0 memories status shop
-tells "the site's ports answer a visitor"
+tells "the site's ports respond to visitors"
 mv key "$hosts_dir/key"
 wait_until 120 events_say_over shop "it has not been well for"
 equal "$(count_commands shop restart) $(pid_of_shop)" "0 $pid"

@@ -96,7 +96,7 @@ wait_until 60 serves 8002 blog
 echo "a deployment is found without its record, with its moved ports"
 id=$(memories recover --provider ssh --set 'hosts=[host1]' | grep -o 'standalone-ssh-[0-9-]*' | tail -n 1)
 expect 0 memories recover --state-dir other "$id" blog.yaml
-printf '%s\n' "$out$err" | lacks 'is not what the configuration says'
+printf '%s\n' "$out$err" | lacks 'differs from the configuration'
 equal "$(memories exec --state-dir other "$id" -- cat released)" blog
 
 echo "a failed bootstrap is told, and resumed; the answer to a creation gets lost"

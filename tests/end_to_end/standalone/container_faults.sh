@@ -10,7 +10,7 @@ printf '%s\n' 'RUN echo 1 >/version' 'EXPOSE 80' 'CMD ["python3", "/server.py", 
 
 configure "image_archive: site.tar" "port: 81"
 expect 1 memories deploy a.yaml --timeout 120
-contains "$err" "web on node1 listens on 0.0.0.0:80 in its container, where no request arrives"
+contains "$err" "web on node1 listens on 0.0.0.0:80 inside its container, where requests from outside can't reach it"
 
 echo "a single command stays the web service"
 configure "image_archive: site.tar" "command: python3 /server.py 80 of-$$"

@@ -36,7 +36,7 @@ if can_isolate; then
     expect 0 memories plan "$test_dir/store.yaml" --deployment store --set isolation=namespace
     contains "$out" "data will be lost: node1 ($node/data): isolation changed"
     expect 1 memories update store "$test_dir/store.yaml" --set isolation=namespace
-    contains "$err" "the change replaces node1 of $id, and the data there will be lost: isolation changed; the data is in $node/data"
+    contains "$err" "the change replaces node1 of $id, and the data stored there will be lost: isolation changed; the data is in $node/data"
     contains "$err" "--allow-data-loss"
     wait_until 10 has_begun 3
     expect 0 memories update store "$test_dir/store.yaml" --set isolation=namespace --allow-data-loss
@@ -49,19 +49,19 @@ fi
 expect 0 memories stop store
 rm -r "$node/data"
 expect 1 memories start store
-contains "$err" "node1 of $id is broken: a new node1 begins without its data, which was in $node/data"
+contains "$err" "node1 of $id is broken: a replacement for node1 starts without its data, which was in $node/data"
 contains "$err" "memories heal $id --node node1"
 [ ! -e "$node/data" ] || fail "the node was made again"
 expect 0 memories start store --allow-data-loss
 wait_until 10 has_begun 1
 touch "$node/data/old"
 expect 0 memories heal store --node node1
-contains "$err" "can't be undone: what node1 stores is deleted"
+contains "$err" "can't be undone: the data stored on node1 will be deleted"
 wait_until 10 has_begun 1
 [ ! -e "$node/data/old" ] || fail "a node that was named is not replaced"
 
 # etcd's guard says by 66 that its data are gone. An application says nothing of the kind.
-ends_with_66() { memories status store | grep -F 'keeps ending (exit 66' >/dev/null; }
+ends_with_66() { memories status store | grep -F 'keeps exiting (exit 66' >/dev/null; }
 expect 0 memories update store "$test_dir/store.yaml" --allow-data-loss \
     --set 'workload.command=[sh, -c, "until [ -e %d/fail ]; do sleep 0.2; done; exit 66"]'
 touch "$node/data/fail"
@@ -76,4 +76,4 @@ expect 0 memories delete standalone
 expect 4 memories delete standalone
 contains "$err" 'there is no deployment "standalone" any more'
 expect 0 memories delete "${id%?}" # without a terminal nobody is asked
-contains "$err" "is the beginning of $id (store), which is deleted with all its data"
+contains "$err" "is a prefix of $id (store), which will be deleted with all its data"

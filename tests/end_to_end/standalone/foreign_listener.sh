@@ -19,7 +19,7 @@ at_exit end_foreign
 wait_until 30 curl -sf --noproxy '*' -o /dev/null "http://$address:$port/"
 
 expect 1 memories start a
-contains "$err" "another program of this machine listens on port $port"
+contains "$err" "another program on this machine listens on port $port"
 contains "$err" "Address already in use"
 
 end_foreign

@@ -25,10 +25,10 @@ begin slow "{services: {web: '$serve %a 8130 & sleep 35; exec $serve %a \$PORT',
 wait
 
 ended loopback 1 "memories: web on node1 listens on 127.0.0.1:"
-ended loopback 1 "have it listen on 0.0.0.0 or on %a"
+ended loopback 1 "make the service listen on 0.0.0.0 or on %a"
 ended elsewhere 1 ":8128, but not on port 8127"
 ended elsewhere 1 "memories: workload on node1 listens on "
 ended unchecked 0 "workload on node1 listens on 127.0.0.1:18132 only"
-ended late 1 "memories: web on node1 keeps ending (exit 1, started "
+ended late 1 "memories: web on node1 keeps exiting (exit 1, started "
 ended late 1 "  no database"
 ended slow 0 "Status: running"

@@ -139,8 +139,8 @@ config:
     health: {start_period_s: 0}
 END
 expect 1 memories deploy "$test_dir/crash.yaml" --name crash --trace-plugin local --trace-file "$test_dir/trace"
-contains "$err" "memories: workload on node1 keeps ending (exit 3, started "
-contains "$err" "its last lines:
+contains "$err" "memories: workload on node1 keeps exiting (exit 3, started "
+contains "$err" "its last log lines:
     the word is Xy3-7"
 kept=$(printf '%s\n' "$err" | sed -n 's/.*its logs are kept in \(.*\); to look.*/\1/p')
 equal "$(stat -c %a "$kept")" 600
@@ -166,7 +166,7 @@ expect 1 memories deploy "$test_dir/deaf.yaml"
 contains "$err" "no table here"
 contains "$err" "its logs are kept in"
 expect 1 memories deploy "$test_dir/crash.yaml" --set workload.restart=never
-contains "$err" "workload on node1 has ended for good (exit 3)"
+contains "$err" "workload on node1 has exited and will not be restarted (exit 3)"
 for _ in 1 2 3 4 5 6 7 8 9 10; do echo old >"$MEMORIES_STATE_DIR/failed/$_.log"; done
 expect 1 memories deploy "$test_dir/crash.yaml" --set workload.restart=never
 equal "$(find "$MEMORIES_STATE_DIR/failed" -ignore_readdir_race -type f | wc -l)" 10 # the newest
@@ -178,11 +178,11 @@ expect 0 memories list
 contains "$out" running
 node=$(echo "$MEMORIES_STATE_DIR"/local/standalone-*/nodes/node1 | tr ' ' '\n' | tail -n 1)
 : >"$node/data/end"
-keeps_ending() { memories status later | finds "node1 .* no .*workload on node1 keeps ending (exit 4, started"; }
+keeps_ending() { memories status later | finds "node1 .* no .*workload on node1 keeps exiting (exit 4, started"; }
 wait_until 20 keeps_ending
 expect 0 memories status later
 contains "$out" "Status: degraded
-Message: workload on node1 keeps ending (exit 4, started "
+Message: workload on node1 keeps exiting (exit 4, started "
 contains "$out" "Last start of workload on node1: 20"
 contains "$out" "Last lines of workload on node1:
   ending"
@@ -190,7 +190,7 @@ case $out in *Programs:*) fail "told twice: $out" ;; esac
 expect 0 memories list
 contains "$out" degraded
 expect 1 memories update later "$test_dir/crash.yaml" --no-rollback
-contains "$err" "go back to the one that worked with: memories update standalone-local-"
+contains "$err" "roll back to the last working configuration with: memories update standalone-local-"
 
 # What hangs is restarted by heal, and keeps its data. That a port is open says nothing: the kernel answers.
 cat >"$test_dir/hangs.yaml" <<'END'
@@ -210,11 +210,11 @@ pid=$(pgrep -f "http.server --bind $address")
 echo kept >"/proc/$pid/cwd/file"
 kill -STOP "$pid"
 expect 0 memories status hangs
-contains "$out" "workload on node1 does nothing: a signal has halted it; $address:8124: the port is open, and nothing answers"
+contains "$out" "workload on node1 is suspended by a signal; $address:8124: the port is open, and nothing answers"
 expect 0 memories list
 contains "$(printf '%s\n' "$out" | grep hangs)" degraded
 expect 0 memories heal hangs
-contains "$err" "restarting what hangs: node1"
+contains "$err" "restarting the unresponsive nodes: node1"
 equal "$(curl -sS --noproxy '*' "http://$address:8124/file")" kept
 expect 0 memories status hangs
 contains "$out" "Status: running"

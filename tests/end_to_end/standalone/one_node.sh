@@ -15,7 +15,7 @@ echo "$err" | lacks spares
 echo '{topology: standalone, provider: local, config: {workload: {command: sleep 600}}}' >"$test_dir/a.yaml"
 expect 0 memories deploy "$test_dir/a.yaml" --name a
 expect 2 memories scale a --worker-nodes 2
-contains "$err" "the same workload runs on several with topology: swarmed"
+contains "$err" "the same workload on several nodes, use topology: swarmed"
 expect 3 memories update a --set workload.replicas=2
 contains "$err" "deploy this workload with topology: swarmed"
 expect 0 memories delete a

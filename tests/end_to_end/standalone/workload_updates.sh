@@ -14,7 +14,7 @@ END
 expect 0 memories deploy "$test_dir/work.yaml"
 node=$(echo "$MEMORIES_STATE_DIR"/local/*/nodes/node1)
 change() { expect 0 memories update work --set "$1"; }
-printf %s "$err" | lacks "watching the new version"
+printf %s "$err" | lacks "monitoring the new version"
 
 # ---- A new version is watched ----
 
@@ -25,11 +25,11 @@ memories update work --set update.watch_s=3600 \
     --trace-plugin local --trace-file "$test_dir/trace" 2>"$test_dir/said" >/dev/null &
 updating=$!
 wait_until 20 grep -qsE 'up_ms[\\":]+([2-9][0-9]{3}|[0-9]{5})' "$test_dir/trace"
-wait_until 20 grep -q "watching the new version for 3600 s" "$test_dir/said"
+wait_until 20 grep -q "monitoring the new version for 3600 s" "$test_dir/said"
 : >"$node/data/end"
 if wait $updating; then fail "the update has succeeded: $(cat "$test_dir/said")"; fi
-contains "$(cat "$test_dir/said")" "workload on node1 has ended (exit 5) while its new version was watched"
-contains "$(cat "$test_dir/said")" "is back at the configuration that worked before"
+contains "$(cat "$test_dir/said")" "workload on node1 exited (exit 5) while its new version was being monitored"
+contains "$(cat "$test_dir/said")" "was rolled back to its last working configuration"
 equal "$(memories export work)" "$before"
 
 # Ten seconds unless the key says otherwise. The key alone restarts nothing, and a start is not watched.
@@ -61,7 +61,7 @@ has_said ""
 expect 1 memories update work --set "workload.commands=[$(say one), $(say bad), [sh, -c, 'echo no such table; exit 3']]"
 contains "$err" "commands[2] (sh): exit 3"
 contains "$err" "no such table"
-contains "$err" "is back at the configuration that worked before"
+contains "$err" "was rolled back to its last working configuration"
 has_said "bad new three"
 expect 1 memories update work --set "workload.commands=[$(say one), [sh, -c, 'echo half >>said; exit 3']]"
 has_said "half new three"
@@ -102,7 +102,7 @@ wait_until 20 grep -qsx "all own" "$node/data/variables"
 
 change "workload={restart: never, command: [sh, -c, 'echo >>once']}"
 expect 1 memories update work --set workload.restart=always --set 'workload.health={start_period_s: 0}'
-contains "$err" "workload on node1 keeps ending (exit 0"
+contains "$err" "workload on node1 keeps exiting (exit 0"
 
 # ---- A node that is on its way down is not taken for one that runs ----
 

@@ -72,13 +72,13 @@ expect 0 memories resume "$id"
 wait_until 20 has_status "the best copy is on"
 for verb in stop restart rotate; do
     expect 1 memories $verb "$id"
-    contains "$err" "the last copy of lost data (notes) would end with"
+    contains "$err" "the last remaining copy of the data (notes) would be deleted with"
 done
 echo "an update is refused too, and none of them needs the loss to be on record"
 for verb in stop restart rotate update; do
     forget_loss
     expect 1 memories $verb "$id"
-    contains "$err" "the last copy of lost data (notes) would end with"
+    contains "$err" "the last remaining copy of the data (notes) would be deleted with"
 done
 expect 0 memories heal "$id" --allow-data-loss
 notes_work anew

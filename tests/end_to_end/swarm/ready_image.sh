@@ -138,7 +138,7 @@ journal_is "start-1"
 running="$(containers memories-db) $(containers main)"
 rm -f "$MEMORIES_STATE_DIR"/memories.db*
 expect 0 memories recover "$id" shop.yaml --set swarm.worker_nodes=1 --secret registry=password
-printf '%s\n' "$err" | lacks "not what the configuration says"
+printf '%s\n' "$err" | lacks "differs from the configuration"
 expect 0 memories update "$id" shop.yaml --set swarm.worker_nodes=1
 equal "$(containers memories-db) $(containers main)" "$running"
 expect 0 memories delete "$id" --yes

@@ -33,7 +33,7 @@ forward() { nsenter --target "$(engine_pid manager-1)" --net sh -c "echo $1 >/pr
 forward 0
 expect 0 memories status update
 contains "$out" "Status: degraded"
-contains "$out" ":8000 takes no connection"
+contains "$out" ":8000 accepts no connections"
 forward 1
 holds 'd["status"] == "running" and d["address_checks"][0]["reached"] == 3' status || fail "not reached: $(status)"
 
@@ -48,7 +48,7 @@ equal "$(containers_of worker)" "$others"
 all_answer || fail "not all tasks answer: $(cat "$test_dir/curl")"
 expect 4 memories restart update --service wbe
 contains "$err" 'has no service "wbe"'
-contains "$err" "it has: web, worker"
+contains "$err" "available services: web, worker"
 
 # Docker may have replaced the next task before it learns that the first has failed, so one try proves little.
 for try in 1 2 3; do
@@ -117,7 +117,7 @@ expect 0 memories update update --set swarm.heartbeat_period_s=3 --set "services
 contains "$err" "change swarm.heartbeat_period_s: 2 -> 3"
 contains "$err" "the addresses of service bare have changed from none to "
 # Nothing listens at its port. The update stays, and does not count as running.
-contains "$err" ":8001 takes no connection"
+contains "$err" ":8001 accepts no connections"
 contains "$out" "Status: degraded"
 equal "$(engine_pid manager-1)" "$manager"
 equal "$(heartbeat)" 3
@@ -168,7 +168,7 @@ expect 1 memories update update --set 'services[2].placement.node=worker-2'
 contains "$err" "the change leaves data behind on worker-1"
 expect 0 memories plan update --detailed-exitcode
 expect 0 memories update update --set 'services[2].placement.node=worker-2' --allow-data-loss
-contains "$err" "data are left behind on worker-1"
+contains "$err" "data is left behind on worker-1"
 equal "$(pick "[t['node'] for s in d if s['name'] == 'db' for t in s['tasks']]" "$(services)")" "['worker-2']"
 
 # ---- Another build under the same path ----
@@ -182,7 +182,7 @@ expect 2 memories plan update --detailed-exitcode
 contains "$out" "change service app: image_id; its tasks are replaced"
 expect 1 memories update update --set update.watch_s=10
 contains "$err" "has stopped at its first failure: task: non-zero exit (3)"
-contains "$err" "is back at the configuration that worked before, and works"
+contains "$err" "was rolled back to its last working configuration, and is healthy"
 equal "$(image_of app) $(image_of bare)" "$first $first"
 
 # ---- Nodes keep the present build and the one before ----

@@ -25,8 +25,8 @@ watcher=$!
 expect 1 memories deploy "$test_dir/swarm.yaml" --name words
 wait $watcher || fail "status has not told why web does not run"
 contains "$err" "web: 0 of 1 tasks of service web run: "
-contains "$err" "its last lines:"
-equal "$(printf '%s\n' "$err" | sed -n '/its last lines:/,$p' | grep -c no-such-option)" 1 # of one task alone
+contains "$err" "its last log lines:"
+equal "$(printf '%s\n' "$err" | sed -n '/its last log lines:/,$p' | grep -c no-such-option)" 1 # of one task alone
 case $err in *level=*) fail "the engine's lines are told too: $err" ;; esac
 kept=$(printf '%s\n' "$err" | sed -n 's/.*its logs are kept in //p')
 equal "$(stat -c %a "$kept")" 600

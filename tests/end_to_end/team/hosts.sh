@@ -88,7 +88,7 @@ chmod +x silent/ssh
 (
     PATH=$PWD/silent:$PATH
     expect 0 job update plain --timeout 60
-    contains "$err" "none confirms"
+    contains "$err" "to confirm that the shared state is current"
 )
 equal "$(wc -l <asked)" 1
 
@@ -96,7 +96,7 @@ echo "if it was off during the update, the start warns"
 rotate_and_set_back
 expect 0 job stop plain
 expect 0 job update plain --set workload.environment.MORE=two
-contains "$err" "none confirms"
+contains "$err" "to confirm that the shared state is current"
 expect 0 job start plain
 contains "$err" "is older than"
 

@@ -53,7 +53,7 @@ at_exit end_holder
 expect 5 bob delete shop
 contains "$err" "is being worked on by process $holder of"
 expect 5 memories state leave
-contains "$err" "works on a shared deployment"
+contains "$err" "is working on a shared deployment"
 end_holder
 expect 137 wait "$holder"
 holder=

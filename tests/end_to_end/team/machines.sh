@@ -40,11 +40,11 @@ echo "a colleague's first status lets them in, as soon as the cloud allows it"
 at 4
 cloud_steer faults '[{"action": "AuthorizeSecurityGroupIngress", "kind": "refuse", "why": "permission", "count": 0}]'
 expect 0 memories status one --json
-contains "$err" "can't let this machine in"
+contains "$err" "can't allow this machine through"
 cloud_steer faults '[]'
 expect 0 memories status one --json
 contains "$out" "1 of 1 members"
-contains "$err" "lets this machine in from now on"
+contains "$err" "now allows access from this machine"
 admitted "1 2 3 4"
 
 echo "a list in the configuration puts all others out"
@@ -56,7 +56,7 @@ admitted 4
 echo "an agent lets itself in, and its restore test leaves the team's deployments alone"
 expect 0 memories update one --set "backup={every: 1d, to: 'file://$test_dir/vault', prove_isolation: process,
     copy: [printenv, MEMORIES_STATE_PASSPHRASE]}"
-status_says "no agent runs"
+status_says "no agent is running"
 at 5
 export MEMORIES_STATE_LEASE_S=6
 agent_clock 20
@@ -67,7 +67,7 @@ admitted "4 5"
 echo "all see its incidents; a second agent stands by until it is gone"
 MEMORIES_STATE_DIR=$test_dir/machine6
 wait_until 30 status_says "printenv has exited with 1" # it does not inherit the passphrase
-memories status one --json | lacks "no agent runs"
+memories status one --json | lacks "no agent is running"
 first_agent=$agent_pid
 end_first_agent() { [ -z "$first_agent" ] || kill "$first_agent"; }
 at_exit end_first_agent

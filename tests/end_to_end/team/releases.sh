@@ -16,7 +16,7 @@ bob() { earlier --state-dir bob "$@"; }
 bob_is_refused() {
     cloud_forget
     expect 1 bob "$@"
-    contains "$err" "setup or programs of memories $shipped, and this is $earlier_release"
+    contains "$err" "setup or programs of memories $shipped, but the installed version is $earlier_release"
     contains "$err" "install memories $shipped or later"
     cloud_is calls '[]'
 }
@@ -27,7 +27,7 @@ cloud_config plain ''
 
 expect 0 ann deploy --name notes notes.yaml
 expect 1 earlier update notes
-contains "$err" "was designed by memories $release, and this is $earlier_release"
+contains "$err" "was last configured by memories $release, but the installed version is $earlier_release"
 export MEMORIES_STATE="$test_dir/team" MEMORIES_STATE_PASSPHRASE="the team's passphrase"
 expect 0 ann state init "$MEMORIES_STATE"
 

@@ -49,7 +49,7 @@ expect 0 job deploy site.yaml --secret word=leaked
 echo "earlier defaults warn"
 rotate_and_set_back
 expect 0 job update site --set defaults=1.2
-contains "$err" "is older than what its nodes have received"
+contains "$err" "is older than the state that its nodes last received"
 
 echo "newer ones refuse, also when the job is repeated"
 rotate_and_set_back

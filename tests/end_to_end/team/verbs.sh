@@ -29,7 +29,7 @@ contains "$before" stopped
 
 echo "init and join"
 expect 1 memories state push shop
-contains "$err" "has joined no shared state"
+contains "$err" "has not joined a shared state"
 expect 4 bob state join $place --passphrase-file first
 bucket_set '{"ignores_conditions": true}'
 expect 1 memories state init $place --passphrase-file first
@@ -38,7 +38,7 @@ bucket_set '{"ignores_conditions": false}'
 expect 0 memories state init $place --passphrase-file first
 contains "$err" "may guess it"
 expect 1 memories state init $place-2 --passphrase-file first
-contains "$err" "has joined $place already"
+contains "$err" "has already joined the shared state $place"
 expect 1 bob state init $place --passphrase-file second
 contains "$err" "memories state join"
 bucket_forget

@@ -29,7 +29,7 @@ config:
 END
 
 expect 0 memories deploy one.yaml --name one --secret key=key
-case $err in *'could not be brought'*) fail "$err" ;; esac
+case $err in *'could not be sent'*) fail "$err" ;; esac
 connect one
 owner_is Ann
 equal "$(call GET '/v1/sources/sentinel-2/value?measure=ndvi&bbox=-11.6,24.6,-11.4,24.8')" 200

@@ -158,7 +158,7 @@ class Witness:
         if "may lack the latest writes" in text:
             oldest = sorted(backup.marks)[:1]
             backup = dataclasses.replace(backup, marks=frozenset(oldest))
-        if "a configuration that has not worked yet" in text:
+        if "a configuration that has never run successfully" in text:
             backup = dataclasses.replace(backup, needs_file=True)
         if result.code == 0 or "the backup was written" in text:
             self.backups.append(backup)

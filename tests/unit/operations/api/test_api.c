@@ -212,7 +212,7 @@ START_TEST(a_failed_roll_back_says_what_is_left)
                                "{operation: destroy, key: network, code: denied}]}}";
     ck_assert_ptr_null(deploy("one", body, 0, &error));
     AUTO_FREE char *text = memories_error_text(error);
-    ck_assert_msg(strstr(text, "left are: network") != NULL, "%s", text);
+    ck_assert_msg(strstr(text, "remaining: network") != NULL, "%s", text);
     ck_assert_ptr_nonnull(strstr(text, "memories delete fake-fake-"));
     ck_assert_ptr_nonnull(memories_error_deployment_id(error));
 }
@@ -254,7 +254,7 @@ END_TEST
 START_TEST(update_makes_no_node_anew_that_must_keep_its_data)
 {
     memories_deployment *deployed = deploy("one", "{fake_replace: false}", 0, NULL);
-    AUTO_FREE char *message = text_format("the change replaces node1 of %s, and the data there will be lost",
+    AUTO_FREE char *message = text_format("the change replaces node1 of %s, and the data stored there will be lost",
                                           memories_deployment_id(deployed));
     memories_deployment_free(deployed);
     AUTO_ERROR memories_error *error = NULL;

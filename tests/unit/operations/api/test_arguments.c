@@ -221,8 +221,8 @@ END_TEST
 /* In a child of fork(): 0 when all is as it should be. */
 static void use_inherited(memories_context *inherited)
 {
-    AUTO_FREE char *message =
-        text_format("this context belongs to process %d, from which fork() made this one", (int)getppid());
+    AUTO_FREE char *message = text_format(
+        "this context belongs to process %d, and can't be used in a child process after fork()", (int)getppid());
     expect_context_refused(inherited, message);
 
     /* A child must not close the parent's database and HTTP client. This copy keeps them reachable for a leak check. */

@@ -342,14 +342,15 @@ START_TEST(what_is_missing_is_said)
     } cases[] = {
         { "fake", "{fake_nodes_max: 4}", "it has no target",
           "set config.scaling.target_cpu_utilization (memories update)" },
-        { "fake", "{" SCALING "}", "it has no upper bound", "set config.swarm.max_nodes (memories update)" },
-        { "fixed", "{" SCALING "}", "its topology has no group of nodes that may grow",
+        { "fake", "{" SCALING "}", "it has no maximum number of nodes",
+          "set config.swarm.max_nodes (memories update)" },
+        { "fixed", "{" SCALING "}", "its topology has no scalable group of nodes",
           "use a topology that scales: see man memories-autoscale" },
     };
     memories_error *error = NULL;
     api_deploy_topology(cases[_i].topology, cases[_i].body);
     ck_assert_int_eq(autoscale(MEMORIES_AUTOSCALE_ONCE, &error), MEMORIES_INVALID);
-    AUTO_FREE char *message = text_format("%s can't be scaled by its load: %s", api_id(), cases[_i].what);
+    AUTO_FREE char *message = text_format("%s can't be autoscaled: %s", api_id(), cases[_i].what);
     api_expect_error(NULL, error, MEMORIES_INVALID, message, cases[_i].hint);
     ck_assert_int_eq(heard.count, 0);
 }

@@ -120,8 +120,8 @@ START_TEST(a_person_can_ask_for_a_new_disk)
     ck_assert_str_eq(api_instance("disk/node2"), other);
     memories_error *error = NULL;
     memories_deployment *healed = heal(NULL, MEMORIES_HEAL_NEW_DISKS, 0, &error);
-    api_expect_error(healed, error, MEMORIES_INVALID, "only nodes that are named get new disks",
-                     "name them: memories heal ID --node NODE --new-disk");
+    api_expect_error(healed, error, MEMORIES_INVALID, "giving a node a new disk requires the node's name",
+                     "specify the nodes: memories heal ID --node NODE --new-disk");
 }
 END_TEST
 
@@ -284,7 +284,7 @@ START_TEST(a_disk_does_not_shrink)
     ck_assert_ptr_null(update("fixed", "{" DISKS ", " SIZE(50) "}", 0, &error));
     ck_assert_str_eq(memories_error_cause(error),
                      "its data disk is replaced (size changed: a disk can't shrink); the data is in /srv/data");
-    ck_assert_ptr_nonnull(strstr(memories_error_hint(error), "give each disk at least the size that it has"));
+    ck_assert_ptr_nonnull(strstr(memories_error_hint(error), "do not make any disk smaller than its current size"));
     memories_error_free(error);
     /* The way back to the first configuration, and what follows it, leave the size as it is. */
     error = NULL;

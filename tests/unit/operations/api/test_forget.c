@@ -85,7 +85,7 @@ START_TEST(all_else_is_deleted)
     HAS(json_get_string(json_at(forgotten, 0), "reason"), silences[_i].reason);
     ck_assert_uint_eq(count_objects(), 1);
     AUTO_FREE char *trail = memories_audit(context, api_id(), NULL);
-    HAS(trail, "is forgotten, not deleted");
+    HAS(trail, "was removed from the record, but not deleted");
 }
 END_TEST
 
@@ -128,7 +128,7 @@ START_TEST(only_a_person_finishes_giving_up)
 
     api_expect(memories_delete(context, "one", later, NULL), NULL, "deleting");
     ck_assert(!memories_context_set_purpose(context, &purpose, NULL));
-    expect_failure(memories_delete(context, "one", MEMORIES_FORGET, &error), &error, "of its own accord");
+    expect_failure(memories_delete(context, "one", MEMORIES_FORGET, &error), &error, "allowed in automated calls");
     expect_failure(memories_resume(context, "one", 0, &error), &error, "it does not answer");
     ck_assert(!memories_context_set_purpose(context, NULL, NULL));
     AUTO_JSON json_object *forgotten = expect_forgotten(memories_resume(context, "one", 0, &error), &error, "deleted");

@@ -131,7 +131,7 @@ START_TEST(a_node_that_is_not_there_is_not_healed)
     static const char *const names[] = { "node1", "node7", NULL };
     api_deploy("{fake_nodes: 2}");
     AUTO_FREE char *message = text_format("%s has no node \"node7\"", api_id());
-    AUTO_FREE char *hint = text_format("`memories status %s` names them", api_id());
+    AUTO_FREE char *hint = text_format("list the nodes with `memories status %s`", api_id());
     memories_error *error = NULL;
     memories_deployment *healed = heal(names, NULL, &error);
     api_expect_error(healed, error, MEMORIES_NOT_FOUND, message, hint);
@@ -186,7 +186,7 @@ END_TEST
 START_TEST(a_topology_that_lets_nobody_go_replaces_nobody)
 {
     api_deploy_topology("fixed", "{fake_nodes: 2}");
-    AUTO_FREE char *hint = text_format("start what is stopped with: memories start %s", api_id());
+    AUTO_FREE char *hint = text_format("start the stopped nodes with: memories start %s", api_id());
     expect_healed(NULL, NULL);
     api_lose("node2");
     memories_error *error = NULL;
@@ -219,7 +219,7 @@ START_TEST(heal_is_the_only_way_for_nodes_that_keep_their_data)
     api_deploy("{fake_nodes: 3, fake_replace: false}");
     api_lose("node2");
     AUTO_FREE char *message = text_format("node2 of %s has disappeared", api_id());
-    AUTO_FREE char *hint = text_format("replace it with: memories heal %s", api_id());
+    AUTO_FREE char *hint = text_format("replace the lost node with: memories heal %s", api_id());
     memories_error *error = NULL;
     memories_deployment *resumed = memories_resume(context, "one", 0, &error);
     api_expect_error(resumed, error, MEMORIES_CONFLICT, message, hint);
@@ -241,7 +241,7 @@ START_TEST(a_node_that_is_lost_keeps_no_other_from_being_switched)
     api_expect(stopped, error, "stopped");
     ck_assert_str_eq(api_events(), "stop\nstop node/node1\nstop node/node3\n");
     AUTO_FREE char *message = text_format("node2 of %s %s", api_id(), _i ? "is broken" : "has disappeared");
-    AUTO_FREE char *hint = text_format("replace it with: memories heal %s", api_id());
+    AUTO_FREE char *hint = text_format("replace the lost node with: memories heal %s", api_id());
     memories_deployment *started = memories_start(context, "one", 0, &error);
     api_expect_error(started, error, MEMORIES_CONFLICT, message, hint);
     ck_assert_str_eq(api_events(), "start\nstart node/node1\nstart node/node3\n");

@@ -149,8 +149,8 @@ static const struct login {
     { ENDS("a bad token", 255) ", " OWN_FAILURES, .hint = NULL },
     { ENDS("Permission denied (publickey)", 7) ", failures: {exit_code: 7}", .hint = "try it with" },
     { ENDS("Permission denied (publickey)", 255) ", failures: {}", .hint = NULL },
-    { ENDS("Permission denied (publickey)", 255), "port 22 has to be open", .is_denied = true },
-    { ENDS("Host key verification failed.", 255), "port 22 has to be open", .is_untrusted = true },
+    { ENDS("Permission denied (publickey)", 255), "port 22 must be open", .is_denied = true },
+    { ENDS("Host key verification failed.", 255), "port 22 must be open", .is_untrusted = true },
 };
 
 START_TEST(a_failed_login_is_told_from_a_failed_program)

@@ -151,8 +151,8 @@ START_TEST(differences_show)
     api_lose_store();
     expect_recovered("{fake_nodes: 2, fake_content: other}", "interrupted");
     ck_assert_ptr_nonnull(strstr(noted(), "node/node3: is not in the configuration: memories update"));
-    ck_assert_ptr_nonnull(strstr(noted(), "node/node2: bootstrap is not what the configuration says"));
-    ck_assert_ptr_nonnull(strstr(noted(), "node/node1: is not there"));
+    ck_assert_ptr_nonnull(strstr(noted(), "node/node2: bootstrap differs from the configuration"));
+    ck_assert_ptr_nonnull(strstr(noted(), "node/node1: does not exist"));
     const char *plan = planned("{fake_nodes: 2, fake_content: other}");
     ck_assert_ptr_nonnull(strstr(plan, "create node/node1\n"));
     ck_assert_ptr_nonnull(strstr(plan, "node/node2\n"));
@@ -163,19 +163,20 @@ END_TEST
 START_TEST(wrong_ones_are_refused)
 {
     api_deploy("{fake_nodes: 1}");
-    AUTO_FREE char *message = text_format("%s is on record already", api_id());
-    AUTO_FREE char *hint = text_format("look at it with: memories show %s", api_id());
+    AUTO_FREE char *message = text_format("%s is already recorded", api_id());
+    AUTO_FREE char *hint = text_format("inspect the deployment with: memories show %s", api_id());
     expect_refused(api_id(), "{fake_nodes: 1}", MEMORIES_CONFLICT, message, hint);
     expect_refused("fake-fake-20200101-000000", "{fake_nodes: 1}", MEMORIES_NOT_FOUND,
-                   "provider fake has nothing of fake-fake-20200101-000000",
-                   "list what is there with: memories recover --provider fake");
+                   "provider fake has no resources of fake-fake-20200101-000000",
+                   "list the existing deployments with: memories recover --provider fake");
     expect_refused(
         "other-fake-20200101-000000", "{fake_nodes: 1}", MEMORIES_INVALID,
-        "other-fake-20200101-000000 is not a deployment of topology fake on provider fake, as the configuration has it",
-        "give the whole id, and the configuration that it was deployed with");
+        "other-fake-20200101-000000 does not match the configuration, which specifies topology fake on provider fake",
+        "specify the full deployment id, and the configuration that it was deployed with");
     expect_refused("fake-fake-/../../x", "{fake_nodes: 1}", MEMORIES_INVALID,
-                   "fake-fake-/../../x is not a deployment of topology fake on provider fake, as the configuration has it",
-                   "give the whole id, and the configuration that it was deployed with");
+                   "fake-fake-/../../x does not match the configuration, which specifies topology fake on provider "
+                   "fake",
+                   "specify the full deployment id, and the configuration that it was deployed with");
 }
 END_TEST
 
@@ -207,12 +208,13 @@ START_TEST(a_provider_that_finds_nothing_says_so)
     memories_config *config = api_config("fake", "{}");
     ck_assert_ptr_null(memories_discover(context, config, &error));
     ck_assert_int_eq(memories_error_code(error), MEMORIES_UNSUPPORTED);
-    ck_assert_str_eq(memories_error_message(error), "provider fake can't find objects that are not on record");
+    ck_assert_str_eq(memories_error_message(error), "provider fake can't search for resources that are not recorded");
     memories_error_free(error);
     memories_config_free(config);
     api_lose_store();
-    expect_refused(api_id(), "{fake_nodes: 1}", MEMORIES_UNSUPPORTED, "provider fake can't find objects that are not on record",
-                   "bring memories' state directory back from a backup, or remove the deployment by other means");
+    expect_refused(api_id(), "{fake_nodes: 1}", MEMORIES_UNSUPPORTED,
+                   "provider fake can't search for resources that are not recorded",
+                   "restore memories' state directory from a backup, or remove the deployment manually");
 }
 END_TEST
 

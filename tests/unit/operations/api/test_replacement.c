@@ -27,9 +27,9 @@ static void expect_updated(const char *topology, const char *body, uint32_t flag
 static void expect_refused(const char *topology, const char *body, const char *nodes)
 {
     AUTO_FREE char *message =
-        text_format("the change replaces %s of %s, and the data there will be lost", nodes, api_id());
-    AUTO_FREE char *hint = text_format("to keep the data, deploy the new configuration beside %s and move it over; to "
-                                       "lose it, add --allow-data-loss",
+        text_format("the change replaces %s of %s, and the data stored there will be lost", nodes, api_id());
+    AUTO_FREE char *hint = text_format("to keep the data, deploy the new configuration alongside %s and move the data "
+                                       "over; to discard the data, add --allow-data-loss",
                                        api_id());
     memories_error *error = NULL;
     memories_deployment *updated = update(topology, body, 0, &error);
@@ -93,12 +93,13 @@ START_TEST(a_lost_node_does_not_come_back_empty_unasked)
     else
         api_lose("node1");
     AUTO_FREE char *message = text_format("node1 of %s %s", api_id(), _i ? "is broken" : "has disappeared");
-    AUTO_FREE char *hint = text_format("replace it and lose the data with: memories heal %s --node node1, or the same "
-                                       "command with --allow-data-loss",
+    AUTO_FREE char *hint = text_format("replace the node and lose its data with: memories heal %s --node node1, or the "
+                                       "same command with --allow-data-loss",
                                        api_id());
     memories_error *error = NULL;
     memories_deployment *started = memories_start(context, "one", 0, &error);
-    ck_assert_str_eq(memories_error_cause(error), "a new node1 begins without its data, which was in /srv/data");
+    ck_assert_str_eq(memories_error_cause(error),
+                     "a replacement for node1 starts without its data, which was in /srv/data");
     api_expect_error(started, error, MEMORIES_CONFLICT, message, hint);
     error = NULL;
     memories_deployment *healed = memories_heal(context, "one", NULL, 0, &error);

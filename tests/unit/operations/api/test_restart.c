@@ -142,8 +142,8 @@ START_TEST(at_once_refuses_what_it_can_not_do)
 {
     api_deploy("{fake_nodes: 2}");
     api_lose("node2");
-    AUTO_FREE char *message = text_format("node2 of %s can't be switched off and on: it is lost", api_id());
-    AUTO_FREE char *hint = text_format("bring it back with: memories heal %s", api_id());
+    AUTO_FREE char *message = text_format("can't stop and start node2 of %s: the machine is lost", api_id());
+    AUTO_FREE char *hint = text_format("repair the node with: memories heal %s", api_id());
     memories_error *error = NULL;
     memories_deployment *restarted = restart_at_once(NULL, 0, &error);
     api_expect_error(restarted, error, MEMORIES_CONFLICT, message, hint);
@@ -274,15 +274,15 @@ static void expect_refusal(const char *service, const char *const *nodes, int co
 START_TEST(a_service_that_can_not_be_restarted_is_left_alone)
 {
     api_deploy("{services: [{name: web}, {name: db}]}");
-    expect_refusal("wbe", NULL, MEMORIES_NOT_FOUND, "has no service \"wbe\"", "it has: web, db");
-    expect_refusal("web", (const char *const[]){ "node1", NULL }, MEMORIES_INVALID, "on all its nodes", "not both");
+    expect_refusal("wbe", NULL, MEMORIES_NOT_FOUND, "has no service \"wbe\"", "available services: web, db");
+    expect_refusal("web", (const char *const[]){ "node1", NULL }, MEMORIES_INVALID, "on all of its nodes", "not both");
 }
 END_TEST
 
 START_TEST(a_topology_may_not_know_how_to_restart_a_service)
 {
     api_deploy_topology("fixed", "{services: [{name: web}]}");
-    expect_refusal("web", NULL, MEMORIES_UNSUPPORTED, "topology fixed can't restart one service alone",
+    expect_refusal("web", NULL, MEMORIES_UNSUPPORTED, "topology fixed does not support restarting a single service",
                    "memories restart");
 }
 END_TEST
@@ -313,7 +313,7 @@ START_TEST(a_program_is_restarted_on_one_node_after_the_other)
     ck_assert_str_eq(api_events(), "restart\nconverge\nrestart\nconverge\nrestart\nconverge\n");
     expect_restarted("node1 web\nnode2 web\nnode3 web\n");
     ck_assert_ptr_null(strstr(api_recorded("membership"), "restart"));
-    expect_refusal("wbe", NULL, MEMORIES_NOT_FOUND, "has no service \"wbe\"", "it has: web, db");
+    expect_refusal("wbe", NULL, MEMORIES_NOT_FOUND, "has no service \"wbe\"", "available services: web, db");
     expect_restarted("");
 }
 END_TEST

@@ -96,7 +96,7 @@ START_TEST(a_time_limit_lengthens_the_wait)
     memories_config *config = api_config("fake", "{fake_nodes: 2, fake_converge_ms: 3600000, update: {watch_s: 0}}");
     ck_assert_ptr_null(memories_update(context, "one", config, MEMORIES_ROLL_BACK_UNHEALTHY, &error));
     memories_config_free(config);
-    ck_assert_ptr_nonnull(strstr(memories_error_message(error), "did not work within 20 s"));
+    ck_assert_ptr_nonnull(strstr(memories_error_message(error), "did not become healthy within 20 s"));
     ck_assert_str_eq(api_nodes(), "node1");
 }
 END_TEST

@@ -64,8 +64,8 @@ START_TEST(without_its_certificate_the_key_is_of_no_use)
     AUTO_FREE char *directory = text_format("%s/secrets/%s", api_state_dir, api_id());
     AUTO_FREE char *message =
         text_format("the certificate of the certificate authority of %s is not on this machine", api_id());
-    AUTO_FREE char *hint = text_format("copy %s from the machine that deployed it, or replace the authority, with a "
-                                       "pause: memories rotate %s --ca",
+    AUTO_FREE char *hint = text_format("copy %s from the machine that created the deployment, or replace the "
+                                       "certificate authority, with downtime: memories rotate %s --ca",
                                        directory, api_id());
     memories_error *error = NULL;
     memories_deployment *rotated = rotate(0, &error);
@@ -88,9 +88,10 @@ START_TEST(nodes_that_are_not_on_record_are_not_shut_out)
     memories_deployment *recovered = memories_recover(context, id, config, &error);
     memories_config_free(config);
     api_expect(recovered, error, "running");
-    AUTO_FREE char *message = text_format("%s has 5 nodes, and its configuration on record names 2", id);
+    AUTO_FREE char *message = text_format("%s has 5 nodes, but its stored configuration lists 2", id);
     const char *hint =
-        "recover it again, with a FILE that names all 5 and MEMORIES_STATE_DIR set to an empty directory";
+        "recover the deployment again, with a FILE that lists all 5 nodes and MEMORIES_STATE_DIR set to an empty "
+        "directory";
     memories_deployment *rotated = rotate(MEMORIES_ROTATE_AUTHORITY, &error);
     api_expect_error(rotated, error, MEMORIES_CONFLICT, message, hint);
     ck_assert(!has_begun());

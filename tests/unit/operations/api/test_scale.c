@@ -220,7 +220,7 @@ START_TEST(wrong_sizes_are_refused)
     }
     memories_error *error = NULL;
     memories_deployment *scaled = memories_scale(context, "one", NULL, 0, 0, &error);
-    AUTO_FREE char *message = text_format("no number of nodes to scale %s to", id);
+    AUTO_FREE char *message = text_format("no number of nodes was specified for scaling %s", id);
     api_expect_error(scaled, error, MEMORIES_INVALID, message, NULL);
     ck_assert_str_eq(api_events(), "");
     api_expect_status("running");
@@ -239,9 +239,10 @@ START_TEST(a_fixed_set_of_nodes_is_not_scaled)
     memories_config *config = api_config("fixed", "{fake_nodes: 3}");
     memories_deployment *updated = memories_update(context, "one", config, 0, &error);
     memories_config_free(config);
-    AUTO_FREE char *other = text_format("the new configuration has other nodes than %s", id);
+    AUTO_FREE char *other = text_format("the new configuration has a different set of nodes than %s", id);
     api_expect_error(updated, error, MEMORIES_UNSUPPORTED, other,
-                     "topology fixed changes nodes in place; deploy the new configuration beside it instead");
+                     "topology fixed only changes existing nodes in place; deploy the new configuration as a "
+                     "separate deployment instead");
     ck_assert_str_eq(api_nodes(), "node1 node2");
     api_expect_status("running");
 }
@@ -395,7 +396,7 @@ START_TEST(nodes_that_do_not_go_in_time_are_an_error)
     const char *id = api_id();
     AUTO_FREE char *message = text_format("fake %s could not release its nodes within 10 s", id);
     AUTO_FREE char *hint = text_format(
-        "look with: memories status %s; memories logs %s; go on with: memories resume %s", id, id, id);
+        "check the status with: memories status %s; memories logs %s; continue with: memories resume %s", id, id, id);
     memories_error *error = NULL;
     memories_deployment *scaled = scale(1, 0, &error);
     ck_assert_str_eq(memories_error_cause(error), "scale: node2 of node1 node2");

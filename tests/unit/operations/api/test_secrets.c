@@ -211,8 +211,8 @@ START_TEST(a_recovered_deployment_needs_its_secrets)
     memories_error *error = NULL;
     memories_config *config = api_config("fake", "{fake_content: 'secret:pw'}");
     memories_deployment *recovered = memories_recover(context, id, config, &error);
-    api_expect_error(recovered, error, MEMORIES_INVALID, "the value of the secret pw is not on record any more",
-                     "give the one that the programs have: --secret pw=FILE");
+    api_expect_error(recovered, error, MEMORIES_INVALID, "the value of the secret pw is no longer stored",
+                     "provide the value that the programs currently use: --secret pw=FILE");
     error = NULL;
     ck_assert_int_eq(memories_config_set_secret(config, "pw", made, NULL), 0);
     recovered = memories_recover(context, id, config, &error);

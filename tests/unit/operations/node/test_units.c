@@ -49,13 +49,14 @@ START_TEST(restarts_that_are_due_become_one_warning)
     } cases[] = {
         { well, well, "{\"members\": [1, 2, 3]}", NULL },
         { well, replaced, "{\"members\": [1, 2]}",
-          "a restart is due on node2 (etcd runs files that were replaced); run: memories restart one --node node2" },
+          "a restart is required on node2 (etcd still runs from files that were replaced); run: memories restart one "
+          "--node node2" },
         { reboot, replaced, "{\"members\": [1, 2]}",
-          "a restart is due on node1 (an update needs a reboot), node2 (etcd runs files that were replaced); run: "
-          "memories restart one" },
+          "a restart is required on node1 (an update needs a reboot), node2 (etcd still runs from files that were "
+          "replaced); run: memories restart one" },
         { reboot, well, "{\"members\": [1, 2, 3]}",
-          "a restart is due on node1 (an update needs a reboot), and probably on others: 2 of 3 nodes were asked; "
-          "run: memories restart one" },
+          "a restart is required on node1 (an update needs a reboot), and probably on other nodes: 2 of 3 nodes were "
+          "checked; run: memories restart one" },
     };
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
         AUTO_JSON json_object *programs = json_object_new_array(), *status = json_tokener_parse(cases[i].members);

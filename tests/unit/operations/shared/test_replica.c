@@ -898,7 +898,7 @@ START_TEST(a_reader_on_the_holders_machine_undoes_no_key)
     expect_key_after_load(look(bob), "second");
 
     memories_state_leave(reader, 0, &error);
-    failed_with(MEMORIES_BUSY, "works on a shared deployment");
+    failed_with(MEMORIES_BUSY, "is working on a shared deployment");
     AUTO_FREE char *secrets = context_secrets_directory(ann, ID);
     ok(directory_remove(secrets, &error));
     shared_save_secrets(held, &error);
@@ -984,7 +984,7 @@ START_TEST(what_is_local_busy_or_unfinished_does_not_move)
     failed_with(MEMORIES_BUSY, "is being worked on");
     ok(store_deployment_settle(held, lease, changes, &error));
     memories_state_pull(bob, "shop", 0, &error);
-    failed_with(MEMORIES_CONFLICT, "unfinished work");
+    failed_with(MEMORIES_CONFLICT, "unfinished operation");
 }
 END_TEST
 
@@ -1044,7 +1044,7 @@ START_TEST(a_holder_outlasts_a_rekey_which_is_finished_afterwards)
     ok(intend("a", &error));
     store_lease_release(held, lease);
     ok(memories_state_rekey(bob, "new words", 0, &error));
-    ck_assert_ptr_nonnull(strstr(buffer_text(&warnings), "only with the former passphrase"));
+    ck_assert_ptr_nonnull(strstr(buffer_text(&warnings), "only be opened with the previous passphrase"));
     expect_list(store_resource_list(look(bob), ID, &error), "key", "a ");
 }
 END_TEST
@@ -1380,7 +1380,7 @@ START_TEST(a_damaged_log_with_later_entries_is_not_replaced_unasked)
     if (_i)
         ok(memories_state_pull(ann, "shop", MEMORIES_FROM_CACHE, &error));
     memories_state_push(ann, "shop", MEMORIES_FROM_CACHE, &error);
-    failed_with(MEMORIES_CONFLICT, "may have work");
+    failed_with(MEMORIES_CONFLICT, "may have changes to");
     in_test_directory("diff -r place copy");
     ok(memories_state_push(ann, "shop", MEMORIES_FROM_CACHE | MEMORIES_ALLOW_DATA_LOSS, &error));
     look(ann);

@@ -118,7 +118,7 @@ END_TEST
 
 START_TEST(a_dead_port_is_named_with_its_hint)
 {
-    AUTO_FREE char *beginning = text_format("127.0.0.1:%d takes no connection (", port);
+    AUTO_FREE char *beginning = text_format("127.0.0.1:%d accepts no connections (", port);
     ck_assert_int_eq(json_set_string(publish(2), "unchecked", "UDP") | json_set_string(publish(2), "hint", "look"), 0);
     ck_assert_pstr_eq(json_get_string(report("{}", "[]"), "result"), "unchecked");
     ck_assert_pstr_eq(json_get_string(status, "status"), "degraded");
@@ -134,7 +134,7 @@ START_TEST(a_thousand_nodes_are_sampled)
     publish(1000);
     json_object *check = report("{}", "[]");
     ck_assert_int_eq(json_get_int(check, "reached", 0), 64);
-    ck_assert_ptr_nonnull(strstr(json_get_string(check, "message"), "unchecked on 936 of 1000 nodes"));
+    ck_assert_ptr_nonnull(strstr(json_get_string(check, "message"), "not checked on 936 of 1000 nodes"));
     ck_assert_int_eq(count_connections(), 128);
 }
 END_TEST

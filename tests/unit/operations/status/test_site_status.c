@@ -18,19 +18,21 @@ static const struct {
     { FRESH, LIFE(920, 1040), "valid", "running", NULL },
     { FRESH, "", "valid", "running", NULL },
     { FRESH, "'names': ['c.test'], 'problem': 'other'", "valid", "running", NULL },
-    { "", "", "unknown", "running", "the certificate of a.test/api is unknown: no gateway has told of it" },
+    { "", "", "unknown", "running",
+      "the state of the certificate of a.test/api is unknown: no gateway has reported it" },
     { NAMED, NAMED ", 'problem': 'no record'", "waiting", "running", "a.test/api has no certificate yet: no record" },
     { FRESH, NAMED, "waiting", "running", "a.test/api has no certificate yet on two" },
     { FRESH, LIFE(1, 9223372036854775807), "waiting", "running", "a.test/api has no certificate yet on two" },
     { FRESH ", 'problem': 'once', 'failures': 1", FRESH ", 'problem': 'twice', 'failures': 2", "failing", "running",
-      "the certificate of a.test/api ends at 1970-01-01T00:18:30Z, and its renewal fails: twice" },
+      "the certificate of a.test/api expires at 1970-01-01T00:18:30Z, and its renewal fails: twice" },
     { FRESH, LIFE(890, 1010), "failing", "running",
-      "the certificate of a.test/api ends at 1970-01-01T00:16:50Z, and its renewal is overdue" },
+      "the certificate of a.test/api expires at 1970-01-01T00:16:50Z, and its renewal is overdue" },
     { FRESH, FRESH ", 'is_unwanted': true, 'problem': 'down'", "failing", "running",
-      "the authority wants the certificate of a.test/api replaced, and may have revoked it: down" },
+      "the certificate authority requests that the certificate of a.test/api be replaced, and may have revoked it: "
+      "down" },
     { LIFE(890, 1010) ", 'own': true", "", "valid", "running", NULL },
     { FRESH, LIFE(880, 1000) ", 'problem': 'refused'", "expired", "degraded",
-      "the certificate of a.test/api has expired at 1970-01-01T00:16:40Z: refused" },
+      "the certificate of a.test/api expired at 1970-01-01T00:16:40Z: refused" },
 };
 
 START_TEST(the_worst_gateway_counts)
@@ -68,7 +70,7 @@ START_TEST(each_name_has_its_own_state_and_end)
                    *warnings = json_join(names, "warning", "; ", SIZE_MAX);
     ck_assert_str_eq(states, "valid waiting expired waiting");
     ck_assert_str_eq(warnings,
-                     "b has no certificate yet: no record; the certificate of c has expired at 1970-01-01T00:16:40Z");
+                     "b has no certificate yet: no record; the certificate of c expired at 1970-01-01T00:16:40Z");
     ck_assert_pstr_eq(json_get_string(json_at(names, 0), "valid_until"), "1970-01-01T00:18:30Z");
     ck_assert(json_says(site, "status", "expired") && json_says(status, "status", "degraded"));
     ck_assert(json_says(json_at(json_get(status, "sites"), 1), "status", "valid"));
