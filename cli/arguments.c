@@ -6,12 +6,14 @@
 #include <string.h>
 #include <time.h>
 
+#include "cli/project.h"
 #include "cli/report.h"
 #include "cli/terminal/when.h"
 #include "common/base/array.h"
 #include "common/base/clock.h"
 #include "common/base/path.h"
 #include "common/product/names.h"
+#include "common/product/project.h"
 
 enum { GO_ON = -1, DEFAULT_LINES = 100 };
 
@@ -274,9 +276,31 @@ static int check_combinations(const struct program *program)
     return GO_ON;
 }
 
+int arguments_require_all(const struct program *program)
+{
+    const struct command *command = program->command;
+    if (program->settings.argument_count >= command_arguments_min(command))
+        return EXIT_OK;
+
+    const char *other_way =
+        project_serves(command) && !project_exists() ? ", or a " PROJECT_FILE " in this directory" : "";
+    return report_usage(program, "%s needs %s%s", command->name, command->arguments, other_way);
+}
+
+/* getopt_long reorders the words, so they are counted before it runs. */
+static unsigned count_after_separator(int argc, char **argv)
+{
+    for (int i = 1; i < argc; i++)
+        if (!strcmp(argv[i], "--"))
+            return (unsigned)(argc - i - 1);
+    return 0;
+}
+
 static int read_command(struct program *program, int argc, char **argv)
 {
     const struct command *command = program->command;
+    struct settings *settings = &program->settings;
+    unsigned separated = count_after_separator(argc, argv);
     int code = read_options(program, command_options(command), false, argc, argv);
     if (code != GO_ON)
         return code;
@@ -284,14 +308,19 @@ static int read_command(struct program *program, int argc, char **argv)
         help_command(command);
         return EXIT_OK;
     }
-    program->settings.arguments = argv + optind;
-    program->settings.argument_count = (unsigned)(argc - optind);
-    if (program->settings.argument_count < command_arguments_min(command))
-        return report_usage(program, "%s needs %s", command->name, command->arguments);
+
+    settings->arguments = argv + optind;
+    settings->argument_count = (unsigned)(argc - optind);
+    settings->follows_separator = settings->argument_count == separated;
+
+    bool may_be_completed = project_serves(command) && project_exists();
+    code = may_be_completed ? EXIT_OK : arguments_require_all(program);
+    if (code != EXIT_OK)
+        return code;
+
     unsigned most = command_arguments_max(command);
-    if (program->settings.argument_count > most)
-        return report_usage(program, "%s: unexpected argument \"%s\"", command->name,
-                            program->settings.arguments[most]);
+    if (settings->argument_count > most)
+        return report_usage(program, "%s: unexpected argument \"%s\"", command->name, settings->arguments[most]);
     return check_combinations(program);
 }
 

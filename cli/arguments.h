@@ -7,6 +7,8 @@
 /* Reads the program's options, the command, and its options and arguments. Returns -1 to go on. Otherwise everything
  * has been printed (--help, --version, an error), and it returns the exit code. */
 int arguments_read(struct program *program, int argc, char **argv);
+/* Refuses a command line that lacks arguments. Returns the exit code. */
+int arguments_require_all(const struct program *program);
 /* Whether this word stands among the options, even if they could not be read. */
 bool arguments_have(int argc, char **argv, const char *option);
 /* Keeps an option, with its value or NULL. false: no memory. */

@@ -14,6 +14,7 @@ cli_libcli_la_SOURCES = \
 	cli/origin.c \
 	cli/passphrase.c cli/passphrase.h \
 	cli/progress.c cli/progress.h \
+	cli/project.c cli/project.h \
 	cli/report.c cli/report.h \
 	cli/suggest.c \
 	cli/work.c cli/work.h \

@@ -117,12 +117,21 @@ struct settings {
     bool json_seen; /* --json is somewhere on the command line. So an error before it is printed as JSON too. */
     char **arguments;
     unsigned argument_count;
+    bool follows_separator; /* all arguments come after "--" */
+};
+
+/* What project_complete has added to the command line. */
+struct project_choice {
+    char *name; /* NULL unless memories.yaml has supplied the deployment */
+    char *backup_file;
+    char **arguments; /* settings.arguments points here */
 };
 
 /* One run of the program. */
 struct program {
     const struct command *command;
     struct settings settings;
+    struct project_choice project;
     memories_context *context; /* NULL if the command needs none */
     struct progress progress;
 };

@@ -3,9 +3,11 @@
 
 #include <stdio.h>
 
+#include "cli/project.h"
 #include "cli/report.h"
 #include "cli/terminal/screen.h"
 #include "common/base/json.h"
+#include "common/product/project.h"
 #include "common/product/wrap.h"
 
 enum { HELP_COLUMN = 30 };
@@ -27,15 +29,16 @@ void help_program(void)
     struct wrap wrap;
     FILE *out = wrap_begin(&wrap, stdout, WRAP_HELP);
     fputs("Usage: memories [OPTION]... COMMAND [ARGUMENT]...\n"
-          "Deploy services on this machine or in a cloud, and look after them.\n",
+          "Deploy and manage services on this machine, on your servers or in a cloud.\n",
           out);
     fprintf(out, "\n%sCommands:%s\n", screen_colour(stdout, COLOUR_BOLD), screen_colour(stdout, COLOUR_NONE));
     for (size_t i = 0; i < command_count; i++)
         fprintf(out, "  %-10s  %s\n", commands[i].name, commands[i].summary);
     print_options(out, "Options:", without_author_options(options_in_scopes(SCOPE_ANY)));
     print_options(out, "Options for authors of plugins:", options_in_scopes(SCOPE_AUTHOR));
-    fputs("\n\"memories COMMAND --help\" explains a command; memories(1) explains everything.\n"
-          "ID is a deployment's id, its name, or the beginning of its id.\n",
+    fputs("\n\"memories COMMAND --help\" explains a command; memories(1) is the manual.\n"
+          "ID is a deployment's name, its id, or a unique prefix of its id.\n"
+          "In a directory with a " PROJECT_FILE ", you can omit ID and FILE.\n",
           out);
     wrap_end(&wrap);
 }
@@ -48,6 +51,8 @@ void help_command(const struct command *command)
             command->arguments, command->summary);
     if (command->details)
         fprintf(out, "%s\n", command->details);
+    if (project_serves(command))
+        fputs("Omitted arguments are taken from the " PROJECT_FILE " in the current directory.\n", out);
     print_options(out, "Options:", command_own_options(command));
     print_options(out, "Common options:", without_author_options(command_common_options(command)));
     fprintf(out, "\nSee also: man memories-%s\n", command->name);

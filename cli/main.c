@@ -9,6 +9,7 @@
 #include "cli/command.h"
 #include "cli/completion/complete.h"
 #include "cli/passphrase.h"
+#include "cli/project.h"
 #include "cli/report.h"
 #include "cli/terminal/screen.h"
 
@@ -68,6 +69,7 @@ static const char *why_idle(const struct program *program, enum option_id option
 {
     const bool *has = program->settings.given.has;
     unsigned count = program->settings.argument_count;
+    bool is_chosen = program->project.name != NULL;
     const struct {
         const char *command, *why;
         bool applies;
@@ -80,7 +82,7 @@ static const char *why_idle(const struct program *program, enum option_id option
           has[OPTION_DOWNLOAD] || has[OPTION_REMOVE],
           { OPTION(ARCHIVE_SECRET), OPTION(PASSPHRASE_FILE) } },
         { "deploy", "without --from", !has[OPTION_FROM], { OPTION(PASSPHRASE_FILE) } },
-        { "plan", "on an update", count == 2 || has[OPTION_DEPLOYMENT], { OPTION(NAME) } },
+        { "plan", "on an update", !is_chosen && (count == 2 || has[OPTION_DEPLOYMENT]), { OPTION(NAME) } },
         { "recover", "without ID and FILE", !count, { OPTION(TOPOLOGY), OPTION(NAME), OPTION(SECRET) } },
         { "rollback", "with --dry-run", has[OPTION_DRY_RUN], { OPTION(TIMEOUT), OPTION(NO_WAIT), OPTION(FROM_CACHE) } },
         { "show", "with --reveal", has[OPTION_REVEAL], { OPTION(AUDIT), OPTION(LAST) } },
@@ -88,6 +90,10 @@ static const char *why_idle(const struct program *program, enum option_id option
           "without a verb",
           !count,
           { OPTION(STATE_PASSPHRASE_FILE), OPTION(FROM_CACHE), OPTION(ALLOW_DATA_LOSS) } },
+        { "update",
+          "on an update",
+          is_chosen,
+          { OPTION(KEEP_ON_FAILURE), OPTION(LEAVE_ARCHIVE), OPTION(PASSPHRASE_FILE) } },
     };
     for (size_t i = 0; i < ARRAY_COUNT(rules); i++)
         if (rules[i].applies && rules[i].options.has[option] &&
@@ -115,12 +121,16 @@ static int run(struct program *program)
                                            .json = program_has(program, OPTION_JSON),
                                            .events = program_has(program, OPTION_EVENTS),
                                        });
-    warn_of_idle_options(program);
     bool needs_context = !program->command->needs_no_context || program_has(program, OPTION_ISOLATE) ||
                          program_has(program, OPTION_FAULT) || program_has(program, OPTION_TRACE_PLUGIN);
     int code = needs_context && !open_context(program) ? EXIT_FAILED : decorate_plugins(program);
     if (code == EXIT_OK)
+        code = FIRST_FAILURE(project_complete(program), arguments_require_all(program));
+    if (code == EXIT_OK) {
+        warn_of_idle_options(program);
         code = program->command->run(program);
+    }
+
     memories_context_free(program->context);
     progress_free(&program->progress);
     return code;
@@ -155,5 +165,6 @@ int main(int argc, char **argv)
             code = run(&program);
     }
     settings_free(&program.settings);
+    project_clear(&program.project);
     return detail_exit_code(&program, argc, argv, print_finish(&program, code));
 }

@@ -7,11 +7,13 @@
 #include "cli/command.h"
 #include "cli/configuration.h"
 #include "cli/confirm.h"
+#include "cli/project.h"
 #include "cli/report.h"
 #include "cli/terminal/when.h"
 #include "cli/work.h"
 #include "common/base/clock.h"
 #include "common/base/json.h"
+#include "common/product/project.h"
 #include "common/product/wrap.h"
 
 typedef const char *node_fn(const memories_deployment *deployment, size_t index);
@@ -33,31 +35,12 @@ static void print_nodes(const char *label, const memories_deployment *deployment
 /* Prints the fields of the topology that print_deployment does not print. */
 static int print_topology_fields(struct program *program, const memories_deployment *deployment)
 {
-    static const char *const known[] = { "deployment_id",
-                                         "id",
-                                         "name",
-                                         "type",
-                                         "provider",
-                                         "status",
-                                         "created_at",
-                                         "notes",
-                                         "client",
-                                         "holder",
-                                         "instance_id",
-                                         "public_ip",
-                                         "leader_node",
-                                         "follower_nodes",
-                                         "manager_nodes",
-                                         "worker_nodes",
-                                         "manager_count",
-                                         "worker_count",
-                                         "services",
-                                         "topology",
-                                         "forgotten",
-                                         "address_checks",
-                                         "dns_records",
-                                         "restored",
-                                         NULL };
+    static const char *const known[] = {
+        "deployment_id",  "id",           "name",          "type",         "provider",  "status",      "created_at",
+        "notes",          "client",       "holder",        "instance_id",  "public_ip", "leader_node", "follower_nodes",
+        "manager_nodes",  "worker_nodes", "manager_count", "worker_count", "services",  "topology",    "forgotten",
+        "address_checks", "dns_records",  "restored",      "no_changes",   NULL
+    };
     AUTO_JSON json_object *json = document_read(program, memories_deployment_json(deployment));
     if (!json)
         return EXIT_FAILED;
@@ -124,11 +107,20 @@ static int print_outcome(struct program *program, const memories_deployment *dep
     return EXIT_OK;
 }
 
+static void report_no_changes(const struct program *program, const memories_deployment *deployment)
+{
+    AUTO_JSON json_object *json = json_tokener_parse(memories_deployment_json(deployment));
+    if (json_get_string(json, "no_changes"))
+        report_advice(program, "No changes: %s.", json_get_string(json, "no_changes"));
+}
+
 int work_finish(struct program *program, memories_deployment *deployment, const char *done, memories_error *error)
 {
     int code = work_end(program, deployment, error);
     if (code == EXIT_OK)
         code = print_outcome(program, deployment, done);
+    if (code == EXIT_OK)
+        report_no_changes(program, deployment);
     memories_deployment_free(deployment);
     return code;
 }
@@ -213,12 +205,12 @@ int run_deploy(struct program *program)
     const struct settings *settings = &program->settings;
     memories_error *error = NULL;
     AUTO_CONFIG memories_config *config = NULL;
-    if (!settings->argument_count && !program_has(program, OPTION_FROM))
-        return report_usage(program, "deploy needs FILE, or --from BACKUP");
     if (program_has(program, OPTION_AT) && !program_has(program, OPTION_FROM))
         return report_usage(program, "--at needs --from ADDRESS");
     if (program_has(program, OPTION_PARTIAL) && !program_has(program, OPTION_FROM))
         return report_usage(program, "--partial needs --from ADDRESS");
+    if (!settings->argument_count && !program_has(program, OPTION_FROM))
+        return report_usage(program, "deploy needs FILE, --from BACKUP, or a " PROJECT_FILE " in this directory");
 
     AUTO_ORIGIN struct origin origin = { 0 };
     const char *path = settings->argument_count ? settings->arguments[0] : NULL;
@@ -259,6 +251,9 @@ int run_update(struct program *program)
     code = work_finish(program, deployment, NULL, error);
     if (is_file)
         report_advice(program, "the deployment comes before the file: memories update ID %s", settings->arguments[0]);
+    if (code == EXIT_OK && settings->argument_count < 2 && project_exists())
+        report_advice(program, "This update did not read " PROJECT_FILE " or ship your local changes. To do that, run: "
+                               "memories deploy");
     return code;
 }
 
@@ -432,15 +427,16 @@ static const memories_deployment *find_named(const memories_deployment_list *lis
     return beginnings == 1 ? found : NULL;
 }
 
-/* list: NULL if it could not be read. A script is asked only if it gives the mere beginning of an id. */
-static bool confirms_deleting(const memories_deployment_list *list, const char *word)
+/* list: NULL if it could not be read. A script is asked only if it gives the mere beginning of an id, or none. */
+static bool confirms_deleting(const struct program *program, const memories_deployment_list *list, const char *word)
 {
     const memories_deployment *found = list ? find_named(list, word) : NULL;
     if (list && !found)
         return true;
     const char *id = found ? memories_deployment_id(found) : word;
     const char *name = found ? memories_deployment_name(found) : NULL;
-    if ((text_equals(word, id) || text_equals(word, name)) && !confirm_was_typed())
+    bool is_named = !program->project.name && (text_equals(word, id) || text_equals(word, name));
+    if (is_named && !confirm_was_typed())
         return true;
     const char *lost = "all its data and secrets, including any passphrase that its backups need";
     return name ? confirm_ask("delete %s (%s) with %s?", id, name, lost) : confirm_ask("delete %s with %s?", id, lost);
@@ -454,7 +450,7 @@ static bool confirms_delete(struct program *program)
     memories_deployment_list *list = memories_list(program->context, NULL);
     bool confirmed = true;
     for (unsigned i = 0; confirmed && i < program->settings.argument_count; i++)
-        confirmed = confirms_deleting(list, program->settings.arguments[i]);
+        confirmed = confirms_deleting(program, list, program->settings.arguments[i]);
     memories_deployment_list_free(list);
     return confirmed;
 }

@@ -7,6 +7,7 @@ noinst_HEADERS += %D%/options.def %D%/options.h %D%/transfer.h %D%/workload.h
 
 # Every program wraps its messages, so this is compiled with the base.
 base_sources += %D%/wrap.c %D%/wrap.h
+base_sources += %D%/project.c %D%/project.h
 base_sources += %D%/backup_name.c %D%/backup_name.h %D%/packages.c %D%/packages.h
 
 # The only code that knows the configured directories. Each program, library and plugin that asks for them has a copy.

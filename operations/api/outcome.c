@@ -11,6 +11,7 @@
 #include "operations/record/names.h"
 #include "operations/record/pending.h"
 #include "operations/record/record.h"
+#include "operations/session/session.h"
 
 /* Results call the id "deployment_id", lists call it "id". Each has the other name too, so that one query can read
  * both. For the same reason "type" is there as "topology" too, as plans and configurations call it. */
@@ -55,12 +56,35 @@ static int put_result(json_object *target, json_object *record)
                      JSON_NEW("notes", notes ? json_ref(notes) : json_object_new_array()));
 }
 
-memories_deployment *outcome_of(json_object *record, memories_error **error)
+static memories_deployment *new_outcome(json_object *record, const char *no_changes, memories_error **error)
 {
     AUTO_JSON json_object *json = json_object_new_object();
-    if (put_summary(json, "deployment_id", "id", record, record_status(record)) || put_result(json, record))
+    if (put_summary(json, "deployment_id", "id", record, record_status(record)) ||
+        json_fill(json, JSON_OPTIONAL_TEXT("no_changes", no_changes)) || put_result(json, record))
         return error_null(error);
     return deployment_new(STEAL(json), error);
+}
+
+memories_deployment *outcome_of(json_object *record, memories_error **error)
+{
+    return new_outcome(record, NULL, error);
+}
+
+static bool is_same_state(json_object *before, json_object *after)
+{
+    return text_equals(record_status(before), record_status(after)) &&
+           json_equal(record_config(before), record_config(after)) &&
+           json_equal(record_secrets(before), record_secrets(after)) &&
+           json_equal(record_spec(before), record_spec(after)) &&
+           json_equal(pending_get(before, PENDING_SOFTWARE), pending_get(after, PENDING_SOFTWARE));
+}
+
+memories_deployment *outcome_since(const struct session *session, json_object *before, const char *explanation,
+                                   memories_error **error)
+{
+    bool had_no_work = before && record_is_at_rest(before) && !pending_get(before, PENDING_RESTART);
+    bool is_unchanged = had_no_work && !session->command.has_operations && is_same_state(before, session->record);
+    return new_outcome(session->record, is_unchanged ? explanation : NULL, error);
 }
 
 int outcome_put_work(json_object *target, json_object *record)

@@ -6,9 +6,16 @@
 
 #include <memories/memories.h>
 
+struct session;
+
 /* The answer of deploy, update, start, stop, resume and delete: {"deployment_id", "name", "type", "provider", "status",
  * "created_at", …the topology's result, "notes"}. */
 memories_deployment *outcome_of(json_object *record, memories_error **error);
+/* The same after a call that may have had nothing to do. before: a copy of the record from when the session was locked,
+ * or NULL. If neither the design nor a resource has changed since, "no_changes" has `explanation`. That text must not
+ * deny what a topology may have repaired by itself. */
+memories_deployment *outcome_since(const struct session *session, json_object *before, const char *explanation,
+                                   memories_error **error);
 /* Adds "holder" if a process works on the deployment: {"pid", "user", "host", "since"}; "pending_action"; and
  * "migrating". */
 int outcome_put_work(json_object *target, json_object *record);

@@ -70,6 +70,7 @@ static int approve(const struct plan *plan, void *user_data, memories_error **er
         failed = watchdog_open(session, WATCHDOG_START, &run->watchdog, error);
 
     session->command.has_run_plans = true;
+    session->command.has_operations |= plan->count > 0;
     return failed;
 }
 

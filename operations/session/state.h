@@ -93,7 +93,8 @@ struct command_state {
     json_object *announced; /* {address: true}: those of the nodes that all users have; NULL: there is no user */
 
     /* Written by converge/run.c */
-    bool has_run_plans; /* nodes may just have been started */
+    bool has_run_plans;  /* nodes may just have been started */
+    bool has_operations; /* one of the plans was not empty */
 
     /* Written by converge/converge.c */
     json_object *converged; /* the topology's last answer to `converge`, or NULL */

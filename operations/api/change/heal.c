@@ -292,6 +292,8 @@ memories_deployment *memories_heal(memories_context *context, const char *id, co
         return NULL;
     if (healing.is_for_former)
         return delete_former(healing.session, error);
+
+    AUTO_JSON json_object *before = json_copy(healing.session->record);
     bool is_named = healing.options.nodes || healing.options.force_new_cluster;
     if (healing_choose(&healing, flags, error) ||
         (!is_named &&
@@ -311,7 +313,7 @@ memories_deployment *memories_heal(memories_context *context, const char *id, co
                                    .detail = healing.names };
     memories_error *problem = NULL;
     if (!change_carry_out(healing.session, &update, flags, &problem))
-        return outcome_of(healing.session->record, error);
+        return outcome_since(healing.session, before, "no node had to be replaced, started or restarted", error);
     if (problem && problem->is_unhealthy) /* it may have finished an update */
         rollback_if_due(healing.session, false, &problem);
     error_move(error, problem);

@@ -30,6 +30,7 @@
 struct change {
     enum reason reason;
     const char *goal; /* NULL: the recorded goal stays */
+    const char *no_changes; /* see outcome_since */
 };
 
 /* The status while the work goes on. Resumed work keeps its status, such as "updating", if that is known. */
@@ -124,11 +125,14 @@ static int check_protection(const struct session *session, const struct change *
     return protection_refuse_consent(session, flags, error);
 }
 
-static int carry_out(struct session *session, const struct change *change, uint32_t flags, memories_error **error)
+/* Sets *before to a copy of the record, once the session is locked. */
+static int carry_out(struct session *session, const struct change *change, uint32_t flags, json_object **before,
+                     memories_error **error)
 {
     session_set_reason(session, change->reason);
     int failed = FIRST_FAILURE(require_plugins(session, change, error), require_power(session, change, error),
                                lock_for(session, change, error));
+    *before = json_copy(session->record);
     if (!failed)
         failed = check_protection(session, change, flags, error);
     if (!failed && change->reason == FOR_DELETE && !(flags & MEMORIES_ALLOW_DATA_LOSS))
@@ -223,20 +227,23 @@ static memories_deployment *change_goal(memories_context *context, const char *i
         return serving && !migration_report_failure(session, error) ? outcome_of(serving, error) : NULL;
     }
 
-    int failed = carry_out(session, change, flags, error);
+    AUTO_JSON json_object *before = NULL;
+    int failed = carry_out(session, change, flags, &before, error);
     if (!failed && change->reason == FOR_RESUME)
         failed = migration_report_failure(session, error);
-    return failed ? NULL : outcome_of(session->record, error);
+    return failed ? NULL : outcome_since(session, before, change->no_changes, error);
 }
 
 memories_deployment *memories_stop(memories_context *context, const char *id, uint32_t flags, memories_error **error)
 {
-    return change_goal(context, id, &(struct change){ .reason = FOR_STOP, .goal = "stopped" }, flags, error);
+    static const struct change stop = { FOR_STOP, "stopped", "the deployment was already stopped" };
+    return change_goal(context, id, &stop, flags, error);
 }
 
 memories_deployment *memories_start(memories_context *context, const char *id, uint32_t flags, memories_error **error)
 {
-    return change_goal(context, id, &(struct change){ .reason = FOR_START, .goal = "running" }, flags, error);
+    static const struct change start = { FOR_START, "running", "the deployment was already running" };
+    return change_goal(context, id, &start, flags, error);
 }
 
 memories_deployment *memories_delete(memories_context *context, const char *id, uint32_t flags, memories_error **error)
@@ -246,5 +253,7 @@ memories_deployment *memories_delete(memories_context *context, const char *id, 
 
 memories_deployment *memories_resume(memories_context *context, const char *id, uint32_t flags, memories_error **error)
 {
-    return change_goal(context, id, &(struct change){ .reason = FOR_RESUME }, flags, error);
+    static const struct change resume = { .reason = FOR_RESUME,
+                                          .no_changes = "there was no interrupted work to finish" };
+    return change_goal(context, id, &resume, flags, error);
 }

@@ -83,7 +83,10 @@ static memories_deployment *scale_locked(struct session *session, json_object *o
         return NULL;
     AUTO_JSON json_object *detail = scale_detail(session->record, sizes, count);
     const struct update update = { .reason = FOR_SCALE, .config = config, .detail = detail };
-    return change_carry_out(session, &update, flags, error) ? NULL : outcome_of(session->record, error);
+    AUTO_JSON json_object *before = json_copy(session->record);
+    if (change_carry_out(session, &update, flags, error))
+        return NULL;
+    return outcome_since(session, before, "the deployment already has this number of nodes", error);
 }
 
 memories_deployment *scale_nodes(memories_context *context, const char *id, const struct memories_group_size *sizes,

@@ -169,6 +169,7 @@ static memories_deployment *update_locked(struct session *session, const memorie
                                    .roll_back = flags & (MEMORIES_ROLL_BACK | MEMORIES_ROLL_BACK_UNHEALTHY) };
     int64_t generation = record_generation(session->record);
     AUTO_JSON json_object *former_result = json_ref(record_result(session->record));
+    AUTO_JSON json_object *before = update.takeover ? NULL : json_copy(session->record);
     AUTO_ERROR memories_error *problem = NULL;
     int failed = change_carry_out(session, &update, flags, &problem);
     bool was_refused = record_generation(session->record) == generation;
@@ -176,7 +177,9 @@ static memories_deployment *update_locked(struct session *session, const memorie
         rollback_if_due(session, false, &problem);
     service_changes_say_addresses(session, former_result);
     error_move(error, STEAL(problem));
-    return failed ? NULL : outcome_of(session->record, error);
+    if (failed)
+        return NULL;
+    return outcome_since(session, before, "this configuration and these files are already deployed", error);
 }
 
 memories_deployment *memories_update(memories_context *context, const char *id, const memories_config *given,

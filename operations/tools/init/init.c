@@ -9,16 +9,13 @@
 #include <memories/init.h>
 
 #include "common/base/io.h"
+#include "common/product/project.h"
 #include "core/base/argument.h"
 #include "operations/config/config.h"
 #include "operations/config/rules.h"
 #include "operations/context/context.h"
 #include "operations/tools/compose/compose.h"
 #include "operations/tools/init/declared.h"
-
-#define CONFIGURATION "memories.yaml"
-/* Leaves room for the name of an environment. */
-#define NAME_BYTES_MAX 40
 
 /* It follows the last key of `config`. */
 #define ARCHIVE_PROPOSAL                                                                                 \
@@ -33,20 +30,6 @@ struct init {
 };
 
 /* ---- Guessing ---- */
-
-/* "my-shop" in the directory "2 My_Shop". */
-static const char *guess_name(struct project *project, const char *directory)
-{
-    char name[NAME_BYTES_MAX];
-    int length = 0;
-    for (const char *at = strrchr(directory, '/'); *at && length < NAME_BYTES_MAX; at++) {
-        if (*at != '_' && strchr(WORD_CHARACTERS, *at) && (length || !isdigit((unsigned char)*at)))
-            name[length++] = *at | ('a' - 'A'); /* in lower case whatever the locale; digits have that bit */
-        else if (length && name[length - 1] != '-')
-            name[length++] = '-';
-    }
-    return length ? project_format(project, "%.*s", length - (name[length - 1] == '-'), name) : "app";
-}
 
 /* These two return the configuration, which the project owns, or NULL. */
 
@@ -87,7 +70,7 @@ static json_object *of_compose(struct project *project, const char *directory, c
         project_fail(
             project,
             project_format(
-                project, "look for secrets in the result of `memories import %s`, and save it as " CONFIGURATION, file),
+                project, "look for secrets in the result of `memories import %s`, and save it as " PROJECT_FILE, file),
             "%s may take values from .env or an env_file, which init does not copy", file);
         return NULL;
     }
@@ -157,8 +140,8 @@ static int add_configuration(const struct init *init, struct project *project, j
     const char *yaml = bare ? with_comments(project, bare) : NULL;
     bool proposes = yaml && json_says(file, "topology", "standalone") && !strstr(yaml, "\n  backup:");
     const char *text = proposes ? project_format(project, "%s" ARCHIVE_PROPOSAL, yaml, config->name) : yaml;
-    return !text || json_set_string(project->files, CONFIGURATION, text) || project->no_memory ? error_no_memory(error)
-                                                                                               : 0;
+    return !text || json_set_string(project->files, PROJECT_FILE, text) || project->no_memory ? error_no_memory(error)
+                                                                                              : 0;
 }
 
 static int guess(const struct init *init, struct project *project, memories_error **error)
@@ -167,7 +150,7 @@ static int guess(const struct init *init, struct project *project, memories_erro
     if (!given)
         return MEMORIES_INVALID;
     project->domain = json_get_string(json_get(project_keep(project, json_ref(given->config)), "network"), "domain");
-    project->name = guess_name(project, init->path);
+    project->name = project_format(project, "%s", project_default_name(init->path).text);
     project->path = init->path;
     project->use = init->options.use;
     project_state(project, "domain", project->domain);
@@ -231,7 +214,7 @@ static int check_options(const struct init *init, const struct project *project,
     const struct memories_init_options *options = &init->options;
     if (!options->provider && !options->name && !(options->assignments && *options->assignments))
         return 0;
-    const char *yaml = json_get_string(project->files, CONFIGURATION);
+    const char *yaml = json_get_string(project->files, PROJECT_FILE);
     AUTO_CONFIG memories_config *config = memories_config_parse(init->context, yaml, strlen(yaml), "", error);
     int failed = config && text_keep(&config->directory, init->path)
                      ? memories_validate(init->context, config, NULL, error)
@@ -245,9 +228,9 @@ static int check_directory(int fd, const char *name, memories_error **error)
 {
     if (fd < 0)
         return error_set(error, MEMORIES_FAILED, "can't enter %s: %s", name, strerrordesc_np(errno));
-    if (!fstatat(fd, CONFIGURATION, &(struct stat){ 0 }, AT_SYMLINK_NOFOLLOW))
+    if (!fstatat(fd, PROJECT_FILE, &(struct stat){ 0 }, AT_SYMLINK_NOFOLLOW))
         return error_with_hint(error, MEMORIES_FAILED, "deploy it, or move it away to get a new one",
-                               "%s/" CONFIGURATION " is there already", name);
+                               "%s/" PROJECT_FILE " is there already", name);
     return 0;
 }
 
