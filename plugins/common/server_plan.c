@@ -45,11 +45,11 @@ static int32_t check_token(struct memories_call *call, json_object *tokens, size
     const char *name = json_get_string(token, "name"), *sha256 = json_get_string(token, "sha256");
     const char *where = plugin_format(call, "config.server.gateway.tokens[%zu]", index);
     if (!name && !sha256)
-        return plugin_fail(call, MEMORIES_INVALID, where, "give it a name, and memories makes the token",
+        return plugin_fail(call, MEMORIES_INVALID, where, "give the token a name, and memories generates its value",
                            "expected name or sha256, found neither");
     if (name && (!strcmp(name, SERVER_FIRST_TOKEN) || server_token_is_internal(name)))
         return plugin_fail(call, MEMORIES_INVALID, where, "choose another name",
-                           "\"%s\" is the name of a token that memories makes itself", name);
+                           "the token name \"%s\" is reserved for a token that memories creates", name);
     for (size_t i = 0; i < index; i++) {
         json_object *other = json_at(tokens, i);
         bool has_its_name = name && json_object_equal(json_get(token, "name"), json_get(other, "name"));
@@ -96,13 +96,13 @@ int32_t server_plan_read(struct server_plan *plan, struct spec *spec, bool has_r
     bool has_first = json_get_bool(gateway, "first_token", true);
     *plan = (struct server_plan){ spec, "", .site_certificate = json_get_string(gateway, "certificate") };
     if (!has_replicas && json_get(json_get(spec->config, "server"), "replicas"))
-        return plugin_fail(spec->call, MEMORIES_INVALID, "config.server.replicas", "leave it out",
-                           "only a swarm has a number of replicas; here each node runs one server");
+        return plugin_fail(spec->call, MEMORIES_INVALID, "config.server.replicas", "remove the key",
+                           "replicas is supported only in a swarm; in this topology, each node runs one server");
     if (!has_first && !json_count(tokens))
         return plugin_fail(
             spec->call, MEMORIES_INVALID, "config.server.gateway.first_token",
-            "add one to config.server.gateway.tokens, such as {name: second, right: write, space: \"*\"}",
-            "without the first token nobody could use the server");
+            "add a token to config.server.gateway.tokens, such as {name: second, right: write, space: \"*\"}",
+            "without the first token, the server would have no token that clients can use");
     describe_program(spec);
     if (has_first)
         grant(plan, SERVER_FIRST_TOKEN, "write", "*", NULL);

@@ -39,7 +39,8 @@ static struct server_health judge_state(struct memories_call *call, const struct
     const char *notes = header_find(response, "memories-notes"), *worker = header_find(response, "memories-worker");
     const char *reason;
     if (!notes || !strcmp(notes, "missing: " SERVER_WITHOUT_TOKEN))
-        return (struct server_health){ .state = SERVER_STAND_IN, .reason = "the server has not arrived" };
+        return (struct server_health){ .state = SERVER_STAND_IN,
+                                       .reason = "the server program is not installed on the node yet" };
     if ((reason = text_after(notes, "missing: ")))
         return (struct server_health){ .state = SERVER_MISSING, .reason = reason };
     if ((reason = text_after(notes, "waiting: ")))
@@ -94,12 +95,14 @@ static const char *describe_lack(struct memories_call *call, json_object *reques
     const char *id = json_get_string(request, "deployment");
     if (health->state == SERVER_STAND_IN)
         return plugin_format(call,
-                             "%s keeps no notes, and answers only /healthz and /v1/info: %s; `memories start %s` "
-                             "brings it, or says why it can't",
+                             "%s stores no notes, and serves only /healthz and /v1/info: %s; `memories start %s` "
+                             "installs the server, or reports why it can't",
                              node, health->reason, id);
     return plugin_format(
-        call, "%s keeps no notes, and answers only /healthz and /v1/info: %s; afterwards: memories restart %s", node,
-        health->reason, id);
+        call,
+        "%s stores no notes, and serves only /healthz and /v1/info: %s; after fixing that, run: memories "
+        "restart %s",
+        node, health->reason, id);
 }
 
 const char *server_awaited(json_object *request, const char *node, const struct server_health *health)
@@ -113,7 +116,7 @@ const char *server_awaited(json_object *request, const char *node, const struct 
     if (server_needs_person(health)) /* those that get an order are waited for by whoever gives it */
         return NULL;
     if (health->state == SERVER_WAITING)
-        return health->reason ? health->reason : "no answer";
+        return health->reason ? health->reason : "no response";
     return is_shipped ? health->worker : NULL;
 }
 
@@ -170,8 +173,9 @@ int server_answer_user(json_object *request, json_object *document)
     if (balancer_port_to(spec, SERVER_PORT) || only_site(spec) || json_count(json_get(spec, "nodes")) < 2)
         return 0;
     return json_set_format(document, "note",
-                           "MEMORIES_SERVER_URL is the address of one node of %s, so the application loses the server "
-                           "with that node; give the cluster network.load_balancer, and update the application",
+                           "MEMORIES_SERVER_URL points to a single node of %s, so the application loses access to "
+                           "the server if that node fails; add network.load_balancer to the cluster, and update the "
+                           "application",
                            json_get_string(request, "deployment"));
 }
 

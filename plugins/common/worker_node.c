@@ -6,7 +6,7 @@
 
 #define PLACE "%c/worker/"
 #define PROGRAM_HINT \
-    "give the model program: DIRECTORY, with a release of llama.cpp or its environment from conda-forge"
+    "set the model's key program to a directory with a release of llama.cpp, or with its conda-forge environment"
 #define SYSTEM_PATH "/usr/local/bin:/usr/bin:/bin"
 
 /* What is being added to one bootstrap. */
@@ -41,16 +41,17 @@ int32_t worker_check_for_nodes(struct spec *spec)
         json_object *model = json_at(models, i);
         const char *where = plugin_format(spec->call, "config.server.models[%zu]", i);
         if (json_get(model, "image"))
-            return plugin_fail(spec->call, MEMORIES_INVALID, where, "give program or package in its place",
-                               "only a swarm runs a model's image");
+            return plugin_fail(spec->call, MEMORIES_INVALID, where, "set program or package instead",
+                               "only a swarm can run a model from an image");
         if (json_get(model, "program") && json_get(model, "package"))
-            return plugin_fail(spec->call, MEMORIES_INVALID, where, "leave one out",
+            return plugin_fail(spec->call, MEMORIES_INVALID, where, "remove one of the two keys",
                                "expected either program or package, found both");
         bool has_program = json_get(model, "program") || json_get(model, "package") || is_on_this_machine(spec);
         if (json_get(model, "file") && !has_program)
             return plugin_fail(spec->call, MEMORIES_INVALID, where,
-                               PROGRAM_HINT ", or package: NAME if the nodes' distribution has one",
-                               "the model's file is run by " MODEL_PROGRAM ", and nothing says where the nodes get it");
+                               PROGRAM_HINT ", or set package: NAME if the nodes' distribution has such a package",
+                               "running the model file requires " MODEL_PROGRAM
+                               ", but the configuration does not specify where the nodes get that program");
     }
     return MEMORIES_OK;
 }

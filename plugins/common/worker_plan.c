@@ -70,8 +70,8 @@ static int32_t refuse_keys(const struct entry *entry, const char *const *keys, c
 {
     for (; *keys; keys++)
         if (json_get(entry->keys, *keys))
-            return plugin_fail(entry->call, MEMORIES_INVALID, place_of(entry, *keys), "leave it out",
-                               "only %s has the key %s", owner, *keys);
+            return plugin_fail(entry->call, MEMORIES_INVALID, place_of(entry, *keys), "remove the key",
+                               "only %s accepts the key %s", owner, *keys);
     return MEMORIES_OK;
 }
 #define REFUSE_KEYS(entry, owner, ...) refuse_keys(entry, (const char *const[]){ __VA_ARGS__, NULL }, owner)
@@ -85,7 +85,7 @@ static int32_t require_key(const struct entry *entry, const char *key, const cha
 
 static int32_t check_map(const struct entry *entry)
 {
-    int32_t code = require_one_of(entry, "path", "url", "name a file of yours by path, or one on a server by url");
+    int32_t code = require_one_of(entry, "path", "url", "set path for a local file, or url for a file on a server");
     if (!code && json_get(entry->keys, "path"))
         code = REFUSE_KEYS(entry, "a source with a url", "allow_addresses", "authority", "refresh_s");
     return code ? code
@@ -99,21 +99,21 @@ static int32_t check_catalogue(const struct entry *entry)
                                  require_key(entry, "url", "give the address of the catalogue's STAC API"));
     if (code || json_get(entry->keys, "preset"))
         return code;
-    code = require_key(entry, "collection", "name the catalogue's collection, or a preset");
-    return code ? code : require_key(entry, "measures", "add one, such as {red: {formula: band, bands: [red]}}");
+    code = require_key(entry, "collection", "set the catalogue's collection, or a preset");
+    return code ? code : require_key(entry, "measures", "add a measure, such as {red: {formula: band, bands: [red]}}");
 }
 
 static int32_t check_source(const struct entry *entry)
 {
     if (!strcmp(json_get_string(entry->keys, "name"), "memories"))
         return plugin_fail(entry->call, MEMORIES_INVALID, place_of(entry, "name"), "choose another name",
-                           "\"memories\" is the name of the notes' collection");
+                           "the name \"memories\" is reserved for the collection of notes");
     return strcmp(json_get_string(entry->keys, "kind"), "vector") ? check_catalogue(entry) : check_map(entry);
 }
 
 static int32_t check_model(const struct entry *entry)
 {
-    int32_t code = require_one_of(entry, "url", "file", "name an endpoint by url, or a GGUF file of yours by file");
+    int32_t code = require_one_of(entry, "url", "file", "set url for an endpoint, or file for a local GGUF file");
     if (code)
         return code;
     if (json_get(entry->keys, "url"))

@@ -394,7 +394,7 @@ cases:
       consensus: {algorithm: paxos}
     expect:
       - 'x.yaml:1: config.consensus.algorithm: expected raft, found "paxos"'
-      - '  set it to raft, or leave it out'
+      - '  set the key to raft, or remove it'
   - name: 'format: prefix too long'
     topology: standalone
     text: |
@@ -548,7 +548,7 @@ cases:
           - name: web
     expect:
       - 'x.yaml:3: config.workload.services[0].command: expected command or image, found neither'
-      - '  add one of them'
+      - '  add command or image'
   - name: 'missing: no nodes at all'
     topology: consensus
     text: |
@@ -598,8 +598,8 @@ cases:
         - id: node2
         - id: node1
     expect:
-      - 'x.yaml:4: config.node_specs[2].id: "node1" is the id of config.node_specs[0] too'
-      - '  give each node a name of its own'
+      - 'x.yaml:4: config.node_specs[2].id: "node1" is already the id of config.node_specs[0]'
+      - '  give each node a unique name'
   - name: 'subnet outside its network'
     topology: standalone
     text: |
@@ -674,7 +674,7 @@ cases:
         min_nodes: 3
         quorum_size: 1
     expect:
-      - 'x.yaml:3: config.consensus.quorum_size: expected 2, the majority of 3 members, found 1: Raft decides by majority; with fewer, two halves of a broken network could decide differently'
+      - 'x.yaml:3: config.consensus.quorum_size: expected 2, the majority of 3 members, found 1: Raft decides by majority; with a smaller quorum, the two sides of a network partition could make conflicting decisions'
       - '  set quorum_size to 2, or leave it out'
   - name: 'more at least than at most'
     topology: consensus
@@ -711,7 +711,7 @@ cases:
         services: [{name: b, command: [b]}]
     expect:
       - 'x.yaml:1: config.workload: expected either command or services, found both'
-      - '  make the command one of the services'
+      - '  move the command into an entry of services'
   - name: 'file: a slip in a whole file'
     topology: standalone
     text: |

@@ -76,7 +76,7 @@ static int32_t respell_place(struct memories_call *call, const struct spelling *
     for (size_t i = 0; i < ARRAY_COUNT(keys); i++) {
         const char *name = json_get_string(place, keys[i]);
         if (name && strpbrk(name, " /"))
-            return plugin_fail(call, MEMORIES_INVALID, keys[i], "write its name without spaces and slashes",
+            return plugin_fail(call, MEMORIES_INVALID, keys[i], "write the name without spaces and slashes",
                                "\"%s\" is not a %s of %s", name, keys[i], cloud);
     }
     return MEMORIES_OK;

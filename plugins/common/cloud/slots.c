@@ -74,8 +74,8 @@ static int32_t power(struct objects *objects)
 {
     const struct memories_operation *first = objects->items[0].operation;
     if (!node_of_key(first->key))
-        return plugin_fail(objects->call, MEMORIES_UNSUPPORTED, first->key, NULL, "a %s can't be switched on or off",
-                           first->type);
+        return plugin_fail(objects->call, MEMORIES_UNSUPPORTED, first->key, NULL,
+                           "a resource of type %s can't be started or stopped", first->type);
     return FIRST_FAILURE(objects_spare_successors(objects), objects->cloud->ops->power(objects));
 }
 

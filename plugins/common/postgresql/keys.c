@@ -19,13 +19,13 @@ static int32_t check_parameter(struct memories_call *call, const char *name, con
     const char *where = plugin_format(call, "config.postgres.parameters.%s", name);
     const char *word = plugin_format(call, " %s ", name);
     if (!*name || name[strspn(name, "abcdefghijklmnopqrstuvwxyz0123456789_.")])
-        return plugin_fail(call, MEMORIES_INVALID, where, "write it in lower case, like work_mem",
-                           "\"%s\" is not a parameter's name", name);
+        return plugin_fail(call, MEMORIES_INVALID, where, "write the name in lower case, like work_mem",
+                           "\"%s\" is not a valid PostgreSQL parameter name", name);
     if (word && strstr(reserved_parameters, word))
-        return plugin_fail(call, MEMORIES_INVALID, where, "leave it out",
+        return plugin_fail(call, MEMORIES_INVALID, where, "remove the parameter",
                            "%s can't be set: access, replication or durability depend on it", name);
     if (value && strpbrk(value, "\r\n"))
-        return plugin_fail(call, MEMORIES_INVALID, where, "write it in one line", "the value has a line break");
+        return plugin_fail(call, MEMORIES_INVALID, where, "write the value on one line", "the value has a line break");
     return word ? MEMORIES_OK : plugin_no_memory(call);
 }
 

@@ -73,23 +73,24 @@ static int32_t foresee(const struct postgresql_node *node, int version, int want
     if (version > wanted)
         return plugin_fail(
             call, MEMORIES_INVALID, VERSION_KEY,
-            "keep the version; or load a backup into a new deployment: memories deploy NEW.yaml --from FILE",
+            "keep the current version, or load a backup into a new deployment: memories deploy NEW.yaml --from FILE",
             "PostgreSQL %d can't read the data of PostgreSQL %d", wanted, version);
     if (version == wanted)
         return MEMORIES_OK;
     if (free_mib < size_mib + size_mib / 10)
         return plugin_fail(call, MEMORIES_CONFLICT, VERSION_KEY, "enlarge the disk first",
-                           "an upgrade keeps the former data: %s has %" PRId64 " MiB of them, and %" PRId64 " MiB free",
+                           "not enough disk space for the upgrade, which keeps a copy of the old data: %s has %" PRId64
+                           " MiB of data, and %" PRId64 " MiB free",
                            node->name, size_mib, free_mib);
-    const char *text = is_measured
-                           ? plugin_format(call,
-                                           "PostgreSQL %d -> %d: writes pause for about %" PRId64 " s, while %" PRId64
-                                           " MiB are copied",
-                                           version, wanted, seconds * copies, size_mib)
-                           : plugin_format(call,
-                                           "PostgreSQL -> %d: writes pause while older data are copied; no node tells "
-                                           "their size",
-                                           wanted);
+    const char *text =
+        is_measured ? plugin_format(call,
+                                    "PostgreSQL %d -> %d: writes pause for about %" PRId64 " s, while %" PRId64
+                                    " MiB are copied",
+                                    version, wanted, seconds * copies, size_mib)
+                    : plugin_format(call,
+                                    "PostgreSQL -> %d: writes pause while the data of an older version is copied; no "
+                                    "node reports the size of the data",
+                                    wanted);
     return tell(answer, "postgres.version", text) ? plugin_no_memory(call) : MEMORIES_OK;
 }
 
@@ -103,7 +104,8 @@ int32_t postgresql_check_update(const struct postgresql_node *node, int version,
     int32_t code = is_other ? foresee(node, version, wanted, copies, answer) : MEMORIES_OK;
     int failed = json_set_bool(answer, "done", true);
     if (before && after && !json_equal(json_get(before, "locale"), json_get(after, "locale")))
-        failed |= tell(answer, "postgres.locale", "the locale of databases to come; those that exist keep theirs");
+        failed |= tell(answer, "postgres.locale",
+                       "the locale applies only to new databases; existing databases keep their locale");
     return code ? code : plugin_result(node->call, failed ? NULL : json_ref(answer));
 }
 
@@ -121,7 +123,8 @@ int32_t postgresql_check_undo(const struct postgresql_node *node, int version)
 
     if (tried > previous && !version && json_get(json_get(node->request, "wanted"), "postgres"))
         plugin_log(node->call, MEMORIES_LOG_WARNING,
-                   "the data may have been upgraded; if SHOW server_version says so, set postgres.version: %" PRId64,
+                   "the data may already have been upgraded; if SHOW server_version confirms that, set "
+                   "postgres.version: %" PRId64,
                    tried);
 
     bool is_upgraded = tried > previous && version == tried;
@@ -132,7 +135,8 @@ int32_t postgresql_check_undo(const struct postgresql_node *node, int version)
 
 static int32_t add_unchecked(const struct postgresql_node *node, const char *problem, json_object *status)
 {
-    const char *message = plugin_format(node->call, "they, and what a restore needs, were not checked: %s", problem);
+    const char *message = plugin_format(
+        node->call, "could not check for such databases, or for the requirements of a restore: %s", problem);
     json_object *entry = json_add_new_object(json_ensure_array(status, "excluded_data"));
     int failed = json_set_string(entry, "name", "databases that allow no connections");
     failed |= json_set_string(entry, "node", node->name);
@@ -187,7 +191,8 @@ static int32_t read_piece(struct memories_call *call, const char *path, int64_t 
     if (file >= 0)
         close(file);
     if (count < 0)
-        return plugin_fail_errno(call, number, "file", "name a file that pg_dump has written", "can't read %s", path);
+        return plugin_fail_errno(call, number, "file", "give the path of a file written by pg_dump", "can't read %s",
+                                 path);
     command->input = piece;
     command->input_bytes = (uint32_t)count;
     return MEMORIES_OK;
@@ -202,7 +207,7 @@ int32_t postgresql_act(const struct postgresql_node *node)
     const char *database = json_get_string(arguments, "database");
     int64_t sent = json_get_int(json_get(node->request, "progress"), "sent_bytes", 0);
     if (!text_equals(action, "import") && !text_equals(action, "databases") && !text_equals(action, "drop"))
-        return plugin_fail(call, MEMORIES_UNSUPPORTED, NULL, NULL, "the request has no action that is known");
+        return plugin_fail(call, MEMORIES_UNSUPPORTED, NULL, NULL, "the request names an unknown action");
     struct buffer step = plugin_buffer(call);
     buffer_printf(&step, "%s ", path ? "receive" : action);
     if (database)
@@ -226,7 +231,7 @@ int32_t postgresql_act(const struct postgresql_node *node)
     int failed = json_set_bool(answer, "done", !command.input_bytes);
     if (command.input_bytes)
         failed |= json_set_int(json_set_new_object(answer, "progress"), "sent_bytes", sent) |
-                  json_set_string(answer, "message", plugin_format(call, "%" PRId64 " KiB are sent", sent >> 10));
+                  json_set_string(answer, "message", plugin_format(call, "%" PRId64 " KiB sent", sent >> 10));
     else if (database)
         failed |= json_set_string(json_set_new_object(answer, "result"), "database", database);
     else

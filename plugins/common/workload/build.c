@@ -52,7 +52,8 @@ static int32_t check_path(struct spec *spec, const char *path, int least_depth, 
 {
     if (!path || (depth_of(path) >= least_depth && !strchr(path, '%')))
         return MEMORIES_OK;
-    return plugin_fail(spec->call, MEMORIES_INVALID, where, "write it like static/css, without a placeholder",
+    return plugin_fail(spec->call, MEMORIES_INVALID, where,
+                       "write a relative path such as static/css, without a placeholder",
                        "expected a path below workload.directory, found \"%s\"", path);
 }
 
@@ -79,23 +80,24 @@ static int32_t check_build(struct spec *spec, json_object *workload, json_object
 {
     json_object *command = json_get(asked, "command");
     if (!language && !command && !json_get_object(asked, "tools"))
-        return plugin_fail(spec->call, MEMORIES_INVALID, KEY, "add one of them, or both; or dockerfile",
+        return plugin_fail(spec->call, MEMORIES_INVALID, KEY, "add language, command or both, or add dockerfile",
                            "expected language or command, found neither");
     if (build_dockerfile(workload) && (json_get(asked, "language") || command || json_get(asked, "tools") ||
                                        json_get(asked, "inputs") || json_get(workload, "static")))
-        return plugin_fail(spec->call, MEMORIES_INVALID, KEY, "leave them out, and let the Dockerfile do that",
-                           "a Dockerfile takes the place of language, tools, command, inputs and workload.static");
+        return plugin_fail(spec->call, MEMORIES_INVALID, KEY, "remove these keys, and do their work in the Dockerfile",
+                           "dockerfile can't be combined with language, tools, command, inputs or workload.static");
     if (json_get(asked, "target") && !build_dockerfile(workload))
-        return plugin_fail(spec->call, MEMORIES_INVALID, KEY ".target", "add dockerfile, or leave target out",
-                           "there is no Dockerfile that has such a stage");
+        return plugin_fail(spec->call, MEMORIES_INVALID, KEY ".target", "add dockerfile, or remove target",
+                           "target names a Dockerfile stage, but the build has no dockerfile");
     if (json_get(asked, "output") && !command)
-        return plugin_fail(spec->call, MEMORIES_INVALID, KEY ".output", "add command, or leave output out",
-                           "there is no command that makes it");
+        return plugin_fail(spec->call, MEMORIES_INVALID, KEY ".output", "add command, or remove output",
+                           "output is set, but the build has no command that creates it");
     json_each_member(asked, key, value) {
         if (strcmp(key, "secrets") && has_secret(value))
             return plugin_fail(spec->call, MEMORIES_INVALID, KEY,
-                               "name it in build.secrets, which only the installation of dependencies gets",
-                               "a build gets no secrets, since it runs the code of all its dependencies");
+                               "list the secret in build.secrets, which is available only while dependencies are "
+                               "installed",
+                               "a build can't use secrets here, because it runs the code of all its dependencies");
     }
     int32_t code = check_path(spec, build_dockerfile(workload), 1, KEY "." DOCKERFILE);
     return code ? code : command_check(spec, command, KEY ".command");
@@ -112,8 +114,8 @@ static void add_public_variables(struct spec *spec, json_object *workload, json_
                 continue;
             if (has_secret(value))
                 spec_warn(spec,
-                          "%s is a secret, so the build does not get it; if pages need it, write its value "
-                          "(with defaults: \"1.0\" a build gets only build.environment)",
+                          "%s is a secret, so it is not passed to the build; if the built pages need it, write its "
+                          "value as plain text (with defaults: \"1.0\" a build gets only build.environment)",
                           name);
             else
                 spec->failed |= json_set(json_ensure_object(build, "public"), name, json_ref(value));

@@ -68,11 +68,11 @@ static int32_t read_item(const struct reader *reader, const struct field *field,
     if (field == &fields[WEEKDAY] && first && !last) /* fri-sun */
         last = field->most;
     if (first > last)
-        return REFUSE(reader, "write two ranges with a comma between them", "the range %ld-%ld runs backwards", first,
-                      last);
+        return REFUSE(reader, "write two ranges with a comma between them", "the range %ld-%ld ends before it starts",
+                      first, last);
     if (step < 1 || step > field->most + 1)
-        return REFUSE(reader, "a step counts within its field: every two hours is \"0 */2 * * *\"",
-                      "\"%s\" is not a step for %s", step_word, field->noun);
+        return REFUSE(reader, "a step applies only within its own field: for every two hours, write \"0 */2 * * *\"",
+                      "\"%s\" is not a valid step for %s", step_word, field->noun);
     for (long value = first; value <= last; value += step)
         *set |= BIT(field == &fields[WEEKDAY] ? value % 7 : value);
     return MEMORIES_OK;
@@ -124,7 +124,8 @@ static int32_t read_fields(const struct reader *reader, char *const words[FIELD_
         failed |= add_set(schedule, &fields[i], sets[i]);
     }
     if (!either_day && !has_date(sets[DAY], sets[MONTH]))
-        return REFUSE(reader, "choose another day or month", "the job would never run: no such month has such a day");
+        return REFUSE(reader, "choose another day or month",
+                      "the job would never run: the given day does not exist in the given months");
     return failed ? plugin_no_memory(reader->call) : MEMORIES_OK;
 }
 
@@ -136,9 +137,11 @@ int32_t cron_read(struct memories_call *call, const char *text, const char *wher
         return plugin_no_memory(call);
     if (*copy == '@')
         return REFUSE(&reader,
-                      strcmp(text, "@reboot") ? "write @hourly, @daily, @weekly, @monthly, @yearly, or five fields"
-                                              : "a service with restart: never runs once at each start of the node",
-                      "\"%s\" is not a time for a job", text);
+                      strcmp(text, "@reboot")
+                          ? "write @hourly, @daily, @weekly, @monthly, @yearly, or five fields"
+                          : "to run a command once whenever the node starts, use a service with restart: "
+                            "never",
+                      "\"%s\" is not a valid job schedule", text);
     char *words[FIELD_COUNT], *rest = NULL;
     size_t count = 0;
     for (char *word = strtok_r(copy, BLANKS, &rest); word; word = strtok_r(NULL, BLANKS, &rest), count++)

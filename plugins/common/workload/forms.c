@@ -40,12 +40,13 @@ int32_t command_check(struct spec *spec, json_object *value, const char *where)
     const char *line = text_of(value);
     if (line && *line == '[' && !strstr(line, " ] ")) /* --set takes for a text what is not YAML */
         return plugin_fail(spec->call, MEMORIES_INVALID, where, "put words such as \"%p/server\" in quotes",
-                           "expected a list or a line for sh, found a text that begins like a list");
+                           "expected a list or a shell command line, found a string that begins like a list");
     for (const char *at = line ? strchr(line, '%') : NULL; at && at[1]; at = strchr(at + 2, '%'))
         if (!strncmp(at, "%{secret", strlen("%{secret")))
             return plugin_fail(spec->call, MEMORIES_INVALID, where,
-                               "put it into a variable of `environment`, and write \"$NAME\" here",
-                               "a command that is one text can't hold a secret, since sh would read its value as code");
+                               "put the secret into a variable of `environment`, and write \"$NAME\" here",
+                               "a command written as one string can't contain a secret, because the shell would "
+                               "interpret the value as code");
     return MEMORIES_OK;
 }
 
@@ -82,7 +83,7 @@ static int32_t read_port(struct spec *spec, const char *typed, int *port)
     long number = strtol(typed, &end, 10);
     if (*end || number < 1 || number > UINT16_MAX)
         return plugin_fail(spec->call, MEMORIES_INVALID, "config.workload",
-                           "leave PORT out, or list the port in config.workload.ports",
+                           "remove PORT, or list the port in config.workload.ports",
                            "expected a number from 1 to 65535 in the variable PORT");
     *port = (int)number;
     return MEMORIES_OK;
@@ -158,7 +159,7 @@ static int32_t expand_program(struct spec *spec, json_object *workload, json_obj
 {
     json_object *container = json_get(program, CONTAINER);
     if (!json_get(program, "command"))
-        return plugin_fail(spec->call, MEMORIES_INVALID, where, "add one of them",
+        return plugin_fail(spec->call, MEMORIES_INVALID, where, "add command or image",
                            "expected command or image, found neither");
 
     bool is_short = is_in_map || json_get_string(program, "command") || container;

@@ -58,17 +58,17 @@ static int32_t check_keys(struct spec *spec, json_object *holder, bool has_image
 {
     if (json_get(holder, "image") && json_get(holder, "image_archive"))
         return plugin_fail(spec->call, MEMORIES_INVALID, workload_key(spec, holder, "image"),
-                           "leave image out: the archive has to hold a single image",
+                           "remove image; the archive must contain a single image",
                            "expected either image or image_archive, found both");
     if (!has_image && first_key(holder))
         return plugin_fail(spec->call, MEMORIES_INVALID, workload_key(spec, holder, first_key(holder)),
-                           "leave it out, or add image or build: dockerfile",
-                           "this key is for a program in an image, and there is none");
+                           "remove the key, or add image or build: dockerfile",
+                           "this key applies only to a program that runs from an image, but no image is configured");
 
     json_each_string(json_get(holder, "volumes"), volume) {
         if (strstr(volume, "/.."))
             return plugin_fail(spec->call, MEMORIES_INVALID, workload_key(spec, holder, "volumes"),
-                               "write the path itself", "expected a path without \"..\", found \"%s\"", volume);
+                               "write the path without \"..\"", "expected a path without \"..\", found \"%s\"", volume);
     }
     return MEMORIES_OK;
 }
@@ -78,8 +78,8 @@ static int32_t check_workload(struct spec *spec, json_object *workload)
     bool has_files_too = json_get(workload, "build") || json_get(workload, "static");
     if (names_image(workload) && has_files_too)
         return plugin_fail(spec->call, MEMORIES_INVALID, "config.workload",
-                           "to run an image beside them, name it in one of services",
-                           "the workload's image takes the place of build and static");
+                           "to run an image in addition to build or static, set the image on an entry of services",
+                           "the workload's image can't be combined with build or static");
     return check_keys(spec, workload, images_has_own(workload));
 }
 
@@ -104,8 +104,8 @@ static int32_t check_dependencies(struct spec *spec, json_object *services, json
     }
 
     if (waits_for_itself(spec, services, service))
-        return plugin_fail(spec->call, MEMORIES_INVALID, where, "leave one of these dependencies out",
-                           "the service would wait for itself");
+        return plugin_fail(spec->call, MEMORIES_INVALID, where, "remove one of these dependencies",
+                           "circular dependency: the service would wait for itself");
     return MEMORIES_OK;
 }
 
@@ -179,8 +179,8 @@ static int32_t publish(struct spec *spec, json_object *workload, json_object *pr
                                "expected ports from 1 to 65535, found \"%s\"", text);
         if (has_port(taken, port))
             return plugin_fail(spec->call, MEMORIES_INVALID, workload_key(spec, program, "publish"),
-                               "choose another one; the first of workload.ports belongs to web",
-                               "the node's port %ld leads to a container already", port);
+                               "choose another port; the first port of workload.ports belongs to the service web",
+                               "port %ld of the node is already mapped to a container", port);
 
         spec->failed |= add_published(container, rest, port, target) || json_add(taken, json_object_new_int64(port));
         if (!rest && !has_port(json_get(workload, "ports"), port))
@@ -202,8 +202,9 @@ static int32_t take_web_port(struct spec *spec, json_object *workload, json_obje
 
     if (container && json_get(program, "port"))
         return plugin_fail(spec->call, MEMORIES_INVALID, workload_key(spec, program, "port"),
-                           "name the service web, or use publish; other images reach all its ports without either",
-                           "only the service web has this key");
+                           "rename the service to web, or use publish; other containers can reach all ports of this "
+                           "service without either",
+                           "only the service web accepts this key");
     return MEMORIES_OK;
 }
 

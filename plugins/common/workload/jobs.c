@@ -28,10 +28,11 @@ static int32_t read_job(struct spec *spec, const char *name, json_object *asked,
     const char *service = json_get_string(asked, "service"), *zone = json_get_string(asked, "time_zone");
     if (service && !json_find(services, "name", service))
         return plugin_fail(spec->call, MEMORIES_INVALID, key_of(spec, name, "service"),
-                           "name one of workload.services, or leave it out", "there is no service \"%s\"", service);
+                           "name a service from workload.services, or remove the key", "there is no service \"%s\"",
+                           service);
     if (zone && !has_zone(zone) && has_zone("Europe/Berlin")) /* without a tz database here, only the node can tell */
         return plugin_fail(spec->call, MEMORIES_INVALID, key_of(spec, name, "time_zone"),
-                           "write it as in Europe/Berlin; /usr/share/zoneinfo has the names",
+                           "use a name such as Europe/Berlin; /usr/share/zoneinfo lists the valid names",
                            "there is no time zone \"%s\"", zone);
     int32_t code = command_check(spec, json_get(asked, "command"), key_of(spec, name, "command"));
     if (code)

@@ -22,8 +22,10 @@ int32_t static_site_expand(struct spec *spec, json_object *workload)
     if (json_get(workload, "command") || json_get_array(workload, "services") ||
         json_get(json_get(workload, "services"), WEB))
         return plugin_fail(spec->call, MEMORIES_INVALID, KEY,
-                           "leave one out; other programs go into services, as a mapping with other names",
-                           "this key is the service " WEB ", and the workload has a command or a list of its own");
+                           "remove one of the two; list other programs in services, as a mapping with other names",
+                           "this key defines the service " WEB
+                           ", but the workload already has a command, a list of services or a service of "
+                           "that name");
     json_object *service = json_set_new_object(json_ensure_object(workload, "services"), WEB);
     json_object *variables = json_set_new_object(service, "environment");
     json_object *file = json_add_new_object(json_ensure_array(workload, "files"));

@@ -42,10 +42,12 @@ static int refuse_unknown(json_object *text, void *user_data)
         return MEMORIES_OK;
     if (at[1] == 'p')
         return plugin_fail(walk->call, MEMORIES_INVALID, walk->path.data,
-                           "name one with workload.directory, or write %% for a per cent sign",
-                           "%%p stands for a directory that is brought to the node, and there is none");
+                           "set workload.directory, or write %% for a literal percent sign",
+                           "%%p stands for the directory that is uploaded to the node, but workload.directory is not "
+                           "set");
     return plugin_fail(walk->call, MEMORIES_INVALID, walk->path.data,
-                       "write %% for a per cent sign; known are %a %c %d %l %n %p %r and %{secret:NAME}",
+                       "write %% for a literal percent sign; the valid placeholders are %a %c %d %l %n %p %r and "
+                       "%{secret:NAME}",
                        "the specifier %%%.*s is not known", at[1] > ' ' && at[1] <= '~', at + 1);
 }
 
@@ -66,11 +68,11 @@ static int32_t check_programs(struct spec *spec, json_object *workload)
     json_object *services = json_get_array(workload, "services");
     bool has_command = json_get(workload, "command");
     if (has_command && services)
-        return plugin_fail(call, MEMORIES_INVALID, "config.workload", "make the command one of the services",
+        return plugin_fail(call, MEMORIES_INVALID, "config.workload", "move the command into an entry of services",
                            "expected either command or services, found both");
     if (!has_command && !services)
         return plugin_fail(call, MEMORIES_INVALID, "config.workload",
-                           "add command, or leave config.workload out to run memories-server",
+                           "add command, or remove config.workload to run memories-server",
                            "expected command or services, found neither");
     AUTO_JSON json_object *names = json_object_new_object();
     for (size_t i = 0; i < json_count(services); i++) {
@@ -78,8 +80,8 @@ static int32_t check_programs(struct spec *spec, json_object *workload)
         json_object *earlier = json_get(names, name);
         if (earlier)
             return plugin_fail(call, MEMORIES_INVALID, plugin_format(call, "config.workload.services[%zu].name", i),
-                               "give each service a name of its own",
-                               "\"%s\" is the name of config.workload.services[%d] too", name,
+                               "give each service a unique name",
+                               "\"%s\" is already the name of config.workload.services[%d]", name,
                                json_object_get_int(earlier));
         spec->failed |= json_set_int(names, name, (int64_t)i);
     }
@@ -102,15 +104,15 @@ int32_t workload_read_health_host(struct spec *spec, json_object *workload, cons
     if (!typed)
         return MEMORIES_OK;
     if (!json_get(health, "path"))
-        return plugin_fail(spec->call, MEMORIES_INVALID, where, "add path, or leave host out",
-                           "a check without a path only connects, and sends no Host");
+        return plugin_fail(spec->call, MEMORIES_INVALID, where, "add path, or remove host",
+                           "a health check without a path only opens a connection, and sends no Host header");
     if (gateway_can_send_host(typed) && (strpbrk(typed, ":_") || !typed[strspn(typed, "0123456789.")]))
         return MEMORIES_OK;
 
     int32_t code = site_name_read(spec->call, typed, where, host);
     if (!code && **host == '*')
-        return plugin_fail(spec->call, MEMORIES_INVALID, where, "write a name that it covers",
-                           "a wildcard can't be a Host");
+        return plugin_fail(spec->call, MEMORIES_INVALID, where, "write a host name that the wildcard matches",
+                           "a wildcard can't be used as a Host header");
     return code;
 }
 
@@ -140,7 +142,8 @@ void workload_warn_of_gunicorn(struct spec *spec, json_object *service)
     AUTO_FREE char *command = json_join(json_get(service, "command"), NULL, " ", SIZE_MAX);
     if (gunicorn_is_synchronous(command ? plugin_format(spec->call, "%s %s", command, more ? more : "") : NULL))
         spec_warn(spec,
-                  "the gunicorn of %s serves one request for each worker, so slow visitors keep all others waiting: "
-                  "add " GUNICORN_THREADS " to its command, or -c gunicorn.conf.py if that file sees to it",
+                  "gunicorn in the service %s handles one request per worker at a time, so slow clients block all "
+                  "others: add " GUNICORN_THREADS
+                  " to its command, or -c gunicorn.conf.py if that file configures the workers",
                   json_get_string(service, "name"));
 }

@@ -21,14 +21,15 @@ int32_t cluster_note_compaction(struct cluster *cluster)
 static int warn_of_survivor(const struct cluster *cluster, const struct member *member, json_object *result)
 {
     return json_add_format(json_ensure_array(result, "warnings"),
-                           "%s has no working majority: the backup has what %s knows, and may lack the latest writes",
+                           "%s has no quorum: the backup contains the data of the member %s, and may lack the latest "
+                           "writes",
                            cluster->deployment, member->name);
 }
 
 static int warn_of_history(const struct cluster *cluster, const char *why, json_object *result)
 {
     return json_add_format(json_ensure_array(result, "warnings"),
-                           "the backup may have what was deleted or replaced: %s", why);
+                           "the backup may still contain deleted or overwritten values: %s", why);
 }
 
 /* Where nothing is lost, an etcd that has ended is read only if its disk is full: for any other reason its database may
@@ -38,21 +39,24 @@ static const char *condition_for_reading(const struct cluster *cluster, const st
 {
     if (member->is_mute || cluster_has_lost_majority(cluster) || data_are_lost(cluster))
         return "";
-    return "[ $(($(stat -f -c '%a * %S' .))) -lt 128000000 ] || { echo 'no member answers, and the disk of this one is "
-           "not full; `memories status` tells why its etcd has ended' >&2; exit 1; }\n";
+    return "[ $(($(stat -f -c '%a * %S' .))) -lt 128000000 ] || "
+           "{ echo 'no member responds, and the disk of this member is not full; `memories status` shows why its etcd "
+           "has exited' >&2; exit 1; }\n";
 }
 
 /* Root reads the database among files of etcd's account, so it follows no symbolic link. */
-#define FIND_DATABASE                                                                                         \
-    "[ -s etcd/member/snap/db ] || { echo 'this member has no database' >&2; exit 1; }\n"                     \
-    "snap=$(pwd -P)/etcd/member/snap && cd -P \"$snap\" || exit\n"                                            \
-    "[ \"$(pwd -P)\" = \"$snap\" ] && [ ! -L db ] || { echo 'a symbolic link leads to them' >&2; exit 1; }\n" \
+#define FIND_DATABASE                                                                     \
+    "[ -s etcd/member/snap/db ] || { echo 'this member has no database' >&2; exit 1; }\n" \
+    "snap=$(pwd -P)/etcd/member/snap && cd -P \"$snap\" || exit\n"                        \
+    "[ \"$(pwd -P)\" = \"$snap\" ] && [ ! -L db ] || "
+"{ echo 'the path of the database has a symbolic link' >&2; exit 1; }\n"
     "db() { dd if=db iflag=nofollow,nonblock,skip_bytes,count_bytes bs=1M status=none \"$@\"; }\n"
 
-/* Prints the index of the last entry of the log that the database has, in hexadecimal; etcd's own tools would wait for
- * the file's lock. It is the value of "consistent_index" in the bucket "meta", which is small, and so lies within a
- * leaf of the root: the root's own page, or one directly below it. bolt.h has the structs behind the offsets. */
-static const char progress_script[] = FIND_DATABASE
+    /* Prints the index of the last entry of the log that the database has, in hexadecimal; etcd's own tools would wait
+     * for the file's lock. It is the value of "consistent_index" in the bucket "meta", which is small, and so lies
+     * within a leaf of the root: the root's own page, or one directly below it. bolt.h has the structs behind the
+     * offsets. */
+    static const char progress_script[] = FIND_DATABASE
     "number() { db skip=$(($1)) count=$2 | od -An -tu$2 | tr -d ' '; }\n"
     "hex() { od -An -v -tx1 | tr -d ' \\n'; }\n"
     "page=$(number 24 4)\n"
@@ -103,13 +107,13 @@ static const struct member *find_furthest(const struct cluster *cluster, const s
  * stands still once the member has applied its log. */
 static int32_t name_database(struct cluster *cluster, const struct member *member)
 {
-    static const char script[] =
-        FIND_DATABASE "sum=$(db | cksum) && db && "
-                      "{ [ \"$sum\" = \"$(db | cksum)\" ] || ! echo 'they have changed; try again' >&2; }";
+    static const char script[] = FIND_DATABASE
+        "sum=$(db | cksum) && db && "
+        "{ [ \"$sum\" = \"$(db | cksum)\" ] || ! echo 'the database changed while it was read; try again' >&2; }";
     AUTO_JSON json_object *result = json_object_new_object();
     int failed = json_set_string(result, "member", member->name) | warn_of_survivor(cluster, member, result);
     if (purge_covers_backups(cluster))
-        failed |= warn_of_history(cluster, "it is the member's file as it is", result);
+        failed |= warn_of_history(cluster, "it is an uncompacted copy of the member's database file", result);
     json_object *read = json_set_new_object(result, "read");
     const char *whole = plugin_format(cluster->call, "%s%s", condition_for_reading(cluster, member), script);
     failed |= !whole || json_set_string(read, "node", member->name) || json_set_string(read, "script", whole);
@@ -171,24 +175,27 @@ static int32_t fail_without_source(struct cluster *cluster)
 {
     const char *id = cluster->deployment;
     if (cluster_find_best_informed(cluster))
-        return plugin_fail(cluster->call, MEMORIES_CONFLICT, NULL,
-                           plugin_format(cluster->call,
-                                         "compare them again with `memories status %s --verify`; save one member's "
-                                         "with `etcdctl snapshot save`, or go back with `memories restore %s FILE`",
-                                         id, id),
-                           "each member of %s that answers has other data than its peers", id);
+        return plugin_fail(
+            cluster->call, MEMORIES_CONFLICT, NULL,
+            plugin_format(cluster->call,
+                          "compare the members again with `memories status %s --verify`; save one member's "
+                          "data with `etcdctl snapshot save`, or restore a backup with `memories restore "
+                          "%s FILE`",
+                          id, id),
+            "the data of every responding member of %s differs from the data of its peers", id);
     return plugin_fail(cluster->call, MEMORIES_CONFLICT, NULL,
                        plugin_format(cluster->call,
-                                     "start the members that are off with: memories start %s; if none is left, deploy "
+                                     "start the stopped members with: memories start %s; if no member is left, deploy "
                                      "an earlier backup: memories deploy --from FILE --name NEW",
                                      id),
-                       "no member of %s answers, so none can give a snapshot", id);
+                       "no member of %s responds, so no snapshot can be taken", id);
 }
 
 static int warn_of_corruption(const struct cluster *cluster, const struct member *member, json_object *result)
 {
     return json_add_format(json_ensure_array(result, "warnings"),
-                           "%s has the alarm CORRUPT: the backup has the data of %s, which may be the wrong ones",
+                           "%s has the alarm CORRUPT: the backup contains the data of %s, which may be the corrupt "
+                           "copy",
                            cluster->deployment, member->name);
 }
 
@@ -201,7 +208,7 @@ static int32_t end_writes(struct cluster *cluster, const struct member *member)
     int32_t code = cluster_post(cluster, member, "/v3/maintenance/alarm", body, &response);
     if (!code && response->status != 200)
         plugin_log(cluster->call, MEMORIES_LOG_WARNING,
-                   "%s could not be closed to writes, so the backup may lack the latest ones", cluster->deployment);
+                   "writes to %s could not be blocked, so the backup may lack the latest writes", cluster->deployment);
     return code;
 }
 
@@ -215,9 +222,10 @@ int32_t consensus_backup(struct memories_call *call, const char *request)
     if (!member)
         return fail_without_source(&cluster);
     if (strcmp(member->state, "ready") != 0)
-        return plugin_fail(
-            call, MEMORIES_CONFLICT, NULL, plugin_format(call, "start it with: memories start %s", cluster.deployment),
-            "only %s may have the data of %s, and it is %s", member->name, cluster.deployment, member->state);
+        return plugin_fail(call, MEMORIES_CONFLICT, NULL,
+                           plugin_format(call, "start the node with: memories start %s", cluster.deployment),
+                           "only the member %s may have the data of %s, but that member is %s", member->name,
+                           cluster.deployment, member->state);
     if (!member->answered)
         return name_database(&cluster, find_furthest(&cluster, member));
     const char *why_whole = NULL;

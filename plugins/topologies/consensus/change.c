@@ -29,11 +29,13 @@ static int32_t check_peer_port(const struct change *change)
     if (before == after)
         return MEMORIES_OK;
     const char *hint = plugin_format(call,
-                                     "keep it, or move to a new cluster: memories backup %s FILE; memories deploy "
-                                     "--from FILE --name NEW --set consensus.peer_port=%d",
+                                     "keep the current port, or move to a new cluster: memories backup %s FILE; "
+                                     "memories deploy --from FILE --name NEW --set consensus.peer_port=%d",
                                      change->cluster->deployment, after);
     return plugin_fail(call, MEMORIES_UNSUPPORTED, "config.consensus.peer_port", hint,
-                       "the port can't change from %d to %d: the members know each other by it", before, after);
+                       "the peer port can't change from %d to %d: it is part of the address by which the members "
+                       "identify each other",
+                       before, after);
 }
 
 /* The firewall has one port for all members, and so have clients. */
@@ -47,7 +49,10 @@ static int32_t check_client_port(const struct change *change)
         return MEMORIES_OK;
     return plugin_fail(
         call, MEMORIES_CONFLICT, "config.consensus.client_port",
-        plugin_format(call, "change it for all at once: memories stop %s; this update; memories start %s", id, id),
+        plugin_format(call,
+                      "change the port on all members at once: memories stop %s; then repeat this update; then "
+                      "memories start %s",
+                      id, id),
         "the port can't change from %d to %d while the members run: they restart one at a time, and the old port "
         "closes for all of them",
         before, after);
@@ -59,8 +64,8 @@ static int32_t check_staying(const struct change *change)
         if (cluster_find_member(change->cluster, json_get_string(node, "name")))
             return MEMORIES_OK;
     return plugin_fail(change->cluster->call, MEMORIES_CONFLICT, "config.node_specs",
-                       "keep one of the present members in this update, and remove it with the next one",
-                       "no member would stay, and the data would be lost");
+                       "keep one of the current members in this update, and remove it in the next update",
+                       "the update would remove all current members, and the data would be lost");
 }
 
 static int32_t check_quota(const struct change *change)
@@ -75,10 +80,10 @@ static int32_t check_quota(const struct change *change)
     if (!shortage)
         return code;
     const char *hint = plugin_format(
-        cluster->call, "choose a larger one, or free some space first: memories defragment %s", cluster->deployment);
+        cluster->call, "choose a larger quota, or free some space first: memories defragment %s", cluster->deployment);
     return plugin_fail(cluster->call, MEMORIES_CONFLICT, "config.consensus.quota_mib", hint,
-                       "with a quota of %" PRIu64 " MiB nothing could be written: %s", cluster->quota_bytes >> 20,
-                       shortage);
+                       "with a quota of %" PRIu64 " MiB, the cluster would refuse all writes: %s",
+                       cluster->quota_bytes >> 20, shortage);
 }
 
 /* After check_quota, and so for the quota that is wanted. */

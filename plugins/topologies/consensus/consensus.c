@@ -20,7 +20,8 @@ static int32_t act(struct memories_call *call, const char *request)
     int32_t code = consensus_read(&cluster, call, request);
     bool purges = json_says(cluster.request, "action", "purge");
     if (!code && !purges && !json_says(cluster.request, "action", "move-leader"))
-        return plugin_fail(call, MEMORIES_UNSUPPORTED, NULL, NULL, "a consensus has the actions move-leader and purge");
+        return plugin_fail(call, MEMORIES_UNSUPPORTED, NULL, NULL,
+                           "a consensus cluster supports only the actions move-leader and purge");
     if (!code)
         code = consensus_ask(&cluster);
     if (code || cluster.out_of_memory)

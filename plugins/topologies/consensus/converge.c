@@ -109,8 +109,8 @@ static void warn_of_empty(const struct cluster *cluster)
 {
     plugin_log(
         cluster->call, MEMORIES_LOG_WARNING,
-        "%s is a new cluster without any key: if it had some, its members have lost them; bring them back out of a "
-        "backup with: memories restore %s FILE",
+        "%s is a new, empty cluster: if it contained keys before, its members have lost them; restore the keys from "
+        "a backup with: memories restore %s FILE",
         cluster->deployment, cluster->deployment);
 }
 
@@ -134,7 +134,7 @@ static int32_t done(const struct cluster *cluster, const struct server_findings 
         failed |= json_set_bool(document, "has_server", true);
     if (servers->has_stand_in)
         failed |= json_set_bool(document, "degraded", true) ||
-                  json_set_string(document, "degraded_reason", "a node has only the server's stand-in");
+                  json_set_string(document, "degraded_reason", "a node runs only a placeholder instead of the server");
     json_object *result = json_set_new_object(document, "result");
     failed |= json_set_string(result, "leader_node", cluster->leader->name);
     json_object *followers = json_set_new_array(result, "follower_nodes");
@@ -159,7 +159,7 @@ static int32_t settle_corruption(struct cluster *cluster)
     int32_t code = cluster->spokesman ? alarm_disarm(cluster, ALARM_CORRUPT, &is_disarmed) : MEMORIES_OK;
     if (!code && cluster->is_denied)
         return cluster_fail_denied(cluster);
-    return code ? code : wait_on(cluster, "disarming the alarm CORRUPT of the former cluster", poll_after_ms(cluster));
+    return code ? code : wait_on(cluster, "clearing the alarm CORRUPT of the previous cluster", poll_after_ms(cluster));
 }
 
 /* ---- The end ---- */
@@ -203,9 +203,10 @@ static int32_t await_outvoted(struct cluster *cluster, const struct member *memb
     if (member->answered || json_get_int(cluster->request, "waiting_ms", 0) >= SPLIT_PATIENCE_MS)
         return data_fail_lost(cluster);
     cluster_wait_on(cluster, member);
-    return wait_on(cluster,
-                   plugin_format(cluster->call, "the others have formed a new cluster; waiting for %s", member->name),
-                   poll_after_ms(cluster));
+    return wait_on(
+        cluster,
+        plugin_format(cluster->call, "the other members have formed a new cluster; waiting for %s", member->name),
+        poll_after_ms(cluster));
 }
 
 /* The cluster is left as it is. The core tells of the loss, if it is still one. */
@@ -222,17 +223,17 @@ static int32_t await_turn(struct cluster *cluster)
 {
     const struct member *sick = cluster_find_sick(cluster);
     const char *why =
-        sick ? cluster_format(cluster, "%s: %s", sick->name, sick->problem) : "they do not agree on a leader";
+        sick ? cluster_format(cluster, "%s: %s", sick->name, sick->problem) : "the members do not agree on a leader";
     cluster_wait_on(cluster, sick);
     if (defragment_has_begun(cluster) || json_get_int(cluster->request, "elapsed_ms", 0) < DEFRAGMENT_PATIENCE_MS)
-        return wait_on(cluster, plugin_format(cluster->call, "waiting until all members work; %s", why),
+        return wait_on(cluster, plugin_format(cluster->call, "waiting until all members are healthy; %s", why),
                        poll_after_ms(cluster));
     const char *hint =
         cluster_has_lost_majority(cluster)
             ? cluster_way_out(cluster)
-            : plugin_format(cluster->call, "bring all of them back first: memories heal %s", cluster->deployment);
+            : plugin_format(cluster->call, "repair all members first: memories heal %s", cluster->deployment);
     return plugin_fail(cluster->call, MEMORIES_CONFLICT, NULL, hint,
-                       "the members of %s are defragmented one at a time, and not all of them work; %s",
+                       "the members of %s are defragmented one at a time, which requires all members to be healthy; %s",
                        cluster->deployment, why);
 }
 
@@ -249,12 +250,13 @@ static int32_t defragment(struct cluster *cluster)
     if (code)
         return code;
     if (state.problem)
-        return plugin_fail(call, MEMORIES_FAILED, NULL,
-                           plugin_format(call,
-                                         "a member needs free disk space for a copy of its database; look with: "
-                                         "memories logs %s",
-                                         cluster->deployment),
-                           "%s can't be defragmented: %s", cluster->deployment, state.problem);
+        return plugin_fail(
+            call, MEMORIES_FAILED, NULL,
+            plugin_format(call,
+                          "a member needs free disk space for a copy of its database; check the logs with: "
+                          "memories logs %s",
+                          cluster->deployment),
+            "%s can't be defragmented: %s", cluster->deployment, state.problem);
     if (state.message)
         return wait_on(cluster, state.message, state.pause_ms);
     code = space_settle_alarm(cluster, &takes_writes);
@@ -266,7 +268,7 @@ static int32_t defragment(struct cluster *cluster)
                            "%s its old revisions, %s is full: %s", may_compact ? "even without" : "with",
                            cluster->deployment, shortage);
     if (!takes_writes)
-        return wait_on(cluster, "disarming the alarm NOSPACE", poll_after_ms(cluster));
+        return wait_on(cluster, "clearing the alarm NOSPACE", poll_after_ms(cluster));
     return plugin_result(call, json_build(JSON_BOOL("done", true), JSON_REF("result", state.progress)));
 }
 

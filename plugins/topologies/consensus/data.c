@@ -78,7 +78,7 @@ void data_find_strangers(struct cluster *cluster)
             continue;
         member->is_stranger = true;
         member->healthy = false;
-        member->problem = "it has lost its data, and belongs to a new cluster";
+        member->problem = "the member has lost its data, and belongs to a new cluster";
     }
 }
 
@@ -108,14 +108,14 @@ int32_t data_fail_lost(struct cluster *cluster)
     if (!holder)
         return plugin_fail(call, MEMORIES_CONFLICT, NULL,
                            plugin_format(call,
-                                         "bring them back with `memories restore %s FILE`, or give them up with "
+                                         "restore the data with `memories restore %s FILE`, or accept the loss with "
                                          "`memories heal %s --allow-data-loss`",
                                          id, id),
                            "the members of %s have lost their data", id);
     return plugin_fail(call, MEMORIES_CONFLICT, NULL,
                        plugin_format(call,
-                                     "save them with `memories backup %s FILE`, and give them to all members with "
-                                     "`memories restore %s FILE`",
+                                     "save the data with `memories backup %s FILE`, then restore it to all members "
+                                     "with `memories restore %s FILE`",
                                      id, id),
                        "most members of %s have lost their data, which %s %s", id, holder->name,
                        holder->answered ? "still has" : "may still have");

@@ -72,7 +72,7 @@ static int32_t compact(struct cluster *cluster, int64_t wanted, struct defragmen
         return code;
     if (response->status != 200 && !was_compacted(response))
         state->problem = problem_of(cluster, cluster->leader, response);
-    state->message = "the old revisions are removed";
+    state->message = "the old revisions have been removed";
     if (space_has_notes(cluster) && cluster_transfer_ms(cluster) > SERVERS_PASS_MS)
         state->pause_ms = SERVERS_PASS_MS;
     return json_set_int(state->progress, "compacted_revision", revision) ? plugin_no_memory(cluster->call)
@@ -120,7 +120,7 @@ static int32_t note_turn(struct cluster *cluster, struct defragmentation *state,
     int failed = json_add_object(json_get_array(state->progress, "members"), JSON_TEXT("name", member->name),
                                  JSON_INT("before_bytes", (int64_t)member->db_size_bytes),
                                  JSON_INT("after_bytes", (int64_t)after_bytes));
-    state->message = cluster_format(cluster, "%s is defragmented: from %s to %s", member->name,
+    state->message = cluster_format(cluster, "defragmented %s: from %s to %s", member->name,
                                     space_text(cluster, member->db_size_bytes), space_text(cluster, after_bytes));
     return failed ? plugin_no_memory(cluster->call) : MEMORIES_OK;
 }

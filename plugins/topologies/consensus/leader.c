@@ -25,7 +25,7 @@ static const struct member *find_successor(const struct cluster *cluster, const 
 
 static int32_t refuse(const struct cluster *cluster, int32_t code, const char *reason)
 {
-    const char *hint = plugin_format(cluster->call, "see its members with: memories status %s", cluster->deployment);
+    const char *hint = plugin_format(cluster->call, "check the members with: memories status %s", cluster->deployment);
     return reason ? plugin_fail(cluster->call, code, NULL, hint, "the leader can't be moved: %s", reason)
                   : plugin_no_memory(cluster->call);
 }
@@ -49,9 +49,10 @@ static int32_t move_to(struct cluster *cluster, const struct member *successor)
     int32_t code = cluster_move_leader(cluster, successor, &response);
     if (code || cluster->is_denied)
         return code ? code : cluster_fail_denied(cluster);
-    const char *message = response->status == 200
-                              ? plugin_format(call, "%s hands over to %s", cluster->leader->name, successor->name)
-                              : plugin_format(call, "%s: %s", cluster->leader->name, http_problem(call, response));
+    const char *message =
+        response->status == 200
+            ? plugin_format(call, "%s is transferring leadership to %s", cluster->leader->name, successor->name)
+            : plugin_format(call, "%s: %s", cluster->leader->name, http_problem(call, response));
 
     cluster_wait_on(cluster, cluster->leader);
     if (response->status == 200)
@@ -68,7 +69,7 @@ int32_t leader_move(struct cluster *cluster)
     if (name && !successor)
         return refuse(cluster, MEMORIES_INVALID, plugin_format(call, "\"%s\" is not a member", name));
     if (cluster_has_majority_down(cluster))
-        return refuse(cluster, MEMORIES_CONFLICT, "no majority of the members is up");
+        return refuse(cluster, MEMORIES_CONFLICT, "a majority of the members is not running");
     if (!cluster->leader || !cluster->agreed)
         return answer_waiting(cluster, "the members have not agreed on a leader", NULL);
     if (successor == cluster->leader)

@@ -47,7 +47,7 @@ static int32_t check_algorithm(const struct wish *wish)
     if (!algorithm || !strcmp(algorithm, "raft"))
         return MEMORIES_OK;
     return plugin_fail(wish->spec->call, MEMORIES_INVALID, "config.consensus.algorithm",
-                       "set it to raft, or leave it out", "expected raft, found \"%s\"", algorithm);
+                       "set the key to raft, or remove it", "expected raft, found \"%s\"", algorithm);
 }
 
 static bool is_dns_label(const char *name)
@@ -68,8 +68,8 @@ static int32_t check_name(const struct wish *wish, int index)
                            name ? name : "");
     for (int i = 0; i < index; i++)
         if (!strcmp(wish->names[i], name))
-            return plugin_fail(call, MEMORIES_INVALID, where, "give each node a name of its own",
-                               "\"%s\" is the id of config.node_specs[%d] too", name, i);
+            return plugin_fail(call, MEMORIES_INVALID, where, "give each node a unique name",
+                               "\"%s\" is already the id of config.node_specs[%d]", name, i);
     return MEMORIES_OK;
 }
 
@@ -105,10 +105,12 @@ static int32_t check_quorum(const struct wish *wish)
     int quorum = (int)json_get_int(wish->consensus, "quorum_size", needed);
     if (quorum == needed)
         return MEMORIES_OK;
-    const char *why = quorum < needed ? "with fewer, two halves of a broken network could decide differently"
-                                      : "with more, fewer failures would stop the cluster, and nothing is won";
+    const char *why = quorum < needed
+                          ? "with a smaller quorum, the two sides of a network partition could make "
+                            "conflicting decisions"
+                          : "with a larger quorum, fewer failures would stop the cluster, without any benefit";
     return plugin_fail(wish->spec->call, MEMORIES_INVALID, "config.consensus.quorum_size",
-                       plugin_format(wish->spec->call, "set quorum_size to %d, or leave it out", needed),
+                       plugin_format(wish->spec->call, "set quorum_size to %d, or remove the key", needed),
                        "expected %d, the majority of %d members, found %d: Raft decides by majority; %s", needed,
                        wish->count, quorum, why);
 }
@@ -121,11 +123,12 @@ static int32_t check_ports(const struct wish *wish)
             return plugin_fail(wish->spec->call, MEMORIES_INVALID,
                                wish->client_port == taken[i] ? "config.consensus.client_port"
                                                              : "config.consensus.peer_port",
-                               "choose another port for etcd", "port %d belongs to config.server", taken[i]);
+                               "choose another port for etcd", "port %d is already used by config.server", taken[i]);
     if (wish->client_port != wish->peer_port)
         return MEMORIES_OK;
     return plugin_fail(wish->spec->call, MEMORIES_INVALID, "config.consensus.peer_port",
-                       "choose another port for one of them", "client_port and peer_port are both %d", wish->peer_port);
+                       "set client_port and peer_port to different ports", "client_port and peer_port are both %d",
+                       wish->peer_port);
 }
 
 /* etcd's own rule: it refuses to start otherwise. */
@@ -139,7 +142,8 @@ static int32_t check_timers(const struct wish *wish)
                                      "set election_timeout_ms to %d or more, or lower "
                                      "heartbeat_interval_ms",
                                      5 * heartbeat),
-                       "expected at least 5 heartbeats of %d ms, found %d ms", heartbeat, election);
+                       "expected an election timeout of at least 5 heartbeats of %d ms, found %d ms", heartbeat,
+                       election);
 }
 
 static int32_t check(const struct wish *wish)
@@ -154,7 +158,8 @@ static void warn_even(const struct wish *wish)
         return;
     int tolerated = (wish->count - 1) / 2;
     spec_warn(wish->spec,
-              "%d members survive the loss of %d, just like %d: an odd number is better; %d would survive %d",
+              "a cluster of %d members tolerates the loss of %d, the same as a cluster of %d; use an odd number: %d "
+              "members would tolerate the loss of %d",
               wish->count, tolerated, wish->count - 1, wish->count + 1, tolerated + 1);
 }
 
@@ -183,7 +188,8 @@ static void warn_zones(const struct wish *wish)
         if (inside < majority(wish->count) || count_in_zone(wish, zone_of(wish, i), 0, i))
             continue;
         spec_warn(wish->spec,
-                  "zone %s holds %d of %d members: without it there is no majority; put at most %d in one zone",
+                  "zone %s contains %d of %d members: if the zone fails, the cluster loses its quorum; put at most "
+                  "%d in one zone",
                   zone_of(wish, i), inside, wish->count, majority(wish->count) - 1);
     }
 }
@@ -215,7 +221,7 @@ static int32_t read_wish(struct wish *wish, struct spec *spec)
     if (wish->count < 1 || wish->count > NODES_MAX)
         return plugin_fail(spec->call, MEMORIES_INVALID,
                            node_specs ? "config.node_specs" : "config.consensus.min_nodes",
-                           "each further member makes every write slower; 3, 5 or 7 are usual",
+                           "use 3, 5 or 7 nodes; each additional member makes every write slower",
                            "expected 1 to %d nodes, found %d", NODES_MAX, wish->count);
     for (int i = 0; i < wish->count; i++) {
         wish->names[i] =

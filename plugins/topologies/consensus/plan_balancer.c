@@ -18,21 +18,22 @@ static int32_t check_port(const struct spec *spec, int port, const char *where)
 {
     if (!is_taken(spec, port))
         return MEMORIES_OK;
-    return plugin_fail(spec->call, MEMORIES_INVALID, where, "choose another port for etcd, or for the balancer",
-                       "port %d belongs to %s", port,
+    return plugin_fail(spec->call, MEMORIES_INVALID, where, "choose another port for etcd, or for the load balancer",
+                       "port %d is already used by %s", port,
                        sites_are_wanted(spec) ? "the nodes' gateways" : "config.network.load_balancer");
 }
 
 int32_t plan_balancer(struct balancer_setup *plan, struct spec *spec, int client_port, int peer_port)
 {
     if (!json_get(spec->config, "server") && sites_are_wanted(spec))
-        return plugin_fail(spec->call, MEMORIES_INVALID, sites_where(spec), "add `server: {}`, or leave it out",
-                           "a cluster's sites lead to the Memories Server, and this one has none");
+        return plugin_fail(spec->call, MEMORIES_INVALID, sites_where(spec), "add `server: {}`, or remove this key",
+                           "the sites of a consensus cluster route to the Memories Server, but this cluster has no "
+                           "server");
     if (!json_get(spec->config, "server"))
         return plugin_fail(spec->call, MEMORIES_INVALID, "config.network.load_balancer",
-                           "add `server: {}`, or leave it out and give etcd's clients all endpoints",
-                           "a cluster's balancer is for the Memories Server, and this one has none; etcd's clients "
-                           "choose among the members themselves");
+                           "add `server: {}`, or remove this key and give etcd's clients all endpoints",
+                           "the load balancer of a consensus cluster is for the Memories Server, but this cluster "
+                           "has no server; etcd's clients choose a member themselves");
     const struct balancer_offer offer = server_offer(spec, "%a");
     const struct balancer_options wish = { &offer, 1, BALANCER_NODE_DIRECTORY, .shares_ports = true };
     int32_t code =

@@ -123,8 +123,8 @@ void storage_add_to_spec(struct spec *spec)
     if (json_get(spec->config, "server"))
         spec_warn(spec,
                   "the storage quota of %" PRId64 " MiB (consensus.quota_mib) holds about %" PRId64
-                  " notes with vectors of 384 numbers; for these, each node needs a disk of %" PRId64 " GB and %" PRId64
-                  " GB of memory",
+                  " notes with 384-dimensional vectors; to store that many, each node needs a disk of %" PRId64
+                  " GB and %" PRId64 " GB of memory",
                   settings.quota_mib, room_notes_left(settings.quota_mib << 20, 0, ROOM_USUAL_NOTE_BYTES),
                   RESERVED_GB + (settings.quota_mib * ROOM_DISK_PERCENT / 100 + 1023) / 1024,
                   (settings.quota_mib / STORAGE_QUOTA_PER_MEMORY + 1023) / 1024);

@@ -110,12 +110,12 @@ static int32_t check_cluster(struct purge *purge)
     if (setting(cluster, "purge_after_s", PURGE_UNABLE) == PURGE_UNABLE)
         return refuse(cluster, MEMORIES_CONFLICT,
                       plugin_format(cluster->call,
-                                    "change that in a rolling restart: memories update %s --set "
+                                    "enable purging with a rolling restart: memories update %s --set "
                                     "consensus.purge_after_s=%d",
                                     cluster->deployment, PURGE_AFTER_S),
-                      "its members keep the old files of their write-ahead logs");
+                      "its members are configured to keep old write-ahead log files");
     if (cluster->has_users)
-        return refuse(cluster, MEMORIES_UNSUPPORTED, "turn it off meanwhile: etcdctl auth disable",
+        return refuse(cluster, MEMORIES_UNSUPPORTED, "disable authentication during the purge: etcdctl auth disable",
                       "etcd's authentication is enabled");
     if (alarm_find(cluster, ALARM_CORRUPT, NULL))
         return refuse(cluster, MEMORIES_CONFLICT, NULL, alarm_text(cluster, ALARM_CORRUPT));
@@ -131,7 +131,7 @@ static int32_t await_members(struct purge *purge)
     int32_t code = MEMORIES_OK;
     cluster_wait_on(cluster, sick);
     if (sick)
-        purge->message = cluster_format(cluster, "%s does not work: %s", sick->name, sick->problem);
+        purge->message = cluster_format(cluster, "%s is unhealthy: %s", sick->name, sick->problem);
     else if (!cluster->leader || !cluster->agreed)
         purge->message = "the members do not agree on a leader";
     else if (!progress_of(purge))
@@ -149,8 +149,8 @@ static int32_t rewrite_databases(struct purge *purge)
     struct defragmentation state;
     int64_t revision = json_get_int(json_get(cluster->request, "arguments"), "revision", 0);
     if (revision > member_revision(cluster->leader))
-        return refuse(cluster, MEMORIES_INVALID, "name an earlier revision, or none",
-                      "it has not reached that revision");
+        return refuse(cluster, MEMORIES_INVALID, "give an earlier revision, or omit the revision",
+                      "the cluster has not reached that revision");
     int32_t code =
         progress_of(purge) ? defragment_step(cluster, false, &state) : defragment_begin_at(cluster, revision, &state);
     purge->message = state.message;
@@ -174,7 +174,8 @@ static int32_t check_disks(struct purge *purge)
     int32_t code = MEMORIES_OK;
     array_each_while(cluster->members, cluster->count, member, !code && !problem)
         code = space_check_disk(cluster, member, 2 * LOG_FILE_BYTES, &problem);
-    return problem ? refuse(cluster, MEMORIES_CONFLICT, "free some disk space there, and try again", problem) : code;
+    return problem ? refuse(cluster, MEMORIES_CONFLICT, "free some disk space on that node, and try again", problem)
+                   : code;
 }
 
 /* Sends `count` times the same at once, and counts those that succeed under `counter`. Any other makes the purge pause.
@@ -258,7 +259,7 @@ static int32_t await_removal(struct purge *purge)
         if (waited_ms >= 2 * REMOVAL_MS)
             return refuse(cluster, MEMORIES_FAILED, NULL,
                           plugin_format(cluster->call, "%s has kept an old file of its write-ahead log", name));
-        purge->message = "waiting for etcd to remove the old files, which it does every 30 seconds";
+        purge->message = "waiting for etcd to remove the old log files, which it does every 30 seconds";
         purge->pause_ms = POLL_MS;
     }
     return code;

@@ -102,7 +102,7 @@ static int32_t unpack_snapshot(struct cluster *cluster, const struct member *mem
     if (result.start_error == ENOENT)
         return plugin_fail(call, MEMORIES_UNSUPPORTED, NULL,
                            "install etcd's client on this machine: apt-get install etcd-client",
-                           "a snapshot is restored by etcdutl or etcdctl, and neither is installed");
+                           "restoring a snapshot requires etcdutl or etcdctl, and neither is installed");
     if (result.start_error)
         return plugin_fail_errno(call, result.start_error, NULL, NULL, "can't run %s", arguments[0]);
     return plugin_fail(call, MEMORIES_INVALID, member->name, "use a complete backup", "%s refuses the snapshot: %s",
@@ -118,7 +118,8 @@ static int32_t raise_revision(struct cluster *cluster, const struct member *memb
     if (!code && !is_raised && member == cluster->members)
         plugin_log(
             call, MEMORIES_LOG_WARNING,
-            "revisions continue from that of the snapshot: restart clients that watch keys, or they miss changes");
+            "revision numbers continue from the snapshot's revision: restart clients that watch keys, or they will "
+            "miss changes");
     return code;
 }
 
@@ -163,7 +164,7 @@ int32_t consensus_restore(struct memories_call *call, const char *request)
         const char *directory = json_get_string(json_get_object(targets, member->name), DATA);
         if (!file || !token || !directory || !member->peer_url)
             return plugin_fail(call, MEMORIES_INTERNAL, member->name, NULL,
-                               "the request of restore has no file, token, address or target");
+                               "the restore request lacks a file, token, address or target");
         code = make_directory(&cluster, member, file, token, members, directory, now_ms);
     }
     return code ? code : plugin_result(call, json_object_new_object());

@@ -118,7 +118,7 @@ static int32_t order_reloads(struct cluster *cluster, const struct servers *serv
         if (!copy->is_detached || !copy->lineage)
             continue;
         code = order_reload(cluster, copy->lineage);
-        *waiting = "waiting for the servers to load the notes that etcd has now";
+        *waiting = "waiting for the servers to load the current notes from etcd";
     }
     return code;
 }
@@ -152,7 +152,8 @@ static const char *describe_room(struct cluster *cluster, const struct servers *
                             ? plugin_format(call, "the %s of %s", least->part, least->node)
                             : plugin_format(call, "the storage quota of %" PRIu64 " MiB", cluster->quota_bytes >> 20);
     const char *number = least->notes_left ? plugin_format(call, "about %" PRId64, least->notes_left) : "no";
-    return cluster_format(cluster, "%s more notes fit %s", cluster_keep(cluster, number), cluster_keep(cluster, limit));
+    return cluster_format(cluster, "%s more notes fit in %s", cluster_keep(cluster, number),
+                          cluster_keep(cluster, limit));
 }
 
 int32_t servers_describe_room(struct cluster *cluster, const char **text)
@@ -181,8 +182,8 @@ static int add_room(struct cluster *cluster, const struct servers *servers, json
         return failed;
     const char *warning =
         plugin_format(cluster->call,
-                      "%s, but the storage quota allows more, with which etcd may fail there; enlarge "
-                      "the %s, or delete notes and run `memories defragment %s`",
+                      "%s, but the storage quota allows more notes, so etcd may fail on that node; enlarge the %s, "
+                      "or delete notes and run `memories defragment %s`",
                       message, least->part, cluster->deployment);
     return failed | json_add_string(json_ensure_array(document, "warnings"), cluster_keep(cluster, warning));
 }

@@ -77,7 +77,9 @@ uint64_t space_limit_bytes(const struct cluster *cluster)
 
 static const char *describe_use(struct cluster *cluster)
 {
-    return cluster_format(cluster, "etcd uses %s, and notes are written up to %s, %d %% of its quota",
+    return cluster_format(cluster,
+                          "etcd uses %s, and the server accepts notes only up to %s, which is %d %% of "
+                          "etcd's quota",
                           space_text(cluster, space_used_bytes(cluster)),
                           space_text(cluster, space_limit_bytes(cluster)), ROOM_NOTES_PERCENT);
 }
@@ -134,7 +136,7 @@ static const char *advise(struct cluster *cluster, const struct member *member)
         return plugin_format(cluster->call, "free some space with `memories defragment %s`", id);
     if (!json_get_int(etcd, "compact_after_s", 0))
         return plugin_format(cluster->call,
-                             "it keeps all old revisions: limit them with `memories update %s --set "
+                             "the cluster keeps all old revisions: limit them with `memories update %s --set "
                              "consensus.compact_after_s=%d`",
                              id, CONSENSUS_COMPACT_AFTER_S);
     return plugin_format(cluster->call, "lower consensus.compact_after_s, %s", space_growth_hint(cluster));
@@ -150,7 +152,8 @@ const char *space_warning(struct cluster *cluster)
     uint64_t percent = member->db_size_bytes * 100 / cluster->quota_bytes;
     if (percent < WARNING_PERCENT)
         return NULL;
-    return cluster_format(cluster, "the database of %s has %s, %" PRIu64 " %% of the quota at which writes end; %s",
+    return cluster_format(cluster,
+                          "the database of %s has %s, %" PRIu64 " %% of the quota at which etcd refuses writes; %s",
                           member->name, space_text(cluster, member->db_size_bytes), percent,
                           cluster_keep(cluster, advise(cluster, member)));
 }
@@ -168,13 +171,13 @@ const char *alarm_text(struct cluster *cluster, enum alarm alarm)
             name = member->name;
     const char *meaning =
         alarm == ALARM_NOSPACE
-            ? plugin_format(
-                  cluster->call,
-                  "its database is full, and nothing can be written; free some space with `memories defragment %s`",
-                  cluster->deployment)
+            ? plugin_format(cluster->call,
+                            "the member's database is full, and nothing can be written; free some space with `memories "
+                            "defragment %s`",
+                            cluster->deployment)
             : plugin_format(cluster->call,
-                            "its data differ from those of the others, and nothing can be read or "
-                            "written; go back to a backup with `memories restore %s FILE`",
+                            "the member's data differs from that of the other members, and nothing can be read or "
+                            "written; restore a backup with `memories restore %s FILE`",
                             cluster->deployment);
     return cluster_format(cluster, "alarm %s of %s: %s", alarm_name(alarm), cluster_keep(cluster, name),
                           cluster_keep(cluster, meaning));
@@ -188,7 +191,7 @@ int32_t space_settle_alarm(struct cluster *cluster, bool *takes_writes)
     int32_t code = alarm_disarm(cluster, ALARM_NOSPACE, takes_writes);
     if (!code && *takes_writes)
         plugin_log(cluster->call, MEMORIES_LOG_INFO,
-                   "the alarm NOSPACE is disarmed: all members are within their storage quota");
+                   "the alarm NOSPACE is cleared: all members are within their storage quota");
     return code;
 }
 

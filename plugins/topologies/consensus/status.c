@@ -61,10 +61,11 @@ static const char *advise_minority(struct cluster *cluster)
 {
     const char *id = cluster->deployment;
     if (cluster_has_lost_majority(cluster))
-        return plugin_format(cluster->call, "the majority is lost for ever: %s", cluster_way_out(cluster));
+        return plugin_format(cluster->call, "a majority of the members is permanently lost: %s",
+                             cluster_way_out(cluster));
     return plugin_format(cluster->call,
-                         "bring members back with `memories start %s`, or look why with `memories logs %s --node %s`; "
-                         "if they are lost for ever, %s",
+                         "start the members with `memories start %s`, or find the cause with `memories logs %s "
+                         "--node %s`; if the members are permanently lost, %s",
                          id, id, find_failed(cluster)->name, cluster_way_out(cluster));
 }
 
@@ -95,27 +96,30 @@ static struct judgement judge(struct cluster *cluster)
     if (cluster->leader && !problem && full)
         return (struct judgement){ "degraded", cluster_format(cluster, "%s; %s", healthy, full) };
     if (cluster->leader && !problem && cluster_is_empty(cluster) && !data_are_lost(cluster))
-        return (struct judgement){ "running", cluster_format(cluster,
-                                                             "%s; it is a new cluster without any key: if it "
-                                                             "had some, bring them back with `memories restore "
-                                                             "%s FILE`",
-                                                             healthy, cluster->deployment) };
+        return (struct judgement){
+            "running", cluster_format(cluster,
+                                      "%s; the cluster is new and empty: if it contained keys before, restore them "
+                                      "with `memories restore %s FILE`",
+                                      healthy, cluster->deployment)
+        };
     if (cluster->leader && !problem)
         return (struct judgement){ "running", healthy };
     if (cluster->leader)
         return (struct judgement){ "degraded",
                                    cluster_format(cluster, "%s; %s: %s", healthy, problem->name, problem->problem) };
     if (cluster->healthy >= needed && problem)
-        return (struct judgement){ "degraded", cluster_format(cluster, "%s; %s: %s; no leader answers", healthy,
+        return (struct judgement){ "degraded", cluster_format(cluster, "%s; %s: %s; no leader responds", healthy,
                                                               problem->name, problem->problem) };
     if (cluster->healthy >= needed)
         return (struct judgement){ "degraded", "the members are electing a leader" };
     /* Without a leader no member is healthy. A majority that answers will soon elect one. */
     if (answering >= needed)
-        return (struct judgement){ "unavailable", cluster_format(cluster,
-                                                                 "%zu of %zu members answer, and are electing "
-                                                                 "a leader; that takes a few seconds",
-                                                                 answering, cluster->count) };
+        return (struct judgement){ "unavailable",
+                                   cluster_format(
+                                       cluster,
+                                       "%zu of %zu members respond, and are electing a leader; an election takes a few "
+                                       "seconds",
+                                       answering, cluster->count) };
     const char *advice = plugin_format(cluster->call, "%s and %zu are needed: nothing can be read or written; %s",
                                        healthy, needed, cluster_keep(cluster, advise_minority(cluster)));
     return (struct judgement){ "unavailable", cluster_keep(cluster, advice) };

@@ -133,24 +133,27 @@ static int32_t check_name(const struct postgres *cluster, json_object *user, enu
 {
     struct memories_call *call = cluster->call;
     if (!name || is_reserved(name))
-        return plugin_fail(call, MEMORIES_INVALID, NULL, "name another one: uses: [{name: …, database: NAME}]",
-                           "the name of its database is reserved, or has more than %d letters", NAME_BYTES_MAX);
+        return plugin_fail(
+            call, MEMORIES_INVALID, NULL, "choose another database name: uses: [{name: …, database: NAME}]",
+            "the application's database name is reserved, or is longer than %d characters", NAME_BYTES_MAX);
 
     bool is_new = database == DATABASE_OWN && !json_says(present_account(cluster, user), "name", name);
     const char *other = is_new ? postgres_find_user(cluster, name, json_get_string(user, "id")) : NULL;
     if (other)
         return plugin_fail(call, MEMORIES_CONFLICT, NULL,
-                           "name that one, or another: uses: [{name: …, database: NAME}]",
-                           "%s uses the database %s already", other, name);
+                           "name that database explicitly to share it, or choose another: uses: "
+                           "[{name: …, database: NAME}]",
+                           "%s already uses the database %s", other, name);
 
     if (cluster->has_accounts || text_equals(name, COMMON_DATABASE))
         return MEMORIES_OK;
     const char *hint = plugin_format(call,
-                                     "run `memories update %s` first; or share the data by uses: [{name: …, "
-                                     "database: " COMMON_DATABASE "}], which defaults: \"1.0\" implies",
+                                     "run `memories update %s` first, or share the common database with uses: [{name: "
+                                     "…, database: " COMMON_DATABASE "}], which defaults: \"1.0\" implies",
                                      cluster->deployment);
     return plugin_fail(call, MEMORIES_CONFLICT, NULL, hint,
-                       "an earlier release has set %s up, with one database for all users", cluster->deployment);
+                       "%s was set up by an earlier release of memories, with one database shared by all applications",
+                       cluster->deployment);
 }
 
 /* Whether the cluster has, or has had, a user of another database. */
@@ -190,8 +193,8 @@ static const char *describe_new_database(const struct postgres *cluster, const c
         return NULL;
 
     return plugin_format(cluster->call,
-                         "its database is %s, which is new and empty; the cluster also has: %s. To use one of these, "
-                         "write uses: [{name: …, database: NAME}]",
+                         "the application's database is %s, which is new and empty; the cluster also has: %s. To use "
+                         "one of these, write uses: [{name: …, database: NAME}]",
                          name, others);
 }
 
@@ -200,7 +203,8 @@ static const char *write_note(const struct postgres *cluster, json_object *user,
                               const char *name)
 {
     if (database == DATABASE_COMMON && postgres_has_rule(user, RULE))
-        return "it shares the database " COMMON_DATABASE ", as with defaults: \"1.0\"; to make that explicit, write "
+        return "the application shares the database " COMMON_DATABASE
+               ", as with defaults: \"1.0\"; to make that explicit, write "
                "uses: [{name: …, database: " COMMON_DATABASE "}]";
     if (database == DATABASE_COMMON || json_says(present_account(cluster, user), "name", name))
         return NULL;
@@ -210,8 +214,9 @@ static const char *write_note(const struct postgres *cluster, json_object *user,
         return note;
 
     if (!note)
-        note = plugin_format(cluster->call,
-                             "its database is %s, not " COMMON_DATABASE ", to which `memories env` leads", name);
+        note = plugin_format(
+            cluster->call,
+            "the application's database is %s, not " COMMON_DATABASE ", which `memories env` connects to", name);
     if (!note)
         return NULL;
     return plugin_format(cluster->call,

@@ -14,7 +14,7 @@ static int32_t act_on_primary(const struct postgres *cluster)
         return postgres_refuse(cluster, cluster->deployment, "has no primary");
     if (!cluster->has_accounts && json_says(cluster->request, "action", "import"))
         return postgres_refuse(cluster, cluster->deployment,
-                               "is of an earlier release, and needs `memories update` first");
+                               "was created by an earlier release, and needs `memories update` first");
     return postgresql_act(POSTGRES_ON(cluster, cluster->primary));
 }
 
@@ -27,7 +27,7 @@ int32_t postgres_act(struct memories_call *call, const char *request)
 
     const char *token = json_get_string(cluster.request, "token");
     if (!token)
-        return plugin_fail(call, MEMORIES_UNSUPPORTED, NULL, NULL, "the request is not one for an action");
+        return plugin_fail(call, MEMORIES_UNSUPPORTED, NULL, NULL, "the request does not describe an action");
     if (json_says(cluster.request, "action", "switchover"))
         return postgres_switch_over(&cluster, token);
 

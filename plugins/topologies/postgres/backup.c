@@ -27,7 +27,8 @@ static int32_t answer_read(const struct postgres *cluster, const struct node *no
     if (!is_primary)
         failed |= json_add_string(
             warnings,
-            plugin_format(cluster->call, "%s is not a primary, so its copy may lack the last commits", node->name));
+            plugin_format(cluster->call, "%s is not a primary, so its copy of the data may lack the latest commits",
+                          node->name));
     return plugin_result(cluster->call, failed ? NULL : json_ref(answer));
 }
 
@@ -103,6 +104,7 @@ int32_t postgres_backup(struct memories_call *call, const char *request)
         return answer_read(&cluster, node);
     if (!probed)
         return answer_probes(&cluster);
-    const char *hint = plugin_format(call, "see which nodes run and have data: memories status %s", cluster.deployment);
-    return plugin_fail(call, MEMORIES_FAILED, NULL, hint, "no node has shown a copy of the data");
+    const char *hint =
+        plugin_format(call, "check which nodes are running and have data: memories status %s", cluster.deployment);
+    return plugin_fail(call, MEMORIES_FAILED, NULL, hint, "no node reports a copy of the data");
 }

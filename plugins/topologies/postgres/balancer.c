@@ -21,8 +21,9 @@ static int32_t check_ports(const struct spec *spec, json_object *settings)
     for (enum port port = 0; port < PORT_COUNT; port++)
         if (is_taken(json_get(spec->document, "load_balancer"), port, postgres_port(settings, port)))
             return plugin_fail(spec->call, MEMORIES_INVALID, "config.network.load_balancer",
-                               "choose another port for one of them",
-                               "both the balancer and config.postgres need port %d", postgres_port(settings, port));
+                               "choose another port for the load balancer or for PostgreSQL",
+                               "both the load balancer and config.postgres need port %d",
+                               postgres_port(settings, port));
     return MEMORIES_OK;
 }
 

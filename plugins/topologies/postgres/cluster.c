@@ -260,15 +260,15 @@ static void judge_standby(const struct postgres *cluster, struct node *node)
     json_object *senders = cluster->primary ? json_get_array(cluster->primary->patroni, "replication") : NULL;
     json_object *sender = json_find(senders, "application_name", node->name);
     if (runs_as_primary(node))
-        node->problem = "it has lost the leader's lock, and is not a standby yet";
+        node->problem = "the node has lost the leader lock, and is not a standby yet";
     else if (!cluster->primary)
-        node->problem = "it has no primary";
+        node->problem = "the standby has no primary";
     else if (json_says(sender, "state", "catchup"))
-        node->problem = "it is catching up with the primary";
+        node->problem = "the standby is catching up with the primary";
     else if (!json_says(sender, "state", "streaming"))
-        node->problem = "it does not stream from the primary";
+        node->problem = "the standby is not streaming from the primary";
     else if (postgres_lacks_slots(cluster, node))
-        node->problem = "it has yet to copy the primary's logical slots";
+        node->problem = "the standby has not copied the primary's logical replication slots yet";
     else
         node->is_synchronous =
             json_says(sender, "sync_state", "sync") && json_get_bool(node->patroni, "sync_standby", false);
@@ -355,6 +355,6 @@ const char *postgres_endpoint(const struct postgres *cluster, const struct node 
 
 int32_t postgres_refuse(const struct postgres *cluster, const char *what, const char *why)
 {
-    const char *hint = plugin_format(cluster->call, "see the nodes with: memories status %s", cluster->deployment);
+    const char *hint = plugin_format(cluster->call, "check the nodes with: memories status %s", cluster->deployment);
     return plugin_fail(cluster->call, MEMORIES_CONFLICT, NULL, hint, "%s %s", what, why);
 }

@@ -37,7 +37,7 @@ static int32_t finish_restarts(const struct postgres *cluster, const char **wait
     if (!json_get_bool(node->patroni, "pending_restart", false) || postgres_is_rolling(cluster))
         return MEMORIES_OK;
     const struct memories_http_response *response;
-    *waiting = plugin_format(cluster->call, "PostgreSQL restarts on %s for its new settings", node->name);
+    *waiting = plugin_format(cluster->call, "restarting PostgreSQL on %s to apply its new settings", node->name);
     return postgres_send(cluster, node, "POST", "/restart", "{\"restart_pending\":true}", &response);
 }
 

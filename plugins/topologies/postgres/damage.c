@@ -66,8 +66,8 @@ static void warn_unread(const struct postgres *cluster, const struct node *node,
                         const struct memories_command_result *result)
 {
     const char *problem = plugin_run_problem(cluster->call, result);
-    plugin_log(cluster->call, MEMORIES_LOG_WARNING, "the pages on %s are not checked: %s", node->name,
-               problem ? problem : "its answer is not understood");
+    plugin_log(cluster->call, MEMORIES_LOG_WARNING, "the data pages on %s could not be checked: %s", node->name,
+               problem ? problem : "unexpected output");
 }
 
 static int32_t run_step(const struct postgres *cluster, const struct node *node, const char *step,
@@ -87,12 +87,12 @@ static int32_t require_sound(const struct postgres *cluster, const struct node *
         return plugin_fail(cluster->call, MEMORIES_CONFLICT, NULL, hint,
                            "%s has damaged pages (checksum failures), so no standby can copy its data", source->name);
     if (result->exit_code == EXIT_NO_BASE_BACKUP)
-        return plugin_fail(cluster->call, MEMORIES_FAILED, NULL, "mend that, and run the command again",
+        return plugin_fail(cluster->call, MEMORIES_FAILED, NULL, "fix that problem, and run the command again",
                            "no standby can copy the data of %s: %.*s", source->name,
                            (int)strcspn(result->messages, "\n"), result->messages);
     if (result->error_code == MEMORIES_TIMEOUT && result->reached)
-        return plugin_fail(cluster->call, MEMORIES_FAILED, NULL, "try again, with a longer --timeout if it had one",
-                           "the pages on %s were not checked in time", source->name);
+        return plugin_fail(cluster->call, MEMORIES_FAILED, NULL, "try again; if you set --timeout, use a longer one",
+                           "the check of the data pages on %s timed out", source->name);
     if (pages_of(result) == PAGES_UNKNOWN)
         warn_unread(cluster, source, result);
     return MEMORIES_OK;
@@ -122,9 +122,11 @@ static int32_t require_spare_copy(const struct postgres *cluster, json_object *l
         return MEMORIES_OK;
     return plugin_fail(cluster->call, MEMORIES_CONFLICT, NULL,
                        plugin_format(cluster->call,
-                                     "first mend the others with: memories heal %s; then replace one node at a time",
+                                     "first repair the other nodes with: memories heal %s; then replace one node at a "
+                                     "time",
                                      cluster->deployment),
-                       "%s has a sound copy of the data, and no two others would stay", replaced->name);
+                       "%s has an intact copy of the data, and fewer than two other intact copies would remain",
+                       replaced->name);
 }
 
 int32_t postgres_check_source(const struct postgres *cluster, json_object *leaving)
@@ -141,8 +143,8 @@ int32_t postgres_check_source(const struct postgres *cluster, json_object *leavi
     int32_t code =
         require_sound(cluster, source,
                       plugin_format(cluster->call,
-                                    "see which copies are sound with: memories status %s --verify; then replace "
-                                    "the damaged one first: memories heal %s --node %s",
+                                    "check which copies are intact with: memories status %s --verify; then replace "
+                                    "the damaged node first: memories heal %s --node %s",
                                     id, id, source->name));
     return code ? code : require_spare_copy(cluster, leaving);
 }
@@ -162,13 +164,14 @@ static const char *judge_log(struct memories_call *call, const char *own, const 
 {
     uint32_t high, low, oldest_high, oldest_segment;
     if (text_equals(own, "unreadable\n"))
-        return "PostgreSQL can't start: its control file or its write-ahead log is damaged or gone";
+        return "PostgreSQL can't start: its control file or its write-ahead log is damaged or missing";
     if (sscanf(own, "%*x %" SCNx32 "/%" SCNx32, &high, &low) != 2 ||
         sscanf(oldest, "%8" SCNx32 "%8" SCNx32, &oldest_high, &oldest_segment) != 2 ||
         (high == oldest_high ? low >> SEGMENT_BITS >= oldest_segment : high > oldest_high))
         return NULL;
     return plugin_format(
-        call, "it can't catch up: the primary has removed the write-ahead log after %" PRIX32 "/%" PRIX32, high, low);
+        call, "the standby can't catch up: the primary has removed the write-ahead log after %" PRIX32 "/%" PRIX32,
+        high, low);
 }
 
 /* Sets *cause if the standby's log has records that the primary's lacks. own: as above. */
@@ -229,9 +232,10 @@ static int32_t clone_again(const struct postgres *cluster, const struct node *no
         code = run_step(cluster, cluster->primary, "renew_slots", &renewed);
     if (code || (code = postgres_send(cluster, node, "POST", "/reinitialize", "{\"force\":true}", &response)))
         return code;
-    *waiting = response->status == 200 ? plugin_format(cluster->call, "%s copies the primary's data again", node->name)
-                                       : plugin_format(cluster->call, "%s does not copy the primary's data: %s",
-                                                       node->name, http_problem(cluster->call, response));
+    *waiting = response->status == 200
+                   ? plugin_format(cluster->call, "%s is copying the primary's data again", node->name)
+                   : plugin_format(cluster->call, "%s could not start copying the primary's data: %s", node->name,
+                                   http_problem(cluster->call, response));
     return MEMORIES_OK;
 }
 
@@ -260,7 +264,7 @@ int32_t postgres_mend_standbys(const struct postgres *cluster, const char **wait
     struct memories_call *call = cluster->call;
     const char *causes[NODES_MAX] = { 0 }, *id = cluster->deployment;
     const char *hint = plugin_format(
-        call, "make a standby the primary with: memories action %s switchover; then run: memories heal %s", id, id);
+        call, "promote a standby to primary with: memories action %s switchover; then run: memories heal %s", id, id);
     bool heals = json_says(cluster->request, "reason", "heal");
     int32_t code = refuse_vain_clones(cluster, hint);
     if (code || (code = find_stranded(cluster, causes)))
@@ -279,7 +283,7 @@ int32_t postgres_mend_standbys(const struct postgres *cluster, const char **wait
         if (heals)
             return clone_again(cluster, &cluster->nodes[i], hint, waiting);
         return plugin_fail(call, MEMORIES_FAILED, NULL,
-                           plugin_format(call, "give it a new copy of the data with: memories heal %s", id), "%s",
+                           plugin_format(call, "give the node a new copy of the data with: memories heal %s", id), "%s",
                            *waiting);
     }
     return MEMORIES_OK;
@@ -321,8 +325,8 @@ int32_t postgres_examine(struct postgres *cluster)
         if (!causes[i])
             continue;
         node->needs_copy = true;
-        node->problem =
-            plugin_format(cluster->call, "%s; `memories heal %s` gives it a new copy", causes[i], cluster->deployment);
+        node->problem = plugin_format(cluster->call, "%s; `memories heal %s` gives the node a new copy of the data",
+                                      causes[i], cluster->deployment);
         if (!node->problem)
             return plugin_no_memory(cluster->call);
     }

@@ -142,7 +142,7 @@ int32_t postgres_begin_again(const struct postgres *cluster, const char **waitin
 {
     if (cluster->primary || !json_get_bool(postgres_data_record(cluster), "given_up", false))
         return MEMORIES_OK;
-    *waiting = "waiting for a primary with the data that are left";
+    *waiting = "waiting for a primary to start with the remaining data";
     const struct memories_command_result *result;
     int32_t code = forget_history(cluster);
     if (code || count_empty(cluster) < cluster->count ||
@@ -150,7 +150,8 @@ int32_t postgres_begin_again(const struct postgres *cluster, const char **waitin
         return code;
     const char *problem = plugin_run_problem(cluster->call, result);
     if (problem)
-        *waiting = plugin_format(cluster->call, "%s can't begin new data: %s", cluster->nodes->name, problem);
+        *waiting = plugin_format(cluster->call, "%s can't initialize a new, empty database: %s", cluster->nodes->name,
+                                 problem);
     return MEMORIES_OK;
 }
 

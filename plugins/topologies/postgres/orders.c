@@ -143,7 +143,7 @@ int32_t postgres_give_orders(const struct postgres *cluster, const char **waitin
     bool is_given = json_equal(present, orders);
     if (is_given && json_get_int(done, "revision", 0) == entry.revision && json_get_object(done, "problems"))
         return report_problems(cluster, json_get_object(done, "problems"));
-    *waiting = "the primary sets up its roles and extensions";
+    *waiting = "the primary is setting up its roles and extensions";
     return is_given ? MEMORIES_OK : postgres_put(cluster, POSTGRES_ORDERS_KEY, plugin_json_text(cluster->call, orders));
 }
 
@@ -167,12 +167,12 @@ int32_t postgres_upgrade(const struct postgres *cluster, const char **waiting)
     if (!cluster->has_accounts || postgres_is_rolling(cluster))
         return MEMORIES_OK;
     if (!failure && postgres_major_version(cluster->primary) < wanted) {
-        *waiting = plugin_format(cluster->call, "the primary upgrades its data to PostgreSQL %d", wanted);
+        *waiting = plugin_format(cluster->call, "the primary is upgrading its data to PostgreSQL %d", wanted);
         return text_equals(cluster->upgrade, order) ? MEMORIES_OK : postgres_put(cluster, UPGRADE_KEY, order);
     }
     int32_t code = cluster->upgrade ? postgres_put(cluster, UPGRADE_KEY, "") : MEMORIES_OK;
     if (code || !failure || postgres_major_version(cluster->primary) >= wanted)
         return code;
-    return plugin_fail(cluster->call, MEMORIES_FAILED, "config.postgres.version", "mend that, and update again", "%s",
-                       failure);
+    return plugin_fail(cluster->call, MEMORIES_FAILED, "config.postgres.version",
+                       "fix that problem, and run the update again", "%s", failure);
 }

@@ -176,8 +176,10 @@ static void add_scaling(const struct plan *plan)
     spec->failed |= json_set_string(group, "config", "postgres.nodes");
     spec->failed |= json_set_int(group, "count", (int64_t)plan->count) | json_set_int(group, "fewest", NODES_MIN);
     if (plan->count % 2 == 0)
-        spec_warn(spec, "%zu nodes survive the loss of no more than %zu do: failover needs a majority", plan->count,
-                  plan->count - 1);
+        spec_warn(spec,
+                  "a cluster of %zu nodes tolerates no more failures than a cluster of %zu, because failover "
+                  "needs a majority",
+                  plan->count, plan->count - 1);
 }
 
 static void add_archive(const struct plan *plan)
@@ -197,7 +199,7 @@ int32_t postgres_plan(struct memories_call *call, const char *request)
     struct plan plan = { .spec = &spec, .config = json_get_object(spec.config, "postgres") };
     plan.count = (size_t)json_get_int(plan.config, "nodes", NODES_MIN);
     if (plan.count < NODES_MIN || plan.count > NODES_MAX)
-        return plugin_fail(call, MEMORIES_INVALID, "config.postgres.nodes", "3 or 5 are usual",
+        return plugin_fail(call, MEMORIES_INVALID, "config.postgres.nodes", "use 3 or 5 nodes, as most clusters do",
                            "expected %d to %d nodes", NODES_MIN, NODES_MAX);
     bool is_revised = spec_revision(&spec, REVISION_FOR_CLOUDS) >= REVISION_FOR_CLOUDS;
     if ((code = postgres_plan_settings(&spec, plan.count, is_revised)))

@@ -8,7 +8,7 @@
 #define START_MS 20000
 /* One answer that is late must not pass for a cluster that has nobody to hand over to. */
 #define SEARCH_MS 10000
-#define SEARCHING "looking for a primary, and a standby that can take over"
+#define SEARCHING "looking for a primary, and for a standby that can take over"
 
 /* ---- Without a primary ---- */
 
@@ -62,7 +62,7 @@ static int32_t await_primary(const struct postgres *cluster, json_object *leavin
         return MEMORIES_OK;
     const struct memories_http_response *response;
     postgres_wait_on(cluster, best);
-    *waiting = plugin_format(cluster->call, "%s, the most advanced standby, becomes the primary", best->name);
+    *waiting = plugin_format(cluster->call, "promoting %s, the most up-to-date standby, to primary", best->name);
     return postgres_send(cluster, best, "POST", "/failover",
                          plugin_format(cluster->call, "{\"candidate\":\"%s\"}", best->name), &response);
 }
@@ -97,7 +97,7 @@ static int32_t check(const struct postgres *cluster, json_object *leaving)
         cluster->call, "start the nodes that are down (memories start %s), or restore a backup", cluster->deployment);
     bool may_pass = json_get_int(cluster->request, "elapsed_ms", 0) < START_MS && is_one_starting(cluster, leaving);
     return plugin_fail(cluster->call, may_pass ? MEMORIES_TRANSIENT : MEMORIES_CONFLICT, NULL, hint,
-                       "none of the nodes that would stay is known to have every commit");
+                       "none of the remaining nodes is known to have every commit");
 }
 
 /* A step towards a primary that stays. */
@@ -155,7 +155,7 @@ static int32_t prepare_restart(const struct postgres *cluster, json_object *leav
                                NULL);
     if (waiting_ms > HAND_OVER_TIMEOUT_MS)
         return plugin_fail(cluster->call, MEMORIES_FAILED, NULL, "see the log of patroni",
-                           "the hand-over has not ended: %s", before);
+                           "the handover to a new primary timed out: %s", before);
     int32_t code = move_primary(cluster, leaving, &waiting);
     if (!code && !waiting && !postgres_count_synchronous(cluster))
         waiting = "waiting for a synchronous standby";

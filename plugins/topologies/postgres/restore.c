@@ -104,7 +104,7 @@ static bool is_private(int directory)
 static int32_t make_target(const struct restore *restore, const char *path, fill_function *fill)
 {
     if (!path)
-        return plugin_fail(restore->call, MEMORIES_INTERNAL, NULL, NULL, "the request of restore lacks a target");
+        return plugin_fail(restore->call, MEMORIES_INTERNAL, NULL, NULL, "the restore request lacks a target");
     int target = mkdir(path, 0700) ? -1 : open(path, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
     int number = target < 0 ? errno : finish(target, is_private(target) ? fill(restore, target) : EEXIST);
     if (number == ECANCELED)
@@ -124,7 +124,7 @@ static int32_t found_etcd(struct restore *restore, json_object *request)
         const char *name = json_get_string(json_at(nodes, i), "name");
         const char *address = json_get_string(json_get(json_at(nodes, i), "outputs"), "private_address");
         if (!name || !address)
-            return plugin_fail(restore->call, MEMORIES_CONFLICT, name, "replace it first: memories heal",
+            return plugin_fail(restore->call, MEMORIES_CONFLICT, name, "replace the node first: memories heal",
                                "the node has no address");
         buffer_printf(&flags, strchr(address, ':') ? "%c%s=https://[%s]:%d" : "%c%s=https://%s:%d", i ? ',' : '=', name,
                       address, port);
@@ -142,7 +142,8 @@ static int32_t check_dump(struct memories_call *call, const char *path)
     bool is_gzip = getc(file) == 0x1f && getc(file) == 0x8b;
     fclose(file);
     return is_gzip ? MEMORIES_OK
-                   : plugin_fail(call, MEMORIES_INVALID, NULL, "use another backup", "the backup holds no dump");
+                   : plugin_fail(call, MEMORIES_INVALID, NULL, "use another backup",
+                                 "the backup contains no database dump");
 }
 
 int32_t postgres_restore(struct memories_call *call, const char *text)
@@ -152,7 +153,7 @@ int32_t postgres_restore(struct memories_call *call, const char *text)
         return MEMORIES_INTERNAL;
     struct restore restore = { .call = call, .dump = json_get_string(request, "file") };
     if (!json_get_string(request, "token"))
-        return plugin_fail(call, MEMORIES_INTERNAL, NULL, NULL, "the request of restore has no token");
+        return plugin_fail(call, MEMORIES_INTERNAL, NULL, NULL, "the restore request has no token");
     int32_t code = restore.dump ? check_dump(call, restore.dump) : MEMORIES_OK; /* or an archive has the seed */
     if (!code)
         code = found_etcd(&restore, request);

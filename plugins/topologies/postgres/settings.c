@@ -65,8 +65,8 @@ static int32_t plan_ports(struct spec *spec, json_object *config, json_object *s
         for (enum port other = 0; other < port; other++)
             if (postgres_port(config, other) == number)
                 return plugin_fail(spec->call, MEMORIES_INVALID, "config.postgres",
-                                   "choose another port for one of them", "%s and %s are both %d", ports[other].key,
-                                   ports[port].key, number);
+                                   "choose another port for one of the two keys", "%s and %s are both %d",
+                                   ports[other].key, ports[port].key, number);
         spec->failed |= json_set_int(settings, ports[port].key, number);
     }
     return MEMORIES_OK;
@@ -86,9 +86,10 @@ static int32_t check_parameter(struct memories_call *call, json_object *paramete
     const char *value = json_get_string(parameters, name);
     const struct shared_parameter *shared = find_shared(name);
     if (text_equals(name, "wal_level") && !text_equals(value, "replica") && !text_equals(value, "logical"))
-        return plugin_fail(call, MEMORIES_INVALID, where, "choose one of them", "standbys need replica or logical");
+        return plugin_fail(call, MEMORIES_INVALID, where, "set wal_level to replica or logical",
+                           "standbys require the wal_level replica or logical");
     if (shared && shared->least && json_get_int(parameters, name, 0) < shared->least)
-        return plugin_fail(call, MEMORIES_INVALID, where, "raise it, or leave it out",
+        return plugin_fail(call, MEMORIES_INVALID, where, "raise the value, or remove the key",
                            "expected a number of at least %d", shared->least);
     return MEMORIES_OK;
 }
@@ -144,8 +145,9 @@ int32_t postgres_plan_settings(struct spec *spec, size_t node_count, bool keeps_
     int64_t synchronous = postgres_synchronous_standbys(config);
     if (synchronous >= (int64_t)node_count)
         return plugin_fail(spec->call, MEMORIES_INVALID, "config.postgres.synchronous_standbys",
-                           "lower it, or raise postgres.nodes", "%zu nodes have %zu standbys, not %" PRId64, node_count,
-                           node_count - 1, synchronous);
+                           "lower synchronous_standbys, or raise postgres.nodes",
+                           "a cluster of %zu nodes has only %zu standbys, but synchronous_standbys is %" PRId64,
+                           node_count, node_count - 1, synchronous);
     spec->failed |= json_set_int(settings, "synchronous_standbys", synchronous);
     code = plan_ports(spec, config, settings);
     if (!code)
@@ -167,7 +169,7 @@ static int32_t check_ports(const struct postgres *cluster, json_object *wanted)
     for (enum port port = 0; port < PORT_COUNT; port++)
         if (postgres_port(wanted, port) != postgres_port(cluster->settings, port))
             return plugin_fail(call, MEMORIES_INVALID, plugin_format(call, "config.postgres.%s", ports[port].key), hint,
-                               "a cluster's ports can't change");
+                               "the ports of a PostgreSQL cluster can't be changed");
     return MEMORIES_OK;
 }
 
@@ -184,14 +186,15 @@ int32_t postgres_check_update(const struct postgres *cluster)
             present = postgres_major_version(&cluster->nodes[i]);
     json_object *proven = json_get(json_get(cluster->request, "proven"), "postgres");
     if (!json_get(wanted, "version") && json_get(proven, "version") && postgres_tag(cluster->primary, "lineages"))
-        return plugin_fail(cluster->call, MEMORIES_INVALID, "config.postgres.version",
-                           "write that version into the file",
-                           "the data were upgraded to PostgreSQL %d, which a new node would lack", present);
+        return plugin_fail(
+            cluster->call, MEMORIES_INVALID, "config.postgres.version", "set that version in the configuration file",
+            "the data was upgraded to PostgreSQL %d, but a new node would not install that version", present);
     bool is_ready = !postgres_first_problem(cluster) && json_count(json_get(spec, "nodes")) == cluster->count;
     if (json_get_int(wanted, "version", 0) > present && !is_ready)
         return plugin_fail(cluster->call, MEMORIES_CONFLICT, "config.postgres.version",
                            "start, heal or scale the deployment first",
-                           "an upgrade needs all nodes healthy, and their number unchanged");
+                           "an upgrade requires all nodes to be healthy, and can't be combined with a change in the "
+                           "number of nodes");
     int32_t code = check_ports(cluster, wanted);
     if (!code)
         code = postgres_check_slots(cluster, wanted);
@@ -234,7 +237,7 @@ int32_t postgres_share_settings(const struct postgres *cluster, int64_t synchron
         return MEMORIES_OK;
     if ((code = postgres_send(cluster, cluster->primary, "PUT", "/config", plugin_json_text(call, wanted), &response)))
         return code;
-    *waiting = response->status == 200 ? "Patroni takes its new settings"
+    *waiting = response->status == 200 ? "Patroni is applying its new settings"
                                        : plugin_format(call, "Patroni's settings: %s", http_problem(call, response));
     return MEMORIES_OK;
 }

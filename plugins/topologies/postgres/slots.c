@@ -15,8 +15,8 @@ void postgres_plan_slots(struct spec *spec, json_object *shared)
         json_object *matcher = json_add_new_object(json_set_new_array(shared, "ignore_slots"));
         spec->failed |= json_set_string(matcher, "type", "logical");
     } else if (!json_get(shared, "slots")) {
-        spec_warn(spec, "logical replication slots are refused unless postgres.slots names them: no other would "
-                        "outlive a switchover (with defaults: \"1.0\" they are adopted)");
+        spec_warn(spec, "logical replication slots are refused unless they are listed in postgres.slots, because "
+                        "other slots would not survive a switchover (with defaults: \"1.0\" they are adopted)");
     }
 }
 
@@ -67,6 +67,7 @@ int32_t postgres_check_slots(const struct postgres *cluster, json_object *wanted
         return MEMORIES_OK;
 
     return plugin_fail(cluster->call, MEMORIES_CONFLICT, "config.defaults",
-                       "first update with defaults: \"1.0\", which adopts them; or name them in postgres.slots",
+                       "first update with defaults: \"1.0\", which adopts the slots, or list the slots in "
+                       "postgres.slots",
                        "this update would drop the logical replication slots of %s", cluster->deployment);
 }

@@ -101,7 +101,7 @@ static const char *find_outage(const struct postgres *cluster)
                    : "commits wait for a synchronous standby";
     if (!plugin_etcd_has_quorum(cluster->etcd))
         return "there is no primary without a majority of the nodes";
-    return "there is no primary: only the last one or a synchronous standby can take over";
+    return "there is no primary: only the previous primary or a synchronous standby can take over";
 }
 
 static const char *describe_refusal(const struct postgres *cluster, const char *name, const char *reason)
@@ -178,8 +178,8 @@ static int32_t ask_primary(const struct postgres *cluster, const struct memories
 static int32_t find_refusal(const struct postgres *cluster, const char **refusal, json_object *conditions)
 {
     if (json_object_get_boolean(postgres_tag(cluster->primary, "disk_is_full"))) {
-        *refusal = "the primary's disk is nearly full, so it is read-only: enlarge it, or drop a table after "
-                   "BEGIN READ WRITE";
+        *refusal = "the primary is read-only because its disk is nearly full: enlarge the disk, or drop a table "
+                   "after BEGIN READ WRITE";
         return MEMORIES_OK;
     }
     if (!json_get_bool(cluster->request, "check_parts", false) || find_outage(cluster) ||
@@ -189,7 +189,7 @@ static int32_t find_refusal(const struct postgres *cluster, const char **refusal
     const struct memories_command_result *result;
     int32_t code = ask_primary(cluster, &result);
     if (code == MEMORIES_TRANSIENT)
-        return add_unchecked(cluster, "etcd does not answer", conditions);
+        return add_unchecked(cluster, "etcd does not respond", conditions);
     if (code)
         return code;
 
@@ -198,10 +198,11 @@ static int32_t find_refusal(const struct postgres *cluster, const char **refusal
         return result->reached ? add_unchecked(cluster, problem, conditions) : MEMORIES_OK;
 
     if (text_equals(result->output, "waiting\n"))
-        *refusal = "commits wait for a standby that is not connected: run ALTER SYSTEM RESET synchronous_standby_names "
-                   "on the primary, and reload it";
+        *refusal = "commits wait for a standby that is not connected: run ALTER SYSTEM RESET "
+                   "synchronous_standby_names on the primary, and reload its configuration";
     else if (text_equals(result->output, "read-only\n"))
-        *refusal = "the primary is read-only: run ALTER SYSTEM RESET default_transaction_read_only, and reload it";
+        *refusal = "the primary is read-only: run ALTER SYSTEM RESET default_transaction_read_only, and reload its "
+                   "configuration";
     else if (text_equals(result->output, "wraparound\n"))
         *refusal = POSTGRESQL_WRAPAROUND_MESSAGE;
     else
@@ -254,7 +255,8 @@ static int add_rotation(const struct postgres *cluster, json_object *document)
     int64_t seen = json_object_get_int64(postgres_tag(cluster->primary, "generation"));
     const char *id = cluster->deployment, *warning = NULL;
     if (cluster->stand_ins)
-        warning = plugin_format(cluster->call, "a rotation is not finished; run: memories rotate %s --passwords", id);
+        warning =
+            plugin_format(cluster->call, "a password rotation is unfinished; run: memories rotate %s --passwords", id);
     else if (seen > cluster->generation)
         warning = plugin_format(cluster->call, POSTGRES_LATER_PASSWORDS, id);
     return (seen && json_set_int(document, "password_generation", seen)) ||
@@ -266,11 +268,12 @@ static int add_lost_slots(const struct postgres *cluster, json_object *document)
     for (const struct node *node = cluster->nodes; node < cluster->nodes + cluster->count; node++) {
         const char *slot = json_string_at(postgres_tag(node, "lost_slots"), 0);
         if (slot)
-            return json_add_string(json_ensure_array(document, "warnings"),
-                                   plugin_format(cluster->call,
-                                                 "the logical slot %s has lost its log on %s; give it another name in "
-                                                 "postgres.slots, and have its reader copy the data again",
-                                                 slot, node->name));
+            return json_add_string(
+                json_ensure_array(document, "warnings"),
+                plugin_format(cluster->call,
+                              "the logical replication slot %s has lost its write-ahead log on %s; rename the "
+                              "slot in postgres.slots, and have its consumer copy the data again",
+                              slot, node->name));
     }
     return 0;
 }

@@ -35,7 +35,7 @@ int32_t postgres_hand_over(const struct postgres *cluster, const struct node *su
     struct memories_call *call = cluster->call;
     postgres_wait_on(cluster, successor);
     if (!successor->is_synchronous) {
-        *waiting = plugin_format(call, "%s becomes a synchronous standby", successor->name);
+        *waiting = plugin_format(call, "making %s a synchronous standby", successor->name);
         return postgres_share_settings(cluster, (int64_t)cluster->count - 1, waiting);
     }
 
@@ -48,9 +48,10 @@ int32_t postgres_hand_over(const struct postgres *cluster, const struct node *su
         return code;
     /* Patroni answers when all is over, often after the request's time limit. */
     if (response->status >= 400)
-        *waiting = plugin_format(call, "%s does not hand over: %s", primary, http_problem(call, response));
+        *waiting = plugin_format(call, "the primary %s did not accept the switchover: %s", primary,
+                                 http_problem(call, response));
     else
-        *waiting = plugin_format(call, "%s switches over to %s", primary, successor->name);
+        *waiting = plugin_format(call, "switching the primary from %s to %s", primary, successor->name);
     return MEMORIES_OK;
 }
 
@@ -74,7 +75,7 @@ static int32_t begin(const struct postgres *cluster, const char *token)
     const char *name = json_get_string(json_get_object(cluster->request, "arguments"), "to");
     const struct node *successor = name ? postgres_find(cluster, name) : postgres_choose_successor(cluster, NULL);
     if (name && !successor)
-        return plugin_fail(call, MEMORIES_INVALID, "to", "name a standby, or leave it out",
+        return plugin_fail(call, MEMORIES_INVALID, "to", "name a standby, or omit the node",
                            "\"%s\" is not a node of %s", name, cluster->deployment);
     if (!cluster->primary)
         return postgres_refuse(cluster, cluster->deployment, "has no primary");
@@ -87,7 +88,8 @@ static int32_t begin(const struct postgres *cluster, const char *token)
 
     int32_t code = postgres_put(cluster, CHOICE_KEY, plugin_format(call, "%s %s", token, successor->name));
     return code ? code
-                : postgres_answer(cluster, plugin_format(call, "%s is to be the primary", successor->name), NULL);
+                : postgres_answer(cluster, plugin_format(call, "%s is chosen as the new primary", successor->name),
+                                  NULL);
 }
 
 static int32_t take_step(const struct postgres *cluster, const struct node *successor, const char **waiting)
@@ -112,13 +114,13 @@ int32_t postgres_switch_over(struct postgres *cluster, const char *token)
 {
     const char *previous_wait = json_get_string(cluster->request, "waiting_for");
     if (previous_wait && json_get_int(cluster->request, "waiting_ms", 0) > STEP_TIMEOUT_MS)
-        return postgres_refuse(cluster, "the switchover has not ended:", previous_wait);
+        return postgres_refuse(cluster, "the switchover timed out:", previous_wait);
 
     int32_t code = postgres_probe(cluster);
     if (code)
         return code;
     if (!previous_wait && !plugin_etcd_has_quorum(cluster->etcd))
-        return postgres_refuse(cluster, cluster->deployment, "has no majority of its nodes");
+        return postgres_refuse(cluster, cluster->deployment, "has no quorum: a majority of its nodes is unavailable");
 
     const struct node *successor = NULL;
     code = recall_choice(cluster, token, &successor);

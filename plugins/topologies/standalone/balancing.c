@@ -25,13 +25,14 @@ static int32_t check_workload(struct spec *spec, json_object *bootstrap)
     int checked = spec_inner_port(spec, GATEWAY_CHECK_PORT);
     if (json_has_int(ports, checked))
         return plugin_fail(spec->call, MEMORIES_INVALID, "config.workload.ports",
-                           "let the workload listen on another port",
-                           "port %d is the one at which the load balancer checks the node", checked);
+                           "make the workload listen on another port",
+                           "port %d is reserved for the load balancer's health check of the node", checked);
     for (size_t i = 0; i < json_count(services); i++)
         if (text_equals(json_get_string(json_at(services, i), "name"), GATEWAY_SERVICE))
             return plugin_fail(
                 spec->call, MEMORIES_INVALID, plugin_format(spec->call, "config.workload.services[%zu].name", i),
-                "give the service another name", GATEWAY_SERVICE " is the service that takes the balancer's requests");
+                "give the service another name",
+                GATEWAY_SERVICE " is the reserved name of the service that receives the load balancer's requests");
     return MEMORIES_OK;
 }
 
@@ -46,8 +47,9 @@ static const char *check_of(struct spec *spec, int port)
         return NULL;
     if (gateway_can_check(path))
         return path;
-    spec_warn(spec, "the gateway can't ask workload.health.path, which is too long or has unusual characters: it takes "
-                    "a program that listens for one that works, unless the balanced port has a `check`");
+    spec_warn(spec, "the gateway can't request workload.health.path, which is too long or has unusual characters: "
+                    "any program that accepts connections counts as healthy, unless the load-balanced port has a "
+                    "`check`");
     return NULL;
 }
 
@@ -102,9 +104,9 @@ static void warn_of_slow_start(struct spec *spec)
     int64_t patience_s = balancing_patience_s(spec->document);
     if (patience_s > (hold_s + 1) / 2)
         spec_warn(spec,
-                  "with this health.start_period_s a broken version is given up after %" PRId64 " s, and requests "
-                  "wait for %" PRId64
-                  " s: to leave time for the way back, set network.load_balancer.hold_s to %" PRId64,
+                  "with this health.start_period_s, a broken version is abandoned only after %" PRId64
+                  " s, but requests are held for only %" PRId64
+                  " s: to leave time for the rollback, set network.load_balancer.hold_s to %" PRId64,
                   patience_s, hold_s, 2 * patience_s);
 }
 

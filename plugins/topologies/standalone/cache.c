@@ -34,12 +34,12 @@ int32_t cache_expand(struct spec *spec, json_object *workload)
         return MEMORIES_OK;
     if (json_find(json_get_array(workload, "services"), "name", SERVICE))
         return plugin_fail(spec->call, MEMORIES_INVALID, "config.workload.services", "give the service another name",
-                           SERVICE " is the service of workload.cache");
+                           SERVICE " is the reserved name of the service for workload.cache");
     json_object *variables = json_ensure_object(workload, "environment");
     const char *port = port_of(spec);
     const char *url = port ? plugin_format(spec->call, "redis://default:" NODE_PASSWORD "@127.0.0.1:%s/0", port) : NULL;
     if (json_get(variables, "REDIS_URL"))
-        spec_warn(spec, "workload.environment has a REDIS_URL, which goes before that of workload.cache");
+        spec_warn(spec, "REDIS_URL in workload.environment overrides the URL of workload.cache");
     else
         spec->failed |= !url || json_set_string(variables, "REDIS_URL", url);
     spec->failed |= packages_require(workload, "redis-server", "redis-server");
@@ -106,14 +106,15 @@ static const char skip_if_saved[] =
 static const struct finding findings[] = {
     { "writable\n", CONDITION_OK, NULL, false },
     { "starting\n", CONDITION_STARTING, "the cache does not accept commands yet", false },
-    { "silent\n", CONDITION_DEGRADED, "the cache does not answer" SEE_LOG, false },
+    { "silent\n", CONDITION_DEGRADED, "the cache does not respond" SEE_LOG, false },
     { "full\n", CONDITION_DEGRADED,
       "the cache refuses writes because it has reached maxmemory: delete keys, give them an expiry, or add memory",
       true },
-    { "unsaved\n", CONDITION_DEGRADED, "the cache refuses writes because it can't save to its disk" SEE_LOG, true },
-    { "crowded\n", CONDITION_WARNING, "the application has taken all connections of the cache", false },
+    { "unsaved\n", CONDITION_DEGRADED, "the cache refuses writes because it can't save its data to disk" SEE_LOG,
+      true },
+    { "crowded\n", CONDITION_WARNING, "the application has used up all connections of the cache", false },
     { "refusing\n", CONDITION_DEGRADED,
-      "the cache refuses writes: undo changes of its password, permissions or replication", false },
+      "the cache refuses writes: undo any changes to its password, permissions or replication", false },
 };
 
 static bool has_cache(json_object *spec)
@@ -147,7 +148,7 @@ static int32_t save(struct memories_call *call, const char *script, uint32_t tim
         return json_set_bool(status, "ask_when_held", true) ? plugin_no_memory(call) : MEMORIES_OK;
 
     const char *message =
-        plugin_format(call, "the cache could not save (%s)" SEE_LOG, plugin_run_problem(call, result));
+        plugin_format(call, "the cache could not save its data (%s)" SEE_LOG, plugin_run_problem(call, result));
     if (!message || json_add_object(json_ensure_array(status, "excluded_data"), JSON_TEXT("node", NODE),
                                     JSON_TEXT("name", "the latest writes to the cache"), JSON_TEXT("message", message)))
         return plugin_no_memory(call);

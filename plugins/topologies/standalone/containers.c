@@ -47,7 +47,7 @@ void containers_plan(struct spec *spec, json_object *workload, json_object *boot
     bool has_containers = json_find_having(services, CONTAINER);
     if (!has_containers && !build_dockerfile(workload)) {
         if (json_get(spec->config, "registries"))
-            spec_warn(spec, "config.registries counts only with an image");
+            spec_warn(spec, "config.registries has no effect without an image");
         return;
     }
 

@@ -76,7 +76,7 @@ static void add_variables(struct spec *spec, json_object *workload)
     json_object *variables = json_ensure_object(workload, "environment");
     const char *own = json_get_string(variables, "DATABASE_URL");
     if (own && *own && strcmp(own, BARE_URL) && !strstr(own, SOCKETS))
-        spec_warn(spec, "workload.environment has a DATABASE_URL, which goes before that of workload.database");
+        spec_warn(spec, "DATABASE_URL in workload.environment overrides the URL of workload.database");
     for (size_t i = 0; i < ARRAY_COUNT(defaults); i++)
         if (!json_get(variables, defaults[i][0]))
             spec->failed |= !defaults[i][1] || json_set_string(variables, defaults[i][0], defaults[i][1]);
@@ -142,15 +142,15 @@ int32_t database_expand(struct spec *spec, json_object *workload)
     bool is_on_node = json_get(workload, "database");
     if (json_find(json_get_array(workload, "services"), "name", SERVICE))
         return plugin_fail(spec->call, MEMORIES_INVALID, "config.workload.services", "give the service another name",
-                           SERVICE " is the service of workload.database");
+                           SERVICE " is the reserved name of the service for workload.database");
     if (is_on_node && json_get(json_get(json_get(spec->request, "used"), "environment"), "DATABASE_URL"))
         return plugin_fail(spec->call, MEMORIES_INVALID, "config.workload.database",
-                           "leave this one out, and the update moves the data to the cluster",
-                           "both this key and config.uses give a DATABASE_URL");
+                           "remove workload.database; the update then moves the data to the PostgreSQL cluster",
+                           "both this key and config.uses set DATABASE_URL");
     if (is_on_node && route_of(spec))
         return plugin_fail(spec->call, MEMORIES_INVALID, "config.workload.database",
-                           "deploy a postgres in its place, and name that first in config.uses",
-                           "a node can't have both this and the route of a deployment in config.uses");
+                           "deploy a PostgreSQL cluster instead, and list the cluster first in config.uses",
+                           "a node can't have both workload.database and a route to a deployment in config.uses");
     if (is_on_node || route_of(spec))
         add_file(spec, workload, PROGRAM, "content", script_postgresql_single);
     if (route_of(spec))
@@ -214,9 +214,9 @@ int32_t database_check_update(struct memories_call *call, json_object *request)
     }
 
     if (has_cluster(proven) && has_database(wanted))
-        return plugin_host->result(call, "{\"done\": true, \"data_loss\": [{\"node\": \"" NODE "\", \"reason\": "
-                                         "\"workload.database lacks what was written to the cluster\", "
-                                         "\"hint\": \"keep `uses` in its place\"}]}");
+        return plugin_host->result(call, "{\"done\": true, \"data_loss\": [{\"node\": \"" NODE
+                                         "\", \"reason\": \"workload.database lacks the data that was written to the "
+                                         "cluster\", \"hint\": \"keep `uses` instead of workload.database\"}]}");
     if (has_database(proven) && has_cluster(wanted) && !json_get(wanted, "backup"))
         plugin_log(call, MEMORIES_LOG_WARNING,
                    "without `database`, a backup stops the programs; to keep them running, "
@@ -242,7 +242,8 @@ int32_t standalone_act(struct memories_call *call, const char *text)
     if (!request)
         return MEMORIES_INTERNAL;
     if (!has_database(json_get(request, "spec")))
-        return plugin_fail(call, MEMORIES_UNSUPPORTED, NULL, "with `uses`, the action is one of that deployment",
+        return plugin_fail(call, MEMORIES_UNSUPPORTED, NULL,
+                           "if the database comes from `uses`, run the action on the deployment named there",
                            "the workload has no `database`");
     return postgresql_act(&(struct postgresql_node){ call, request, NODE, SERVICE });
 }

@@ -54,7 +54,7 @@ static const struct finding findings[] = {
     { "restricted\n", CONDITION_WARNING,
       "the database refuses new connections of the role app; see the log of the service memories-database", false },
     { "starting\n", CONDITION_STARTING, "the database does not accept connections yet", false },
-    { "silent\n", CONDITION_DEGRADED, "the database does not answer; see the log of the service memories-database",
+    { "silent\n", CONDITION_DEGRADED, "the database does not respond; see the log of the service memories-database",
       false },
     { "refusing\n", CONDITION_DEGRADED,
       "the database refuses connections; see the log of the service memories-database", false },
@@ -96,7 +96,7 @@ static int32_t check_pages(const struct postgresql_node *node, json_object *stat
 {
     static const struct finding damaged = {
         "damaged\n", CONDITION_DEGRADED,
-        "the database has damaged pages (checksum failures); its log names the files. REINDEX mends an index; "
+        "the database has damaged pages (checksum failures); its log names the files. Repair an index with REINDEX; "
         "otherwise restore a backup",
         true
     };
@@ -106,7 +106,7 @@ static int32_t check_pages(const struct postgresql_node *node, json_object *stat
         return code;
 
     if (result->exit_code)
-        plugin_log(node->call, MEMORIES_LOG_WARNING, "the database's pages are not checked: %s",
+        plugin_log(node->call, MEMORIES_LOG_WARNING, "the database's pages could not be checked: %s",
                    plugin_run_problem(node->call, result));
     if (!text_equals(result->output, damaged.output))
         return MEMORIES_OK;

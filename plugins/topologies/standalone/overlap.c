@@ -58,17 +58,17 @@ static int choose_first_slot(const struct spec *spec)
 static const char *find_obstacle(const struct choice *choice)
 {
     if (!choice->program)
-        return "no service has one of workload.ports as PORT in its own environment";
+        return "no service sets PORT in its own environment to a port of workload.ports";
     if (json_get(json_get(choice->program, CONTAINER), "published"))
-        return "the container has another port on the node than the one in PORT";
+        return "the container publishes another port on the node besides PORT";
     if (choice->health_port && choice->health_port != choice->port)
-        return "workload.health.port is not the port in PORT";
+        return "workload.health.port differs from PORT";
     if (choice->port_count > 1 && json_count(json_get_array(choice->workload, "services")) < 2)
-        return "the program has another port than the one in PORT";
+        return "the program uses another port besides PORT";
     if (balancer_is_wanted(choice->spec) && !balancer_takes(choice->spec, choice->port))
-        return "neither a site nor the load balancer leads to the port in PORT";
+        return "neither a site nor the load balancer routes requests to PORT";
     if (is_listed(choice, choice->first_slot) || is_listed(choice, choice->first_slot + 1))
-        return "workload.ports has one of the two ports that the versions would take";
+        return "workload.ports contains one of the two ports that the old and new versions would use";
     return NULL;
 }
 
@@ -86,8 +86,8 @@ int32_t overlap_choose(struct spec *spec, json_object *workload, const int *port
         consider(&choice, service, is_demanded);
     const char *obstacle = find_obstacle(&choice);
     if (obstacle && is_demanded)
-        return plugin_fail(spec->call, MEMORIES_INVALID, "config.update.overlap", "change that, or leave the key out",
-                           "two versions can't run at once: %s", obstacle);
+        return plugin_fail(spec->call, MEMORIES_INVALID, "config.update.overlap",
+                           "remove that obstacle, or remove this key", "two versions can't run at once: %s", obstacle);
     if (obstacle)
         return MEMORIES_OK;
     if (!balancer_is_wanted(spec))

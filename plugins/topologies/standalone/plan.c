@@ -33,7 +33,7 @@ static int32_t add_port(struct wish *wish, int port)
         if (wish->ports[i] == port)
             return MEMORIES_OK;
     if (wish->port_count == PORTS_MAX)
-        return plugin_fail(wish->spec->call, MEMORIES_INVALID, "config.workload.ports", "leave some out",
+        return plugin_fail(wish->spec->call, MEMORIES_INVALID, "config.workload.ports", "remove some ports",
                            "expected at most %d ports", PORTS_MAX);
     wish->ports[wish->port_count++] = port;
     return MEMORIES_OK;
@@ -67,8 +67,8 @@ static int32_t refuse_replicas(struct spec *spec, json_object *workload)
         return MEMORIES_OK;
 
     return plugin_fail(spec->call, MEMORIES_INVALID, workload_key(spec, program ? program : workload, "replicas"),
-                       "leave it out, or deploy this workload with topology: swarmed",
-                       "a standalone runs each program once, on its one node");
+                       "remove the key, or deploy this workload with topology: swarmed",
+                       "a standalone deployment runs only one instance of each program, on its single node");
 }
 
 static int32_t read_wish(struct wish *wish, struct spec *spec)
@@ -77,10 +77,10 @@ static int32_t read_wish(struct wish *wish, struct spec *spec)
     spec_let_ports_move(spec);
     bool uses = json_count(json_get(spec->config, "uses"));
     if (uses && !wish->workload)
-        return plugin_fail(spec->call, MEMORIES_INVALID, "config.uses", "add a workload, or leave it out",
-                           "the Memories Server uses no other deployment");
+        return plugin_fail(spec->call, MEMORIES_INVALID, "config.uses", "add a workload, or remove the key",
+                           "the Memories Server can't use another deployment");
     if (json_get(spec->config, "postgres") && !json_get(wish->workload, "database"))
-        spec_warn(spec, "config.postgres counts only with workload.database");
+        spec_warn(spec, "config.postgres has no effect without workload.database");
     if (!wish->workload) {
         wish->health_path = "/healthz";
         wish->health_port = server_node_port(spec);
@@ -92,7 +92,8 @@ static int32_t read_wish(struct wish *wish, struct spec *spec)
         return code ? code : add_port(wish, wish->health_port);
     }
     if (json_get(spec->config, "server"))
-        return plugin_fail(spec->call, MEMORIES_INVALID, "config.server", "leave one out, or make two deployments",
+        return plugin_fail(spec->call, MEMORIES_INVALID, "config.server",
+                           "remove one of the two keys, or create two deployments",
                            "expected either server or workload, found both");
     wish->ships = uses || shipment_is_wanted(wish->workload);
     wish->ships |= later_rule_applies(spec->request, RULE_SHIP_COMMANDS) && workload_exposes_root(wish->workload);
@@ -222,7 +223,7 @@ static void warn_of_level(struct spec *spec)
 {
     const char *level = json_get_string(json_get_object(spec->config, "logging"), "level");
     if (level && strcmp(level, "info"))
-        spec_warn(spec, "logging.level %s is recorded, not honoured: the workload decides itself what it logs", level);
+        spec_warn(spec, "logging.level %s is ignored: the workload controls its own logging", level);
 }
 
 /* Clients find a port that the balancer takes there. On the node it is open only for memories' own health check;

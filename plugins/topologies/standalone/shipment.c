@@ -20,13 +20,15 @@ int32_t shipment_check(struct spec *spec, json_object *workload, const int *port
     for (size_t i = 0; i < port_count; i++)
         if (ports[i] == spec_inner_port(spec, RECEIVER_PORT))
             return plugin_fail(spec->call, MEMORIES_INVALID, "config.workload.ports",
-                               "let the workload listen on another port",
-                               "port %d is the one by which the node gets its files", ports[i]);
+                               "make the workload listen on another port",
+                               "port %d is reserved for uploading files to the node", ports[i]);
     for (size_t i = 0; i < json_count(services); i++)
         if (!strcmp(json_get_string(json_at(services, i), "name"), "memories-receiver"))
-            return plugin_fail(
-                spec->call, MEMORIES_INVALID, plugin_format(spec->call, "config.workload.services[%zu].name", i),
-                "give the service another name", "memories-receiver is the service by which the node gets its files");
+            return plugin_fail(spec->call, MEMORIES_INVALID,
+                               plugin_format(spec->call, "config.workload.services[%zu].name", i),
+                               "give the service another name",
+                               "memories-receiver is the reserved name of the service that receives the node's "
+                               "files");
     return MEMORIES_OK;
 }
 
@@ -50,7 +52,7 @@ void shipment_add(struct spec *spec, json_object *workload, json_object *bootstr
     if (json_get(workload, "release"))
         spec->failed |= add_release(shipment, workload, workload_find_application(services));
     if (directory && !json_get(workload, "jobs") && !workload_has_specifier(bootstrap, 'p'))
-        spec_warn(spec, "workload.directory is brought to the node, but nothing uses it: %%p stands for its place "
-                        "there, as in command: [\"%%p/server\"]");
+        spec_warn(spec, "workload.directory is uploaded to the node, but nothing uses it: refer to the directory as "
+                        "%%p, as in command: [\"%%p/server\"]");
     spec_limit_certificate(spec);
 }

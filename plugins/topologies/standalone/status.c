@@ -283,7 +283,7 @@ static int add_port_to_check(const struct probe *probe, json_object *document)
            json_add_string(json_set_new_array(entry, "hosts"), json_get_string(probe->outputs, "address")) ||
            (json_get_string(probe->outputs, "public_ip")
                 ? json_set_string(entry, "hint",
-                                  "see that the workload listens there, and that no firewall is in the way")
+                                  "check that the workload listens on that port, and that no firewall blocks the port")
                 : json_set_string(entry, "unchecked", "the node has no public address, and no health check"));
 }
 
@@ -390,9 +390,9 @@ static int32_t order_store(struct probe *probe)
     const struct memories_http_response *response = NULL;
     int32_t code = *headers ? http_send_all(call, &request, 1, &response) : plugin_no_memory(call);
     if (code || response->status == 202)
-        return code ? code : set_problem(probe, "the server begins its store");
-    return set_problem(probe,
-                       plugin_format(call, "ordering the server to begin its store: %s", http_problem(call, response)));
+        return code ? code : set_problem(probe, "the server is initializing its store");
+    return set_problem(
+        probe, plugin_format(call, "requesting the server to initialize its store: %s", http_problem(call, response)));
 }
 
 /* Lost notes are for `status` to tell: all else works. */
@@ -427,7 +427,7 @@ static int32_t await_receiver(struct probe *probe)
     const struct memories_http_response *response;
     int32_t code = try_tcp(probe, port, &response);
     if (!code && is_refused(response))
-        probe->problem = "its receiver has not started";
+        probe->problem = "the node's upload service (memories-receiver) has not started";
     return code;
 }
 

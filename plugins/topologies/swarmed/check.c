@@ -67,7 +67,7 @@ static int32_t check_engine_port(struct check *check)
     return plugin_fail(swarm->call, MEMORIES_UNSUPPORTED, "config.swarm.engine_port",
                        plugin_format(swarm->call, "run memories stop %s, then this update, then memories start %s",
                                      swarm->deployment, swarm->deployment),
-                       "the engines listen on port %d, and can only change to %d all at once",
+                       "the Docker engines listen on port %d, and must all change to port %d at the same time",
                        json_object_get_int(setting_of(swarm->spec, "engine_port")),
                        json_object_get_int(setting_of(check->wanted, "engine_port")));
 }
@@ -87,7 +87,7 @@ static int32_t check_address_pool(struct check *check)
                                      "keep address_pool: %s; or save the data with memories backup, and create "
                                      "another swarm with: memories deploy FILE --from BACKUP",
                                      present),
-                       "Docker can't change the address pool of a swarm, which is %s", present);
+                       "Docker can't change the address pool of an existing swarm; the current pool is %s", present);
 }
 
 static int32_t check_archives(struct check *check)

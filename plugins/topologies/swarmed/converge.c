@@ -171,8 +171,8 @@ static int32_t need_manager(struct swarm *swarm)
         return MEMORIES_OK;
     if (swarm_is_absent(swarm))
         return plugin_fail(swarm->call, MEMORIES_CONFLICT, NULL,
-                           plugin_format(swarm->call, "form it with: memories resume %s", swarm->deployment),
-                           "no engine is in a swarm");
+                           plugin_format(swarm->call, "create the swarm with: memories resume %s", swarm->deployment),
+                           "none of the Docker engines belongs to a swarm");
     swarm_wait(swarm, "waiting for a manager of the swarm");
     return MEMORIES_OK;
 }

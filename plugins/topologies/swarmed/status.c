@@ -33,11 +33,11 @@ static const char *node_problem(struct swarm *swarm, const struct swarm_node *no
     if (node->problem)
         return node->problem;
     if (strcmp(node->swarm_state, "active"))
-        return swarm_format(swarm, "its engine's swarm is %s", node->swarm_state);
+        return swarm_format(swarm, "the swarm state of its Docker engine is %s", node->swarm_state);
     if (!swarm->nodes_listed)
         return NULL; /* nobody knows more */
     if (!node->listed)
-        return "the swarm does not know it";
+        return "the node is not in the swarm's node list";
     if (strcmp(listed_state(node->listed), "ready")) {
         const char *said = json_get_string(json_get_object(node->listed, "Status"), "Message");
         return swarm_format(swarm, "it is %s%s%s", listed_state(node->listed), said && *said ? ": " : "",
@@ -112,15 +112,15 @@ static struct judgement without_manager(struct swarm *swarm)
     const char *id = swarm->deployment;
     const char *text;
     if (managers.answering >= managers.needed)
-        return (struct judgement){ "degraded", "the managers are electing a leader; what runs goes on running" };
+        return (struct judgement){ "degraded", "the managers are electing a leader; running tasks are not affected" };
     if (swarm_is_absent(swarm))
-        text = plugin_format(swarm->call, "no swarm has been formed; form it with `memories resume %s`", id);
+        text = plugin_format(swarm->call, "the swarm has not been created; create it with `memories resume %s`", id);
     else
         text =
             plugin_format(swarm->call,
-                          "%zu of %zu managers answer and %zu are needed: nothing can be changed, and what runs is not "
-                          "watched; bring them back with `memories start %s`, or, when a majority is lost for ever, "
-                          "`memories heal %s --force-new-cluster MANAGER`",
+                          "%zu of %zu managers respond and %zu are needed: nothing can be changed, and running tasks "
+                          "are not monitored; start the managers with `memories start %s`, or, if a majority is "
+                          "permanently lost, run `memories heal %s --force-new-cluster MANAGER`",
                           managers.answering, managers.count, managers.needed, id, id);
     return (struct judgement){ "unavailable", swarm_keep(swarm, text) };
 }
@@ -150,7 +150,7 @@ static struct judgement judge(struct swarm *swarm, const struct count *count, js
                                    swarm_format(swarm, "%s; the services can't be read: %s", healthy, swarm->problem) };
     if (json_count(hung))
         return (struct judgement){
-            "degraded", swarm_format(swarm, "%s; %s runs, and does not answer; restart it with: memories heal %s",
+            "degraded", swarm_format(swarm, "%s; %s is running but does not respond; restart it with: memories heal %s",
                                      healthy, json_string_at(hung, 0), swarm->deployment)
         };
     json_object *service = first_bad_service(services);
@@ -162,8 +162,8 @@ static struct judgement judge(struct swarm *swarm, const struct count *count, js
     const char *text = swarm_format(swarm, "%s; service %s is %s", healthy, json_get_string(service, "name"),
                                     json_get_string(service, "status"));
     if (!service_listed(swarm, json_get_string(service, "name")))
-        text = swarm_format(swarm, "%s: the swarm does not have it; create it with `memories resume %s`", text,
-                            swarm->deployment);
+        text = swarm_format(swarm, "%s: the service does not exist in the swarm; create it with `memories resume %s`",
+                            text, swarm->deployment);
     return (struct judgement){ "degraded", text };
 }
 
@@ -226,8 +226,8 @@ static int warn_of_versions(struct swarm *swarm, json_object *document)
             continue;
         const char *text = plugin_format(
             swarm->call,
-            "the engines' versions differ: %s runs Docker %s, and %s runs %s%s; upgrade the package docker.io on the "
-            "nodes that are behind, and run: memories restart %s",
+            "the Docker versions differ: %s runs Docker %s, and %s runs %s%s; upgrade the package docker.io on the "
+            "outdated nodes, and run: memories restart %s",
             first->name, other, node->name, version,
             swarm_is_encrypted(swarm) ? ", so they may not agree on the keys of the encrypted network" : "",
             swarm->deployment);

@@ -122,8 +122,8 @@ static void take_version(struct swarm *swarm, struct swarm_node *node, const str
     unsigned major = 0, minor = 0, known = 0;
     if (!header || sscanf(header, "%u.%u", &major, &minor) != 2 || major != 1 || minor < API_MINOR_MIN) {
         node->is_too_old = true;
-        node->problem = swarm_format(swarm, "its engine speaks API %s, and 1.%d is needed",
-                                     header ? header : "of no version", API_MINOR_MIN);
+        node->problem = swarm_format(swarm, "its Docker engine has the API version %s, but 1.%d is required",
+                                     header ? header : "(none)", API_MINOR_MIN);
         return;
     }
     if (minor > API_MINOR_MAX)
@@ -139,7 +139,7 @@ static void take_info(struct swarm *swarm, struct swarm_node *node, const struct
     node->swarm_state = json_get_string(state, "LocalNodeState");
     node->is_late = response->error_code == MEMORIES_TIMEOUT;
     if (!node->swarm_state) {
-        node->problem = response->status == 200 ? "it answers, but not as a Docker Engine does"
+        node->problem = response->status == 200 ? "the node responds, but not with a valid Docker Engine response"
                                                 : swarm_keep(swarm, http_problem(swarm->call, response));
         return;
     }
@@ -287,8 +287,8 @@ const char *swarm_name_problem(struct swarm *swarm, const struct swarm_node *nod
     if (!*name || !strcmp(name, node->name))
         return NULL;
     return swarm_format(swarm,
-                        "%s has the host name \"%.64s\", so no service can be bound to it; "
-                        "keep its image from renaming it, and restart the node",
+                        "%s has the host name \"%.64s\", so no service can be bound to the node; prevent its machine "
+                        "image from changing the host name, and restart the node",
                         node->name, name);
 }
 
@@ -419,7 +419,7 @@ json_object *swarm_find_cluster(struct swarm *swarm)
     json_object *cluster = swarm_cluster(swarm);
     if (json_get_string(json_get_object(cluster, "Spec"), "Name"))
         return cluster;
-    swarm_wait(swarm, "waiting for %s to tell the swarm's settings", swarm->manager->name);
+    swarm_wait(swarm, "waiting for %s to report the swarm's settings", swarm->manager->name);
     return NULL;
 }
 

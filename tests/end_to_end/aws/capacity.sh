@@ -15,7 +15,7 @@ full() { printf '{"action": "%s", "kind": "capacity", "zone": "us-west-2%s", "co
 aws_deploy 0 plain "$(full RunInstances a)"
 contains "$err" "us-west-2a has no capacity for t3.medium now: InsufficientInstanceCapacity"
 contains "$err" "retrying in another location for the resources that found no capacity"
-contains "$err" "node node1: us-west-2a has no capacity for t3.medium now: it goes to us-west-2b"
+contains "$err" "node node1: us-west-2a currently has no capacity for t3.medium: the node is placed in us-west-2b"
 aws_is "$zones" "['us-west-2b']"
 aws_is "$tokens == len(launches)" True
 aws_forget
@@ -63,7 +63,7 @@ aws_is state '{}'
 # Members of a group go to another zone with their addresses, which the others know; no zone gets the majority of them.
 if command -v etcd >/dev/null; then
     aws_deploy 0 three "$(full RunInstances b)"
-    contains "$err" "node node2: us-west-2b has no capacity for t3.medium now: it goes to us-west-2d"
+    contains "$err" "node node2: us-west-2b currently has no capacity for t3.medium: the node is placed in us-west-2d"
     aws_is "$zones" "['us-west-2a', 'us-west-2c', 'us-west-2d']"
     aws_is 'sorted(one["address"] for one in state["instance"])' "['10.0.0.4', '10.0.16.4', '10.0.8.4']"
     aws_is 'len(state["subnet"])' 3

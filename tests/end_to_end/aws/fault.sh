@@ -154,7 +154,7 @@ told_at_last() { # told_at_last NAME TEXT…
     shift
     equal "$(cat "$test_dir/$name.code")" 1
     for text in "$@"; do grep -qE "$text" "$test_dir/$name.out" || fail "$text is not in $(cat "$test_dir/$name.out")"; done
-    contains "$(cat "$test_dir/$name.out")" "remove what uses it"
+    contains "$(cat "$test_dir/$name.out")" "that still uses this resource"
     expect 0 "$aws_program" list
     contains "$out" $name
 }

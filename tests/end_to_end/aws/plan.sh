@@ -32,7 +32,7 @@ config() { cat >"$test_dir/config.yaml"; }
 config <<'END'
 {region: us-west-2, network: {security: {rules: [{name: office, protocol: tcp, ports: ["22"], source_ranges: [203.0.113.0/24]}, {name: web, protocol: tcp, ports: ["80", "443"], source_ranges: [0.0.0.0/0]}]}}}
 END
-contains "$(notes "$test_dir/config.yaml")" "firewall: everybody can reach: tcp 80, 443 (web); tcp 8000 (memories-workload); tcp 8437 (memories-receiver). Who may is said by rules"
+contains "$(notes "$test_dir/config.yaml")" "firewall: open to the whole internet: tcp 80, 443 (web); tcp 8000 (memories-workload); tcp 8437 (memories-receiver). To restrict access, add rules"
 
 config <<'END'
 {region: us-west-2, hardware: {cpu: {vcpus: 4}, memory: {ram: 16}}}
@@ -49,8 +49,8 @@ contains "$(notes "$test_dir/config.yaml")" "g4dn.xlarge is taken"
 config <<'END'
 {region: us-west-2, machine_type: n2-standard-2, storage: {type: pd-ssd}}
 END
-contains "$(notes "$test_dir/config.yaml")" "machine_type n2-standard-2 is recorded, not honoured: on AWS say instance_type"
-contains "$(notes "$test_dir/config.yaml")" "the disk type pd-ssd is recorded, not honoured: on AWS it is gp3"
+contains "$(notes "$test_dir/config.yaml")" "machine_type n2-standard-2 is ignored: on AWS, set instance_type"
+contains "$(notes "$test_dir/config.yaml")" "the disk type pd-ssd is ignored: on AWS the type gp3 is used instead"
 config <<'END'
 {region: us-west-2, instance_type: t2.micro, monitoring: {enabled: true, metrics: [disk_io]}}
 END
@@ -82,9 +82,9 @@ told 600 >"$test_dir/much.json"
 aws_forget
 for command in plan deploy; do
     expect 3 memories $command --topology standalone --provider aws "$test_dir/much.json"
-    contains "$err" "node/node1: what the node is to do at its first boot takes"
-    contains "$err" "bytes compressed, and AWS takes 16384; large are: service workload (38"
-    contains "$err" "shorten it, or let a command of the bootstrap fetch it"
+    contains "$err" "node/node1: the node's user data (its first-boot configuration) is"
+    contains "$err" "bytes compressed, but AWS accepts at most 16384; the largest parts are: service workload (38"
+    contains "$err" "shorten the user data, or download large files with a bootstrap command"
 done
 aws_is '[call for call in calls if not call.startswith(("Describe", "Get"))]' "[]"
 told 300 >"$test_dir/less.json"
@@ -93,7 +93,7 @@ expect 0 memories plan --topology standalone --provider aws "$test_dir/less.json
 refused 3 "us-west-2a is a zone, not a region" <<'END'
 {region: us-west-2a}
 END
-contains "$err" "the region is us-west-2; for this zone alone add \`zone: us-west-2a\`"
+contains "$err" "set the region to us-west-2; to use only this zone, add \`zone: us-west-2a\`"
 expect 3 env AWS_REGION=us-west-2a memories recover --provider aws
 contains "$err" "us-west-2a is a zone, not a region"
 refused 3 "t3.medium is not offered in us-east-1a, but in us-west-2a" <<'END'
@@ -102,7 +102,7 @@ END
 refused 3 "The following supplied instance types do not exist: [t9.huge]" <<'END'
 {instance_type: t9.huge}
 END
-refused 3 "m7i.large is not what the hardware asks for: it has 2 vCPUs, fewer than 4" <<'END'
+refused 3 "m7i.large does not meet the hardware requirements: it has 2 vCPUs, fewer than 4" <<'END'
 {instance_type: m7i.large, hardware: {cpu: {vcpus: 4}}}
 END
 refused 3 "it has 8192 MiB of memory, less than 16 GB" <<'END'
@@ -132,19 +132,19 @@ END
 refused 4 "The image ID 'ami-00000000000000bad' does not exist" <<'END'
 {image: ami-00000000000000bad}
 END
-refused 3 "AWS makes no network of /8" <<'END'
+refused 3 "AWS does not support a network of size /8" <<'END'
 {network: {cidr: 10.0.0.0/8}}
 END
-refused 3 "192.168.1.0/24 is not within the network's block" <<'END'
+refused 3 "192.168.1.0/24 is not within the network's CIDR block" <<'END'
 {network: {subnets: {public: {cidr: 10.1.0.0/24}, private: {cidr: 192.168.1.0/24}}}}
 END
-refused 3 "a disk of type gp2 takes no iops" <<'END'
+refused 3 "a disk of type gp2 does not support the setting iops" <<'END'
 {storage: {type: gp2, iops: 4000}}
 END
 refused 3 "a machine can't boot from a disk of type st1" <<'END'
 {storage: {type: st1}}
 END
-refused 3 "a disk of type gp3 has a throughput of 125 to 2000, not 9000" <<'END'
+refused 3 "gp3, throughput must be between 125 and 2000, not 9000" <<'END'
 {hardware: {storage: {data_volume: {size: 10, throughput: 9000}}}}
 END
 refused 3 "a disk of type gp3 and 20 GB has at most 10000 iops, not 16000" <<'END'
@@ -287,7 +287,7 @@ aws_steer stranger "{\"vpc\": \"$vpc\", \"subnet\": \"$subnet\", \"group\": \"$g
 printf '{topology: consensus, provider: aws, config: {region: us-west-2, subnet_ids: [%s], security_group_ids: [%s],
     consensus: {algorithm: raft, min_nodes: 3}}}' "$subnet" "$group" >"$test_dir/guests.yaml"
 expect 0 memories plan "$test_dir/guests.yaml"
-case $err in *"can reach"*) fail "the existing group says who can: $err" ;; esac
+case $err in *"can reach"* | *"open to the whole internet"*) fail "the existing group says who can: $err" ;; esac
 expect 0 memories plan --resources "$test_dir/guests.yaml"
 aws_steer stranger '{}'
 equal "$(printf '%s' "$out" | python3 -c 'import json, sys

@@ -38,7 +38,7 @@ contains "$err" "enable-region --region-name eu-south-1"
 printf '{topology: consensus, provider: aws, config: {region: us-west-2, consensus: {algorithm: raft, min_nodes: 3}}}' \
     >"$test_dir/three.yaml"
 expect 0 memories plan "$test_dir/three.yaml" --set config.network.public_ip=false
-contains "$out$err" "this machine has no way into the new network"
+contains "$out$err" "this machine has no route to the new network"
 
 # ---- Told afterwards ----
 
@@ -129,7 +129,7 @@ expect 0 "$aws_program" start medium
 
 # The node keeps the type that it was given; the hint must not be to leave out what nobody has named.
 expect 3 "$aws_program" update medium --set hardware.cpu.vcpus=8
-contains "$err" "a node keeps its instance_type until another one is named"
+contains "$err" "an existing node keeps its instance_type until you set a different one"
 
 # The node runs without its last tag too, and the tag does not claim the former user data.
 aws_steer faults "[{$always"', "action": "CreateTags", "from": 2}]'

@@ -23,7 +23,7 @@ refused "vm_size: Standard_B2s, $ultra" 'takes no ultra disks in this region' 'v
 refused "vm_size: Standard_D2s_v5, zone: '1', $ultra" "takes no ultra disks in the node's zone"
 refused 'ssh_keys: [ecdsa-sha2-nistp256 AAAAE2VjZHNhLXNoYTItbmlzdHAyNTYAAAAIbmlzdHAyNTYAAABBBBo90wMpNF670bfwHWqyNLCUkyOKsvP6IrbMDmiplZCaJp9TECN8Uk0UiL4ayn1kfy+PbZ/pF5YoQADZJQdoay0=]' \
     'config.ssh_keys[0]: the key is neither Ed25519 nor RSA of at least 2048 bits'
-refused 'ssh_keys: [ssh-rsa AAAA me]' 'the key is cut off or damaged'
+refused 'ssh_keys: [ssh-rsa AAAA me]' 'the SSH key is truncated or damaged'
 echo '{topology: standalone, provider: azure}' >"$test_dir/bad.yaml"
 expect 0 memories plan "$test_dir/bad.yaml" --set 'network.location=West Europe'
 cloud_is 'any("/locations/westeurope/" in one["path"] for one in requests[-4:])' True

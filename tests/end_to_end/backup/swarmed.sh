@@ -175,8 +175,8 @@ for name, members in cases.items():
         file.write(b"memories-backup 1 %020d %s\n" % (len(body), digest.encode()) + head + body)
 END
 starts=$(wc -l <"$data/starts")
-for case in "parent:leads out of its volume" "link:leads out of its volume" "device:device files" "stray:in no volume" \
-    "elsewhere:no service of the configuration has one" "damaged:not a tar archive"; do
+for case in "parent:points outside its volume" "link:points outside its volume" "device:device files" "stray:belongs to no volume" \
+    "elsewhere:no configured service uses any" "damaged:not a tar archive"; do
     memories restore one "$test_dir/${case%%:*}.backup" >"$test_dir/out" 2>&1 && fail "$case was restored"
     contains "$(cat "$test_dir/out")" "${case#*:}"
 done
@@ -192,7 +192,7 @@ echo mine >"$test_dir/elsewhere/file"
 expect 0 memories backup one "$test_dir/other.backup"
 starts=$(wc -l <"$data/starts")
 expect 1 memories restore one "$test_dir/other.backup"
-contains "$err" "volume other on worker-2 can't be restored: its content is kept by $test_dir/elsewhere"
+contains "$err" "volume other on worker-2 can't be restored: its content is stored by $test_dir/elsewhere"
 equal "$(wc -l <"$data/starts")" "$starts"
 expect 0 memories restore one "$backup"
 well

@@ -9,10 +9,10 @@ command -v etcd >/dev/null || skip "etcd is not installed (apt-get install etcd-
 cd "$test_dir" || exit 1
 echo '{topology: consensus, provider: local, config: {network: {load_balancer: true}, update: {watch_s: 0}}}' >three.yaml
 expect 3 memories validate three.yaml
-contains "$err" "balancer is for the Memories Server"
+contains "$err" "load balancer of a consensus cluster is for the Memories Server"
 for port in 8435 8436 28000; do
     expect 3 memories validate three.yaml --set 'server={}' --set consensus.client_port=$port
-    contains "$err" "port $port belongs to config.network.load_balancer"
+    contains "$err" "port $port is already used by config.network.load_balancer"
 done
 
 expect 0 memories deploy three.yaml --name three --set 'server={}' --json

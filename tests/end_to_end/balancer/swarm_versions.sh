@@ -41,12 +41,12 @@ under_load "good version, 3 replicas" "$shop" under_load "good version, 1 replic
 all_are_well
 
 under_load "version that crashes, 3 replicas" "$shop" under_load "version that crashes, 1 replica" "$solo" \
-    fails_with "has stopped at its first failure: task: non-zero exit (1)" \
+    fails_with "stopped at its first failure: task: non-zero exit (1)" \
     memories update swarm "$(versions crash crash)"
 all_are_well
 
 under_load "version that answers 500, 3 replicas" "$shop" under_load "deaf version, 1 replica" "$solo" \
-    fails_with "after 15 s its new task does not pass the check of port" \
+    fails_with "after 15 s its new task still fails the health check of port" \
     memories update swarm "$(versions error deaf)"
 all_are_well
 

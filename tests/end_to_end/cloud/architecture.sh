@@ -113,7 +113,7 @@ swarm 0 validate aws "$arm, $balanced"
 swarm 0 validate gcp 'machine_type: t2a-standard-1'
 swarm 0 validate azure 'vm_size: Standard_D2ps_v5'
 swarm 3 validate aws "$mixed"
-contains "$err" "give all nodes one architecture"
+contains "$err" "use the same CPU architecture for all nodes"
 swarm 3 validate aws "$arm, $with_models"
 contains "$err" "service memories-worker, which comes with memories, is for x86_64 CPUs, and worker-1 is arm64"
 program arm64/memories-worker/memories-worker '\267'

@@ -48,7 +48,7 @@ for start in start_aws start_gcp start_azure; do
 
     # An emulator is spoken with: nobody is asked, and what is open to everybody is named.
     open_to 0.0.0.0/0 swarmed 2376
-    contains "$err" "everybody can reach: tcp 2376 (memories-engines)"
+    contains "$err" "open to the whole internet: tcp 2376 (memories-engines)"
     case $err in *"public address"*) fail "somebody was asked: $err" ;; esac
 
     cloud_seen_as "198.51.100.7
@@ -56,10 +56,10 @@ for start in start_aws start_gcp start_azure; do
     MEMORIES_ADDRESS_URL=http://127.0.0.1:$(cat "$test_dir/address.port")
     export MEMORIES_ADDRESS_URL
     open_to 198.51.100.7/32 swarmed 2376
-    contains "$err" "from outside of the network only 198.51.100.7 can reach: tcp 2376 (memories-engines)"
-    case $err in *"everybody can reach: tcp 2376"*) fail "it is not open to everybody: $err" ;; esac
+    contains "$err" "from outside the network, only 198.51.100.7 can reach: tcp 2376 (memories-engines)"
+    case $err in *"open to the whole internet: tcp 2376"*) fail "it is not open to everybody: $err" ;; esac
     open_to 198.51.100.7/32 consensus 2379
-    case $err in *"everybody can reach"*) fail "nothing is open to everybody: $err" ;; esac
+    case $err in *"open to the whole internet"*) fail "nothing is open to everybody: $err" ;; esac
 
     # Port 22 is one of them where there is a login key.
     has_key=true
@@ -74,7 +74,7 @@ for start in start_aws start_gcp start_azure; do
     contains "$err" "network.operators has no effect"
     # Another rule may have the name of ours.
     open_to 198.51.100.7/32 swarmed 2376 "security: {rules: [{name: memories-engines, protocol: tcp, ports: ['22'], source_ranges: [0.0.0.0/0]}]}"
-    contains "$err" "everybody can reach: tcp 22 (memories-engines)"
+    contains "$err" "open to the whole internet: tcp 22 (memories-engines)"
 
     # Nodes without public addresses are reached at private ones.
     open_to "$private_ranges" consensus 2379 "public_ip: false"
@@ -86,9 +86,9 @@ for start in start_aws start_gcp start_azure; do
     for answer in "" "198.51.100.7 0.0.0.0/0" "10.1.2.3" "0.0.0.0" "198.51.100.7/0" "<html>198.51.100.7</html>" "2001:db8::7" "198.51.100.777"; do
         cloud_seen_as "$answer"
         open_to 0.0.0.0/0 swarmed 2376
-        contains "$err" "warning: firewall: $MEMORIES_ADDRESS_URL could not tell this machine's public address"
+        contains "$err" "warning: firewall: can't get this machine's public address from $MEMORIES_ADDRESS_URL"
         contains "$err" "note: config.swarm.encrypted: traffic between services on different nodes is not encrypted"
-        contains "$err" "everybody can reach: tcp 2376 (memories-engines)"
+        contains "$err" "open to the whole internet: tcp 2376 (memories-engines)"
     done
 
     # Only an update lets in another address; without an answer those stay who were let in.
@@ -100,7 +100,7 @@ for start in start_aws start_gcp start_azure; do
     equal "$(sources 2376)" 198.51.100.7/32
     expect 0 memories plan --deployment swarm "$test_dir/swarmed.yaml"
     contains "$out" ": 0 operations"
-    contains "$err" "those are let in who were before"
+    contains "$err" "the previously allowed addresses keep their access"
     config swarmed "operators: ['2001:db8::/32', 203.0.113.7/32]"
     expect 0 memories plan --deployment swarm "$test_dir/swarmed.yaml"
     contains "$err" "open to 2001:db8::/32, 203.0.113.7 from now on"
@@ -141,7 +141,7 @@ for start in start_aws start_gcp start_azure; do
     config swarmed ""
     for _ in first second; do
         expect 1 "$program" update --no-wait swarm "$test_dir/swarmed.yaml"
-        contains "$err" "no node can be released"
+        contains "$err" "no node can be removed from the swarm"
         cloud_is '[text in json.dumps(state) for text in ("8443", "8022", "198.51.100.7/32", "198.51.100.8/32")]' "[True, True, True, True]"
     done
     expect 0 "$program" delete swarm
@@ -151,4 +151,4 @@ done
 # Any network could answer in its place without TLS.
 MEMORIES_ADDRESS_URL=http://0.0.0.0:$(cat "$test_dir/address.port")
 expect 3 memories plan "$test_dir/swarmed.yaml"
-contains "$err" "\"$MEMORIES_ADDRESS_URL\" is not the https URL of a service that tells this machine's address"
+contains "$err" "\"$MEMORIES_ADDRESS_URL\" is not a valid https URL for the service that reports"

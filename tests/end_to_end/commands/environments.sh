@@ -53,7 +53,7 @@ equal "$(memories __complete update shop shop.yaml --env st | cut -f1)" staging
 refused "only in a variable" validate shop.yaml --set 'workload.command=[a, "-p%{secret:db}"]'
 mkdir app
 touch app/a
-refused "a build gets no secrets" validate shop.yaml --set workload.directory=app \
+refused "a build can't use secrets" validate shop.yaml --set workload.directory=app \
     --set 'workload.build={command: make, environment: {A: "-%{secret:db}"}}'
 for wrong in 'db' '}' 'db:uri}' 'ca/key}'; do
     refused "expected %{secret:NAME}" validate shop.yaml --set "workload.environment.A=\"%{secret:$wrong\""

@@ -106,7 +106,7 @@ project node
 printf '\357\273\277{"scripts": {"start": "node a.js"}, "dependencies": {"postgres": "3"}}' >package.json
 echo 'postgres(process.env.DATABASE_URL); server.listen(3000)' >a.js
 writes "language: node" "web: npm start" 3000 "DATABASE_URL: postgresql:///app"
-memories validate memories.yaml 2>&1 | lacks "goes before"
+memories validate memories.yaml 2>&1 | lacks "overrides the URL"
 rm memories.yaml
 echo '{"scripts": {"start": "node a.js", "migrate": "knex migrate:latest"}, "dependencies": {"pg": "8", "sqlite3": "5"}}' \
     >package.json

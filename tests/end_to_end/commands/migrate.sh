@@ -66,7 +66,7 @@ end_notes "a migration"
 deployments_are "app standalone running" "notes consensus running" "notes-previous standalone stopped"
 app_reaches_notes
 expect 0 memories plan app app.yaml
-contains "$out$err" "MEMORIES_SERVER_URL is the address of one node"
+contains "$out$err" "MEMORIES_SERVER_URL points to a single node"
 
 echo "a start from a snapshot is no sign of damage"
 grep -rh "backend from snapshot" "$MEMORIES_STATE_DIR"/local/*/nodes/*/log >recovered

@@ -224,7 +224,7 @@ config:
 END
 expect 0 memories --quiet deploy "$test_dir/swarm.yaml"
 expect 1 memories update swarm --set 'services[0].command=[/none]'
-contains "$err" "the update of service web has stopped at its first failure"
+contains "$err" "the update of service web stopped at its first failure"
 contains "$err" "was rolled back to its last working configuration, and is healthy"
 expect 0 memories services swarm --json
 equal "$(pick "[(s['running'], s['status']) for s in d]" "$out")" "[(2, 'running')]"

@@ -10,7 +10,7 @@ for command in resume start; do
     expect 0 memories $command new
     told=$err
     expect 0 memories status new
-    case $told$out in *"without any key"*) fail "a false alarm after $command: $told$out" ;; esac
+    case $told$out in *"new, empty cluster"* | *"is new and empty"*) fail "a false alarm after $command: $told$out" ;; esac
     expect 0 memories delete new
 done
 

@@ -212,7 +212,7 @@ bare 0 deploy 1
 equal "$(printf '%s\n' "$out" | matching -c 'Follower')" 0
 contains "$out" "Leader Node: node1"
 bare 0 deploy 2
-contains "$err" "an odd number is better"
+contains "$err" "use an odd number"
 bare 0 validate 7
 bare 3 validate 8
 contains "$err" "config.consensus.min_nodes"

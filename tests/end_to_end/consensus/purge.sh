@@ -30,7 +30,7 @@ contains "$(ctl get /memories-server/1/notes/default/goes --rev "$before")" quin
 
 echo "without a place to compact it there is a backup all the same"
 expect 0 env TMPDIR="$test_dir/none" memories backup three whole.backup
-contains "$out$err" "may have what was deleted"
+contains "$out$err" "may still contain deleted"
 expect 0 grep -qa quinsy0815 whole.backup
 
 echo "a purge takes them out of all files"

@@ -49,8 +49,8 @@ refused() {
     equal "$(memories export three)" "$recorded"
 }
 refused consensus.client_port=3379 "can't change from 2379 to 3379 while the members run"
-refused consensus.peer_port=3380 "the members know each other by it"
-refused 'node_specs=[{id: a}, {id: b}, {id: c}]' "no member would stay"
+refused consensus.peer_port=3380 "it is part of the address by which the members identify each other"
+refused 'node_specs=[{id: a}, {id: b}, {id: c}]' "would remove all current members"
 
 # ---- The leader is moved ----
 
@@ -66,7 +66,7 @@ expect 0 memories action three move-leader
 different "$(leader)" node3 "the leader has stayed"
 expect 2 memories action three move-leader to=node4
 contains "$err" '"node4" is not a member'
-contains "$err" "see its members with: memories status"
+contains "$err" "check the members with: memories status"
 
 # ---- Full ----
 
@@ -74,7 +74,7 @@ fill three
 expect 0 memories status three
 contains "$out" "Status: degraded"
 contains "$out" "free some space with \`memories defragment"
-refused consensus.quota_mib=8 "with a quota of 8 MiB nothing could be written"
+refused consensus.quota_mib=8 "with a quota of 8 MiB, the cluster would refuse all writes"
 expect 0 memories restart three --node node1
 contains "$err" "is full"
 expect 0 memories backup three "$test_dir/full.backup"
@@ -112,7 +112,7 @@ works one green
         --data '{"action": "ACTIVATE", "memberID": "1", "alarm": "CORRUPT"}' "$ETCDCTL_ENDPOINTS/v3/maintenance/alarm"
 ) >/dev/null
 expect 0 memories backup one "$test_dir/corrupt.backup"
-contains "$err" "has the alarm CORRUPT: the backup has the data of node1"
+contains "$err" "has the alarm CORRUPT: the backup contains the data of node1"
 # The alarm ends with the data that it is about, and not when they come back after a restore that has failed.
 expect 1 memories restore one "$test_dir/keys.backup" --fault consensus:converge:1:failed
 contains "$err" "alarm CORRUPT of member 1"
@@ -169,14 +169,14 @@ for node in node2 node3 node4; do
     rm -rf "${nodes:?}/$node"
 done
 way_out="memories deploy --from FILE --name NEW"
-wait_until 30 has_status three "the majority is lost for ever: .*$way_out"
+wait_until 30 has_status three "a majority of the members is permanently lost: .*$way_out"
 for command in start heal; do
     expect 1 memories $command three
     contains "$err" "$way_out"
     case $err in *"memories heal"* | *"memories start"*) fail "$command leads in a circle: $err" ;; esac
 done
 expect 0 memories backup three "$test_dir/last.backup"
-contains "$err" "the backup has what node1 knows"
+contains "$err" "the backup contains the data of the member node1"
 expect 0 memories deploy --from "$test_dir/last.backup" --name new --set consensus.min_nodes=1
 works new blue
 contains "$(ctl new user list)" memories-client
@@ -190,7 +190,7 @@ for place in etcd etcd/member/snap/db; do # etcd's account could lay such links,
     mv "$nodes/node1/data/$place" "$test_dir/elsewhere"
     ln -s "$test_dir/elsewhere" "$nodes/node1/data/$place"
     expect 1 memories backup three "$test_dir/linked.backup"
-    contains "$err" "a symbolic link leads to them"
+    contains "$err" "the path of the database has a symbolic link"
     rm "$nodes/node1/data/$place"
     mv "$test_dir/elsewhere" "$nodes/node1/data/$place"
 done

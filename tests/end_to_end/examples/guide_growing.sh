@@ -80,7 +80,7 @@ memories status shop 2>&1 | lacks 'uses as'
 
 echo "a firewall that shuts out the containers is reported"
 on_host "$(primary_host)" 'nft add table inet shut; nft "add chain inet shut input { type filter hook input priority 0; iifname docker_gwbridge tcp dport 8008 drop; }"'
-wait_until 60 eval 'memories status shop | finds "reaches no primary of the database.*docker_gwbridge"'
+wait_until 60 eval 'memories status shop | finds "reach the database.s primary.*docker_gwbridge"'
 expect 0 memories update shop memories.yaml
 contains "$out" "Status: degraded"
 

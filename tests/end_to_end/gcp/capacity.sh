@@ -73,7 +73,7 @@ if command -v etcd >/dev/null; then
     cloud_gone members3
     full '"us-central1-a", "us-central1-c"'
     cloud_deploy 0 members5
-    contains "$err" "the loss of this zone ends the quorum"
+    contains "$err" "if this zone fails, the cluster loses its quorum"
     cloud_is "max(($zones).count(zone) for zone in $zones)" 3
     cloud_is "sorted(set($zones))" "['us-central1-b', 'us-central1-f']"
     cloud_gone members5

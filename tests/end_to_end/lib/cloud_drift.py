@@ -87,7 +87,7 @@ def machine_type(site):
     machine, wanted = site.console.machine(), site.console.machine_type()
     larger = by_cloud("t3.large", "e2-standard-4", "Standard_D4s_v5")
     site.console.resize_machine(larger)
-    only_drift(site, f"{TYPE_KEY} is {larger} in place of {wanted}", opens_port=False)
+    only_drift(site, f"{TYPE_KEY} is {larger} instead of {wanted}", opens_port=False)
     repair(site)
     equal((site.console.machine(), site.console.machine_type()), (machine, wanted))
     equal(site.document("status", "site")["status"], "running")
@@ -109,7 +109,7 @@ def detached_disk(site):
     disk = site.console.attached_disk()
     site.console.detach_disk()
     equal([one["key"] for one in site.document("plan", "site")["operations"]], ["node/node1"])
-    contains(site.run("update", "site"), "gets attached now")
+    contains(site.run("update", "site"), "attaching the node's data disk")
     equal(site.console.attached_disk(), disk)
 
 

@@ -295,7 +295,7 @@ def changed_image_arrives_with_heal(site):
                            ("debian-13", "debian-13"))
     site.deploy()
     machine, disk = site.console.machine(), site.console.attached_disk()
-    contains(site.run(*update("image=" + image)), "keeps its previous image", "--node node1")
+    contains(site.run(*update("image=" + image)), "keep their previous image", "--node node1")
     equal(site.console.machine(), machine)
 
     site.run(*HEAL)
@@ -374,7 +374,7 @@ def gpu_gets_a_driver(site):
     node, = [one for one in site.document("plan", site.file)["resources"] if one["key"] == "node/node1"]
     equal(node["inputs"].get("gpu_driver"), True)
     site.write(hardware={"gpu": {"count": 1}}, workload={"command": ["sleep", "1d"], "commands": [["true"]]})
-    contains(site.run("plan", site.file), "installs no driver")
+    contains(site.run("plan", site.file), "no driver is installed")
 
 
 main()

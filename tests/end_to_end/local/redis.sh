@@ -36,7 +36,7 @@ plan_is_empty() {
 deploy_redis "$isolation" "${2:-$isolation}"
 plan_is_empty
 expect 3 memories plan app --set workload.database=postgresql
-contains "$err" "both this and the route"
+contains "$err" "both workload.database and a route"
 
 echo "the route and a balancer follow the primary, by a check with the password"
 expect 0 memories update cache --set network.load_balancer=true

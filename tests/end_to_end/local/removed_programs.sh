@@ -44,7 +44,7 @@ expect 0 timeout 100 memories delete notes
 echo "what a node lacks is told once, however often it is asked"
 deploy consensus ''
 expect 0 memories restart notes
-equal "$(printf '%s\n' "$err" | grep -c 'node1 keeps no notes')" 1
+equal "$(printf '%s\n' "$err" | grep -c 'node1 stores no notes')" 1
 expect 0 memories delete notes
 put_back "$haproxy"
 

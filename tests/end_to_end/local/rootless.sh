@@ -81,7 +81,7 @@ YAML
     now=$(status "$id")
     equal "$(field "$now" "d['status']")" running
     equal "$(field "$now" "sorted(s['running'] for s in d['services'])")" "[1, 2, 3]"
-    case $now in *"keeps no notes"*) fail "the server lacks something: $now" ;; esac
+    case $now in *"stores no notes"*) fail "the server lacks something: $now" ;; esac
     for address in $(field "$now" "' '.join(next(s for s in d['services'] if s['name'] == 'memories-api')['addresses'])"); do
         wait_until 20 api_answers "$address"
     done

@@ -64,6 +64,6 @@ equal "$(sql_of shop 'SELECT user, ssl FROM pg_stat_ssl WHERE pid = pg_backend_p
 expect 3 memories update shop --set workload.database=postgresql
 contains "$err" "both this key and config.uses"
 expect 1 memories rollback shop 1
-contains "$err" "lacks what was written to the cluster"
+contains "$err" "lacks the data that was written to the cluster"
 
 memories status shop 2>&1 | lacks "uses as"

@@ -13,7 +13,7 @@ empty postgres/data node1 node2 node3
 contains "$(told .message)" "memories restore"
 expect 2 query 'SELECT 1'
 expect 1 memories backup one "$backup"
-contains "$err" "no node has"
+contains "$err" "no node reports"
 
 restore_green
 query 'DROP EXTENSION citext'

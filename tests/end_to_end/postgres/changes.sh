@@ -15,7 +15,7 @@ echo '{topology: postgres, provider: local}' >"$test_dir/db.yaml"
 expect 0 memories deploy "$test_dir/db.yaml" --name db
 
 under_load update db --set postgres.parameters.work_mem=9MB --set postgres.parameters.max_connections=120
-contains "$err" "switches over to"
+contains "$err" "switching the primary from"
 equal "$(postgres_sql db 'SHOW work_mem') $(postgres_sql db 'SHOW max_connections')" "9MB 120"
 memories logs db --service patroni --lines all | lacks -F 'memories: [Errno'
 
@@ -27,12 +27,12 @@ wait_until 60 postgres_is_settled db
 equal "$(postgres_sql db 'SHOW work_mem')" 9MB
 
 under_load heal db --node "$(postgres_node db primary)"
-contains "$err" "switches over to"
+contains "$err" "switching the primary from"
 
 under_load scale db --group member=4
 under_load action db switchover to=node4
 under_load scale db --group member=3
-contains "$err" "node4 switches over to"
+contains "$err" "switching the primary from node4 to"
 
 under_load update db --set postgres.parameters.max_connections=50
 equal "$(postgres_sql db 'SHOW max_connections')" 50

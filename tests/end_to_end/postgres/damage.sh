@@ -57,12 +57,12 @@ for _ in 1 2 3 4 5; do
     as_superuser "$primary" CHECKPOINT
 done
 expect 1 memories start db --timeout 300
-contains "$err" "memories: $standby: it can't catch up: the primary has removed the write-ahead log"
+contains "$err" "memories: $standby: the standby can't catch up: the primary has removed the write-ahead log"
 contains "$err" "memories heal"
-says "gives it a new copy"
+says "gives the node a new copy"
 last=$(printf 'node%s\n' 1 2 3 | matching -vx -e "$primary" -e "$standby")
 expect 1 memories heal db --node "$last"
-contains "$err" "$last has a sound copy of the data, and no two others would stay"
+contains "$err" "$last has an intact copy of the data, and fewer than two other intact copies would remain"
 expect 0 memories heal db
 case $err in *"restarting the unresponsive nodes"*) fail "it was restarted in vain: $err" ;; esac
 is_whole

@@ -1,5 +1,5 @@
 #!/bin/sh
-# rewind.sh - a previous primary whose pg_rewind has failed is not waited for, and `heal` gives it a new copy
+# rewind.sh - a previous primary whose pg_rewind has failed is not waited for, and `heal` gives the node a new copy
 . "${srcdir:-.}/tests/env.sh"
 . "$srcdir/tests/end_to_end/lib/postgres.sh"
 cd "$test_dir" || exit 1
@@ -18,7 +18,7 @@ mkdir -m 0 "$obstacle"
 expect 1 memories start db --timeout 150
 contains "$err" "memories: $previous: its write-ahead log has diverged from the primary's"
 contains "$err" "memories heal"
-memories status db | finds -F "gives it a new copy"
+memories status db | finds -F "gives the node a new copy"
 
 rmdir "$obstacle"
 expect 0 memories heal db --timeout 300

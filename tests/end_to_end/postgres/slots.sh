@@ -34,4 +34,4 @@ is_away_for 6
 memories logs db --service patroni | lacks "copying its data again"
 is_away_for 14
 memories logs db --service patroni | finds "copying its data again"
-memories status db 2>&1 | finds "the logical slot feed has lost its log"
+memories status db 2>&1 | finds "the logical replication slot feed has lost its write-ahead log"

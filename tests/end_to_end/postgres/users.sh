@@ -32,9 +32,9 @@ END
 echo '{name: db, topology: postgres}' >db.yaml
 expect 0 memories deploy db.yaml
 expect 0 memories deploy shop.yaml --name shop
-contains "$err" "its database is shop"
+contains "$err" "the application's database is shop"
 expect 0 memories deploy shop.yaml --name app
-contains "$err" "its database is db_app, which is new and empty; the cluster also has: shop."
+contains "$err" "the application's database is db_app, which is new and empty; the cluster also has: shop."
 sql_of app 'DROP TABLE orders'
 equal "$(sql_of shop 'SELECT user, current_database(), total FROM orders')" 'shop|shop|42'
 equal "$(sql_of app 'SELECT current_database()')" db_app

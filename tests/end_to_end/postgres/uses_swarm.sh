@@ -47,7 +47,7 @@ different "$(leader)" node4 "the restart has left the application without a prim
 expect 0 memories action db switchover to=node4
 is_reported '^Status: degraded'
 is_reported 'has its primary at a new address; run: memories update'
-wait_until 30 is_reported 'memories-route on .* reaches no primary'
+wait_until 30 is_reported 'memories-route on .* can.t reach the database.s primary'
 
 expect 0 memories update shop
 contains "$out" "Status: running"
@@ -66,7 +66,7 @@ engine "$host" "/containers/$container/pause" -X POST --fail
 memories status shop >paused.txt
 engine "$host" "/containers/$container/unpause" -X POST --fail
 finds '^Status: degraded' <paused.txt
-finds "memories-route on $host does not answer" <paused.txt
+finds "memories-route on $host does not respond" <paused.txt
 wait_until 60 is_running
 
 echo "the route goes with the key"

@@ -20,6 +20,6 @@ rm -rf "$directory"
 wait_until 15 "$@" put "$key" "{\"leader\": \"$primary\", \"sync_standby\": null}"
 
 expect 0 memories heal db --verbose
-contains "$err" "the most advanced standby, becomes the primary"
+contains "$err" "the most up-to-date standby, to primary"
 wait_until 60 postgres_is_settled db
 equal "$(postgres_sql db 'SELECT count(*) FROM orders')" 5000

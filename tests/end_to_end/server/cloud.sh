@@ -13,7 +13,7 @@ cd "$test_dir" || exit 1
 echo "{topology: standalone, provider: aws, config: {region: $cloud_region, update: {watch_s: 0}}}" >one.yaml
 stands_in() {
     connect one
-    [ "$(plainly /healthz 2>/dev/null)" = '{"status":"ok"}' ] && memories status one 2>&1 | finds 'the server has not arrived'
+    [ "$(plainly /healthz 2>/dev/null)" = '{"status":"ok"}' ] && memories status one 2>&1 | finds 'the server program is not installed'
 }
 
 echo "until it has arrived"

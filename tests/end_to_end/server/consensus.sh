@@ -10,7 +10,7 @@ servers() { memories status three --json | grep -o '"address":"https://[^"]*:237
 all_recall() { for url in $(servers); do recalls "$1" "$2"; done; url=; }
 
 expect 3 memories validate three.yaml --set consensus.client_port=8000
-contains "$err" "port 8000 belongs to config.server"
+contains "$err" "port 8000 is already used by config.server"
 expect 3 memories validate three.yaml --set server.replicas=2
 for topology in consensus standalone swarmed; do
     memories plan three.yaml -t $topology --spec --set server.exact_search=false | finds approximate-search

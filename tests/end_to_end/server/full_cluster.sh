@@ -63,7 +63,7 @@ contains "$err" "00 more notes fit the storage quota of 32 MiB"
 expect 0 memories update one --set consensus.quota_mib=32
 expect 0 store kept
 expect 1 memories update one --set consensus.quota_mib=16
-contains "$err" "nothing could be written"
+contains "$err" "would refuse all writes"
 
 echo "a restored database does not grow by a defragmentation"
 expect 0 memories backup one one.backup

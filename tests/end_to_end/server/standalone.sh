@@ -69,7 +69,7 @@ equal "$(token=$ann call PUT /v1/memories/hail '{"text": "of another space"}')" 
 equal "$(token=made-by-myself call GET /v1/memories/hail)" 200
 equal "$(token=made-by-myself call DELETE /v1/memories/hail)" 403
 with_gateway 3 '{first_token: false}'
-contains "$err" "nobody could use the server"
+contains "$err" "no token that clients can use"
 with_gateway 3 '{tokens: [{name: twice}, {name: twice}]}'
 contains "$err" "has the same name"
 with_gateway 3 '{tokens: [{name: Ann}]}'
@@ -183,7 +183,7 @@ echo "without HAProxy the old routes answer"
 hidden="mount --bind /dev/null $(command -v haproxy)"
 if unshare -m sh -c "$hidden" 2>/dev/null; then
     expect 0 unshare -m sh -c "$hidden && exec memories deploy one.yaml --name bare --set isolation=process"
-    contains "$err" "node1 keeps no notes, and answers only /healthz and /v1/info: "
+    contains "$err" "node1 stores no notes, and serves only /healthz and /v1/info: "
     connect bare
     equal "$(plainly /healthz)" '{"status":"ok"}'
     expect 0 memories status bare

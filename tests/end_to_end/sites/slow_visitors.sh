@@ -22,7 +22,7 @@ contains "$out" "gunicorn gets threads"
 
 echo "without them there is a warning"
 expect 0 memories plan memories.yaml --set workload.environment=null
-contains "$err" "the gunicorn of web serves one request for each worker"
+contains "$err" "gunicorn in the service web handles one request per worker"
 expect 0 memories plan memories.yaml --set workload.environment=null --set 'workload.services.web=gunicorn -k gevent wsgi'
 echo "$err" | lacks gunicorn
 

@@ -56,7 +56,7 @@ agent_stop
 echo "a silent host ends a change"
 host_cut_power 2
 expect 1 memories scale swarm --worker-nodes 2 --timeout 200
-contains "$err" "neither the machine of worker-1 nor its engine answers"
+contains "$err" "neither the machine of worker-1 nor its Docker engine responds"
 host_boot 2
 expect 0 memories scale swarm --worker-nodes 1
 

@@ -47,8 +47,8 @@ equal "$(memories run shop -- printenv DB_HOST)" "$(memories run shop -- printen
 expect 2 memories run shop psql --list
 contains "$err" "put -- before the command"
 with_url() { memories plan shop shop.yaml --set "workload.environment.DATABASE_URL=\"$1\"" 2>&1; }
-with_url postgres://elsewhere.invalid/app | finds "goes before"
-with_url "" | lacks "goes before"
+with_url postgres://elsewhere.invalid/app | finds "overrides the URL"
+with_url "" | lacks "overrides the URL"
 
 echo "neither a backup nor a new version restarts it"
 expect 0 memories backup shop shop.backup

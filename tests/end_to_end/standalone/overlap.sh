@@ -24,4 +24,4 @@ plan=$(memories plan shop.yaml --json --set 'workload.ports=[8080]' --set "workl
 equal "$(printf %s "$plan" | jq .spec.overlap.port)" 8080
 
 expect 3 memories update shop --set update.overlap=true --set workload.health.port=9 --set 'workload.ports=[8080]'
-contains "$err" "two versions can't run at once: workload.health.port is not the port in PORT"
+contains "$err" "two versions can't run at once: workload.health.port differs from PORT"

@@ -57,7 +57,7 @@ refused() {
 }
 refused "it is this deployment" app --set 'uses=[app]'
 refused "it has no variables" app.yaml --name other --set 'uses=[app]'
-refused "uses no other deployment" notes.yaml --name other --set 'uses=[notes]'
+refused "can't use another deployment" notes.yaml --name other --set 'uses=[notes]'
 refused "only this machine reaches" app.yaml --name other --provider ssh --set 'hosts=[nowhere.invalid]'
 id=$(eval "$(memories env notes)" && echo "$MEMORIES_DEPLOYMENT")
 refused "gives MEMORIES_SERVER_URL too" app --set "uses=[notes, $id]"

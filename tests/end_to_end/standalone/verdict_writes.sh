@@ -49,7 +49,7 @@ expect 0 memories backup a second --json
 equal "$(echo "$out" | jq .incomplete)" true
 contains "$err" "the cache could not save"
 test -s second
-is_degraded_by "can't save to its disk"
+is_degraded_by "can't save its data to disk"
 rmdir "$dump"
 redis save
 

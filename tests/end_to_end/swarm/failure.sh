@@ -74,7 +74,7 @@ started=$err
 wait_until 60 is_whole
 # A worker that takes too long to find its managers is made to join again, under a new id; start says so.
 for name in worker-1 worker-2; do
-    case $started in *"$name joins again"*) nodes=$(echo "$nodes" | sed "s/$name=[^ ]*/$(members | grep -o "$name=[^ ]*")/") ;; esac
+    case $started in *"$name is rejoining"*) nodes=$(echo "$nodes" | sed "s/$name=[^ ]*/$(members | grep -o "$name=[^ ]*")/") ;; esac
 done
 equal "$(members)" "$nodes"
 equal "$(swarm_id)" "$swarm"
@@ -161,10 +161,10 @@ lose manager-2
 lose manager-3
 wait_until 40 holds 'd["status"] == "unavailable" and "1 of 3" in d["message"]' status
 now=$document
-contains "$now" "1 of 3 managers answer and 2 are needed: nothing can be changed"
+contains "$now" "1 of 3 managers respond and 2 are needed: nothing can be changed"
 contains "$now" "memories heal $id --force-new-cluster MANAGER"
 expect 1 memories heal swarm
-contains "$err" "1 of 3 managers answer and 2 are needed: no node can be released"
+contains "$err" "1 of 3 managers respond and 2 are needed: no node can be removed from the swarm"
 contains "$err" "memories heal $id --force-new-cluster MANAGER"
 expect 1 memories scale swarm --worker-nodes 2
 contains "$err" "replace it with: memories heal $id"

@@ -35,7 +35,7 @@ halt() {
 is_named() {
     expect 0 memories status swarm
     contains "$out" "Status: degraded"
-    contains "$out" "$1 runs, and does not answer"
+    contains "$out" "$1 is running but does not respond"
 }
 node_of() { pick "next(s['tasks'][0]['node'] for s in d if s['name'] == '$1')" "$(services)"; }
 
@@ -55,7 +55,7 @@ for role in db api worker; do
     halt "$node" "--role $role"
     is_named "memories-$role on $node"
     expect 0 memories heal swarm
-    contains "$err" "ending the task of memories-$role on $node"
+    contains "$err" "stopping the task of memories-$role on $node"
     wait_until 60 is_running
 done
 equal "$(ask_server "$server_url/v1/memories/kept")" 200

@@ -41,7 +41,7 @@ builds() {
 }
 get() { curl -sSf --noproxy '*' -m 20 "$(memories env "$id" --json | jq -r '.variables.MEMORIES_ENDPOINT')$1"; }
 # reported WORDS - the numbers of bytes in the events of the last command that have these words
-reported() { printf '%s\n' "$err" | sed -n "s/.*$1 the image memories-workload:[0-9a-f]* [a-z]* \([0-9]*\) bytes.*/\1/p"; }
+reported() { printf '%s\n' "$err" | sed -n "s/.*$1 the image memories-workload:[0-9a-f]* (\([0-9]*\) bytes.*/\1/p"; }
 update() {
     echo "$1" >app/version
     expect 0 env TMPDIR="$test_dir/spool" memories update "$id" shop.yaml --verbose
@@ -57,8 +57,8 @@ equal "$(builds manager-3)" "$(builds manager-1)"
 # ---- Only the new layer leaves the builder, and reaches the others ----
 
 update 2
-equal "$(reported 'has loaded' | wc -l) $(reported 'has exported' | wc -l)" "2 1"
-for bytes in $(reported 'has loaded') $(reported 'has exported'); do
+equal "$(reported loaded | wc -l) $(reported exported | wc -l)" "2 1"
+for bytes in $(reported loaded) $(reported exported); do
     [ "$bytes" -lt 100000 ] || fail "$bytes bytes have travelled for one small file"
 done
 
@@ -86,7 +86,7 @@ rm app/large
 build=$(get /build)
 lose manager-1
 expect 0 memories heal "$id" --verbose
-contains "$err" "manager-1 has another build of the workload's image"
+contains "$err" "manager-1 has a different build of the workload's image"
 equal "$(get /build)" "$build"
 equal "$(builds manager-1 | wc -l)" 1
 

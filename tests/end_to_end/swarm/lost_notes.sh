@@ -48,7 +48,7 @@ wait_until 20 is_running
 echo "a backup takes the notes from a copy, and creates no service"
 lose_database
 backs_up copied 2
-contains "$err" "the notes are those of memories-api"
+contains "$err" "the notes were taken from memories-api"
 has_no_container
 
 echo "memories-db begins no store, and the copies are not replaced"

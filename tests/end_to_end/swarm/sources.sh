@@ -88,7 +88,7 @@ echo "notes go on while the worker hangs"
 worker=$(pick 'd[0]' "$(containers memories-worker | tr "'" '"')")
 engine worker-1 "/containers/$worker/pause" -X POST
 remember fence 'The fence is down'
-wait_until 120 holds 'd["status"] == "degraded" and "memories-worker on worker-1 runs, and does not answer" in d["message"]' status
+wait_until 120 holds 'd["status"] == "degraded" and "memories-worker on worker-1 is running but does not respond" in d["message"]' status
 engine worker-1 "/containers/$worker/unpause" -X POST
 finds_by_vector hedge fence
 

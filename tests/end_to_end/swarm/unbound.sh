@@ -21,7 +21,7 @@ status_has() { memories status one | finds -F "$1"; }
 
 echo "the defaults 1.2 refuse it"
 expect 3 memories plan swarm.yaml --set 'defaults="1.2"'
-contains "$err" "bind it with placement"
+contains "$err" "bind the service with placement"
 expect 3 memories plan swarm.yaml --set 'defaults="1.2"' --set 'services[0].placement.constraints=[node.labels.a==b]'
 expect 0 memories plan swarm.yaml --set 'defaults="1.2"' --set 'services[0].placement.node=worker-1'
 
@@ -32,7 +32,7 @@ expect 0 memories status one
 contains "$out" "Not Backed Up: volume rows ($first): service db is not bound"
 echo "$out" | lacks "has moved"
 client node update --availability drain "$first"
-wait_until 60 status_has "service db has moved, and runs without the data in its volume rows on $first"
+wait_until 60 status_has "service db has moved to another node, and runs without the data in its volume rows on $first"
 client node update --availability active "$first"
 
 echo "also while the previous node is down; the agent reports it, and no backup saves the empty volume"

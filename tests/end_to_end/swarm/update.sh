@@ -54,7 +54,7 @@ contains "$err" "available services: web, worker"
 for try in 1 2 3; do
     sed "s/replicas: 3/replicas: 3, command: [\/none-$try]/" "$test_dir/swarm.yaml" >"$test_dir/broken.yaml"
     expect 1 memories --quiet update update "$test_dir/broken.yaml" --no-rollback
-    contains "$err" "the update of service web has stopped at its first failure"
+    contains "$err" "the update of service web stopped at its first failure"
     expect 0 memories services update --json
     equal "$(pick "[(s['running'], s['status']) for s in d[:1]]" "$out")" "[(2, 'degraded (2 of 3)')]"
     contains "$(pick "d[0]['message']" "$out")" "none-$try"
@@ -159,11 +159,11 @@ expect 1 memories plan update --set swarm.address_pool=10.200.0.0/16
 contains "$err" "Docker can't change the address pool"
 head -c 512000 /dev/zero >"$test_dir/large"
 expect 3 memories update update --set "services[0].files=[{path: /a, source: $test_dir/large}]"
-contains "$err" "/a has 512000 bytes, and Docker takes at most 511999"
+contains "$err" "/a has 512000 bytes, but Docker accepts at most 511999"
 expect 3 memories plan update --set 'services[2].volumes[0].name=d'
 expect 0 memories plan update --set 'services[2].placement={role: worker}'
 contains "$out" "data will be lost: worker-1: service db is not bound to the node of its volume data"
-contains "$err" "service db has a volume, and any new task of it may start on another node"
+contains "$err" "service db has a volume, but a new task may start on another node"
 expect 1 memories update update --set 'services[2].placement.node=worker-2'
 contains "$err" "the change leaves data behind on worker-1"
 expect 0 memories plan update --detailed-exitcode
@@ -181,7 +181,7 @@ again() {
 expect 2 memories plan update --detailed-exitcode
 contains "$out" "change service app: image_id; its tasks are replaced"
 expect 1 memories update update --set update.watch_s=10
-contains "$err" "has stopped at its first failure: task: non-zero exit (3)"
+contains "$err" "stopped at its first failure: task: non-zero exit (3)"
 contains "$err" "was rolled back to its last working configuration, and is healthy"
 equal "$(image_of app) $(image_of bare)" "$first $first"
 

@@ -52,7 +52,7 @@ under_load rollback "$site" expect 0 memories rollback shop
 serves v1 "$site"
 
 version error
-under_load "version that fails health.path" "$site" fails_with "does not pass the check" memories update shop shop.yaml
+under_load "version that fails health.path" "$site" fails_with "fails the health check" memories update shop shop.yaml
 serves v1 "$site"
 web_has 2
 

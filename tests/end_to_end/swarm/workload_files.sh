@@ -40,7 +40,7 @@ config:
 END
 
 expect 0 memories deploy shop.yaml --secret password=password --json
-contains "$err" "service web runs only on manager-1, which has the files of workload.keep"
+contains "$err" "service web runs only on manager-1, which stores the files of workload.keep"
 id=$(pick 'd["deployment_id"]' "$out")
 site=$(pick 'd["endpoints"][0]' "$out")
 equal "$(ask "$site/given")" "on manager-1 {{

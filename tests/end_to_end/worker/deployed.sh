@@ -31,7 +31,7 @@ printf 'GGUF and no more' >small.gguf
 mkdir llama
 refuses '{sources: [{name: a, kind: vector}]}' "expected either path or url, found neither"
 refuses '{sources: [{name: a, kind: stac, url: "https://a.example"}]}' "the key collection is missing"
-refuses '{sources: [{name: memories, kind: vector, path: parcels.geojson}]}' "the name of the notes' collection"
+refuses '{sources: [{name: memories, kind: vector, path: parcels.geojson}]}' "reserved for the collection of notes"
 refuses '{models: [{name: a, url: "http://a.example"}, {name: a, url: "http://b.example"}]}' "has the same name"
 refuses '{models: [{name: a, url: "https://me:key@a.example"}]}' "without a user or a password"
 refuses '{models: [{name: a, file: parcels.geojson}]}' "not in the format GGUF"
@@ -40,7 +40,7 @@ refuses '{models: [{name: a, file: small.gguf, program: llama}]}' "with llama-se
 command -v llama-server >/dev/null || refuses '{models: [{name: a, file: small.gguf}]}' "put llama-server into the PATH" 1
 echo '{topology: standalone, provider: aws, config: {server: {models: [{name: a, file: small.gguf}]}}}' >cloud.yaml
 expect 3 memories validate cloud.yaml
-contains "$err" "nothing says where the nodes get it"
+contains "$err" "does not specify where the nodes get"
 equal "$(memories list --json)" '[]'
 
 echo "they come to a server that has notes"

@@ -16,7 +16,7 @@ struct memories_error_detail rest_out_of_memory(void)
 {
     return (struct memories_error_detail){ .size = sizeof(struct memories_error_detail),
                                            .code = MEMORIES_NO_MEMORY,
-                                           .message = "memory ran out" };
+                                           .message = "out of memory" };
 }
 
 /* "PUT /subscriptions/S/resourceGroups/G", without the host, and the query, in which are filters and request ids */
@@ -104,12 +104,12 @@ void rest_read(struct memories_call *call, const struct rest_api *api, const voi
     reply->was_sent = response->status || !MEMORIES_HAS(response, memories_http_response, sent) || response->sent;
     AUTO_JSON json_object *document = response->status ? api->parse(response) : NULL;
     if (response->status == 0) {
-        reply->error = rest_error(call, request, response->error_code, "got no answer");
+        reply->error = rest_error(call, request, response->error_code, "got no response");
         reply->error.cause = plugin_copy(call, response->error);
     } else if (response->status < 200 || response->status > 299) {
         read_refusal(call, api, setting, request, response, document, reply);
     } else if (!document) {
-        reply->error = rest_error(call, request, MEMORIES_TRANSIENT, "got an answer that can't be read");
+        reply->error = rest_error(call, request, MEMORIES_TRANSIENT, "got a response that can't be parsed");
         reply->error.cause = plugin_format(call, "%u bytes that are not a JSON object", response->body_bytes);
     } else {
         reply->document = STEAL(document);

@@ -62,7 +62,7 @@ static bool settle_endpoint(struct bucket_address *address, struct memories_call
 static int32_t refuse(struct memories_call *call, const char *scheme, const char *const *options, const char *why)
 {
     struct buffer hint = plugin_buffer(call);
-    buffer_printf(&hint, "write it as %s://BUCKET/PATH", scheme);
+    buffer_printf(&hint, "write the address as %s://BUCKET/PATH", scheme);
     for (size_t i = 0; options && options[i]; i++)
         buffer_printf(&hint, "[%c%s=%s]", i ? '&' : '?', options[i],
                       text_equals(options[i], BUCKET_ENDPOINT) ? "https://HOST" : "NAME");
@@ -110,8 +110,8 @@ int32_t bucket_address_require_https(const struct bucket_address *address, struc
     const char *url = json_get_string(address->options, BUCKET_ENDPOINT);
     if (!url || url_read(url).is_https || url_is_loopback(url))
         return MEMORIES_OK;
-    return plugin_fail(call, MEMORIES_INVALID, NULL, "write it with https://",
-                       "the endpoint %s would get the credentials in clear", url);
+    return plugin_fail(call, MEMORIES_INVALID, NULL, "use an https:// endpoint",
+                       "the endpoint %s would receive the credentials unencrypted", url);
 }
 
 const char *bucket_name_of_key(const struct bucket_address *address, const char *key)

@@ -40,7 +40,8 @@ static const struct {
 
 static int32_t refuse(struct memories_call *call, const char *member)
 {
-    return plugin_fail(call, MEMORIES_INVALID, NULL, NULL, "the request of objects has no valid \"%s\"", member);
+    return plugin_fail(call, MEMORIES_INVALID, NULL, NULL, "the object storage request has no valid field \"%s\"",
+                       member);
 }
 
 static int32_t parse_operation(const struct bucket_call *bucket, struct bucket_operation *operation)
@@ -50,7 +51,7 @@ static int32_t parse_operation(const struct bucket_call *bucket, struct bucket_o
         row++;
     if (row == ARRAY_COUNT(verbs))
         return plugin_fail(bucket->call, MEMORIES_UNSUPPORTED, NULL, "upgrade the provider",
-                           "the request of objects has an unknown operation");
+                           "the object storage request has an unknown operation");
     operation->verb = verbs[row].verb;
     /* The one object that a list asks for comes first among those whose names begin with its own. */
     const char *member = operation->verb == BUCKET_LIST && !json_get(operation->document, "name") ? "prefix" : "name";
@@ -115,7 +116,7 @@ static int answer_list(json_object *result, struct bucket_request *request)
 {
     int64_t now_ms = request->outcome == BUCKET_DONE ? header_date_ms(&request->response) : 0;
     if (request->outcome == BUCKET_DONE && !now_ms)
-        bucket_fail(request, MEMORIES_UNSUPPORTED, "the service does not tell its time in a header Date");
+        bucket_fail(request, MEMORIES_UNSUPPORTED, "the response of the storage service has no valid Date header");
     if (request->outcome != BUCKET_DONE) {
         json_object_object_del(result, "objects");
         return 0;
@@ -201,7 +202,7 @@ int32_t bucket_slot(void *instance, struct memories_call *call, const char *requ
     if (!document)
         return MEMORIES_INTERNAL;
     if (!cloud->bucket.name)
-        return plugin_fail(call, MEMORIES_INVALID, NULL, NULL, "the provider was opened without a place");
+        return plugin_fail(call, MEMORIES_INVALID, NULL, NULL, "the provider was opened without a storage location");
     int64_t timeout_ms = json_get_int(document, "timeout_ms", 0);
     const struct bucket_call bucket = {
         .cloud = cloud,

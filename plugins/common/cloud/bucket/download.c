@@ -38,7 +38,7 @@ static void check_part(struct bucket_operation *operation, struct bucket_request
     if (bytes < 0)
         bucket_fail_unreadable(request);
     else if (!text_keep(&operation->etag, etag))
-        bucket_fail(request, MEMORIES_NO_MEMORY, "memory ran out");
+        bucket_fail(request, MEMORIES_NO_MEMORY, "out of memory");
 }
 
 /* 0, or errno. */

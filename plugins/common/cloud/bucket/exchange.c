@@ -37,7 +37,7 @@ void bucket_fail(struct bucket_request *request, int32_t code, const char *cause
 
 void bucket_fail_unreadable(struct bucket_request *request)
 {
-    bucket_fail(request, MEMORIES_TRANSIENT, "the answer can't be read");
+    bucket_fail(request, MEMORIES_TRANSIENT, "the response can't be parsed");
 }
 
 void bucket_add_listed(const struct cloud *cloud, struct bucket_request *request, struct bucket_listed listed)
@@ -53,7 +53,7 @@ void bucket_add_listed(const struct cloud *cloud, struct bucket_request *request
     json_object *entry = json_add_new_object(request->listed);
     int failed = json_fill(entry, JSON_TEXT("name", name), JSON_INT("bytes", strtoll(listed.bytes, NULL, 10)));
     if (failed | json_set_int(entry, "modified_ms", listed.modified_ms))
-        bucket_fail(request, MEMORIES_NO_MEMORY, "memory ran out");
+        bucket_fail(request, MEMORIES_NO_MEMORY, "out of memory");
 }
 
 /* ---- One round trip ---- */
@@ -253,7 +253,7 @@ int32_t bucket_settle(const struct bucket_call *bucket, struct bucket_operation 
     int failed = json_set_string(operation->result, "outcome", outcomes[request->outcome]);
     if (request->outcome == BUCKET_FAILED)
         failed |=
-            json_set_string(operation->result, "cause", request->error.cause ? request->error.cause : "no answer");
+            json_set_string(operation->result, "cause", request->error.cause ? request->error.cause : "no response");
     return failed ? plugin_no_memory(bucket->call) : MEMORIES_OK;
 }
 

@@ -156,7 +156,8 @@ static int32_t begin(const struct bucket_call *bucket, struct bucket_operation *
 {
     unsigned char mark[BUCKET_MARK_LENGTH / 2];
     if (RAND_bytes(mark, sizeof mark) != 1)
-        return plugin_fail(bucket->call, MEMORIES_FAILED, NULL, NULL, "the system gives no random numbers");
+        return plugin_fail(bucket->call, MEMORIES_FAILED, NULL, NULL,
+                           "can't get random numbers from the operating system");
     hex_write(mark, sizeof mark, upload->mark);
     struct bucket_request request = new_request(BUCKET_BEGIN, operation, upload);
     int32_t code = bucket_send(bucket, &request, 1);

@@ -60,7 +60,7 @@ static int32_t check_time(const struct child *child)
     if (plugin_host->cancelled(child->call))
         return plugin_fail(child->call, MEMORIES_CANCELLED, command->where, NULL, "stopped on request");
     if (plugin_host->monotonic_ms(child->call) > child->until_ms)
-        return plugin_fail(child->call, MEMORIES_TIMEOUT, command->where, NULL, "%s did not end within %u s",
+        return plugin_fail(child->call, MEMORIES_TIMEOUT, command->where, NULL, "%s timed out after %u s",
                            command->name, command->timeout_ms / 1000);
     return MEMORIES_OK;
 }
@@ -81,7 +81,7 @@ static int32_t read_output(struct child *child)
         child->length += got > 0 ? (size_t)got : 0;
         if (child->length == COMMAND_OUTPUT_BYTES_MAX)
             return plugin_fail(child->call, MEMORIES_DENIED, child->command->where, NULL,
-                               "%s prints more than credentials", child->command->name);
+                               "the output of %s is too large to be credentials", child->command->name);
     }
 }
 
@@ -127,8 +127,9 @@ int32_t command_run(struct memories_call *call, const struct command *command, c
     *output = child->text;
     if (code || (WIFEXITED(status) && WEXITSTATUS(status) == 0))
         return code;
-    return plugin_fail(call, MEMORIES_DENIED, command->where, "run it by hand: it says why", "%s failed with status %d",
-                       command->name, WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status));
+    return plugin_fail(call, MEMORIES_DENIED, command->where, "run the command manually to see its error message",
+                       "%s failed with status %d", command->name,
+                       WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status));
 }
 
 const char *command_program(struct memories_call *call, const char *line)

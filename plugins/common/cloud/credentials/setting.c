@@ -31,8 +31,11 @@ char *setting_directory(const char *variable, const char *name)
 static int32_t refuse_path(struct memories_call *call, int32_t code, const char *source)
 {
     return plugin_fail(call, code, source,
-                       plugin_format(call, "correct %s; if it holds the secret itself, write that to a file", source),
-                       "%s has to be a path, and there is nothing at the one that it gives", source);
+                       plugin_format(call,
+                                     "correct %s; if it contains the secret itself, write the secret to a file and "
+                                     "give the file's path",
+                                     source),
+                       "%s must be a path, but no file exists at the given path", source);
 }
 
 int32_t setting_check_path(struct memories_call *call, const char *variable)
@@ -46,7 +49,7 @@ int32_t setting_fail_file(struct memories_call *call, int number, const char *wh
     if (number == EILSEQ)
         return plugin_fail(call, MEMORIES_INVALID, path.text,
                            "if this is UTF-16 without a byte order mark, save it as UTF-8",
-                           "can't read %s %s: it has NUL characters", what, path.text);
+                           "can't read %s %s: the file contains NUL characters", what, path.text);
     if (path.source && !path_may_be_shown(path.text))
         return refuse_path(call, MEMORIES_FAILED, path.source);
     return plugin_fail_errno(call, number, path.text,
@@ -101,7 +104,7 @@ const char *doctor_add_region(struct doctor *doctor, json_object *config, struct
     if (region.text)
         doctor_add(doctor, "region", "ok", plugin_format(doctor->call, "%s, of %s", region.text, region.source), NULL);
     else
-        doctor_add(doctor, "region", "warning", "none is given: a configuration has to name one", hint);
+        doctor_add(doctor, "region", "warning", "no default is set, so each configuration must specify a region", hint);
     return region.text;
 }
 

@@ -119,7 +119,7 @@ int difference_add_text(json_object *names, const char *input, const char *what,
 {
     if (!present || !wanted || !strcasecmp(present, wanted))
         return 0;
-    return difference_add(names, input, "%s is %s in place of %s", what, present, wanted) ? 0 : MEMORIES_NO_MEMORY;
+    return difference_add(names, input, "%s is %s instead of %s", what, present, wanted) ? 0 : MEMORIES_NO_MEMORY;
 }
 
 int difference_add_growth(json_object *names, const char *disk, int64_t present_gb, int64_t wanted_gb)
@@ -128,7 +128,7 @@ int difference_add_growth(json_object *names, const char *disk, int64_t present_
         return 0;
 
     json_object *entry =
-        difference_add(names, NULL, "%s has %lld GB in place of %lld; set that size in the configuration", disk,
+        difference_add(names, NULL, "%s has %lld GB instead of %lld; set the actual size in the configuration", disk,
                        (long long)present_gb, (long long)wanted_gb);
     return entry ? 0 : MEMORIES_NO_MEMORY;
 }

@@ -45,7 +45,7 @@ static int32_t place_nodes(struct lowering *lowering, const struct disk_types *d
             node->image = json_get_object(images, json_get_string(node->choice, "architecture"));
         if (!node->subnet || !node->image)
             return plugin_fail(lowering->call, MEMORIES_INTERNAL, node->name, NULL,
-                               "nothing was chosen for the node %s", node->name);
+                               "the provider has not chosen a machine for node %s", node->name);
         if (disks_complete(disks, node->spec, node->choice))
             return plugin_no_memory(lowering->call);
     }
@@ -70,7 +70,7 @@ int32_t lowering_run(void *instance, struct memories_call *call, const char *req
     struct lowering lowering = begin(call, json_get_string(document, "deployment"), json_get_object(document, "spec"),
                                      json_get_object(document, "choices"), json_set_new_array(result, "resources"));
     if (!lowering.deployment || !lowering.resources.home)
-        return plugin_fail(call, MEMORIES_INTERNAL, NULL, NULL, "the request of lower names no deployment or no home");
+        return plugin_fail(call, MEMORIES_INTERNAL, NULL, NULL, "the lower request lacks the field deployment or home");
     lowering.config = cloud->config;
     int32_t code = place_nodes(&lowering, cloud->ops->disks);
     if (code)

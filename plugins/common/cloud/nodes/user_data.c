@@ -147,11 +147,12 @@ static int32_t too_large(struct memories_call *call, const struct cloud_config *
 {
     const char *parts = cloud_config_large_parts(call, config);
     return plugin_fail(call, MEMORIES_INVALID, plugin_format(call, "node/%s", node),
-                       "shorten it, or let a command of the bootstrap fetch it; a deployment of an earlier version "
-                       "may get a shorter one by `memories update`",
-                       "what the node is to do at its first boot takes %zu bytes%s, and %s takes %zu%s%s", bytes,
-                       limit->takes_gzip ? " compressed" : "", limit->cloud, limit->bytes,
-                       parts && *parts ? "; large are: " : "", parts ? parts : "");
+                       "shorten the user data, or download large files with a bootstrap command; for a deployment "
+                       "created by an earlier version, `memories update` may generate shorter user data",
+                       "the node's user data (its first-boot configuration) is %zu bytes%s, but %s accepts at most "
+                       "%zu%s%s",
+                       bytes, limit->takes_gzip ? " compressed" : "", limit->cloud, limit->bytes,
+                       parts && *parts ? "; the largest parts are: " : "", parts ? parts : "");
 }
 
 /* A rotation begins only when all nodes work. So they have their packages, and can do without most of what watches over

@@ -178,7 +178,7 @@ void object_fail(const struct objects *objects, struct object *object, const str
     struct memories_error_detail detail = *error;
     if (plugin_lacks_memory()) /* what the error says may lack something */
         detail = (struct memories_error_detail){
-            .size = sizeof detail, .code = MEMORIES_NO_MEMORY, .effect = error->effect, .message = "memory ran out"
+            .size = sizeof detail, .code = MEMORIES_NO_MEMORY, .effect = error->effect, .message = "out of memory"
         };
     object->answered = true;
     detail.where = object->operation->key;
@@ -199,7 +199,7 @@ void object_fail_with(const struct objects *objects, struct object *object, int3
 
 void object_fail_for_memory(const struct objects *objects, struct object *object)
 {
-    object_fail_with(objects, object, MEMORIES_NO_MEMORY, NULL, "memory ran out");
+    object_fail_with(objects, object, MEMORIES_NO_MEMORY, NULL, "out of memory");
 }
 
 void object_fail_unsettled(const struct objects *objects, struct object *object,
@@ -227,7 +227,7 @@ void object_fail_in_use(const struct objects *objects, struct object *object, co
     struct memories_error_detail detail = *error;
     detail.code = MEMORIES_TRANSIENT;
     detail.retry_after_ms = retry_after_ms;
-    detail.hint = "remove what uses it, if that is not part of the deployment; then run the command again";
+    detail.hint = "remove anything outside the deployment that still uses this resource, then run the command again";
     object_fail(objects, object, &detail);
 }
 
@@ -236,10 +236,11 @@ static void fail_for_now(const struct objects *objects, struct object *object, u
                          const char *message)
 {
     object_fail(objects, object,
-                &(struct memories_error_detail){ .size = sizeof(struct memories_error_detail),
-                                                 .code = MEMORIES_TRANSIENT,
-                                                 .retry_after_ms = retry_after_ms,
-                                                 .message = message ? message : "it is not shown yet" });
+                &(struct memories_error_detail){
+                    .size = sizeof(struct memories_error_detail),
+                    .code = MEMORIES_TRANSIENT,
+                    .retry_after_ms = retry_after_ms,
+                    .message = message ? message : "the resource is not visible in the cloud's API yet" });
 }
 
 /* Whether the object may exist although the cloud does not show it yet. */
@@ -314,7 +315,9 @@ bool object_may_be_hidden(const struct objects *objects, struct object *object)
     if (!may_be_hidden(objects, object))
         return false;
     fail_for_now(objects, object, DOUBTS_LOOK_MS,
-                 plugin_format(objects->call, "%s does not know it, for it may be too new", objects->cloud->name));
+                 plugin_format(objects->call,
+                               "%s does not find the resource, possibly because it was only just created",
+                               objects->cloud->name));
     return true;
 }
 
@@ -324,7 +327,8 @@ bool object_waits_for_doubt(const struct objects *objects, struct object *object
         doubts_wait_ms(objects->cloud->doubts, object->operation->token, plugin_host->monotonic_ms(objects->call));
     if (wait_ms)
         fail_for_now(objects, object, wait_ms,
-                     plugin_format(objects->call, "an earlier request may have made it, and %s may not show it yet",
+                     plugin_format(objects->call,
+                                   "an earlier request may have created the resource, and %s may not list it yet",
                                    objects->cloud->name));
     return wait_ms;
 }
@@ -337,9 +341,10 @@ void object_waits_or_is_replaced(const struct objects *objects, struct object *o
     struct memories_error_detail error = { .size = sizeof error,
                                            .code = MEMORIES_TRANSIENT,
                                            .effect = MEMORIES_EFFECT_HIDDEN };
-    error.message =
-        plugin_format(objects->call, "%s does not show what an earlier request may have made: another one is made",
-                      objects->cloud->name);
+    error.message = plugin_format(objects->call,
+                                  "%s does not list the resource that an earlier request may have created, so a "
+                                  "new resource is created",
+                                  objects->cloud->name);
     object_fail(objects, object, &error);
 }
 
@@ -348,7 +353,7 @@ void lasting_disk_warn_of_attachment(const struct objects *objects, const struct
 {
     const char *key = object->operation->key;
     plugin_log(objects->call, MEMORIES_LOG_WARNING,
-               "%s: its data disk is not attached, and gets attached now. If the node is running and had the disk "
-               "before, mount it with: memories restart %s --node %s",
+               "%s: attaching the node's data disk, which is detached. If the node is running and had the disk "
+               "before, mount the disk with: memories restart %s --node %s",
                key, objects->cloud->deployment, strchr(key, '/') + 1);
 }

@@ -57,7 +57,7 @@ int32_t balancers_choose_address(struct preparation *preparation, json_object *t
     }
     if (!address)
         return plugin_fail(preparation->call, MEMORIES_INVALID, "config.network.subnets",
-                           "give the subnet a larger block", "%s has no address left for the load balancer",
+                           "give the subnet a larger CIDR block", "%s has no address left for the load balancer",
                            json_get_string(subnet, "cidr"));
     preparation->failed |=
         json_set_string(choice, name, address) | json_set_string(choice, "subnet", json_get_string(subnet, "key"));

@@ -77,15 +77,15 @@ static int32_t check_number(struct preparation *preparation, const char *where, 
     if (!value)
         return MEMORIES_OK;
     if (!most)
-        return plugin_fail(
-            preparation->call, MEMORIES_INVALID, where,
-            plugin_format(preparation->call, "leave it out, or choose the type %s", preparation->terms->disks->fast),
-            "a disk of type %s takes no %s", type->name, key);
+        return plugin_fail(preparation->call, MEMORIES_INVALID, where,
+                           plugin_format(preparation->call, "remove the key, or choose the disk type %s",
+                                         preparation->terms->disks->fast),
+                           "a disk of type %s does not support the setting %s", type->name, key);
     if (value <= most)
         return MEMORIES_OK;
-    return plugin_fail(preparation->call, MEMORIES_INVALID, where, "ask for less, or choose another type",
-                       "a disk of type %s has a %s of %lld to %lld, not %lld", type->name, key, (long long)least,
-                       (long long)most, (long long)value);
+    return plugin_fail(preparation->call, MEMORIES_INVALID, where, "set a lower value, or choose another disk type",
+                       "for a disk of type %s, %s must be between %lld and %lld, not %lld", type->name, key,
+                       (long long)least, (long long)most, (long long)value);
 }
 
 static int32_t check_disk(struct preparation *preparation, const char *where, json_object *asked, bool boots)
@@ -94,11 +94,11 @@ static int32_t check_disk(struct preparation *preparation, const char *where, js
     const char *name = json_get_string(asked, "type");
     const struct disk_type *own = disk_type_find(types, name), *type = own ? own : &types->items[0];
     if (name && !own)
-        preparation_note(preparation, where, "the disk type %s is recorded, not honoured: on %s it is %s", name,
+        preparation_note(preparation, where, "the disk type %s is ignored: on %s the type %s is used instead", name,
                          preparation->cloud->name, type->name);
     if (!counts_speed(types, asked) && (json_get_int(asked, "iops", 0) || json_get_int(asked, "throughput", 0)))
         preparation_note(preparation, where,
-                         "iops and throughput are recorded, not honoured: a disk of type %s has what its size gives",
+                         "iops and throughput are ignored: the performance of a disk of type %s depends on its size",
                          type->name);
     if (boots && !type->boots)
         return plugin_fail(preparation->call, MEMORIES_INVALID, where,
@@ -209,12 +209,13 @@ static void choose_disk(struct preparation *preparation, struct demand *demand, 
     if (is_wanted && !demand->has_data_disk)
         preparation_note(
             preparation, preparation_where(preparation, demand),
-            "its data stay on its machine, and are lost with it, until the node is replaced: make a backup, "
-            "then `memories heal %s --node %s`, and restore what no other node has",
+            "the node's data stays on the machine's boot disk, and is lost with the machine, until the node is "
+            "replaced: create a backup, run `memories heal %s --node %s`, and then restore any data that no other "
+            "node has",
             json_get_string(preparation->request, "deployment"), demand->name);
     else if (demand->has_data_disk && !json_get_bool(storage, "keep_data", true))
         preparation_note(preparation, preparation_where(preparation, demand),
-                         "keep_data is recorded, not honoured: the node has its data on a disk of their own already");
+                         "keep_data is ignored: the node already stores its data on a separate disk");
 }
 
 int32_t disks_choose(struct preparation *preparation)

@@ -44,7 +44,7 @@ void gpu_drivers_choose(struct preparation *preparation)
             continue;
 
         preparation_note(preparation, preparation_where(preparation, demand),
-                         "memories installs no driver for its GPU; set hardware.gpu.driver to true to get one");
+                         "no driver is installed for the node's GPU; to install one, set hardware.gpu.driver to true");
         is_noted = true;
     }
 }

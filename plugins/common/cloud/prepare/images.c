@@ -174,7 +174,8 @@ int32_t images_keep_earlier(struct preparation *preparation)
 
     if (outdated)
         preparation_note(preparation, "config.image",
-                         "a node keeps its previous image until it is named in a heal: memories heal %s --node %s",
+                         "existing nodes keep their previous image until you replace them by name: memories heal %s "
+                         "--node %s",
                          preparation->cloud->deployment, outdated);
     return MEMORIES_OK;
 }

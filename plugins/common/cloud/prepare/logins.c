@@ -8,7 +8,7 @@
 
 #define USER_CHARACTERS "abcdefghijklmnopqrstuvwxyz0123456789_-"
 
-static const struct public_key_fault no_user = { "does not begin with a user's name and a colon",
+static const struct public_key_fault no_user = { "does not begin with a user name and a colon",
                                                  "write USER:KEY, with lower-case letters, digits, - and _ in USER" };
 
 /* Whether the nodes may have the item already, exactly as it is written. Then it stays so, even if it is of no use:
@@ -59,9 +59,9 @@ int32_t logins_choose(struct preparation *preparation, const struct login_rules 
         if (!read.line || !where)
             return plugin_no_memory(call);
         if (read.fault && !stays)
-            return plugin_fail(call, MEMORIES_INVALID, where, read.fault->hint, "the key %s", read.fault->words);
+            return plugin_fail(call, MEMORIES_INVALID, where, read.fault->hint, "the SSH key %s", read.fault->words);
         if (read.fault)
-            preparation_note(preparation, where, "nobody can log in with this key: it %s", read.fault->words);
+            preparation_note(preparation, where, "nobody can log in with this SSH key: it %s", read.fault->words);
         if (stays || !json_has_string(chosen, read.line))
             preparation->failed |= json_add_string(chosen, stays ? item : read.line);
     }

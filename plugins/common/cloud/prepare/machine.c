@@ -107,15 +107,18 @@ static const char *hint_of_lack(const struct preparation *preparation, const str
     if (demand->earlier)
         return plugin_format(
             preparation->call,
-            "a node keeps its %s until another one is named: name a larger one, or ask for less hardware", key);
-    return plugin_format(preparation->call, "choose a larger %s, ask for less hardware, or leave %s out", key, key);
+            "an existing node keeps its %s until you set a different one: set a larger type, or lower the hardware "
+            "requirements",
+            key);
+    return plugin_format(preparation->call, "choose a larger %s, lower the hardware requirements, or remove %s", key,
+                         key);
 }
 
 int32_t machine_refuse_hardware(struct preparation *preparation, const struct demand *demand, const char *lack)
 {
     return plugin_fail(preparation->call, MEMORIES_INVALID, preparation_where(preparation, demand),
-                       hint_of_lack(preparation, demand), "%s is not what the hardware asks for: %s", demand->type,
-                       lack);
+                       hint_of_lack(preparation, demand), "%s does not meet the hardware requirements: %s",
+                       demand->type, lack);
 }
 
 int32_t machine_refuse_unknown(struct preparation *preparation, const struct demand *demand, const char *noun)

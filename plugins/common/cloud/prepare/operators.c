@@ -70,8 +70,10 @@ static int32_t ask_address(struct preparation *preparation, const char *url)
     struct url_place place = url_read(url);
     if (!place.length || (!place.is_https && !url_is_loopback(url)))
         return plugin_fail(preparation->call, MEMORIES_INVALID, ADDRESS_VARIABLE,
-                           "give it as https://host/path, or leave it empty to ask nobody",
-                           "\"%s\" is not the https URL of a service that tells this machine's address", url);
+                           "use the form https://host/path, or set an empty value to disable the lookup",
+                           "\"%s\" is not a valid https URL for the service that reports this machine's public "
+                           "address",
+                           url);
     struct memories_http_request *request = plugin_allocate(preparation->call, sizeof *request);
     const char *target = plugin_format(preparation->call, "%.*s:%u", (int)place.length, place.host, place.port);
     if (!request || !target)
@@ -152,7 +154,7 @@ static void note_openings(struct preparation *preparation)
     const char *openings = buffer_text(&text);
     if (openings && *openings)
         preparation_note(preparation, "firewall",
-                         "everybody can reach: %s. Who may is said by rules with source_ranges in "
+                         "open to the whole internet: %s. To restrict access, add rules with source_ranges to "
                          "config.network.security.rules",
                          openings);
 }
@@ -184,7 +186,7 @@ static void note_operators(struct preparation *preparation, json_object *chosen)
         return; /* remembered by the texts */
     if (!asked_operators(preparation))
         preparation_note(preparation, "firewall",
-                         "from outside of the network only %s can reach: %s. Others are let in by "
+                         "from outside the network, only %s can reach: %s. To allow other addresses, add them to "
                          "config.network.operators",
                          now, rules);
     if (text_equals(preparation->reason, "update") && !json_object_equal(before, chosen))
@@ -201,9 +203,9 @@ static void note_no_way_in(struct preparation *preparation)
         return;
     preparation_note(
         preparation, "network",
-        "this machine has no way into the new network, whose nodes have no public addresses: deploy waits for them "
-        "in vain unless you connect it meanwhile (VPN, peering). Name subnets that it reaches in "
-        "config.%s, or leave network.public_ip on",
+        "this machine has no route to the new network, whose nodes have no public addresses: deploy can't reach the "
+        "nodes unless you connect the network (VPN, peering) while it waits. List reachable subnets in config.%s, or "
+        "keep network.public_ip enabled",
         existing_key);
 }
 
@@ -251,16 +253,17 @@ static int32_t choose_address(struct preparation *preparation, json_object **cho
         *chosen = json_object_new_array();
         return json_add_string(*chosen, block) ? plugin_no_memory(preparation->call) : MEMORIES_OK;
     }
-    const char *reason = !answer || answer->status == 200 ? "no public IPv4 address came back"
+    const char *reason = !answer || answer->status == 200 ? "the response contains no public IPv4 address"
                          : answer->status ? plugin_format(preparation->call, "HTTP status %d", answer->status)
                          : answer->error  ? answer->error
-                                          : "no answer";
+                                          : "no response";
     bool is_open = !json_get_array(preparation->earlier, "operators");
     preparation_note(preparation, "firewall",
-                     "%s could not tell this machine's public address (%s), so that %s. Name who may manage the nodes "
-                     "in config.network.operators",
+                     "can't get this machine's public address from %s (%s), so %s. List the addresses that may "
+                     "manage the nodes in config.network.operators",
                      preparation->address_url, reason ? reason : "",
-                     is_open ? "the ports for that are open to everybody" : "those are let in who were before");
+                     is_open ? "the management ports are open to everybody"
+                             : "the previously allowed addresses keep their access");
     if (is_open)
         preparation_stress_note(preparation);
     return MEMORIES_OK;

@@ -55,7 +55,8 @@ static int32_t complete_nodes(struct memories_call *call, json_object *spec)
         if (json_get_string(node, "subnet"))
             continue;
         if (!first)
-            return plugin_fail(call, MEMORIES_INVALID, NULL, "a topology has to plan `network.subnets` for a cloud",
+            return plugin_fail(call, MEMORIES_INVALID, NULL,
+                               "on a cloud provider, the topology's plan must contain `network.subnets`",
                                "the network has no subnet for the node %s", json_get_string(node, "name"));
         if (json_set(node, "subnet", json_ref(first)))
             return plugin_no_memory(call);
@@ -146,8 +147,8 @@ int32_t preparation_refuse_zone(struct memories_call *call, const char *name, co
 {
     if (!region)
         return MEMORIES_OK;
-    const char *hint =
-        plugin_format(call, "the region is %s; for this zone alone add `zone: %s` to the configuration", region, name);
+    const char *hint = plugin_format(
+        call, "set the region to %s; to use only this zone, add `zone: %s` to the configuration", region, name);
     return plugin_fail(call, MEMORIES_INVALID, "region", hint, "%s is a zone, not a region", name);
 }
 
@@ -160,7 +161,8 @@ int32_t preparation_choose_region(struct preparation *preparation)
     if (code)
         return code;
     if (earlier && asked && strcmp(asked, earlier) != 0)
-        return plugin_fail(preparation->call, MEMORIES_INVALID, "config.region", "deploy it as a new deployment",
+        return plugin_fail(preparation->call, MEMORIES_INVALID, "config.region",
+                           "create a new deployment in the other region",
                            "the deployment is in %s and can't move to %s", earlier, asked);
     preparation->region = earlier ? earlier : asked;
     if (!preparation->region)
@@ -209,7 +211,7 @@ static void note_foreign_type(struct preparation *preparation, const struct dema
     for (size_t i = 0; terms->foreign_keys[i]; i++)
         if (json_get_string(machine, terms->foreign_keys[i]))
             preparation_note(preparation, preparation_where(preparation, demand),
-                             "%s %s is recorded, not honoured: on %s say %s or hardware", terms->foreign_keys[i],
+                             "%s %s is ignored: on %s, set %s or hardware instead", terms->foreign_keys[i],
                              json_get_string(machine, terms->foreign_keys[i]), preparation->cloud->name,
                              terms->type_key);
 }

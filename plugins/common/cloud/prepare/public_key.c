@@ -14,13 +14,13 @@
 #define WHOLE_LINE "give the whole line of the .pub file"
 
 static const struct public_key_fault
-    private_key = { "is a private key", "give the public one, which ssh-keygen -y -f FILE prints" },
-    other_format = { "is not in the format of OpenSSH", "convert it with ssh-keygen -i -f FILE (PEM: -m PKCS8)" },
+    private_key = { "is a private key", "give the public key, which ssh-keygen -y -f FILE prints" },
+    other_format = { "is not in OpenSSH format", "convert the key with ssh-keygen -i -f FILE (PEM: -m PKCS8)" },
     several_lines = { "has several lines", "give each key as one item of the list, on one line" },
-    no_type = { "does not begin with a type of key that sshd takes, such as ssh-ed25519 or ssh-rsa",
-                WHOLE_LINE ", not its name" },
-    damaged = { "is cut off or damaged", WHOLE_LINE },
-    too_short = { "is too short an RSA key for sshd", "create one with: ssh-keygen -t ed25519" };
+    no_type = { "does not begin with a key type that sshd accepts, such as ssh-ed25519 or ssh-rsa",
+                WHOLE_LINE ", not the file name" },
+    damaged = { "is truncated or damaged", WHOLE_LINE },
+    too_short = { "is an RSA key that is too short for sshd", "create a new key with: ssh-keygen -t ed25519" };
 
 /* The fields that follow the type's name in a key's data (RFC 4253, 5656, 8709; OpenSSH's PROTOCOL.u2f). */
 static const struct type {

@@ -176,7 +176,7 @@ static int32_t advise_both(struct reduction *reduction, quota_type_search *searc
         asked[i].type = asked[i].chosen_type = type;
     const char *fewer = advise_fewer(reduction);
     if (fewer)
-        buffer_printf(text, "say `%s: %s` and %s, or ", preparation->terms->type_key, type, fewer);
+        buffer_printf(text, "set `%s: %s` and %s, or ", preparation->terms->type_key, type, fewer);
     return MEMORIES_OK;
 }
 
@@ -197,7 +197,7 @@ int32_t quota_hint(struct preparation *preparation, quota_test *fits, quota_type
     const char *fewer = advise_fewer(&reduction), *type = NULL;
     int32_t code = search ? search(preparation, fits, &type) : MEMORIES_OK;
     if (type)
-        buffer_printf(&text, "say `%s: %s`, or ", preparation->terms->type_key, type);
+        buffer_printf(&text, "set `%s: %s`, or ", preparation->terms->type_key, type);
     if (fewer)
         buffer_printf(&text, "%s, or ", fewer);
     if (!code && search && !type && !fewer)
@@ -222,7 +222,8 @@ void doctor_add_quota(struct doctor *doctor, const struct quota_room *room, cons
 {
     struct memories_call *call = doctor->call;
     if (!room->name) {
-        doctor_add(doctor, "quota", "warning", plugin_format(call, "none is known for default nodes in %s", region),
+        doctor_add(doctor, "quota", "warning",
+                   plugin_format(call, "no quota is known for the default node type in %s", region),
                    "`memories plan` checks a configuration against the region");
         return;
     }
@@ -233,7 +234,8 @@ void doctor_add_quota(struct doctor *doctor, const struct quota_room *room, cons
         doctor_add(doctor, "quota", "ok", text, NULL);
     else
         doctor_add(doctor, "quota", "warning", text,
-                   plugin_format(call, "for a cluster of %d, ask for more: %s", CLUSTER_NODES, how_to_raise));
+                   plugin_format(call, "for a cluster of %d nodes, request a quota increase: %s", CLUSTER_NODES,
+                                 how_to_raise));
 }
 
 void doctor_refuse_region(struct doctor *doctor, const char *cloud, const char *region, const char *hint)

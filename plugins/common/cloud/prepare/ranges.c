@@ -54,15 +54,15 @@ static int32_t choose_block(struct preparation *preparation, struct block *block
     if (!asked && earlier)
         asked = earlier;
     if (asked && !block_parse(asked, block))
-        return plugin_fail(preparation->call, MEMORIES_INVALID, where, "give a block such as 10.0.0.0/16",
+        return plugin_fail(preparation->call, MEMORIES_INVALID, where, "give a CIDR block such as 10.0.0.0/16",
                            "%s needs an IPv4 block for a network", preparation->cloud->name);
     if (!asked && !block_round(json_get_array(network, "subnets"), block))
         block_parse(DEFAULT_CIDR, block);
     if (block->prefix < terms->block_bits_least || block->prefix > terms->block_bits_most)
         return plugin_fail(preparation->call, MEMORIES_INVALID, where,
-                           plugin_format(preparation->call, "choose one between /%u and /%u", terms->block_bits_least,
-                                         terms->block_bits_most),
-                           "%s makes no network of /%u", preparation->cloud->name, block->prefix);
+                           plugin_format(preparation->call, "choose a prefix length between /%u and /%u",
+                                         terms->block_bits_least, terms->block_bits_most),
+                           "%s does not support a network of size /%u", preparation->cloud->name, block->prefix);
     preparation->failed |=
         json_set_string(json_set_new_object(preparation->choices, "network"), "cidr", BLOCK_TEXT(*block));
     return MEMORIES_OK;
@@ -83,15 +83,15 @@ static int32_t choose_range(struct preparation *preparation, struct block networ
                              .is_fixed = asked != NULL };
     if (asked && !block_parse(asked, &range->block))
         return plugin_fail(preparation->call, MEMORIES_INVALID, subnet_path(preparation, subnet),
-                           "give a block such as 10.0.1.0/24", "%s needs an IPv4 block for a subnet",
+                           "give a CIDR block such as 10.0.1.0/24", "%s needs an IPv4 block for a subnet",
                            preparation->cloud->name);
     if (!asked && !block_part(network, network.prefix + SUBNET_BITS, (uint32_t)index, &range->block))
-        return plugin_fail(preparation->call, MEMORIES_INVALID, "config.network.cidr", "choose a larger one",
-                           "the network's block is too small");
+        return plugin_fail(preparation->call, MEMORIES_INVALID, "config.network.cidr", "choose a larger CIDR block",
+                           "the network's CIDR block is too small");
     if (!block_holds(network, range->block))
         return plugin_fail(preparation->call, MEMORIES_INVALID, subnet_path(preparation, subnet),
-                           "choose a block within the network's, or give config.network.cidr",
-                           "%s is not within the network's block", asked);
+                           "choose a block within the network's CIDR block, or set config.network.cidr",
+                           "%s is not within the network's CIDR block", asked);
     return MEMORIES_OK;
 }
 
@@ -116,7 +116,7 @@ int32_t ranges_choose(struct preparation *preparation, struct ranges *ranges)
     for (size_t i = 0; !code && i < ranges->count; i++)
         if (overlaps(ranges, i, ranges->items[i].block))
             code = plugin_fail(preparation->call, MEMORIES_INVALID, "config.network.subnets",
-                               "give blocks that don't overlap", "the blocks of the subnets overlap");
+                               "give blocks that don't overlap", "the CIDR blocks of the subnets overlap");
     return code;
 }
 
@@ -181,7 +181,7 @@ int32_t ranges_check_room(struct preparation *preparation)
         return plugin_fail(preparation->call, MEMORIES_INVALID, "config.network.subnets",
                            zone ? "give the subnet a larger block, or spread the nodes over more zones"
                                 : "give the subnet a larger block",
-                           "%u nodes are to be in %s (%s), which has addresses for %u", count, zone ? zone : key,
+                           "%u nodes are planned in %s (%s), which has addresses for only %u", count, zone ? zone : key,
                            json_get_string(subnet, "cidr"), block_size(block) - kept);
     }
     return MEMORIES_OK;

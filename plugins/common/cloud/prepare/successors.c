@@ -55,7 +55,7 @@ static int32_t check_images(struct preparation *preparation, json_object *succes
 
     if (!missing)
         return MEMORIES_OK;
-    return plugin_fail(preparation->call, MEMORIES_CAPACITY, "config.image", "set `image` to one that is available",
+    return plugin_fail(preparation->call, MEMORIES_CAPACITY, "config.image", "set `image` to an available image",
                        "%s no longer has the image %s", preparation->cloud->name, missing);
 }
 
@@ -108,16 +108,17 @@ static int32_t check_disk(struct preparation *preparation, json_object *question
     bool is_own =
         text_equals(disk->deployment, preparation->cloud->deployment) && json_says(question, "key", disk->key);
     if (disk->deployment && disk->key && !is_own)
-        return plugin_fail(call, MEMORIES_CONFLICT, where, "adopt a copy of it, from a snapshot",
-                           "the disk %s is %s of %s", given, disk->key, disk->deployment);
+        return plugin_fail(call, MEMORIES_CONFLICT, where,
+                           "create a copy of the disk from a snapshot, and adopt the copy",
+                           "the disk %s is the resource %s of the deployment %s", given, disk->key, disk->deployment);
 
     const char *attached = json_get_string_or(json_get(question, "machine"), "data_disk", "");
     if (disk->is_attached && strcasecmp(attached, disk->id) != 0)
-        return plugin_fail(call, MEMORIES_CONFLICT, where, "detach it first",
+        return plugin_fail(call, MEMORIES_CONFLICT, where, "detach the disk first",
                            "the disk %s is attached, but not as the data disk of %s", given, node);
     if (is_taken(json_get(preparation->result, "disks"), disk))
         return plugin_fail(call, MEMORIES_INVALID, where, "give each node a disk of its own",
-                           "the disk %s is named for two nodes", given);
+                           "the disk %s is assigned to two nodes", given);
     return MEMORIES_OK;
 }
 
@@ -137,8 +138,8 @@ static int32_t adopt_disk(struct preparation *preparation, json_object *question
     preparation->failed |= json_set_int(counts, node, json_get_int(counts, node, 0) + 1);
     preparation->failed |= json_set_new(json_ensure_object(preparation->result, "disks"), node, json_ref(outputs));
     preparation_note(preparation, plugin_format(preparation->call, "node %s", node),
-                     "%s is now its data disk, and is deleted with the deployment. Any previous disk stays for now, "
-                     "and is billed",
+                     "%s is now the node's data disk, and will be deleted with the deployment. Any previous data "
+                     "disk is kept for now, and is still billed",
                      disk.id);
     return MEMORIES_OK;
 }

@@ -83,10 +83,11 @@ static int32_t place_where_wanted(struct placing *placing)
             demand->chosen_zone = demand->zone;
             continue;
         }
-        const char *where = preparation_where(preparation, demand), *hint = "choose another zone, or leave zone out";
+        const char *where = preparation_where(preparation, demand),
+                   *hint = "choose another zone, or remove the key zone";
         return !preparation->terms->is_regional && json_get(preparation->cloud->config, existing)
                    ? plugin_fail(preparation->call, MEMORIES_INVALID, where, hint,
-                                 "none of config.%s is in the zone %s", existing, demand->zone)
+                                 "no subnet in config.%s is in the zone %s", existing, demand->zone)
                    : plugin_fail(preparation->call, MEMORIES_INVALID, where, hint,
                                  "%s is not a zone of the region that this account can use", demand->zone);
     }
@@ -108,10 +109,11 @@ static void note_move(struct preparation *preparation, const struct demand *dema
 {
     const char *earlier = json_get_string(demand->earlier, "zone"), *where = preparation_where(preparation, demand);
     if (demand->displaced && earlier)
-        preparation_note(preparation, where, "%s has no capacity for %s now: it goes to %s", earlier,
-                         demand->chosen_type, demand->chosen_zone);
+        preparation_note(preparation, where, "%s currently has no capacity for %s: the node is placed in %s instead",
+                         earlier, demand->chosen_type, demand->chosen_zone);
     else if (demand->displaced) /* the cloud chooses its zone */
-        preparation_note(preparation, where, "a zone has no capacity for %s now: it goes to another one",
+        preparation_note(preparation, where,
+                         "a zone currently has no capacity for %s: the node is placed in another zone",
                          demand->chosen_type);
 }
 
@@ -126,8 +128,8 @@ static void note_majority(const struct placing *placing)
         if (all < ZONES_USED || 2 * there < all)
             continue;
         preparation_note(preparation, "zones",
-                         "for lack of capacity %zu of %zu nodes of a quorum are in %s: the loss of this zone ends the "
-                         "quorum",
+                         "because other zones lack capacity, %zu of the %zu nodes that form a quorum are in %s: if "
+                         "this zone fails, the cluster loses its quorum",
                          there, all, demand->chosen_zone);
         return;
     }

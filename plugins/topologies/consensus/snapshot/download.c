@@ -73,13 +73,13 @@ static bool digest(struct download *download, const unsigned char *bytes, size_t
 static int take_bytes(struct download *download, const unsigned char *bytes, size_t count)
 {
     if (!digest(download, bytes, count))
-        return stop(download, "its digest can't be computed");
+        return stop(download, "its checksum can't be computed");
     if (download->spool) {
         download->spool_errno = spool_add(download->spool, bytes, count);
         return download->spool_errno != 0;
     }
     if (count && plugin_host->stream(download->call, NULL, (const char *)bytes, count))
-        return stop(download, "the backup was ended");
+        return stop(download, "the backup was stopped");
     return 0;
 }
 
@@ -88,7 +88,7 @@ static int take_piece(struct download *download, const char *text)
     size_t length = strlen(text), count;
     AUTO_FREE unsigned char *bytes = malloc(BASE64_COUNT_MAX(length) + 1);
     if (!bytes || !base64_decode(bytes, &count, text, length, BASE64_SPARE_BITS))
-        return stop(download, bytes ? "a part of it is not base64" : "memory ran out");
+        return stop(download, bytes ? "a chunk is not valid base64" : "out of memory");
     return take_bytes(download, bytes, count);
 }
 
@@ -102,16 +102,16 @@ static int take_line(struct download *download)
     if (json_get_object(line, "result"))
         return 0; /* an empty one */
     said = plugin_copy(download->call, said);
-    return stop(download, said ? said : "the member does not answer like etcd");
+    return stop(download, said ? said : "the member's response is not a valid etcd response");
 }
 
 static int append(struct download *download, const char *bytes, size_t count)
 {
     size_t needed = download->length + count + 1;
     if (needed > LINE_BYTES_MAX)
-        return stop(download, "a part of it is longer than etcd makes them");
+        return stop(download, "a chunk is longer than any that etcd sends");
     if (!ARRAY_RESERVE(download->line, download->room, needed))
-        return stop(download, "memory ran out");
+        return stop(download, "out of memory");
     memcpy(download->line + download->length, bytes, count);
     download->length += count;
     download->line[download->length] = '\0';
@@ -149,7 +149,7 @@ static int take_frame(struct download *download)
     struct protobuf_bytes piece;
     download->length = 0;
     return grpc_snapshot_piece(message, &piece) ? take_bytes(download, piece.at, piece.count)
-                                                : stop(download, "the member does not answer like etcd");
+                                                : stop(download, "the member's response is not a valid etcd response");
 }
 
 static int32_t on_frames(void *user_data, const char *bytes, size_t count)
@@ -194,7 +194,7 @@ static int32_t download(struct cluster *cluster, const struct member *member, st
         return cluster_fail_denied(cluster);
     const char *problem = download->problem         ? download->problem
                           : response->status != 200 ? http_problem(cluster->call, response)
-                          : !is_whole(download)     ? "what was received does not match its digest"
+                          : !is_whole(download)     ? "the received data does not match its checksum"
                                                     : NULL;
     if (!problem)
         return MEMORIES_OK;
@@ -266,9 +266,12 @@ int32_t snapshot_send_compacted(struct cluster *cluster, const struct member *me
         return code;
     if (number == EBADMSG || number == ENOTSUP)
         *why_whole = plugin_format(
-            call, "the database of %s is damaged, or of an unknown kind; try to deploy the backup", member->name);
+            call, "the database of %s is damaged, or has an unknown format; test the backup by deploying it",
+            member->name);
     else
-        *why_whole = plugin_format(call, "it can't be compacted in %s: %s; set TMPDIR to a directory with %u MiB free",
+        *why_whole = plugin_format(call,
+                                   "the snapshot can't be compacted in %s: %s; set TMPDIR to a directory with %u "
+                                   "MiB free",
                                    spool_directory(), strerror(number), (unsigned)(free_bytes >> 20) + 1);
     return *why_whole ? snapshot_send(cluster, member) : plugin_no_memory(call);
 }

@@ -278,7 +278,7 @@ int32_t gateways_await_gossip(struct swarm *swarm)
         if (code)
             return code;
         if (is_alone)
-            swarm_wait(swarm, "waiting for the other nodes to find %s again", node->name);
+            swarm_wait(swarm, "waiting for the other nodes to reconnect to %s", node->name);
     }
     if (swarm_waits_for_ms(swarm) > GOSSIP_MS)
         swarm->waiting = NULL;

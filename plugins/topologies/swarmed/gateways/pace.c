@@ -99,7 +99,7 @@ static void count_fresh(struct rollout *rollout, json_object *task)
     if (task_has_ended(task)) {
         bool is_own_end = !strcmp(state, "failed") || !strcmp(state, "rejected") || !strcmp(state, "complete");
         if (is_own_end && since_ms(rollout, task, "CreatedAt") < rollout->swarm->elapsed_ms)
-            rollout->failure = said ? said : "its program ends (exit 0)";
+            rollout->failure = said ? said : "its program exits (exit 0)";
     } else if (task_runs(task)) {
         int64_t age_ms = since_ms(rollout, json_get_object(task, "Status"), "Timestamp");
         rollout->fresh++;
@@ -177,7 +177,7 @@ static int32_t take_back(const struct rollout *rollout)
     if (definition_take_from_task(spec, rollout->eldest) ||
         set_delay(spec, definition_delay_ms(swarm, rollout->service)) || set_label(spec, LABEL_TAKEN_BACK, "true"))
         return plugin_no_memory(swarm->call);
-    swarm_wait(swarm, "the unfinished update of service %s is taken back", rollout->name);
+    swarm_wait(swarm, "rolling back the unfinished update of service %s", rollout->name);
     return service_update(swarm, rollout->listed, spec);
 }
 
@@ -187,7 +187,7 @@ static int32_t await_taken_back(const struct rollout *rollout)
     struct swarm *swarm = rollout->swarm;
     if (!label_of(rollout, LABEL_TAKEN_BACK))
         return MEMORIES_OK;
-    swarm_wait(swarm, "the unfinished update of service %s is taken back", rollout->name);
+    swarm_wait(swarm, "rolling back the unfinished update of service %s", rollout->name);
     struct verdict verdict;
     int32_t code = gateway_reports_judge(swarm, rollout->service, &verdict);
     bool is_unsettled = rollout->former || (rollout->is_moving && !rollout->no_room) ||
@@ -246,7 +246,7 @@ static int32_t await_spare(const struct rollout *rollout, const struct verdict *
         return MEMORIES_OK;
     if (!is_missing && unchanged_for_ms(rollout) > SCHEDULING_MS + pace_patience_ms(swarm, rollout->service))
         return MEMORIES_OK;
-    swarm_wait(swarm, "service %s gets a spare task for the time of its update", rollout->name);
+    swarm_wait(swarm, "adding a spare task to service %s for the duration of its update", rollout->name);
     if (!is_missing)
         return MEMORIES_OK;
     AUTO_JSON json_object *spec = json_copy(spec_of(rollout));
@@ -273,7 +273,7 @@ static int32_t begin_service(const struct rollout *rollout, json_object *spec)
     int32_t code = gateway_reports_judge(swarm, rollout->service, &verdict);
     if (!code && !verdict.node && verdict.silent) {
         /* All services wait with the same message, and so for the same time. */
-        swarm_wait(swarm, "waiting for the gateways to tell of the services");
+        swarm_wait(swarm, "waiting for the gateways to report the state of the services");
         if (swarm_waits_for_ms(swarm) > SCHEDULING_MS)
             swarm->waiting = NULL;
     }
@@ -315,14 +315,14 @@ static int32_t fail(const struct rollout *rollout, const char *hint, const char 
     struct swarm *swarm = rollout->swarm;
     const char *work = service_restart_at(swarm, rollout->name) ? "restart" : "update";
     return plugin_fail(swarm->call, MEMORIES_FAILED, rollout->name, hint,
-                       "the %s of service %s has stopped at its first failure: %s", work, rollout->name,
+                       "the %s of service %s stopped at its first failure: %s", work, rollout->name,
                        swarm_keep(swarm, why));
 }
 
 /* Waits for what may still pass, and then fails. */
 static int32_t doubt(const struct rollout *rollout, const char *hint, const char *why)
 {
-    swarm_wait(rollout->swarm, "waiting for the new task of service %s to work", rollout->name);
+    swarm_wait(rollout->swarm, "waiting for the new task of service %s to become healthy", rollout->name);
     if (rollout->youngest_ms < pace_patience_ms(rollout->swarm, rollout->service))
         return MEMORIES_OK;
     return fail(rollout, hint, why);
@@ -334,9 +334,9 @@ static int32_t doubt_silent(const struct rollout *rollout, const struct gateway_
     return doubt(
         rollout,
         plugin_format(swarm->call,
-                      "let this machine reach port %d, and see: memories logs %s --service " GATEWAY_SERVICE,
+                      "allow this machine to reach port %d, and see: memories logs %s --service " GATEWAY_SERVICE,
                       GATEWAY_CHECK_PORT, swarm->deployment),
-        plugin_format(swarm->call, "the gateway on %s does not answer: %s", report->node->name, report->silence));
+        plugin_format(swarm->call, "the gateway on %s does not respond: %s", report->node->name, report->silence));
 }
 
 static int32_t judge_service(const struct rollout *rollout)
@@ -352,9 +352,9 @@ static int32_t judge_service(const struct rollout *rollout)
         return MEMORIES_OK;
     return doubt(
         rollout,
-        "look at its command, its target port and the check; if it needs longer to start, give it a `health` "
-        "check or raise config.network.load_balancer.hold_s",
-        plugin_format(swarm->call, "after %lld s its new task does not pass the check of %s at the gateway on %s",
+        "check the service's command, target port and health check; if the service needs longer to start, give it a "
+        "`health` check or raise config.network.load_balancer.hold_s",
+        plugin_format(swarm->call, "after %lld s its new task still fails the health check of %s at the gateway on %s",
                       (long long)pace_patience_ms(swarm, rollout->service) / 1000, verdict.route, verdict.node->name));
 }
 
@@ -372,19 +372,20 @@ static int32_t judge_gateway(const struct rollout *rollout, const struct gateway
 {
     struct swarm *swarm = rollout->swarm;
     const char *hint = json_get(json_get(swarm->spec, "load_balancer"), "sites")
-                           ? "look at the sites and ports of config.network"
-                           : "look at config.network.load_balancer.ports";
+                           ? "check the sites and ports in config.network"
+                           : "check config.network.load_balancer.ports";
     const char *node = report->node->name;
     const char *route = find_lost_route(swarm, report);
     if (report->silence)
         return doubt_silent(rollout, report);
     if (report->message || !report->is_serving)
         return doubt(rollout, hint,
-                     plugin_format(swarm->call, "the gateway on %s does not serve: %s", node,
-                                   report->message ? report->message : "it tells no reason"));
+                     plugin_format(swarm->call, "the gateway on %s is not serving requests: %s", node,
+                                   report->message ? report->message : "no reason is reported"));
     if (route)
-        return doubt(rollout, hint,
-                     plugin_format(swarm->call, "no task passes the check of %s at the gateway on %s", route, node));
+        return doubt(
+            rollout, hint,
+            plugin_format(swarm->call, "no task passes the health check of %s at the gateway on %s", route, node));
     if (rollout->former && report->since_ms < gateways_drain_ms(swarm))
         swarm_wait(swarm, "waiting for the load balancer to use the new gateway on %s", node);
     return MEMORIES_OK;
@@ -410,7 +411,7 @@ static int32_t judge(const struct rollout *rollout)
     int32_t code = judge_service(rollout);
     int64_t watched_ms = rollout->former ? rollout->oldest_ms : rollout->youngest_ms;
     if (!code && !swarm->waiting && rollout->fresh && watched_ms < services_watch_ms(swarm))
-        swarm_wait(swarm, "watching the new task of service %s", rollout->name);
+        swarm_wait(swarm, "monitoring the new task of service %s", rollout->name);
     return code;
 }
 
@@ -418,7 +419,7 @@ static int32_t judge(const struct rollout *rollout)
 
 static void wait_for_docker(const struct rollout *rollout)
 {
-    swarm_wait(rollout->swarm, "service %s is being %s: %lld former task%s", rollout->name,
+    swarm_wait(rollout->swarm, "service %s is being %s: %lld old task%s", rollout->name,
                service_restart_at(rollout->swarm, rollout->name) ? "restarted" : "updated", (long long)rollout->former,
                rollout->former == 1 ? "" : "s");
 }
@@ -443,7 +444,8 @@ static int32_t await_move(const struct rollout *rollout)
     int64_t limit_ms = SCHEDULING_MS + MAX(service_stop_timeout_ms(rollout->service), 0);
     if (rollout->no_room && !rollout->is_ending && unchanged_for_ms(rollout) > limit_ms)
         return fail(rollout,
-                    "look at its placement and reservations: a new task starts while the former one still runs",
+                    "check the service's placement and reservations: a new task starts while the old task is still "
+                    "running",
                     rollout->no_room);
     wait_for_docker(rollout);
     return MEMORIES_OK;
@@ -465,7 +467,7 @@ static int32_t advance(const struct rollout *rollout)
 {
     const char *state = service_update_state(rollout->listed);
     if (rollout->failure)
-        return fail(rollout, "look at its image, command and variables", rollout->failure);
+        return fail(rollout, "check the service's image, command and variables", rollout->failure);
     if (!strcmp(state, "paused"))
         return advance_paused(rollout);
     bool has_begun = !strcmp(state, "updating") && rollout->has_replaced;

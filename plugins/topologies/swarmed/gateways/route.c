@@ -36,14 +36,15 @@ static struct fault judge(struct swarm *swarm, const char *node, const struct co
 
     if (text_equals(run->failure_output, PROBE_NO_TARGET)) {
         fault.message = swarm_format(swarm,
-                                     GATEWAY_ROUTE_HOST " on %s reaches no primary of the database; if the database "
-                                                        "has one, check the firewalls, which on a host with both have "
-                                                        "to admit the interface docker_gwbridge",
+                                     GATEWAY_ROUTE_HOST
+                                     " on %s can't reach the database's primary; if the database has a primary, check "
+                                     "the firewalls: on a host that runs both the swarm and the database, they must "
+                                     "allow the interface docker_gwbridge",
                                      node);
         fault.is_certain = true;
         fault.needs_operator = true;
     } else if (container_probe_shows_hang(run)) {
-        fault.message = swarm_format(swarm, GATEWAY_ROUTE_HOST " on %s does not answer: %s", node, run->problem);
+        fault.message = swarm_format(swarm, GATEWAY_ROUTE_HOST " on %s does not respond: %s", node, run->problem);
         fault.is_certain = true;
     } else {
         fault.message = swarm_format(swarm, GATEWAY_ROUTE_HOST " on %s could not be checked: %s", node, run->problem);

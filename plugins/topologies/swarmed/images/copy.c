@@ -56,13 +56,14 @@ static int32_t spool_check(const struct transfer *transfer, const struct spool *
     if (!spool->error)
         return MEMORIES_OK;
     return plugin_fail_errno(transfer->swarm->call, spool->error, spool_directory(),
-                             "free disk space there, or name another directory in TMPDIR",
-                             "can't store the image %s on its way between nodes", transfer->image);
+                             "free disk space in that directory, or set TMPDIR to another directory",
+                             "can't store a temporary copy of the image %s for the transfer between nodes",
+                             transfer->image);
 }
 
 static int32_t spool_send(struct transfer *transfer, const struct swarm_node *holder, const struct spool *spool)
 {
-    plugin_log(transfer->swarm->call, MEMORIES_LOG_DEBUG, "%s has exported the image %s in %llu bytes", holder->name,
+    plugin_log(transfer->swarm->call, MEMORIES_LOG_DEBUG, "%s exported the image %s (%llu bytes)", holder->name,
                transfer->image, (unsigned long long)spool->bytes);
     return transfer_send(transfer, spool->file);
 }
@@ -134,8 +135,9 @@ static int32_t copy_new_layers(struct transfer *transfer, const struct swarm_nod
     if (!result->exit_code)
         return spool_send(transfer, holder, &spool);
 
-    plugin_log(swarm->call, MEMORIES_LOG_INFO, "the whole image comes from %s, which can't select its new layers: %s",
-               holder->name, plugin_run_problem(swarm->call, result));
+    plugin_log(swarm->call, MEMORIES_LOG_INFO,
+               "copying the whole image from %s, which can't export only the new layers: %s", holder->name,
+               plugin_run_problem(swarm->call, result));
     return MEMORIES_OK;
 }
 
@@ -156,7 +158,7 @@ static int32_t download(const struct transfer *transfer, const struct swarm_node
     if (code || response->status == 200)
         return code;
     return plugin_fail(swarm->call, response->status ? MEMORIES_FAILED : MEMORIES_TRANSIENT, holder->name,
-                       "look for a full disk on that node", "%s can't export the image %s: %s", holder->name,
+                       "check whether the disk of that node is full", "%s can't export the image %s: %s", holder->name,
                        transfer->image, http_problem(swarm->call, response));
 }
 

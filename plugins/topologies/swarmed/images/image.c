@@ -64,15 +64,14 @@ static int32_t fail_on_archive(struct swarm *swarm, json_object *service, const 
     bool builtin = !json_get(service, "image_archive");
     if (image_archive_is_kept(service))
         return plugin_fail(swarm->call, MEMORIES_INVALID, "config.services",
-                           "make it with `docker save`, and give its path as image_archive",
-                           "the archive of service %s's image can't be used: %s", json_get_string(service, "name"),
-                           why);
-    const char *hint = builtin
-                           ? plugin_format(swarm->call, "install it (apt-get install %s)%s", builtin_package(service),
-                                           service_has_gateway_image(service) ? "" : ", or name another image")
-                           : "make it with `docker save`, and give its absolute path";
-    return plugin_fail(swarm->call, MEMORIES_NOT_FOUND, path, hint,
-                       "the archive of service %s's image can't be used: %s", json_get_string(service, "name"), why);
+                           "create the archive with `docker save`, and give its path as image_archive",
+                           "the image archive of service %s can't be used: %s", json_get_string(service, "name"), why);
+    const char *hint = builtin ? plugin_format(swarm->call, "install the missing package (apt-get install %s)%s",
+                                               builtin_package(service),
+                                               service_has_gateway_image(service) ? "" : ", or name another image")
+                               : "create the archive with `docker save`, and give its absolute path";
+    return plugin_fail(swarm->call, MEMORIES_NOT_FOUND, path, hint, "the image archive of service %s can't be used: %s",
+                       json_get_string(service, "name"), why);
 }
 
 /* "blobs/sha256/0123…" or "0123….json": the digest in it. */
@@ -105,7 +104,7 @@ static json_object *find_entry(json_object *manifest, const char *image)
 static const char *find_id(struct memories_call *call, json_object *service, const char *path, const char **why)
 {
     AUTO_FD int file = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
-    *why = file < 0 ? strerror(errno) : "it is not an archive of an image";
+    *why = file < 0 ? strerror(errno) : "the file is not an image archive";
     AUTO_FREE char *text = file < 0 ? NULL : tar_read_member(file, "manifest.json");
     AUTO_JSON json_object *manifest = json_tokener_parse(text ? text : "");
     const char *digest = digest_in(json_get_string(find_entry(manifest, json_get_string(service, "image")), "Config"));
@@ -167,7 +166,7 @@ const char *image_archive_problem(const struct swarm *swarm, json_object *servic
     const char *id = path ? find_id(swarm->call, service, path, &why) : NULL, *pinned = pinned_id(swarm->spec, service);
     if (!id)
         return why;
-    return pinned && strcmp(id, pinned) != 0 ? "it has another build now" : NULL;
+    return pinned && strcmp(id, pinned) != 0 ? "the archive now contains a different build" : NULL;
 }
 
 int image_read_configuration(struct memories_call *call, json_object *request, json_object *service,
@@ -290,10 +289,10 @@ static int32_t copy_image(struct swarm *swarm, const struct swarm_node *const *n
     if (!holder)
         return plugin_fail(swarm->call, MEMORIES_NOT_FOUND, json_get_string(service, "image_archive"),
                            plugin_format(swarm->call,
-                                         "name an archive again in the configuration, and run: "
-                                         "memories update %s FILE",
+                                         "set an image archive in the configuration again, and run: memories update %s "
+                                         "FILE",
                                          swarm->deployment),
-                           "neither the archive nor a node has the image of service %s any more, %s", name, id);
+                           "neither the archive nor any node still has the image of service %s (%s)", name, id);
     return image_copy(swarm, holder, id, nodes, count);
 }
 

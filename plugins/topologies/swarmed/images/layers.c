@@ -102,7 +102,7 @@ int32_t layer_of_programs(struct memories_call *call, json_object *request, json
     *layer = TAR_STREAM(call);
     int error = root ? add_tree(layer, root) : ENOMEM;
     if (error)
-        return plugin_fail_errno(call, error, root, "install them: apt-get install memories-worker",
+        return plugin_fail_errno(call, error, root, "install the worker's programs: apt-get install memories-worker",
                                  "can't read the worker's programs, which sources and models need");
     add_directory(layer, "/run", DIRECTORY_MODE, 0);
     add_directory(layer, "/tmp", S_ISVTX | 0777, 0);
@@ -190,7 +190,7 @@ int32_t layers_of_bundles(struct swarm *swarm, json_object *bundles, struct tar_
         if (error)
             return plugin_fail_errno(swarm->call, error, bundle,
                                      plugin_format(swarm->call, "run: memories update %s FILE", swarm->deployment),
-                                     "can't read the copy of a file or directory that config.server names");
+                                     "can't read the stored copy of a file or directory listed in config.server");
     }
     for (size_t i = 0; i < *count; i++)
         tar_stream_end(&layers[i]);

@@ -39,10 +39,11 @@ int32_t ready_image_reference(struct swarm *swarm, json_object *service, const c
     if (*reference)
         return MEMORIES_OK;
 
-    return plugin_fail(swarm->call, MEMORIES_NOT_FOUND, "config.workload",
-                       plugin_format(swarm->call, "pin it with: memories update %s --rebuild", swarm->deployment),
-                       "the image %s of service %s is not pinned to a digest yet", json_get_string(service, "image"),
-                       json_get_string(service, "name"));
+    return plugin_fail(
+        swarm->call, MEMORIES_NOT_FOUND, "config.workload",
+        plugin_format(swarm->call, "pin the image with: memories update %s --rebuild", swarm->deployment),
+        "the image %s of service %s is not pinned to a digest yet", json_get_string(service, "image"),
+        json_get_string(service, "name"));
 }
 
 /* ---- The VOLUMEs of an archive ---- */
@@ -76,12 +77,13 @@ static int32_t refuse_volume(struct memories_call *call, const char *service, co
         return plugin_no_memory(call);
 
     const char *hint = plugin_format(call,
-                                     "to keep them on one node, add volumes: [\"%s:/%s\"] to the service; if they need "
-                                     "not last, add disposable: [\"/%s\"]",
+                                     "to keep the files on one node, add volumes: [\"%s:/%s\"] to the service; if the "
+                                     "files are temporary, add disposable: [\"/%s\"]",
                                      buffer_text(&name), bare, bare);
     return plugin_fail(call, MEMORIES_INVALID, "config.workload", hint,
-                       "the image of service %s has a VOLUME at /%s, whose files a swarm loses with each task", service,
-                       bare);
+                       "the image of service %s has a VOLUME at /%s, whose files are lost whenever the swarm "
+                       "replaces a task",
+                       service, bare);
 }
 
 int32_t ready_image_check_archive(struct memories_call *call, json_object *request, json_object *service)

@@ -182,10 +182,10 @@ int64_t tar_stream_read(void *user_data, char *bytes, size_t room)
 int32_t tar_stream_fail(struct memories_call *call, const struct tar_cursor *cursor)
 {
     return plugin_fail(call, MEMORIES_FAILED, cursor->failed_path,
-                       "run memories update with the configuration's file; if the file came with memories, install "
-                       "that again",
+                       "run memories update with the configuration file; if the unreadable file is part of memories, "
+                       "reinstall memories",
                        "can't read a file for an image: %s",
-                       cursor->error ? strerror(cursor->error) : "it has become shorter");
+                       cursor->error ? strerror(cursor->error) : "the file was truncated while it was read");
 }
 
 static int32_t add_to_hash(const struct tar_stream *stream, EVP_MD_CTX *hash)

@@ -38,8 +38,8 @@ int32_t image_judge_load(struct swarm *swarm, const struct swarm_node *node,
     if (is_loaded(response))
         return MEMORIES_OK;
     return plugin_fail(swarm->call, response->status ? MEMORIES_FAILED : MEMORIES_TRANSIENT, node->name,
-                       "look for a full disk on that node", "%s can't load the image %s: %s", node->name, image,
-                       response->status == 200 ? response->body : http_problem(swarm->call, response));
+                       "check whether the disk of that node is full", "%s can't load the image %s: %s", node->name,
+                       image, response->status == 200 ? response->body : http_problem(swarm->call, response));
 }
 
 /* ---- The archive ---- */
@@ -189,8 +189,8 @@ static int32_t judge_load(const struct batch *batch, size_t index, const char *i
 
     int32_t code = image_judge_load(swarm, batch->nodes[index], batch->responses[index], image);
     if (!code)
-        plugin_log(swarm->call, MEMORIES_LOG_DEBUG, "%s has loaded the image %s from %llu bytes",
-                   batch->nodes[index]->name, image, (unsigned long long)excerpt->sent_bytes);
+        plugin_log(swarm->call, MEMORIES_LOG_DEBUG, "%s loaded the image %s (%llu bytes)", batch->nodes[index]->name,
+                   image, (unsigned long long)excerpt->sent_bytes);
     return code;
 }
 

@@ -62,7 +62,7 @@ static int32_t read_holding(const struct survey *survey, const struct swarm_node
     const char *id = json_get_string(inspected, "Id");
     if (!id && response->status != 404)
         return plugin_fail(call, MEMORIES_TRANSIENT, node->name, NULL,
-                           "%s does not tell whether it has the image %s: %s", node->name, survey->name,
+                           "can't determine whether %s has the image %s: %s", node->name, survey->name,
                            http_problem(call, response));
 
     *holding = (struct holding){ .node = node,
@@ -132,8 +132,8 @@ static int32_t choose(struct survey *survey)
 
     return plugin_fail(
         swarm->call, MEMORIES_NOT_FOUND, "config.workload",
-        plugin_format(swarm->call, "build it again with: memories update %s --rebuild", swarm->deployment),
-        "neither %s, which builds the image %s, nor another node has it", survey->builder, survey->name);
+        plugin_format(swarm->call, "rebuild the image with: memories update %s --rebuild", swarm->deployment),
+        "neither %s, which builds the image %s, nor any other node has that image", survey->builder, survey->name);
 }
 
 /* The choice is noted in this call's copy of the spec, so that all definitions of one call agree. */
@@ -198,15 +198,15 @@ static int32_t require_fit(const struct survey *survey, const struct swarm_node 
     const char *wanted = json_get_string_or(holder->info, "Architecture", "");
     const char *present = json_get_string_or(node->info, "Architecture", "");
     if (strcmp(wanted, present) != 0)
-        return plugin_fail(call, MEMORIES_UNSUPPORTED, node->name, "give all nodes one architecture",
-                           "the workload's image is built once, for %s as on %s, but %s has %s", wanted, holder->name,
-                           node->name, present);
+        return plugin_fail(call, MEMORIES_UNSUPPORTED, node->name, "use the same CPU architecture for all nodes",
+                           "the workload's image is built only once, for the architecture %s of %s, but %s has %s",
+                           wanted, holder->name, node->name, present);
 
     if (survey->chosen->uses_host && !is_same_system(system_of(holder), system_of(node)))
         return plugin_fail(call, MEMORIES_UNSUPPORTED, node->name,
-                           "give all nodes one operating system, or build the workload from a Dockerfile",
-                           "the workload's image needs the libraries of %s as on %s, but %s has %s", system_of(holder),
-                           holder->name, node->name, system_of(node));
+                           "use the same operating system on all nodes, or build the workload from a Dockerfile",
+                           "the workload's image needs the libraries of %s, which %s runs, but %s runs %s",
+                           system_of(holder), holder->name, node->name, system_of(node));
     return MEMORIES_OK;
 }
 
@@ -222,7 +222,9 @@ static const char *tag_path(struct swarm *swarm, const char *id, const char *nam
 static int32_t rename_other_build(const struct survey *survey, const struct holding *holding)
 {
     struct swarm *swarm = survey->swarm;
-    plugin_log(swarm->call, MEMORIES_LOG_INFO, "%s has another build of the workload's image, and gets that of %s",
+    plugin_log(swarm->call, MEMORIES_LOG_INFO,
+               "%s has a different build of the workload's image, which is replaced with the "
+               "build from %s",
                holding->node->name, survey->chosen->node->name);
 
     const char *path = tag_path(swarm, holding->id, holding->id);
@@ -261,8 +263,8 @@ static int32_t verify(const struct survey *survey, const struct swarm_node *cons
         if (!code && !text_equals(holding.id, survey->chosen->id))
             code = plugin_fail(swarm->call, MEMORIES_FAILED, nodes[i]->name,
                                "give all nodes a Docker Engine with the same kind of image store",
-                               "%s has loaded the image %s, but has %s in place of %s", nodes[i]->name, survey->name,
-                               holding.id ? holding.id : "nothing", survey->chosen->id);
+                               "%s loaded the image %s, but reports %s instead of the image ID %s", nodes[i]->name,
+                               survey->name, holding.id ? holding.id : "nothing", survey->chosen->id);
     }
     return code;
 }

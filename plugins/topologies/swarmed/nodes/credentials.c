@@ -32,7 +32,7 @@ static int32_t begin_rotation(struct swarm *swarm, json_object *cluster, const c
         return plugin_no_memory(swarm->call);
     const char *problem = NULL;
     int32_t code = swarm_update_cluster(swarm, cluster, "", &problem);
-    swarm_wait(swarm, "replacing the swarm's own certificate authority%s%s", problem ? ": " : "",
+    swarm_wait(swarm, "replacing the swarm's internal certificate authority%s%s", problem ? ": " : "",
                problem ? problem : "");
     return code;
 }
@@ -47,12 +47,12 @@ static const char *trust_root(json_object *holder)
 static void await_rotation(struct swarm *swarm, json_object *cluster)
 {
     if (json_get_bool(cluster, "RootRotationInProgress", false)) {
-        swarm_wait(swarm, "waiting until all nodes have certificates of the swarm's new authority");
+        swarm_wait(swarm, "waiting until all nodes have certificates from the swarm's new certificate authority");
         return;
     }
     array_each_while(swarm->nodes, swarm->count, node, !swarm->waiting)
         if (node->listed && strcmp(trust_root(json_get_object(node->listed, "Description")), trust_root(cluster)))
-            swarm_wait(swarm, "waiting until %s trusts the swarm's new authority only", node->name);
+            swarm_wait(swarm, "waiting until %s trusts only the swarm's new certificate authority", node->name);
 }
 
 int32_t credentials_rotate_authority(struct swarm *swarm)

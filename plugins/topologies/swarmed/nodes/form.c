@@ -44,7 +44,7 @@ static int32_t check_engine(struct swarm *swarm, const struct swarm_node *node)
                            "install docker.io 20.10 or newer on that node", "%s: %s", node->name, node->problem);
     if (is_state(node, "locked"))
         return plugin_fail(swarm->call, MEMORIES_CONFLICT, node->name,
-                           "unlock it with `docker swarm unlock` on that node",
+                           "unlock the swarm with `docker swarm unlock` on that node",
                            "the swarm of %s is locked with a key that memories does not have", node->name);
     return MEMORIES_OK;
 }
@@ -71,14 +71,16 @@ static int32_t give_up(struct swarm *swarm, const struct swarm_node *silent)
     const char *id = swarm->deployment;
     const char *hint =
         is_led ? plugin_format(swarm->call,
-                               "replace it with: memories heal %s --node %s; its last words: memories logs %s", id,
-                               silent->name, id)
+                               "replace the node with: memories heal %s --node %s; see its last log lines with: "
+                               "memories logs %s",
+                               id, silent->name, id)
                : plugin_format(swarm->call,
-                               "end it and start it again: memories stop %s, then memories start %s; its last "
-                               "words: memories logs %s",
+                               "restart the deployment: memories stop %s, then memories start %s; see the last log "
+                               "lines with: memories logs %s",
                                id, id, id);
     return plugin_fail(swarm->call, MEMORIES_FAILED, silent->name, hint,
-                       "the engine of %s does not answer, although the node runs: %s", silent->name, silent->problem);
+                       "the Docker engine on %s does not respond, although the node is running: %s", silent->name,
+                       silent->problem);
 }
 
 /* Fails for a node that neither this machine, nor its provider, nor the managers reach. */
@@ -91,10 +93,12 @@ static int32_t give_up_unseen(struct swarm *swarm, const struct swarm_node *sile
         return code;
     const char *hint = plugin_format(
         swarm->call,
-        "when it is back, run: memories resume %s; if it is gone for good: memories heal %s --node %s --forget",
+        "when the node is back, run: memories resume %s; if the node is permanently lost: memories heal %s --node %s "
+        "--forget",
         swarm->deployment, swarm->deployment, silent->name);
     return plugin_fail(swarm->call, MEMORIES_FAILED, silent->name, hint,
-                       "neither the machine of %s nor its engine answers, and the managers count it as down: %s",
+                       "neither the machine of %s nor its Docker engine responds, and the managers report the node "
+                       "as down: %s",
                        silent->name, silent->problem);
 }
 
@@ -116,7 +120,8 @@ int32_t form_await_engines(struct swarm *swarm)
     if (!silent)
         return MEMORIES_OK;
     swarm_wait_steadily(
-        swarm, swarm_format(swarm, "%zu of %zu engines answer; waiting for %s", answering, wanted, silent->name),
+        swarm,
+        swarm_format(swarm, "%zu of %zu Docker engines respond; waiting for %s", answering, wanted, silent->name),
         silent->problem);
     int32_t code = silent->is_unseen ? give_up_unseen(swarm, silent) : MEMORIES_OK;
     return code ? code : give_up(swarm, silent);
@@ -176,12 +181,12 @@ int32_t form_swarm(struct swarm *swarm)
     if (code)
         return code;
     if (response->status >= 400 && response->status < 500)
-        return plugin_fail(swarm->call, MEMORIES_FAILED, node->name, NULL, "%s can't begin the swarm: %s", node->name,
-                           http_problem(swarm->call, response));
+        return plugin_fail(swarm->call, MEMORIES_FAILED, node->name, NULL, "%s can't initialize the swarm: %s",
+                           node->name, http_problem(swarm->call, response));
     if (swarm_accepted(response))
-        swarm_wait(swarm, "the swarm begins on %s", node->name);
+        swarm_wait(swarm, "initializing the swarm on %s", node->name);
     else
-        swarm_wait(swarm, "beginning the swarm on %s: %s", node->name, http_problem(swarm->call, response));
+        swarm_wait(swarm, "initializing the swarm on %s: %s", node->name, http_problem(swarm->call, response));
     return MEMORIES_OK;
 }
 
@@ -195,7 +200,7 @@ int32_t form_set_heartbeat(struct swarm *swarm)
         return plugin_no_memory(swarm->call);
     const char *problem = NULL;
     int32_t code = swarm_update_cluster(swarm, cluster, "", &problem);
-    swarm_wait(swarm, "changing the period of heartbeats%s%s", problem ? ": " : "", problem ? problem : "");
+    swarm_wait(swarm, "changing the heartbeat period%s%s", problem ? ": " : "", problem ? problem : "");
     return code;
 }
 
@@ -211,7 +216,7 @@ static int32_t read_tokens(struct swarm *swarm, json_object **tokens)
     AUTO_JSON json_object *answer = swarm_document(response);
     *tokens = json_ref(json_get_object(answer, "JoinTokens"));
     if (!json_get_string(*tokens, "Manager") || !json_get_string(*tokens, "Worker"))
-        swarm_wait(swarm, "asking %s for the way into the swarm: %s", swarm->manager->name,
+        swarm_wait(swarm, "requesting the swarm's join tokens from %s: %s", swarm->manager->name,
                    http_problem(swarm->call, response));
     return MEMORIES_OK;
 }
@@ -282,10 +287,10 @@ static int32_t await_joins(struct swarm *swarm, size_t in_swarm, size_t wanted, 
     return plugin_fail(
         swarm->call, MEMORIES_FAILED, missing->name,
         plugin_format(swarm->call,
-                      "let the nodes reach each other at 2377/tcp and at 7946/tcp and udp, then: memories "
+                      "allow the nodes to reach each other at 2377/tcp and at 7946/tcp and udp, then run: memories "
                       "resume %s",
                       swarm->deployment),
-        "%s does not get into the swarm%s", missing->name, swarm->waiting + strlen(what));
+        "%s can't join the swarm%s", missing->name, swarm->waiting + strlen(what));
 }
 
 int32_t form_join(struct swarm *swarm)
@@ -335,7 +340,7 @@ static int32_t forget(struct swarm *swarm, json_object *listed)
 {
     if (!strcmp(listed_role(listed), "manager") && listed_is_member(listed)) {
         const struct node_change change = { .listed = listed, .role = "worker", .leaving = true };
-        swarm_wait(swarm, "the lost manager %s leaves the list", listed_hostname(listed));
+        swarm_wait(swarm, "removing the lost manager %s from the swarm's node list", listed_hostname(listed));
         return swarm_update_nodes(swarm, &change, 1);
     }
     const char *path = swarm_format(swarm, "/nodes/%s?force=true", json_get_string(listed, "ID"));
@@ -356,7 +361,7 @@ static bool is_lost(struct swarm *swarm, json_object *listed, const struct swarm
     if (!strcmp(listed_state(listed), "down"))
         return true;
     if (namesake && namesake->listed)
-        swarm_wait(swarm, "waiting for the managers to miss the former %s", namesake->name);
+        swarm_wait(swarm, "waiting for the managers to notice that the previous %s is gone", namesake->name);
     if (*listed_hostname(listed) || strcmp(listed_state(listed), "unknown"))
         return false;
     swarm_wait(swarm, "waiting for the name of node %s", json_get_string(listed, "ID"));
@@ -390,7 +395,7 @@ static int32_t correct(struct swarm *swarm)
         if (!other_role && !was_leaving && has_gateway == listed_has_gateway(node->listed))
             continue;
         if (!swarm->waiting && (other_role || was_leaving))
-            swarm_wait(swarm, other_role ? "%s becomes a %s" : "%s works again", node->name, node->role);
+            swarm_wait(swarm, other_role ? "%s becomes a %s" : "%s is active again", node->name, node->role);
         else if (!swarm->waiting)
             swarm_wait(swarm, "labelling the nodes for the gateways");
         const struct node_change change = { .listed = node->listed,
@@ -411,9 +416,13 @@ static int32_t rejoin(struct swarm *swarm, const struct swarm_node *node)
     if (code)
         return code;
     if (swarm_accepted(response))
-        swarm_wait(swarm, "%s joins again: its engine runs, and the managers go on to count it as down", node->name);
+        swarm_wait(swarm,
+                   "%s is rejoining the swarm: its Docker engine is running, but the managers still report "
+                   "the node as down",
+                   node->name);
     else
-        swarm_wait(swarm, "%s leaves, to join again: %s", node->name, http_problem(swarm->call, response));
+        swarm_wait(swarm, "%s is leaving the swarm in order to rejoin: %s", node->name,
+                   http_problem(swarm->call, response));
     return MEMORIES_OK;
 }
 
@@ -442,8 +451,10 @@ static int32_t await_nodes(struct swarm *swarm)
         return MEMORIES_OK;
     return plugin_fail(
         swarm->call, MEMORIES_FAILED, missing->name,
-        plugin_format(swarm->call, "replace it with: memories heal %s --node %s", swarm->deployment, missing->name),
-        "%s does not find back into the swarm, although its engine runs: the managers count it as down", missing->name);
+        plugin_format(swarm->call, "replace the node with: memories heal %s --node %s", swarm->deployment,
+                      missing->name),
+        "%s can't rejoin the swarm: its Docker engine is running, but the managers report the node as down",
+        missing->name);
 }
 
 /* Services are bound to a node by its host name, which outlasts the node's id. */

@@ -142,7 +142,7 @@ static int32_t await_working(struct release *release, const struct load *load)
     int32_t code = gateway_reports_judge(swarm, load->service, &verdict);
     if (code || !are_starting(swarm, load, &verdict))
         return code;
-    swarm_wait(swarm, "waiting for the new tasks of %s to work", json_get_string(load->service, "name"));
+    swarm_wait(swarm, "waiting for the new tasks of %s to become healthy", json_get_string(load->service, "name"));
     release->settled = false;
     return MEMORIES_OK;
 }
@@ -157,7 +157,7 @@ static int32_t make_room(struct release *release, const struct load *load)
     if (load->staying >= load->wanted || load->has_no_room)
         return await_working(release, load);
     release->settled = false;
-    swarm_wait(&release->swarm, "other nodes take over %s: %lld of %lld tasks", service_name(load->listed),
+    swarm_wait(&release->swarm, "moving service %s to other nodes: %lld of %lld tasks", service_name(load->listed),
                (long long)load->staying, (long long)load->wanted);
     if (replicas >= load->wanted + load->leaving)
         return MEMORIES_OK;
@@ -257,7 +257,7 @@ static int32_t await_gateways(struct release *release)
     if (code || !draining)
         return code;
     if (!swarm->waiting)
-        swarm_wait(swarm, "the gateway on %s drains", draining->name);
+        swarm_wait(swarm, "draining the gateway on %s", draining->name);
     if (swarm->elapsed_ms < EMPTY_MS + longest_grace_ms(swarm))
         release->settled = false;
     else if (release->settled)
@@ -274,7 +274,7 @@ static bool is_empty(struct release *release, size_t at)
         return true;
     if (swarm->waiting)
         return false;
-    swarm_wait(swarm, "%s ends its tasks", swarm->nodes[at].name);
+    swarm_wait(swarm, "stopping the tasks on %s", swarm->nodes[at].name);
     if (swarm_waits_for_ms(swarm) < EMPTY_MS + longest_grace_ms(swarm))
         return false;
     swarm->waiting = NULL;
@@ -385,9 +385,9 @@ static int32_t form_again(struct release *release)
         return code;
     if (response->status >= 400 && response->status < 500)
         return plugin_fail(swarm->call, MEMORIES_FAILED, node->name, "name another manager that has not lost its data",
-                           "%s can't form the swarm again: %s", node->name, http_problem(swarm->call, response));
+                           "%s can't recreate the swarm: %s", node->name, http_problem(swarm->call, response));
     release->waiting_on = node->name;
-    swarm_wait(swarm, "the swarm is formed again on %s%s%s", node->name, swarm_accepted(response) ? "" : ": ",
+    swarm_wait(swarm, "recreating the swarm on %s%s%s", node->name, swarm_accepted(response) ? "" : ": ",
                swarm_accepted(response) ? "" : http_problem(swarm->call, response));
     return MEMORIES_OK;
 }
@@ -409,12 +409,12 @@ static int32_t check_survivor(struct release *release)
     const char *id = release->swarm.deployment;
     if (!swarm_wants_manager(node))
         return plugin_fail(release->swarm.call, MEMORIES_INVALID, node->name, "name a manager",
-                           "only a manager knows enough to form the swarm again, and %s is a worker", node->name);
+                           "only a manager has the state needed to recreate the swarm, and %s is a worker", node->name);
     if (!strcmp(node->state, "ready"))
         return MEMORIES_OK;
     return plugin_fail(release->swarm.call, MEMORIES_CONFLICT, node->name,
-                       plugin_format(release->swarm.call, "bring it back first: memories start %s", id),
-                       "%s does not run: it is %s", node->name, node->state);
+                       plugin_format(release->swarm.call, "start the node first: memories start %s", id),
+                       "%s is not running: it is %s", node->name, node->state);
 }
 
 /* ---- the slot ---- */
@@ -433,7 +433,8 @@ static int32_t answer(struct release *release)
             failed |= json_add_string(names, swarm->nodes[i].name);
     }
     if (left && !swarm->waiting)
-        swarm_wait(swarm, "%zu of %zu nodes are empty%s", going - left, going, release->is_resting ? "" : " and gone");
+        swarm_wait(swarm, "%zu of %zu nodes are drained%s", going - left, going,
+                   release->is_resting ? "" : " and removed");
     if (json_count(release->losses))
         failed |= json_set(document, "data_loss", json_object_get(release->losses));
     failed |= json_fill(document, JSON_BOOL("done", !left), JSON_TEXT("message", left ? swarm->waiting : NULL),
@@ -461,7 +462,7 @@ static int32_t go_on(struct release *release)
     if (release->survivor && (!swarm->manager || swarm->problem || !has_majority(swarm)))
         return form_again(release);
     if (!swarm->manager) {
-        swarm_wait(swarm, "waiting for a manager that stays");
+        swarm_wait(swarm, "waiting for one of the remaining managers");
         return MEMORIES_OK;
     }
     if (swarm->problem) {

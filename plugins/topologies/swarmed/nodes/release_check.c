@@ -40,7 +40,7 @@ static int32_t check_reservations(const struct check *check, const char *key, co
         return MEMORIES_OK;
     return plugin_fail(swarm->call, MEMORIES_CONFLICT, "config.services",
                        "keep more nodes, or lower reservations or replicas",
-                       "the nodes that stay have %lld %s, and the services reserve %lld", (long long)(there / unit),
+                       "the remaining nodes have %lld %s, but the services reserve %lld", (long long)(there / unit),
                        what, (long long)(needed / unit));
 }
 
@@ -60,8 +60,8 @@ static int32_t check_majority(const struct check *check)
     if (!leaving || reachable > staying / 2)
         return MEMORIES_OK;
     return plugin_fail(swarm->call, MEMORIES_CONFLICT, "config.swarm.manager_nodes",
-                       "bring the managers that are down back first (memories status)",
-                       "of the %zu managers that would stay only %zu are healthy, which is not a majority", staying,
+                       "first recover the managers that are down (memories status)",
+                       "of the %zu managers that would remain, only %zu are healthy, which is not a majority", staying,
                        reachable);
 }
 
@@ -77,16 +77,16 @@ static int32_t check_managers(const struct check *check)
     if (managers.answering >= managers.needed && !one_stays)
         return plugin_fail(swarm->call, MEMORIES_UNSUPPORTED, "config.swarm.manager_nodes",
                            "add managers first, or replace fewer of them at a time",
-                           "no manager would stay to keep the swarm");
+                           "the swarm would have no manager left");
     if (managers.answering >= managers.needed)
         return MEMORIES_OK;
     return plugin_fail(swarm->call, MEMORIES_CONFLICT, NULL,
                        plugin_format(swarm->call,
-                                     "bring them back with `memories start %s`, or, when a majority is lost for ever, "
-                                     "`memories heal %s --force-new-cluster MANAGER`",
+                                     "start the managers with `memories start %s`, or, if a majority is permanently "
+                                     "lost, run `memories heal %s --force-new-cluster MANAGER`",
                                      id, id),
-                       "%zu of %zu managers answer and %zu are needed: no node can be released", managers.answering,
-                       managers.count, managers.needed);
+                       "%zu of %zu managers respond and %zu are needed: no node can be removed from the swarm",
+                       managers.answering, managers.count, managers.needed);
 }
 
 /* The name of a volume that the task has on its node, and nowhere else; NULL: it has none. */
@@ -108,8 +108,8 @@ static int32_t lose_volume(const struct check *check, const char *node, const ch
     struct swarm *swarm = check->swarm;
     if (json_get_bool(swarm->request, "keep_data", false))
         return plugin_fail(swarm->call, MEMORIES_CONFLICT, node,
-                           "to keep the data, keep the node; to lose it, add --allow-data-loss",
-                           "%s would go, and with it the volume %s", node, volume);
+                           "to keep the data, keep the node; to accept the loss of the data, add --allow-data-loss",
+                           "%s would be removed, together with the volume %s", node, volume);
     if (json_add_object(check->losses, JSON_TEXT("node", node),
                         JSON_TEXT("reason", plugin_format(swarm->call, "the volume %s is on this node only", volume))))
         return plugin_no_memory(swarm->call);
@@ -130,9 +130,10 @@ static int32_t check_notes(const struct check *check, bool *named)
         return code;
     named[node - swarm->nodes] = true;
     code = lose_volume(check, node->name, SERVER_DATABASE);
-    const char *rescue = notes > 0 ? "save the notes with memories backup, to restore them afterwards"
-                                   : "the tasks of " SERVER_API " have copies until then: export the notes from "
-                                     "them, to import them afterwards";
+    const char *rescue = notes > 0 ? "save the notes with memories backup, and restore them afterwards"
+                                   : "the tasks of " SERVER_API
+                                     " still have copies: export the notes from those tasks now, and import the notes "
+                                     "afterwards";
     if (!code && json_set_string(json_at(check->losses, 0), "rescue", rescue))
         return plugin_no_memory(swarm->call);
     return code;

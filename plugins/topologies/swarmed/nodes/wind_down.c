@@ -67,6 +67,6 @@ int32_t wind_down(struct swarm *swarm)
 
     if (!tasks_note_ending(swarm))
         return stop_tasks(swarm);
-    swarm_wait(swarm, "waiting for the former tasks to finish their work");
+    swarm_wait(swarm, "waiting for the old tasks to finish their work");
     return MEMORIES_OK;
 }

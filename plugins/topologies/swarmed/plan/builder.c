@@ -68,8 +68,9 @@ int32_t builder_plan_image(struct workload *workload)
 
     if (!needs_build(workload) && directory)
         return plugin_fail(spec->call, MEMORIES_INVALID, "config.workload.directory",
-                           "leave it out, and list the files that the images need in workload.files",
-                           "a swarm only builds an image from this directory, and each service has a ready one");
+                           "remove the key, and list the files that the images need in workload.files",
+                           "a swarm uses this directory only to build an image, but every service already has a "
+                           "prebuilt image");
 
     json_object *writer = json_set_new_object(workload->builder, "writer");
     code = storage_describe_writer(workload, writer);
@@ -258,7 +259,7 @@ static int32_t check_receiver_port(struct spec *spec)
         return MEMORIES_OK;
 
     return plugin_fail(spec->call, MEMORIES_INVALID, "config.workload", "use another port for the service or engine",
-                       "port %d is the one by which " BUILDER " gets the workload", SPEC_RECEIVER_PORT);
+                       "port %d is reserved: " BUILDER " receives the workload's files on it", SPEC_RECEIVER_PORT);
 }
 
 int32_t builder_plan(const struct workload *workload)

@@ -40,10 +40,11 @@ static int add_executable(struct memories_call *call, json_object *result, json_
         return 0;
     bool is_own = json_get(service, "image_archive");
     const char *what = plugin_format(call, "the image of service %s%s", json_get_string(service, "name"),
-                                     is_own ? "" : ", which comes with memories,");
+                                     is_own ? "" : ", which is included with memories,");
     const char *where = is_own ? plugin_format(call, "config.services[%zu].image_archive", index) : "config.services";
     AUTO_FREE char *remedy = architecture_remedy(text_equals(architecture, "arm64") ? "x86_64" : "arm64");
-    const char *hint = remedy ? plugin_format(call, "%s, and give all nodes one architecture", remedy) : NULL;
+    const char *hint =
+        remedy ? plugin_format(call, "%s, and use the same CPU architecture for all nodes", remedy) : NULL;
     json_object *executable = json_add_new_object(json_ensure_array(result, "executables"));
     return !what || !where || !hint || json_set_string(executable, "architecture", processor_for(architecture)) ||
            json_set_string(executable, "what", what) || json_set_string(executable, "where", where) ||
@@ -58,7 +59,8 @@ static int add_built_executable(struct memories_call *call, json_object *service
     json_object *executable = json_add_new_object(json_ensure_array(result, "executables"));
     return !what ||
            json_fill(executable, JSON_TEXT("built_on", builder), JSON_TEXT("what", what),
-                     JSON_TEXT("where", "config.workload"), JSON_TEXT("hint", "give all nodes one architecture")) ||
+                     JSON_TEXT("where", "config.workload"),
+                     JSON_TEXT("hint", "use the same CPU architecture for all nodes")) ||
            add_placement(executable, json_get_object(service, "placement"));
 }
 
@@ -109,12 +111,11 @@ static int32_t require_lego(struct memories_call *call, json_object *request, js
     if (json_get(json_get(request, "pinned"), GATEWAY_SERVICE) || json_get(pinned, "haproxy") ||
         (json_get(pinned, "image_id") && !strcmp(builtin_archive(request, service), GATEWAY_IMAGE ".tar")))
         return MEMORIES_OK;
-    return plugin_fail(
-        call, MEMORIES_UNSUPPORTED, "config.network",
-        "run: apt-get install lego ca-certificates; then install the package " GATEWAY_PROGRAM
-        ", or if memories was built from its sources, build and install it again",
-        "a swarm orders its certificates with lego, and this installation has no image with it (" GATEWAY_IMAGE
-        ".tar)");
+    return plugin_fail(call, MEMORIES_UNSUPPORTED, "config.network",
+                       "run: apt-get install lego ca-certificates; then install the package " GATEWAY_PROGRAM
+                       ", or if memories was built from its sources, build and install it again",
+                       "a swarm requests its certificates with lego, but this installation has no image that contains "
+                       "lego (" GATEWAY_IMAGE ".tar)");
 }
 
 static int32_t refuse_omitted_images(struct memories_call *call, json_object *services)

@@ -74,7 +74,8 @@ static int32_t check_bounds(const struct wish *wish)
     if (!wish->min_workers && json_get(json_get(wish->spec->config, "scaling"), "target_cpu_utilization"))
         return plugin_fail(call, MEMORIES_INVALID, "config.scaling.target_cpu_utilization",
                            "set config.swarm.worker_nodes and min_nodes to at least 1, or remove this key",
-                           "autoscaling follows the load of the workers, and this swarm may have none");
+                           "autoscaling depends on the load of the workers, but this configuration allows a swarm "
+                           "without workers");
     return MEMORIES_OK;
 }
 
@@ -100,11 +101,12 @@ static void warn(const struct wish *wish)
     int tolerated = (wish->managers - 1) / 2;
     if (wish->managers % 2 == 0)
         spec_warn(wish->spec,
-                  "%d managers survive the loss of %d, just like %d: an odd number is better; %d would survive %d",
+                  "a swarm with %d managers tolerates the loss of %d, the same as a swarm with %d; use an odd "
+                  "number: %d managers would tolerate the loss of %d",
                   wish->managers, tolerated, wish->managers - 1, wish->managers + 1, tolerated + 1);
     else if (wish->managers == 1)
-        spec_warn(wish->spec, "one manager: when it is lost, nobody decides for the swarm any more; 3 survive the loss "
-                              "of one");
+        spec_warn(wish->spec, "the swarm has only one manager: if that manager is lost, the swarm can't be managed; "
+                              "3 managers tolerate the loss of one");
 }
 
 /* Whether a service with a volume may run on the node that was added last. */
@@ -177,8 +179,8 @@ static void note_plain_traffic(struct wish *wish)
 {
     wish->spec->failed |= json_add_object(
         json_set_new_array(wish->spec->document, "cloud_notes"), JSON_TEXT("where", "config.swarm.encrypted"),
-        JSON_TEXT("text", "traffic between services on different nodes is not encrypted; let them "
-                          "use TLS, or set this key to true"));
+        JSON_TEXT("text", "traffic between services on different nodes is not encrypted; let them use TLS, or set "
+                          "this key to true"));
 }
 
 /* Mutual TLS guards the engines. What they say among themselves stays inside of the network. */

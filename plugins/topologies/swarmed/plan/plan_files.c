@@ -22,8 +22,9 @@ static int32_t check_content(struct files *files, json_object *asked, const char
     struct memories_call *call = files->spec->call;
     const char *content = json_get_string(asked, "content");
     if (!content == !json_get(asked, "source"))
-        return plugin_fail(call, MEMORIES_INVALID, where, "give its text as content, or a file here as source",
-                           "%s has %s", path, content ? "both content and source" : "neither content nor source");
+        return plugin_fail(call, MEMORIES_INVALID, where,
+                           "set content to the file's text, or source to the path of a local file", "%s has %s", path,
+                           content ? "both content and source" : "neither content nor source");
     return content ? files_check_size(call, where, path, strlen(content)) : MEMORIES_OK;
 }
 
@@ -39,11 +40,11 @@ static int32_t check_path(struct files *files, const char *where, const char *pa
     struct memories_call *call = files->spec->call;
     if (!is_plain_path(path))
         return plugin_fail(call, MEMORIES_INVALID, where,
-                           "write it without //, . and .., and without a slash at its end",
-                           "%s is not the path of a file", path);
+                           "write the path without //, . and .., and without a trailing slash",
+                           "%s is not a valid file path", path);
     if (json_get(files->paths, path))
-        return plugin_fail(call, MEMORIES_INVALID, where, "give each file a path of its own",
-                           "another file, secret or volume of the service is at %s", path);
+        return plugin_fail(call, MEMORIES_INVALID, where, "give each file a unique path",
+                           "another file, secret or volume of the service is already mounted at %s", path);
     files->spec->failed |= json_set_bool(files->paths, path, true);
     return MEMORIES_OK;
 }

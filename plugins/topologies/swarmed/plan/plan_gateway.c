@@ -82,16 +82,17 @@ static int32_t check_service(struct spec *spec, json_object *service, size_t ind
     if (service_is_gateway(service))
         return plugin_fail(spec->call, MEMORIES_INVALID, plan_service_key(spec->call, service, index, "name"),
                            "give the service another name",
-                           "the name " GATEWAY_SERVICE " belongs to the gateways of %s",
+                           "the name " GATEWAY_SERVICE " is reserved for the gateways of %s",
                            sites_are_wanted(spec) ? sites_where(spec) : "config.network.load_balancer");
     if (sites_are_wanted(spec) && json_find(json_get(service, "volumes"), "name", GATEWAY_VOLUME))
         return plugin_fail(spec->call, MEMORIES_INVALID, plan_service_key(spec->call, service, index, "volumes"),
                            "give the volume another name",
-                           "the volume " GATEWAY_VOLUME " belongs to the gateways of %s", sites_where(spec));
+                           "the volume " GATEWAY_VOLUME " is reserved for the gateways of %s", sites_where(spec));
     json_each(json_get_array(service, "ports"), port)
         if (json_get_int(port, "published", 0) == GATEWAY_CHECK_PORT && json_says(port, "protocol", "tcp"))
             return plugin_fail(spec->call, MEMORIES_INVALID, plan_service_key(spec->call, service, index, "ports"),
-                               "publish another port", "port %d/tcp is where the load balancer checks the nodes",
+                               "publish another port",
+                               "port %d/tcp is reserved for the load balancer's health check of the nodes",
                                GATEWAY_CHECK_PORT);
     return MEMORIES_OK;
 }
@@ -103,12 +104,12 @@ static int32_t check_ports(struct spec *spec, json_object *ports, int engine_por
         if (port == engine_port || port == SWARM_PORT || port == GOSSIP_PORT)
             return plugin_fail(spec->call, MEMORIES_INVALID,
                                plugin_format(spec->call, "config.network.load_balancer.ports[%zu]", i),
-                               "choose another port", "port %d/tcp is what the engines themselves listen on", port);
+                               "choose another port", "port %d/tcp is reserved for the Docker engines", port);
     }
     if (engine_port != GATEWAY_CHECK_PORT)
         return MEMORIES_OK;
     return plugin_fail(spec->call, MEMORIES_INVALID, "config.swarm.engine_port", "choose another port",
-                       "port %d/tcp is where the load balancer checks the nodes", GATEWAY_CHECK_PORT);
+                       "port %d/tcp is reserved for the load balancer's health check of the nodes", GATEWAY_CHECK_PORT);
 }
 
 /* ---- The gateways ---- */
@@ -208,7 +209,7 @@ int32_t plan_route(struct spec *spec, int managers)
         return MEMORIES_OK;
     if (json_find(services, "name", GATEWAY_ROUTE_HOST))
         return plugin_fail(spec->call, MEMORIES_INVALID, "config.services", "give the service another name",
-                           "the name " GATEWAY_ROUTE_HOST " belongs to the gateways of config.uses");
+                           "the name " GATEWAY_ROUTE_HOST " is reserved for the gateways of config.uses");
     json_object *service = json_add_new_object(services);
     spec->failed |= json_set_string(service, "name", GATEWAY_ROUTE_HOST) || json_set_bool(service, "is_route", true) ||
                     json_set_string(service, "image", BUILTIN_IMAGE) || json_set_string(service, "mode", "global");

@@ -38,7 +38,7 @@ static int32_t refuse_clash(struct spec *spec, size_t index, const char *key, co
 {
     json_object *service = json_at(json_get(spec->document, "services"), index);
     return plugin_fail(spec->call, MEMORIES_INVALID, plan_service_key(spec->call, service, index, key), hint,
-                       "%s belongs to the Memories Server, which config.server asks for", what);
+                       "%s is reserved for the Memories Server, which config.server enables", what);
 }
 
 static int32_t check_neighbour(struct spec *spec, json_object *service, size_t index)
@@ -46,13 +46,14 @@ static int32_t check_neighbour(struct spec *spec, json_object *service, size_t i
     const char *name = json_get_string(service, "name");
     json_object *ports = json_get_array(service, "ports"), *volumes = json_get_array(service, "volumes");
     if (server_has_service(name))
-        return refuse_clash(spec, index, "name", "give the service another name, or leave server out",
+        return refuse_clash(spec, index, "name", "give the service another name, or remove the key server",
                             SHORT_TEXT(64, "the name %s", name));
     json_each(ports, port)
         if (json_get_int(port, "published", 0) == SERVER_PORT && !strcmp(json_get_string(port, "protocol"), "tcp"))
-            return refuse_clash(spec, index, "ports", "publish another port, or leave server out", "port " PORT "/tcp");
+            return refuse_clash(spec, index, "ports", "publish another port, or remove the key server",
+                                "port " PORT "/tcp");
     if (json_find(volumes, "name", SERVER_DATABASE))
-        return refuse_clash(spec, index, "volumes", "give the volume another name, or leave server out",
+        return refuse_clash(spec, index, "volumes", "give the volume another name, or remove the key server",
                             "the volume " SERVER_DATABASE);
     return MEMORIES_OK;
 }

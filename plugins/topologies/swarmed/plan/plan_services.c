@@ -44,8 +44,8 @@ static int32_t check_name(struct services *services, json_object *asked, size_t 
     const char *name = json_get_string(asked, "name");
     json_object *earlier = json_get(names, name);
     if (earlier)
-        return REFUSE(services, index, "name", "give each service a name of its own",
-                      "\"%s\" is the name of config.services[%d] too", name, json_object_get_int(earlier));
+        return REFUSE(services, index, "name", "give each service a unique name",
+                      "\"%s\" is already the name of config.services[%d]", name, json_object_get_int(earlier));
     services->spec->failed |= json_set_int(names, name, (int64_t)index);
     return MEMORIES_OK;
 }
@@ -75,7 +75,7 @@ static int32_t check_constraints(struct services *services, json_object *asked, 
                           "write KEY==VALUE or KEY!=VALUE, without quotes; the keys are node.id, node.hostname, "
                           "node.ip, node.role, node.platform.os, node.platform.arch, node.labels.NAME and "
                           "engine.labels.NAME",
-                          "\"%s\" is not a constraint that Docker knows", text);
+                          "\"%s\" is not a valid Docker placement constraint", text);
     return MEMORIES_OK;
 }
 
@@ -88,8 +88,8 @@ static int32_t check_volumes(struct services *services, json_object *asked, size
         for (size_t k = 0; k < i; k++)
             is_taken |= !strcmp(path, json_get_string(json_at(volumes, k), "path"));
         if (is_taken)
-            return REFUSE(services, index, "volumes", "give each volume a directory of its own",
-                          "volume %s can't be at %s, where the image or another volume is",
+            return REFUSE(services, index, "volumes", "mount each volume at a different directory",
+                          "volume %s can't be mounted at %s, which is the image's root or the path of another volume",
                           json_get_string(json_at(volumes, i), "name"), path);
     }
     return MEMORIES_OK;
@@ -100,7 +100,7 @@ static int32_t check_placement(struct services *services, json_object *asked, si
     const char *node = json_get_string(json_get_object(asked, "placement"), "node");
     const char *role = json_get_string(json_get_object(asked, "placement"), "role");
     if (node && role && has_node(services, node) && strncmp(node, role, strlen(role)) != 0)
-        return REFUSE(services, index, "placement.role", "leave role or node out",
+        return REFUSE(services, index, "placement.role", "remove role or node",
                       "service %s is bound to %s, which is not a %s", name_of(asked), node, role);
     if (!services->workers && (text_equals(role, WORKERS) || text_begins_with(node, WORKERS)))
         return REFUSE(services, index, "placement", "remove the placement, or raise config.swarm.worker_nodes",
@@ -108,11 +108,11 @@ static int32_t check_placement(struct services *services, json_object *asked, si
     if (!node || has_node(services, node))
         return MEMORIES_OK;
     if (!services->workers)
-        return REFUSE(services, index, "placement.node", "name a node that stays, or leave it out",
-                      "service %s is bound to %s, and the nodes are manager-1 to manager-%d", name_of(asked), node,
+        return REFUSE(services, index, "placement.node", "name a node that will exist, or remove the key",
+                      "service %s is bound to %s, but the nodes are manager-1 to manager-%d", name_of(asked), node,
                       services->managers);
-    return REFUSE(services, index, "placement.node", "name a node that stays, or leave it out",
-                  "service %s is bound to %s, and the nodes are manager-1 to manager-%d and worker-1 to worker-%d",
+    return REFUSE(services, index, "placement.node", "name a node that will exist, or remove the key",
+                  "service %s is bound to %s, but the nodes are manager-1 to manager-%d and worker-1 to worker-%d",
                   name_of(asked), node, services->managers, services->workers);
 }
 
@@ -137,8 +137,8 @@ static int32_t check_room(struct services *services, json_object *asked, size_t 
     if (!takes_port_of_node(services, asked) || replicas <= room)
         return MEMORIES_OK;
     return REFUSE(services, index, "replicas", "add nodes, or lower replicas, or publish no port",
-                  "service %s publishes a port, so that each node can run only one of its tasks: expected at most "
-                  "%d replicas, found %lld",
+                  "service %s publishes a port, so each node can run only one of its tasks: expected at most %d "
+                  "replicas, found %lld",
                   name_of(asked), room, (long long)replicas);
 }
 
@@ -162,11 +162,11 @@ static int32_t check_ports(struct services *services, json_object *asked, size_t
             return plugin_no_memory(services->call);
         if (is_the_engines_own(services, port, protocol))
             return plugin_fail(services->call, MEMORIES_INVALID, place, "publish another port",
-                               "port %s is what the engines themselves listen on", key);
+                               "port %s is reserved for the Docker engines", key);
         const char *owner = json_get_string(owners, key);
         if (owner)
             return plugin_fail(services->call, MEMORIES_INVALID, place, "publish another port",
-                               "port %s is published by service %s already", key, owner);
+                               "port %s is already published by service %s", key, owner);
         services->spec->failed |= json_set_string(owners, key, json_get_string(asked, "name"));
     }
     return MEMORIES_OK;
@@ -202,7 +202,7 @@ static int32_t add_environment(struct services *services, json_object *service, 
     if (!variables)
         return MEMORIES_OK;
     if (json_get(asked, "env"))
-        return REFUSE(services, index, "environment", "put all variables under one of them",
+        return REFUSE(services, index, "environment", "put all variables under one of the two keys",
                       "service %s has both env and environment", name_of(asked));
     services->spec->failed |= json_set(service, "env", json_ref(variables));
     return MEMORIES_OK;
@@ -232,8 +232,8 @@ static int32_t check_mode(struct services *services, json_object *asked, size_t 
 {
     if (!json_says(asked, "mode", "global") || !json_get(asked, "replicas"))
         return MEMORIES_OK;
-    return REFUSE(services, index, "replicas", "leave replicas out, or set mode to replicated",
-                  "service %s is global: it has one task on every node, and no number of replicas",
+    return REFUSE(services, index, "replicas", "remove replicas, or set mode to replicated",
+                  "service %s is global: it runs one task on every node, so replicas can't be set",
                   json_get_string(asked, "name"));
 }
 

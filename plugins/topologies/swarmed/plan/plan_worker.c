@@ -54,20 +54,22 @@ static int32_t check_model(struct spec *spec, json_object *model, size_t index, 
     const char *where = plugin_format(spec->call, "config.server.models[%zu]", index);
     bool has_program = json_get(model, "program"), has_image = json_get(model, "image");
     if (json_get(model, "package"))
-        return plugin_fail(spec->call, MEMORIES_INVALID, where, "give program or image in its place",
-                           "a swarm runs " MODEL_PROGRAM " in a container, which has none of the node's packages");
+        return plugin_fail(spec->call, MEMORIES_INVALID, where, "set program or image instead",
+                           "a swarm runs " MODEL_PROGRAM " in a container, which can't use the node's packages");
     if (has_program && has_image)
-        return plugin_fail(spec->call, MEMORIES_INVALID, where, "leave one out",
+        return plugin_fail(spec->call, MEMORIES_INVALID, where, "remove one of the two keys",
                            "expected either program or image, found both");
     if (!has_program && !has_image)
         return plugin_fail(spec->call, MEMORIES_INVALID, where,
                            "add program: DIRECTORY with a release of llama.cpp for the nodes, or image: NAME of an "
-                           "image whose entry point it is",
-                           "the model's file is run by " MODEL_PROGRAM ", and nothing says where the nodes get it");
+                           "image whose entry point is that program",
+                           "running the model file requires " MODEL_PROGRAM
+                           ", but the configuration does not specify where the nodes get that program");
     for (size_t i = 0; i < json_count(services); i++)
         if (!strcmp(json_get_string(json_at(services, i), "name"), service))
             return plugin_fail(spec->call, MEMORIES_INVALID, where, "give the model or that service another name",
-                               "its service is called %s, as is config.services[%zu]", service, i);
+                               "the model's service is named %s, which is already the name of config.services[%zu]",
+                               service, i);
     return MEMORIES_OK;
 }
 

@@ -24,8 +24,9 @@ static int32_t check_health(const struct workload *workload)
         return plugin_fail(call, MEMORIES_INVALID, HEALTH_KEY, "list the workload's ports in config.workload.ports",
                            "expected a port to check, found none");
     if (json_get_int(health, "port", port) != port)
-        return plugin_fail(call, MEMORIES_INVALID, HEALTH_KEY ".port", "leave it out",
-                           "the gateways of a swarm check the first of workload.ports, which is %d", port);
+        return plugin_fail(call, MEMORIES_INVALID, HEALTH_KEY ".port", "remove the key",
+                           "the gateways of a swarm can check only the first port of workload.ports, which is %d",
+                           port);
     if (path && !gateway_can_check(path))
         return plugin_fail(call, MEMORIES_INVALID, HEALTH_KEY ".path", "choose a short and plain path, such as /up",
                            "the gateways can't request this path, which is too long or has unusual characters");
@@ -68,8 +69,8 @@ static int32_t add_published(struct spec *spec, json_object *program, json_objec
     json_each(json_get(json_get(program, CONTAINER), "published"), port) {
         if (json_get(port, "address"))
             return plugin_fail(spec->call, MEMORIES_INVALID, workload_key(spec, program, "publish"),
-                               "leave it out: the other services reach every port by this service's name",
-                               "a swarm can't publish a port at 127.0.0.1 alone");
+                               "remove the key: the other services can reach every port through this service's name",
+                               "a swarm can't publish a port on 127.0.0.1 only");
         add_port(spec, entry, json_get_int(port, "port", 0), json_get_int(port, "target", 0));
     }
     return MEMORIES_OK;
@@ -107,8 +108,8 @@ static int32_t refuse_same_target(struct spec *spec, json_object *program, json_
     json_each_while(ports, port, json_get(entry, IMAGE_PORT))
         if (port != web && json_equal(json_get(port, "target"), json_get(web, "target")))
             return plugin_fail(spec->call, MEMORIES_INVALID, workload_key(spec, program, "publish"),
-                               "name the port on which it serves the web with `port`",
-                               "service %s publishes its port %s, which may also be that of its site",
+                               "set `port` to the port on which the service serves HTTP",
+                               "service %s publishes its port %s, which may also be the port of its site",
                                program_name(program), json_object_get_string(json_get(port, "target")));
     return MEMORIES_OK;
 }

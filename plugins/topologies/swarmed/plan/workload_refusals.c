@@ -15,25 +15,27 @@ struct refusal {
 
 static const struct refusal of_workload[] = {
     { "database", "a swarm does not run a database for its workload",
-      "deploy one with topology: postgres, and replace this key with uses: [db] beside workload. To move the data of "
-      "the standalone shop there, make that change in its file and run: memories update shop FILE. A swarm with "
-      "another name reaches them with uses: [{name: db, database: shop}]" },
-    { "database_url", "a swarm reaches the database of `uses` only by TCP", "leave it out" },
+      "deploy a database with topology: postgres, and replace this key with uses: [db] next to workload. To move the "
+      "data of a standalone deployment named shop to that database, make the same change in its file and run: "
+      "memories update shop FILE. A swarm with another name can then reach the data with uses: "
+      "[{name: db, database: shop}]" },
+    { "database_url", "a swarm reaches the database of `uses` only by TCP", "remove the key" },
     { "cache", "a swarm does not run a cache for its workload",
       "add the service cache: {image: \"redis:7\", volumes: [\"cache:/data\"]}, and the variable "
       "REDIS_URL: redis://cache:6379" },
     { "commands", "the programs of a swarm run in containers, which these commands would not change",
-      "move them to the Dockerfile, build.command or release" },
-    { "backup", "a swarm runs no commands around a backup: it stops the services that have volumes",
-      "leave it out, or let a job write a dump" },
+      "move the commands to the Dockerfile, build.command or release" },
+    { "backup", "a swarm runs no commands before or after a backup: it stops the services that have volumes instead",
+      "remove the key, or write a dump with a job" },
 };
 
 static const struct refusal of_program[] = {
     { "user", "the programs of a swarm run as their image's user, not under an account of the node",
-      "leave it out; image_user replaces the USER of an image" },
-    { "start_delay_ms", "Docker starts a task at once", "leave it out, or let the program wait" },
-    { "depends_on", "Docker starts the services of a swarm in no order",
-      "leave it out, and let the program retry its connections" },
+      "remove the key; image_user replaces the USER of an image" },
+    { "start_delay_ms", "Docker starts a task immediately, and does not support a delay",
+      "remove the key, or make the program wait" },
+    { "depends_on", "Docker starts the services of a swarm in no particular order",
+      "remove the key, and make the program retry its connections" },
 };
 
 static int32_t refuse_any(struct spec *spec, json_object *holder, const struct refusal *refusals, size_t count)
@@ -49,8 +51,8 @@ static int32_t refuse_shared_keys(struct spec *spec, json_object *holder)
 {
     if (json_get(holder, "restart") && !json_says(holder, "restart", "always"))
         return plugin_fail(spec->call, MEMORIES_INVALID, workload_key(spec, holder, "restart"),
-                           "leave it out; put a command that ends into release or jobs",
-                           "a swarm always restarts a program that has ended");
+                           "remove the key; put a one-off command into release or jobs",
+                           "a swarm always restarts a program that has exited");
     return refuse_any(spec, holder, of_program, ARRAY_COUNT(of_program));
 }
 
@@ -62,17 +64,18 @@ int32_t refuse_workload_keys(struct spec *spec, json_object *asked)
         return code;
 
     if (!json_get_bool(json_get(spec->config, "update"), "overlap", true))
-        return plugin_fail(spec->call, MEMORIES_INVALID, "config.update.overlap", "leave it out",
+        return plugin_fail(spec->call, MEMORIES_INVALID, "config.update.overlap", "remove the key",
                            "a swarm replaces tasks one at a time, so two versions run at once");
 
     bool is_recipe = json_get(asked, "directory") && !images_has_own(asked);
     if (json_count(json_get(asked, "packages")) && !is_recipe)
-        return plugin_fail(spec->call, MEMORIES_INVALID, "config.workload.packages", "install them in the image",
-                           "the programs run in images, which do not see the packages of their node");
+        return plugin_fail(spec->call, MEMORIES_INVALID, "config.workload.packages",
+                           "install the packages in the image",
+                           "the programs run in containers, which can't use the packages of their node");
     if (json_count(json_get(asked, "keep")) && !is_recipe && !build_dockerfile(asked))
         return plugin_fail(spec->call, MEMORIES_INVALID, "config.workload.keep",
                            "write each path as in volumes: [\"uploads:/app/uploads\"]",
-                           "a swarm can keep paths only in an image that it builds");
+                           "a swarm supports workload.keep only for an image that it builds itself");
     return MEMORIES_OK;
 }
 
@@ -83,17 +86,19 @@ int32_t refuse_program_keys(const struct workload *workload, json_object *progra
     if (name[strspn(name, DNS_LABEL_CHARACTERS)] || name[strlen(name) - 1] == '-')
         return plugin_fail(spec->call, MEMORIES_INVALID, "config.workload.services",
                            "use lower-case letters, digits and inner hyphens",
-                           "\"%s\" is not a DNS label, as the name of a swarm's service has to be", name);
+                           "\"%s\" is not a DNS label, which the name of a swarm service must be", name);
     if (text_begins_with(name, "memories-"))
         return plugin_fail(spec->call, MEMORIES_INVALID, "config.workload.services", "give the service another name",
-                           "\"%s\" begins with memories-, like the swarm's own services", name);
+                           "\"%s\" begins with memories-, which is reserved for the swarm's built-in services", name);
     if (json_find(json_get(spec->config, "services"), "name", name))
-        return plugin_fail(spec->call, MEMORIES_INVALID, "config.workload.services", "rename one of them",
-                           "config.services has a service \"%s\" too", name);
+        return plugin_fail(spec->call, MEMORIES_INVALID, "config.workload.services", "rename one of the two services",
+                           "config.services already has a service \"%s\"", name);
 
     if (!workload->image && !json_get(program, CONTAINER))
         return plugin_fail(spec->call, MEMORIES_INVALID, workload_key(spec, program, "command"),
                            "add workload.directory, or an image",
-                           "a swarm runs each program in an image, and service %s has nothing to make one from", name);
+                           "a swarm runs each program from an image, but service %s has no image and no directory to "
+                           "build one from",
+                           name);
     return refuse_shared_keys(spec, program);
 }

@@ -41,7 +41,8 @@ static void set_owner(struct spec *spec, json_object *entry, json_object *file)
         spec->failed |= json_set_int(file, "uid", owner);
     else if (!(strtol(json_get_string_or(file, "mode", FILE_MODE), NULL, 8) & S_IROTH))
         spec_warn(spec,
-                  "only root can read %s in service %s; if it runs as another user, give that number as image_user",
+                  "only root can read %s in service %s; if the service runs as another user, set image_user to that "
+                  "user's numeric ID",
                   json_get_string(file, "path"), json_get_string(entry, "name"));
 }
 
@@ -59,7 +60,7 @@ static int32_t add_file(const struct workload *workload, json_object *entry, jso
 
     const char *place = json_get_string(file, "path");
     if (*place != '/' || text_begins_with(place, WORKLOAD_DATA "/"))
-        return plugin_fail(spec->call, MEMORIES_INVALID, FILES_KEY, "put it below %c",
+        return plugin_fail(spec->call, MEMORIES_INVALID, FILES_KEY, "use a path below %c",
                            "a swarm mounts each file read-only, at an absolute path outside of %%d; found \"%s\"",
                            path);
     set_owner(spec, entry, file);
@@ -174,8 +175,9 @@ static void bind_to_builder(struct spec *spec, json_object *entry, const char *r
 {
     spec->failed |= json_set_string(json_set_new_object(entry, "placement"), "node", BUILDER);
     spec_warn(spec,
-              "service %s runs only on " BUILDER ", which has the files of %s, and is down while that node is; to "
-              "spread it, keep these files in a database or a bucket",
+              "service %s runs only on " BUILDER
+              ", which stores the files of %s, and is unavailable while that node is down; to "
+              "run the service on several nodes, keep these files in a database or a bucket",
               json_get_string(entry, "name"), reason);
 }
 
@@ -214,8 +216,9 @@ static int32_t choose_user(const struct workload *workload, json_object *writer)
             first = program;
         if (!text_is_same(user, container_text(first, "user")))
             return plugin_fail(spec->call, MEMORIES_INVALID, workload_key(spec, program, "image_user"),
-                               "give both the same image_user",
-                               "services %s and %s share the files of keep or %%d, which have one owner on a swarm",
+                               "give both services the same image_user",
+                               "services %s and %s share the files of workload.keep or %%d, which can have only one "
+                               "owner on a swarm",
                                program_name(first), program_name(program));
     }
 
@@ -243,7 +246,7 @@ static int32_t choose_working_dir(const struct workload *workload, json_object *
             first = program;
         if (!text_is_same(container_text(program, "working_dir"), container_text(first, "working_dir")))
             return plugin_fail(spec->call, MEMORIES_INVALID, workload_key(spec, program, "working_dir"),
-                               "give both the same working_dir, or write absolute paths in workload.keep",
+                               "give both services the same working_dir, or write absolute paths in workload.keep",
                                "a relative path of workload.keep would differ between services %s and %s",
                                program_name(first), program_name(program));
     }
@@ -263,14 +266,14 @@ static int32_t check_data_of_archive(struct spec *spec, json_object *program)
     const char *user = container_text(program, "user");
     if (user && !is_root(user))
         return plugin_fail(spec->call, MEMORIES_INVALID, workload_key(spec, program, "image_user"),
-                           "in place of %d, use a directory that this user has in the image, as in volumes: "
+                           "instead of %d, use a directory that this user owns in the image, as in volumes: "
                            "[\"data:/var/lib/app\"]",
                            "with image_archive, %%d belongs to root on a swarm, and user %s can't write to it", user);
 
     if (!user)
         spec_warn(spec,
-                  "with image_archive, %%d belongs to root; if the image of service %s has another USER, use `volumes` "
-                  "at a directory of that user",
+                  "with image_archive, %%d belongs to root; if the image of service %s has another USER, mount "
+                  "`volumes` at a directory that this user owns",
                   program_name(program));
     return MEMORIES_OK;
 }
@@ -284,8 +287,8 @@ static int32_t check_data_of_other_image(const struct workload *workload, json_o
 
     return plugin_fail(
         workload->spec->call, MEMORIES_INVALID, workload_key(workload->spec, program, "image"),
-        "in place of %d, use a path of the service's own volumes: [\"data:/var/lib/app\"]",
-        "service %s has an image of its own and gets no %%d on a swarm, so its files there would be lost",
+        "instead of %d, use a path in the service's own volumes: [\"data:/var/lib/app\"]",
+        "service %s has its own image and gets no %%d on a swarm, so the files that it writes there would be lost",
         program_name(program));
 }
 

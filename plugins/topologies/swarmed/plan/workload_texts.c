@@ -47,7 +47,7 @@ static int32_t check_specifier(const struct expansion *expansion, const char *at
                            "%%p is the directory on the node, which the containers of a swarm do not have");
     if (at[1] == 'n')
         return plugin_fail(call, MEMORIES_INVALID, expansion->where, "use the variable MEMORIES_NODE_NAME",
-                           "on a swarm, %%n can stand only in a variable");
+                           "on a swarm, %%n can be used only in an environment variable");
     return MEMORIES_OK;
 }
 

@@ -121,7 +121,8 @@ static int32_t end_those_of(struct swarm *swarm, const char *service)
     if (!is_spare)
         return code;
     for (size_t i = 0; !code && i < tasks.count; i++) {
-        plugin_log(swarm->call, MEMORIES_LOG_WARNING, "ending the task of %s on %s, which does not answer", service,
+        plugin_log(swarm->call, MEMORIES_LOG_WARNING,
+                   "stopping the task of %s on %s, because the task does not respond", service,
                    tasks.items[i].node->name);
         swarm_wait(swarm, "waiting for a new task of %s", service);
     }

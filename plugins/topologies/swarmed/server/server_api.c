@@ -140,14 +140,14 @@ const char *api_state_warning(struct swarm *swarm, const struct api_state *state
 {
     if (state->missing) /* behind a colon it has advice that is no use in a container */
         return swarm_format(swarm,
-                            "the server keeps no notes, and answers only /healthz and /v1/info: %.*s; "
-                            "build its image where HAProxy is installed, and run: memories update %s",
+                            "the server stores no notes, and serves only /healthz and /v1/info: %.*s; build its "
+                            "image on a machine where HAProxy is installed, and run: memories update %s",
                             (int)strcspn(state->missing, ":"), state->missing, swarm->deployment);
     if (state->database_health.copy.is_displaced)
         return swarm_format(swarm,
-                            "the files of " SERVER_DATABASE " were removed or replaced while it ran, "
-                            "so it takes no writes; make a backup, and then run: memories restart "
-                            "%s --service " SERVER_DATABASE,
+                            "the files of " SERVER_DATABASE
+                            " were removed or replaced while it was running, so it accepts no writes; create "
+                            "a backup, and then run: memories restart %s --service " SERVER_DATABASE,
                             swarm->deployment);
     if (state->database_health.copy.is_absent)
         return swarm_format(swarm, SERVER_DATABASE ": %s", swarm_keep(swarm, state->database_health.reason));
@@ -168,7 +168,7 @@ static int32_t wait_for_notes(struct swarm *swarm, const struct api_state *state
     bool is_alone;
     int32_t code = swarm_ask_gossip(swarm, state->late, &is_alone);
     const char *why =
-        is_alone ? "its engine has not found the other nodes yet, and tries once a minute" : state->why_late;
+        is_alone ? "its Docker engine has not found the other nodes yet, and retries once a minute" : state->why_late;
     const char *what = swarm_format(swarm, "waiting for the notes at " SERVER_API " on %s", state->late->name);
     swarm_wait_steadily(swarm, what, why);
     return code;
@@ -218,7 +218,7 @@ static int32_t let_go_on(struct swarm *swarm, json_object *listed, size_t former
         return plugin_no_memory(swarm->call);
     int32_t code = service_update(swarm, listed, spec);
     if (!swarm->waiting)
-        swarm_wait(swarm, "service " SERVER_API " is being updated: %zu former task%s", former, former == 1 ? "" : "s");
+        swarm_wait(swarm, "service " SERVER_API " is being updated: %zu old task%s", former, former == 1 ? "" : "s");
     return code;
 }
 

@@ -111,8 +111,9 @@ int32_t copies_settle(struct swarm *swarm, struct api_state *state, bool *are_st
     const char *problem;
     code = notes_give_order(swarm, &problem);
     swarm_wait_steadily(swarm,
-                        state->database_health.copy.is_absent ? SERVER_DATABASE " begins its store"
-                                                              : SERVER_API " loads the notes of " SERVER_DATABASE,
+                        state->database_health.copy.is_absent ? SERVER_DATABASE " is initializing its store"
+                                                              : SERVER_API
+                            " is loading the notes from " SERVER_DATABASE,
                         problem);
     return code;
 }
@@ -134,10 +135,11 @@ int32_t copies_check_change(struct swarm *swarm, bool *are_needed)
         return MEMORIES_OK;
     return plugin_fail(swarm->call, MEMORIES_CONFLICT, SERVER_API,
                        plugin_format(swarm->call,
-                                     "save them with: memories backup %s FILE; then restore that, or give them up "
-                                     "with: memories heal %s --allow-data-loss",
+                                     "save the notes with: memories backup %s FILE; then restore that backup, or "
+                                     "accept the loss of the notes with: memories heal %s --allow-data-loss",
                                      swarm->deployment, swarm->deployment),
-                       "the tasks of " SERVER_API " are not replaced: they may have the last copies of the notes");
+                       "the tasks of " SERVER_API
+                       " are not replaced, because they may hold the last copies of the notes");
 }
 
 int32_t copies_are_spare(struct swarm *swarm, bool *are_spare)

@@ -26,7 +26,7 @@ static int32_t ask(struct swarm *swarm, const char *option, uint32_t timeout_ms,
     const char *const words[] = { SERVER_PROGRAM, "--data", SERVER_DATA, option, NULL };
     struct container container;
     int32_t code = notes_find_database(swarm, &container);
-    *run = (struct container_run){ .problem = "its task does not run" };
+    *run = (struct container_run){ .problem = "its task is not running" };
     return code || !container.node ? code : containers_run(swarm, &container, 1, words, timeout_ms, run);
 }
 
@@ -56,9 +56,10 @@ int32_t notes_take_snapshot(struct swarm *swarm, int64_t *count)
         return code;
     return plugin_fail(
         swarm->call, MEMORIES_FAILED, SERVER_DATABASE,
-        swarm_format(swarm, "see that %s has disk space for a copy of the notes, and run the command again",
+        swarm_format(swarm, "make sure that %s has disk space for a copy of the notes, and run the command again",
                      server_database_node(swarm->spec)),
-        SERVER_DATABASE " can't copy its notes: %s", run.problem ? run.problem : "it does not tell their number");
+        SERVER_DATABASE " can't copy its notes: %s",
+        run.problem ? run.problem : "the number of notes was not reported");
 }
 
 int32_t notes_drop_snapshot(struct swarm *swarm)
@@ -107,9 +108,9 @@ int32_t notes_take_copy(struct swarm *swarm, const struct container *task, int64
     if (code || *count >= 0)
         return code;
     return plugin_fail(swarm->call, MEMORIES_FAILED, task->node->name,
-                       "export the notes from that task, or free some disk space there and run the command again",
+                       "export the notes from that task, or free some disk space on its node and run the command again",
                        SERVER_API " on %s can't copy its notes: %s", task->node->name,
-                       run.problem ? run.problem : "it does not tell their number");
+                       run.problem ? run.problem : "the number of notes was not reported");
 }
 
 /* What stays goes with the next one, or with the task. */

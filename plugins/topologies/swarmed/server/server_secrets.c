@@ -26,13 +26,14 @@ static int32_t require_values(struct swarm *swarm, json_object *service)
         const char *content = json_get_string(secret, "content");
         for (size_t k = 0; k < ARRAY_COUNT(references); k++)
             if (!strncmp(content, references[k], strlen(references[k])))
-                return plugin_fail(swarm->call, MEMORIES_NOT_FOUND, json_get_string(service, "name"),
-                                   plugin_format(swarm->call,
-                                                 "copy secrets/%s of the state directory from the machine that "
-                                                 "deployed it",
-                                                 swarm->deployment),
-                                   "this machine does not have %s, which the %s", content,
-                                   service_is_gateway(service) ? "gateways need" : "server needs");
+                return plugin_fail(
+                    swarm->call, MEMORIES_NOT_FOUND, json_get_string(service, "name"),
+                    plugin_format(swarm->call,
+                                  "copy secrets/%s from the state directory of the machine that created the "
+                                  "deployment",
+                                  swarm->deployment),
+                    "this machine does not have %s, which the %s", content,
+                    service_is_gateway(service) ? "gateways need" : "server needs");
     }
     return MEMORIES_OK;
 }

@@ -133,7 +133,7 @@ static void take_id(const struct execution *execution, size_t i, const struct me
     AUTO_JSON json_object *answer = json_tokener_parse(response->body ? response->body : "");
     execution->ids[i] = plugin_copy(execution->swarm->call, json_get_string(answer, "Id"));
     if (!execution->ids[i])
-        execution->runs[i].problem = "its engine does not answer as a Docker Engine does";
+        execution->runs[i].problem = "the response of the node's engine is not a valid Docker Engine response";
 }
 
 /* The first line of what the frames of one of the two outputs have. */

@@ -36,11 +36,11 @@ static const struct kind {
 int32_t files_check_size(struct memories_call *call, const char *where, const char *path, uint64_t bytes)
 {
     if (!bytes)
-        return plugin_fail(call, MEMORIES_INVALID, where, "give it a line end at least",
-                           "%s is empty, and Docker takes no empty file", path);
+        return plugin_fail(call, MEMORIES_INVALID, where, "add at least a newline to the file",
+                           "%s is empty, and Docker does not accept empty files", path);
     if (bytes > FILE_BYTES_MAX)
-        return plugin_fail(call, MEMORIES_INVALID, where, "put it into the image",
-                           "%s has %llu bytes, and Docker takes at most %d", path, (unsigned long long)bytes,
+        return plugin_fail(call, MEMORIES_INVALID, where, "put the file into the image",
+                           "%s has %llu bytes, but Docker accepts at most %d", path, (unsigned long long)bytes,
                            FILE_BYTES_MAX);
     return MEMORIES_OK;
 }
@@ -86,7 +86,7 @@ static int32_t read_source(struct swarm *swarm, const char *service, json_object
         return MEMORIES_OK;
     return plugin_fail_errno(swarm->call, errno, service,
                              "run memories update with a configuration that names the file",
-                             "can't read the copy of the source of %s", json_get_string(file, "path"));
+                             "can't read the stored copy of the source file for %s", json_get_string(file, "path"));
 }
 
 /* ---- In a definition ---- */
@@ -210,8 +210,7 @@ static int32_t create_object(struct swarm *swarm, const struct kind *kind, const
     const char *problem = swarm_keep(swarm, http_problem(swarm->call, response));
     if (response->status == 400)
         return plugin_fail(swarm->call, MEMORIES_INVALID, service, "correct the service's configuration",
-                           "Docker does not take %s of service %s: %s", json_get_string(file, "path"), service,
-                           problem);
+                           "Docker rejects %s of service %s: %s", json_get_string(file, "path"), service, problem);
     swarm_wait(swarm, "%s of service %s: %s", json_get_string(file, "path"), service, problem);
     return MEMORIES_OK;
 }
@@ -267,7 +266,7 @@ static int32_t sweep_kind(struct swarm *swarm, const struct kind *kind)
         const struct memories_http_response *response;
         code = swarm_send(swarm, swarm_request(swarm, swarm->manager, "DELETE", path, NULL), &response);
         if (!code && !swarm_removed(response))
-            swarm_wait(swarm, "deleting former %s: %s", kind->key, http_problem(swarm->call, response));
+            swarm_wait(swarm, "deleting old %s: %s", kind->key, http_problem(swarm->call, response));
     }
     return code;
 }

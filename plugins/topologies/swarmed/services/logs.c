@@ -177,7 +177,7 @@ static void send_problem(struct reading *reading, const struct swarm_node *node,
     const char *problem = http_problem(call, response);
     const char *time = reading->has_times ? plugin_format(call, "%lld ", (long long)plugin_host->now_ms(call)) : NULL;
     const char *text =
-        plugin_format(call, "%s(its log can't be read: %s)\n", time ? time : "", problem ? problem : "no memory");
+        plugin_format(call, "%s(its log can't be read: %s)\n", time ? time : "", problem ? problem : "out of memory");
     send_header(reading, node, container);
     if (text)
         send_bytes(reading, node, text, strlen(text));

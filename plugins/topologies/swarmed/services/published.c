@@ -8,13 +8,14 @@ static int add_port(struct swarm *swarm, json_object *document, const char *serv
                     json_object *hosts)
 {
     const char *hint = plugin_format(swarm->call,
-                                     "see that service %s listens at 0.0.0.0:%d, that net.ipv4.ip_forward is 1 on the "
-                                     "node, and that no firewall is in the way",
+                                     "check that service %s listens at 0.0.0.0:%d, that net.ipv4.ip_forward is 1 on "
+                                     "the node, and that no firewall blocks the port",
                                      service, (int)json_get_int(port, "target", 0));
     json_object *entry = json_add_new_object(json_ensure_array(document, "ports_to_check"));
     return !hint || json_fill(entry, JSON_INT("port", json_get_int(port, "published", 0)), JSON_REF("hosts", hosts)) ||
-           (json_says(port, "protocol", "udp") ? json_set_string(entry, "unchecked", "UDP has no connections")
-                                               : json_set_string(entry, "hint", hint));
+           (json_says(port, "protocol", "udp")
+                ? json_set_string(entry, "unchecked", "a UDP port can't be checked by connecting to it")
+                : json_set_string(entry, "hint", hint));
 }
 
 static int add_service(struct swarm *swarm, json_object *document, const char *name, json_object *ports)

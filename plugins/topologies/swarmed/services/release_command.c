@@ -75,7 +75,7 @@ static void await_helpers(struct swarm *swarm)
 {
     json_each(swarm->tasks_listed, task)
         if (!task_runs(task) && !task_problem(task) && is_new_helper(swarm, task))
-            swarm_wait(swarm, "the release command waits for the new services that it may need");
+            swarm_wait(swarm, "the release command is waiting for new services that it may need");
 }
 
 /* A migration that waits for a job's locks in the database holds up all queries behind it. */
@@ -91,18 +91,18 @@ static int32_t await_jobs(struct swarm *swarm)
         return code;
     AUTO_JSON json_object *containers = swarm_document(response);
     if (!containers)
-        swarm_wait_steadily(swarm, "asking for the jobs that run", http_problem(swarm->call, response));
+        swarm_wait_steadily(swarm, "listing the running jobs", http_problem(swarm->call, response));
     const char *job = label_in(json_at(containers, 0), LABEL_JOB);
     if (!job)
         return MEMORIES_OK;
 
     long long limit_s = MIN(JOBS_WAIT_S, json_get_int(release_of(swarm), "timeout_s", 0));
-    swarm_wait(swarm, "the release command waits for job %s", job);
+    swarm_wait(swarm, "the release command is waiting for job %s", job);
     if (swarm_waits_for_ms(swarm) < limit_s * 1000)
         return MEMORIES_OK;
     const char *hint = swarm_format(swarm,
-                                    "try again when the job has ended; to end it: memories exec %s --node %s -- "
-                                    "docker kill memories-job-%s",
+                                    "try again when the job has finished; to stop the job, run: memories exec %s "
+                                    "--node %s -- docker kill memories-job-%s",
                                     swarm->deployment, builder->name, job);
     return plugin_fail(swarm->call, MEMORIES_FAILED, "config.workload.release", hint,
                        "the release command has waited %lld s for job %s", limit_s, job);
@@ -112,9 +112,9 @@ static int32_t await_jobs(struct swarm *swarm)
 static void wait_for_job(struct swarm *swarm, const struct release_job *job)
 {
     if (task_runs(job->task))
-        swarm_wait(swarm, "the release command runs");
+        swarm_wait(swarm, "running the release command");
     else
-        swarm_wait_steadily(swarm, "the release command starts", task_problem(job->task));
+        swarm_wait_steadily(swarm, "starting the release command", task_problem(job->task));
     swarm_note_progress(swarm, "release", job->running_ms / 1000);
 }
 
@@ -149,7 +149,8 @@ static int32_t accept_job(struct swarm *swarm, json_object *history, const struc
     int32_t level = job->problem ? MEMORIES_LOG_WARNING : MEMORIES_LOG_INFO;
     if (job->problem)
         plugin_log(swarm->call, level,
-                   "the release command %s; continuing, since the data have worked with this version or a later one",
+                   "the release command %s; continuing, because this version or a later one has already run "
+                   "successfully with this data",
                    job->problem);
     return FIRST_FAILURE(release_job_log_output(swarm, job, level), release_job_remove(swarm, job));
 }
@@ -158,11 +159,12 @@ static int32_t report_failure(struct swarm *swarm, const struct release_job *job
 {
     const char *hint = "fix the command or its migration, and try again";
     if (job->outcome == RELEASE_OVERDUE)
-        hint = "check what it has changed in the database; if it needs longer, raise config.workload.release_timeout_s";
+        hint = "check what the command has changed in the database; if the command needs more time, raise "
+               "config.workload.release_timeout_s";
     if (job->outcome == RELEASE_UNKNOWN)
         hint = swarm_format(swarm,
-                            "check in the database how far it has come; replace a lost node with `memories heal %s`; "
-                            "the next `update` to this version runs the command again",
+                            "check in the database how far the command got; replace a lost node with `memories heal "
+                            "%s`; the next `update` to this version runs the command again",
                             swarm->deployment);
     return plugin_fail(swarm->call, MEMORIES_FAILED, RELEASE_SERVICE, hint, "the release command %s", job->problem);
 }
@@ -292,13 +294,13 @@ int32_t release_command_follow(struct swarm *swarm)
         if (swarm_waits_for_ms(swarm) < UNLED_MS)
             return MEMORIES_OK;
         return report_failure(swarm, &(struct release_job){ .outcome = RELEASE_UNKNOWN,
-                                                            .problem = "has an unknown outcome: no manager answers" });
+                                                            .problem = "has an unknown outcome: no manager responds" });
     }
 
     bool is_due;
     if (release_job_find(swarm).outcome != RELEASE_ABSENT)
         return release_command_settle(swarm, &is_due);
-    swarm_wait(swarm, "the release command has ended");
+    swarm_wait(swarm, "the release command has finished");
     swarm_note_progress(swarm, "release", -1);
     return MEMORIES_OK;
 }

@@ -64,7 +64,7 @@ static void judge_running(struct swarm *swarm, struct release_job *job)
     job->running_ms = running_ms(job);
     job->outcome = job->running_ms > timeout_s * 1000 ? RELEASE_OVERDUE : RELEASE_RUNNING;
     if (job->outcome == RELEASE_OVERDUE)
-        job->problem = swarm_format(swarm, "did not end within %lld s", timeout_s);
+        job->problem = swarm_format(swarm, "timed out after %lld s", timeout_s);
 }
 
 static int exit_code_of(const struct release_job *job)
@@ -157,10 +157,10 @@ int32_t release_job_confirm(struct swarm *swarm, struct release_job *job)
 
     AUTO_JSON json_object *container = swarm_document(response);
     if (was_found_dead(container))
-        return doubt(job, "has an unknown outcome: its node or engine went down while it ran");
+        return doubt(job, "has an unknown outcome: its node or Docker engine went down while the command was running");
     if (!container) {
         job->outcome = RELEASE_UNCONFIRMED;
-        swarm_wait_steadily(swarm, "asking how the release command has ended", http_problem(swarm->call, response));
+        swarm_wait_steadily(swarm, "querying the result of the release command", http_problem(swarm->call, response));
     }
     return MEMORIES_OK;
 }
@@ -172,7 +172,8 @@ int32_t release_job_report(struct swarm *swarm, json_object *services)
     if (code || (job.outcome != RELEASE_UNKNOWN && job.outcome != RELEASE_UNCONFIRMED))
         return code;
 
-    const char *problem = job.outcome == RELEASE_UNKNOWN ? job.problem : "has ended, and its engine does not tell how";
+    const char *problem =
+        job.outcome == RELEASE_UNKNOWN ? job.problem : "has finished, but its Docker engine does not report the result";
     int failed = json_fill(json_find(services, "name", RELEASE_SERVICE), JSON_TEXT("status", "unknown"),
                            JSON_TEXT("message", swarm_format(swarm, "the release command %s", problem)),
                            JSON_INT("replicas", 0), JSON_INT("running", 0));
@@ -298,7 +299,7 @@ int32_t release_job_remove(struct swarm *swarm, const struct release_job *job)
     int32_t code = swarm_send(swarm, swarm_request(swarm, swarm->manager, "DELETE", path, NULL), &response);
 
     if (!code)
-        swarm_wait_steadily(swarm, "the release command has ended",
+        swarm_wait_steadily(swarm, "the release command has finished",
                             swarm_removed(response) ? NULL : http_problem(swarm->call, response));
     return code;
 }

@@ -180,7 +180,7 @@ static int32_t ensure_network(struct swarm *swarm, const char *name)
     failed |= describe_network(name, body) | add_mtu(swarm, body);
     code = swarm_send(swarm, swarm_post(swarm, swarm->manager, "/networks/create", failed ? NULL : body), &response);
     if (!code && !swarm_accepted(response) && response->status != 409)
-        swarm_wait(swarm, "making the services' network: %s", http_problem(swarm->call, response));
+        swarm_wait(swarm, "creating the services' network: %s", http_problem(swarm->call, response));
     return code;
 }
 
@@ -201,7 +201,7 @@ static int32_t note_changes(struct swarm *swarm, struct change *changes, size_t 
         AUTO_JSON json_object *spec = NULL;
         if (listed && !service_is_ours(swarm, listed))
             return plugin_fail(swarm->call, MEMORIES_CONFLICT, name,
-                               "remove that service, or give this one another name",
+                               "remove the existing service, or give the configured service another name",
                                "the swarm has a service %s that does not belong to %s", name, swarm->deployment);
         int32_t code = definition_make(swarm, service, &spec);
         if (code)
@@ -242,13 +242,13 @@ static int32_t send_changes(struct swarm *swarm, const struct change *changes, s
             json_get_string(changes[i].spec ? changes[i].spec : service_listed_spec(changes[i].listed), "Name");
         if (responses[i]->status == 400 || responses[i]->status == 501)
             return plugin_fail(swarm->call, MEMORIES_INVALID, name, "correct the service's configuration",
-                               "Docker does not take service %s: %s", name, http_problem(swarm->call, responses[i]));
+                               "Docker rejects service %s: %s", name, http_problem(swarm->call, responses[i]));
         if (!swarm_accepted(responses[i]))
             swarm_wait(swarm, "service %s: %s", name, http_problem(swarm->call, responses[i]));
     }
     size_t all = json_count(json_get_array(swarm->spec, "services"));
     if (!code && !swarm->waiting)
-        swarm_wait(swarm, "%zu service%s made", all, all == 1 ? " is" : "s are");
+        swarm_wait(swarm, "%zu service%s being created", all, all == 1 ? " is" : "s are");
     return code;
 }
 
@@ -498,7 +498,7 @@ static int32_t await_first_answer(struct swarm *swarm)
 
     const char *name = json_get_string(service, "name");
     int64_t patience_ms = pace_patience_ms(swarm, service);
-    swarm_wait(swarm, "waiting for service %s to pass its check", name);
+    swarm_wait(swarm, "waiting for service %s to pass its health check", name);
     if (swarm_waits_for_ms(swarm) < patience_ms)
         return MEMORIES_OK;
 
@@ -506,10 +506,10 @@ static int32_t await_first_answer(struct swarm *swarm)
                                       json_get_int(json_get(service, "http"), "port", 0));
     const char *path = json_get_string(json_get(service, "http"), "check");
     return plugin_fail(swarm->call, MEMORIES_FAILED, name,
-                       "let it listen on all addresses, at the port in PORT, or name an image's port with `port`; if "
-                       "it needs longer to start, raise workload.health.start_period_s",
+                       "make the program listen on all addresses at the port in PORT, or set `port` to the image's "
+                       "port; if the program needs longer to start, raise workload.health.start_period_s",
                        "after %lld s no task of service %s %s%s at its port %d", (long long)patience_ms / 1000, name,
-                       path ? "passes the check of " : "accepts connections", path ? path : "",
+                       path ? "passes the health check of " : "accepts connections", path ? path : "",
                        (int)json_get_int(port, "target", 0));
 }
 
@@ -520,7 +520,7 @@ int32_t services_apply_gateways(struct swarm *swarm)
     int32_t code = gateways_service(swarm) ? service_await(swarm, GATEWAY_SERVICE) : MEMORIES_OK;
     bool are_leaving = !gateways_service(swarm) && gateways_exist(swarm);
     if (!code && !swarm->waiting && (are_leaving || (swarm->put_off && json_object_object_length(swarm->put_off))))
-        swarm_wait(swarm, "the former gateways drain");
+        swarm_wait(swarm, "draining the old gateways");
     return code || swarm->waiting ? code : await_first_answer(swarm);
 }
 
@@ -545,7 +545,7 @@ int32_t services_leave_network(struct swarm *swarm)
     int32_t code = swarm_send(swarm, swarm_request(swarm, swarm->manager, "DELETE", path, NULL), &response);
     if (code || swarm_removed(response))
         return code;
-    swarm_wait(swarm, "the services' former network is still in use");
+    swarm_wait(swarm, "the services' previous network is still in use");
     if (swarm_waits_for_ms(swarm) >= NETWORK_MS)
         swarm->waiting = NULL;
     return MEMORIES_OK;

@@ -253,7 +253,7 @@ static int open_tally(struct swarm *swarm, struct tally *tally, json_object *lis
     *tally = (struct tally){ .listed = listed,
                              .service = service,
                              .steady_ms = STEADY_MS,
-                             .problem = listed ? NULL : "the swarm does not have it",
+                             .problem = listed ? NULL : "the service does not exist in the swarm",
                              .addresses = json_object_new_array(),
                              .containers = json_object_new_array(),
                              .short_runs = json_object_new_object(),
@@ -307,23 +307,23 @@ static const char *advice(struct swarm *swarm, const struct tally *tally, const 
 {
     if (lacks_node(tally))
         return plugin_format(swarm->call,
-                             "a node that it may need is down, overloaded or drained; see: memories status %s",
+                             "a node that the service may need is down, overloaded or drained; see: memories status %s",
                              swarm->deployment);
     bool has_ended = tally->problem ? text_begins_with(tally->problem, "task: non-zero exit") : tally->has_completed;
     if (has_ended && json_get_bool(tally->service, "of_workload", false))
         return plugin_format(swarm->call,
-                             "its program ends, so look for the cause in its output; unless the deployment is "
-                             "deleted, all of that is in: memories logs %s --service %s",
+                             "the service's program exits, so look for the cause in its output; unless the "
+                             "deployment is deleted, the full output is available with: memories logs %s --service %s",
                              swarm->deployment, name_of(tally));
     if (!tally->at || !text_begins_with(tally->problem, "network sandbox join failed"))
-        return image_is_built(tally->service) ? "look at config.server.sources and config.server.models" : otherwise;
+        return image_is_built(tally->service) ? "check config.server.sources and config.server.models" : otherwise;
     return plugin_format(swarm->call, "Docker's network on %s is stuck; replace the node: memories heal %s --node %s",
                          tally->at, swarm->deployment, tally->at);
 }
 
 static const char *failure_of(const struct tally *tally)
 {
-    return !tally->problem && tally->has_completed ? "its program ends (exit 0)" : tally->problem;
+    return !tally->problem && tally->has_completed ? "its program exits (exit 0)" : tally->problem;
 }
 
 /* A paused update continues only if the user asks for that, or if all tasks run: each attempt may cost one more
@@ -349,21 +349,20 @@ static int32_t check_update(struct swarm *swarm, const struct tally *tally)
     if (!was_updated_now(swarm, tally)) {
         if (!may_go_on(swarm, tally))
             return MEMORIES_OK;
-        swarm_wait(swarm, "the update of service %s goes on", name);
+        swarm_wait(swarm, "the update of service %s is in progress", name);
         return service_update(swarm, tally->listed, service_listed_spec(tally->listed));
     }
     /* Docker forgets the task that has failed if the one that it replaced has not ended yet. The next one tells why. */
     if (!failure_of(tally) && unchanged_for_ms(swarm, tally) < services_watch_ms(swarm) + RECOVERED_MS) {
-        swarm_wait(swarm, "a task of service %s has ended", name);
+        swarm_wait(swarm, "a task of service %s has exited", name);
         return MEMORIES_OK;
     }
     const char *said = json_get_string(json_get_object(tally->listed, "UpdateStatus"), "Message");
-    const char *hint =
-        restarts ? plugin_format(swarm->call, "mend that, and go on with: memories resume %s", swarm->deployment)
-                 : "look at its image, command and variables";
+    const char *hint = restarts ? plugin_format(swarm->call, "fix that problem, and continue with: memories resume %s",
+                                                swarm->deployment)
+                                : "check the service's image, command and variables";
     return plugin_fail(swarm->call, MEMORIES_FAILED, name, advice(swarm, tally, hint),
-                       "the %s of service %s has stopped at its first failure: %s", restarts ? "restart" : "update",
-                       name,
+                       "the %s of service %s stopped at its first failure: %s", restarts ? "restart" : "update", name,
                        failure_of(tally) ? failure_of(tally)
                        : said            ? said
                                          : state);
@@ -435,8 +434,9 @@ static int32_t check_room(struct swarm *swarm, const struct tally *tally)
     if (!is_stuck || complete_for_ms(swarm) <= limit_ms || swarm_comes_back(swarm))
         return MEMORIES_OK;
     return plugin_fail(swarm->call, MEMORIES_FAILED, name_of(tally),
-                       "look at its placement and reservations: a new task starts while the former one still runs",
-                       "no node takes the new task of service %s: %s", name_of(tally), tally->problem);
+                       "check the service's placement and reservations: a new task starts while the old task is "
+                       "still running",
+                       "no node can run the new task of service %s: %s", name_of(tally), tally->problem);
 }
 
 static int32_t await_service(struct swarm *swarm, const struct tally *tally)
@@ -454,7 +454,7 @@ static int32_t await_service(struct swarm *swarm, const struct tally *tally)
     const char *problem = is_problem_outdated(swarm, tally) ? NULL : failure_of(tally);
     if (problem && trying_for_ms(swarm, tally) > patience_ms(swarm, tally))
         return plugin_fail(swarm->call, MEMORIES_FAILED, name,
-                           advice(swarm, tally, "look at its image, command and placement"),
+                           advice(swarm, tally, "check the service's image, command and placement"),
                            "%lld of %lld tasks of service %s run: %s", (long long)tally->running,
                            (long long)tally->wanted, name, problem);
     swarm_wait(swarm, "%lld of %lld tasks of service %s run%s%s", (long long)tally->running, (long long)tally->wanted,
@@ -490,7 +490,7 @@ void services_await_present(struct swarm *swarm)
         json_object *listed = json_find(swarm->services_listed, "ID", json_get_string_or(task, "ServiceID", ""));
         bool is_starting = task_is_wanted(task) && !task_runs(task) && !task_is_lost(swarm, task);
         if (is_starting && service_is_ours(swarm, listed))
-            swarm_wait(swarm, "waiting for the tasks of the present version");
+            swarm_wait(swarm, "waiting for the tasks of the current version");
     }
 
     if (swarm_waits_for_ms(swarm) > FAILING_MS)
@@ -509,7 +509,7 @@ static const char *problem_of(struct swarm *swarm, const struct tally *tally)
         return swarm_format(swarm, "%s is down", tally->gone);
 
     bool is_paused = !strcmp(service_update_state(tally->listed), "paused");
-    return !tally->problem && is_paused ? "its update has stopped at its first failure" : tally->problem;
+    return !tally->problem && is_paused ? "its update stopped at its first failure" : tally->problem;
 }
 
 static const char *judge_job(const struct tally *tally)

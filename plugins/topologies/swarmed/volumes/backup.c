@@ -38,9 +38,10 @@ static int32_t find_existing(struct swarm *swarm, json_object *places, struct vo
         json_object_object_foreach(nodes, name, value) {
             const struct swarm_node *node = swarm_find(swarm, name);
             if (!node)
-                return plugin_fail(swarm->call, MEMORIES_CONFLICT, name,
-                                   plugin_format(swarm->call, "replace it with: memories heal %s", swarm->deployment),
-                                   "%s is not there, and volume %s is on it", name, volume);
+                return plugin_fail(
+                    swarm->call, MEMORIES_CONFLICT, name,
+                    plugin_format(swarm->call, "replace the node with: memories heal %s", swarm->deployment),
+                    "the node %s, which stores volume %s, is missing", name, volume);
             asked[at++] = (struct volume_place){ node, volume };
         }
     }
@@ -108,13 +109,15 @@ static int32_t save_directory(struct swarm *swarm, struct saving *saving, const 
         return code ? code : plugin_no_memory(swarm->call);
     refused = refused ? refused : saving->contents.problem;
     if (refused)
-        return plugin_fail(swarm->call, MEMORIES_UNSUPPORTED, node->name, "remove or move that from the volume",
-                           "the volumes on %s can't be saved: the archive of them is refused: %s", node->name, refused);
+        return plugin_fail(swarm->call, MEMORIES_UNSUPPORTED, node->name,
+                           "remove the unsupported files from the volume, or move them elsewhere",
+                           "the volumes on %s can't be saved, because their archive is rejected: %s", node->name,
+                           refused);
     if (response->status == 200 && is_whole)
         return MEMORIES_OK;
     return plugin_fail(swarm->call, MEMORIES_TRANSIENT, node->name, "run the command again",
-                       "the volumes on %s have not come whole: %s", node->name,
-                       response->status == 200 ? "their archive has no end" : http_problem(swarm->call, response));
+                       "the download of the volumes on %s is incomplete: %s", node->name,
+                       response->status == 200 ? "the archive is truncated" : http_problem(swarm->call, response));
 }
 
 static int32_t save(struct swarm *swarm, const struct volume_access *list, size_t count)
@@ -154,7 +157,7 @@ static int32_t find_database(struct swarm *swarm, bool *is_there)
     int32_t code = swarm->manager ? swarm_read(swarm) : MEMORIES_OK;
     if (!code && !swarm->services_listed)
         return plugin_fail(swarm->call, MEMORIES_TRANSIENT, SERVER_DATABASE, "run the command again",
-                           "no manager tells whether " SERVER_DATABASE " runs");
+                           "no manager reports whether " SERVER_DATABASE " runs");
     *is_there = service_listed(swarm, SERVER_DATABASE);
     return code;
 }
@@ -166,7 +169,7 @@ static int32_t find_snapshot(struct swarm *swarm, struct volume_access *access)
     const char *place = json_get_string(json_at(told, 0), "Mountpoint");
     if (!code && !place)
         return plugin_fail(swarm->call, MEMORIES_FAILED, access->node->name, "run the command again",
-                           "%s does not tell where its volume " SERVER_DATABASE " is", access->node->name);
+                           "%s does not report where its volume " SERVER_DATABASE " is", access->node->name);
     access->part = code ? NULL : swarm_format(swarm, "%s/" NOTES_SNAPSHOT, place);
     return code;
 }
@@ -192,9 +195,9 @@ static int32_t save_copy(struct swarm *swarm, const struct container *task, stru
 {
     struct saving saving = { .call = swarm->call };
     notes->are_saved = true;
-    notes->warning =
-        swarm_format(swarm, "the notes are those of " SERVER_API " on %s, since " SERVER_DATABASE " does not give them",
-                     task->node->name);
+    notes->warning = swarm_format(
+        swarm, "the notes were taken from " SERVER_API " on %s, since " SERVER_DATABASE " did not provide them",
+        task->node->name);
     int32_t code =
         contents_open(&saving.contents) ? notes_take_copy(swarm, task, &notes->count) : plugin_no_memory(swarm->call);
     if (!code)
@@ -212,10 +215,11 @@ static int32_t save_displaced(struct swarm *swarm, const struct api_state *state
     const struct container *task = copies_choose(swarm, state, true);
     if (task)
         return save_copy(swarm, task, notes);
-    return plugin_fail(
-        swarm->call, MEMORIES_FAILED, SERVER_DATABASE,
-        plugin_format(swarm->call, "see why with: memories logs %s --service " SERVER_DATABASE, swarm->deployment),
-        "the files of " SERVER_DATABASE " were removed while it ran, and it has not saved its notes");
+    return plugin_fail(swarm->call, MEMORIES_FAILED, SERVER_DATABASE,
+                       plugin_format(swarm->call, "find the cause with: memories logs %s --service " SERVER_DATABASE,
+                                     swarm->deployment),
+                       "the files of " SERVER_DATABASE
+                       " were removed while it was running, and it has not saved its notes");
 }
 
 static int32_t save_notes(struct swarm *swarm, struct notes *notes)
@@ -272,7 +276,7 @@ static json_object *list_archives(const struct swarm *swarm)
         const char *path = json_get_string(service, "image_archive");
         if (!path || image_archive_is_kept(service) || json_find(archives, "path", path))
             continue;
-        const char *why = plugin_format(swarm->call, "it has the image %s", json_get_string(service, "image"));
+        const char *why = plugin_format(swarm->call, "it contains the image %s", json_get_string(service, "image"));
         failed = !why || json_add_object(archives, JSON_TEXT("path", path), JSON_TEXT("why", why));
     }
     return failed ? NULL : STEAL(archives);

@@ -36,7 +36,7 @@ static const char *find_user(const struct swarm *swarm, const struct volume_plac
 static int add_excluded(struct swarm *swarm, const struct volume_place *place, json_object *document)
 {
     const char *node = place->node->name, *service = find_user(swarm, place);
-    const char *message = "no service of the configuration has this volume there";
+    const char *message = "no configured service uses this volume on this node";
     if (service)
         message = swarm_format(swarm, "service %s is not bound to a node, so no backup can be made", service);
 
@@ -65,7 +65,9 @@ static int add_node(struct swarm *swarm, const struct swarm_node *node, json_obj
 
     return json_add_object(json_ensure_array(document, "excluded_data"), JSON_TEXT("name", "anonymous volumes"),
                            JSON_TEXT("node", node->name), JSON_BOOL("transient", true),
-                           JSON_TEXT("message", "an image's VOLUME ends with its task, unless `volumes` has its path"));
+                           JSON_TEXT("message",
+                                     "the files in an image's VOLUME are deleted with the task, unless `volumes` "
+                                     "lists that path"));
 }
 
 /* A service that is bound now may have left its data on such a node. */
@@ -76,7 +78,7 @@ static int add_silent_nodes(const struct swarm *swarm, json_object *document)
             continue;
         if (json_add_object(json_ensure_array(document, "excluded_data"), JSON_TEXT("name", "unused volumes"),
                             JSON_TEXT("node", node->name), JSON_BOOL("unchecked", true),
-                            JSON_TEXT("message", "the node does not answer")))
+                            JSON_TEXT("message", "the node does not respond")))
             return MEMORIES_NO_MEMORY;
     }
     return 0;

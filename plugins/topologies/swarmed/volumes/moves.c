@@ -65,8 +65,8 @@ static int32_t report_if_unused(struct swarm *swarm, json_object *service, const
 
     const char *message =
         swarm_format(swarm,
-                     "service %s has moved, and runs without the data in its volume %s on %s; to return to "
-                     "them, bind it with placement: {node: %s}",
+                     "service %s has moved to another node, and runs without the data in its volume %s on %s; to use "
+                     "that data again, bind the service with placement: {node: %s}",
                      json_get_string(service, "name"), place->volume, place->node->name, place->node->name);
     if (json_add_object(json_ensure_array(document, CONDITIONS_FIELD), JSON_TEXT("part", PART_DATA),
                         JSON_TEXT("state", CONDITION_WARNING), JSON_TEXT("message", message),

@@ -52,10 +52,10 @@ static int32_t refuse_homeless(const struct restore *restore, const char *volume
 {
     return plugin_fail(
         restore->call, MEMORIES_CONFLICT, volume,
-        "bind the service that has the volume to one node in the configuration (placement: {node: NAME}), "
-        "or have as many nodes as there were",
-        "the backup has volume %s of %zu node%s, such as %s, and the services want it elsewhere", volume,
-        json_count(copies), json_count(copies) == 1 ? "" : "s", json_get_string(json_at(copies, 0), "node"));
+        "bind the service that uses the volume to one node in the configuration (placement: {node: NAME}), or use "
+        "the same number of nodes as in the backup",
+        "the backup contains volume %s from %zu node%s, such as %s, but the services need the volume on other nodes",
+        volume, json_count(copies), json_count(copies) == 1 ? "" : "s", json_get_string(json_at(copies, 0), "node"));
 }
 
 /* Gives the copies of one volume their member "to". */
@@ -67,7 +67,7 @@ static int32_t place_volume(const struct restore *restore, const char *volume, j
     if (!nodes) {
         if (restore->tells)
             plugin_log(restore->call, MEMORIES_LOG_WARNING,
-                       "volume %s of the backup is left out: no service of the configuration has it", volume);
+                       "volume %s of the backup is skipped: no configured service uses it", volume);
         return MEMORIES_OK;
     }
     json_each(copies, copy) {
@@ -88,7 +88,7 @@ static int32_t place_volume(const struct restore *restore, const char *volume, j
         return refuse_homeless(restore, volume, copies);
     if (placed < json_count(copies) && restore->tells)
         plugin_log(restore->call, MEMORIES_LOG_WARNING,
-                   "%zu of %zu copies of volume %s are left out: the services are not on their nodes",
+                   "%zu of %zu copies of volume %s are skipped: the services do not run on the nodes of those copies",
                    json_count(copies) - placed, json_count(copies), volume);
     return MEMORIES_OK;
 }
@@ -108,9 +108,9 @@ static int32_t place_all(const struct restore *restore)
     if (known || !json_object_object_length(by_volume))
         return MEMORIES_OK;
     return plugin_fail(restore->call, MEMORIES_CONFLICT, NULL,
-                       "give the services their volumes in the configuration, or take the backup's: memories deploy "
-                       "--from FILE --name NEW",
-                       "no service of the configuration has one of the backup's volumes");
+                       "add the volumes to the services in the configuration, or use the backup's configuration: "
+                       "memories deploy --from FILE --name NEW",
+                       "no configured service uses any of the backup's volumes");
 }
 
 /* member: that of the request which names the file. */
@@ -242,7 +242,7 @@ static int32_t fill_round(struct swarm *swarm, const struct restore *restore, in
         batch_add(&batch, node, request);
     }
     *count = batch.count;
-    return volume_send(&batch, "take the content of a volume", false);
+    return volume_send(&batch, "receive the content of a volume", false);
 }
 
 /* Groups the volumes by node. */
@@ -255,8 +255,8 @@ static int32_t list_access(struct swarm *swarm, const struct restore *restore, s
             continue;
         if (!node)
             return plugin_fail(swarm->call, MEMORIES_CONFLICT, to,
-                               plugin_format(swarm->call, "replace it with: memories heal %s", swarm->deployment),
-                               "%s is not there, and is to get volume %s", to, volume);
+                               plugin_format(swarm->call, "replace the node with: memories heal %s", swarm->deployment),
+                               "the node %s, which must receive volume %s, is missing", to, volume);
         struct volume_access *access = &list[node - swarm->nodes];
         const char *path = plugin_format(swarm->call, "/%s/%s", json_get_string(copy, "node"), volume);
         access->volumes = access->volumes ? access->volumes : json_object_new_object();

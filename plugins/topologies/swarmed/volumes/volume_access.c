@@ -66,9 +66,10 @@ int32_t volume_send(struct batch *batch, const char *what, bool may_lack)
                            : is_silent ? MEMORIES_TRANSIENT
                                        : MEMORIES_FAILED,
                            name,
-                           is_used     ? "remove containers on that node that are not of the deployment's services"
+                           is_used     ? "remove the containers on that node that do not belong to the deployment's "
+                                         "services"
                            : is_silent ? "run the command again"
-                                       : "look for a full disk on that node, and run the command again",
+                                       : "check whether the disk of that node is full, and run the command again",
                            "%s can't %s: %s", name, what, http_problem(swarm->call, response));
     }
     return code;
@@ -123,8 +124,8 @@ int32_t volume_access_open(struct swarm *swarm, const struct volume_access *list
 {
     return FIRST_FAILURE(take_step(swarm, REMOVE_CONTAINER, "remove the container of an earlier backup", list, count),
                          empties ? volumes_empty(swarm, list, count) : 0,
-                         take_step(swarm, MAKE_IMAGE, "make an empty image", list, count),
-                         take_step(swarm, MAKE_CONTAINER, "make a container with the volumes", list, count));
+                         take_step(swarm, MAKE_IMAGE, "create an empty image", list, count),
+                         take_step(swarm, MAKE_CONTAINER, "create a container with the volumes", list, count));
 }
 
 int32_t volume_access_close(struct swarm *swarm, const struct volume_access *list, size_t count)
@@ -144,7 +145,7 @@ static int32_t sweep(struct swarm *swarm, enum step step)
     int32_t code = batch_send(&batch);
     for (size_t i = 0; !code && !swarm->waiting && i < batch.count; i++)
         if (!swarm_removed(batch.responses[i]))
-            swarm_wait(swarm, "removing what a backup has left on %s: %s", batch.nodes[i]->name,
+            swarm_wait(swarm, "removing the leftovers of a backup on %s: %s", batch.nodes[i]->name,
                        http_problem(swarm->call, batch.responses[i]));
     return code;
 }

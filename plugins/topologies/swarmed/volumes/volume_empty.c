@@ -26,7 +26,7 @@ int32_t volume_ask(struct swarm *swarm, const struct volume_place *places, size_
         json_object *volume = swarm_document(responses[i]);
         if (!volume && responses[i]->status != 404)
             return plugin_fail(swarm->call, MEMORIES_TRANSIENT, places[i].node->name, "run the command again",
-                               "%s does not tell of volume %s: %s", places[i].node->name, places[i].volume,
+                               "%s can't inspect volume %s: %s", places[i].node->name, places[i].volume,
                                http_problem(swarm->call, responses[i]));
         if (json_add(list, volume))
             return plugin_no_memory(swarm->call);
@@ -56,9 +56,10 @@ int32_t volume_refuse_foreign(struct swarm *swarm, const struct volume_place *pl
     const char *device = device_of(volume), *driver = json_get_string(volume, "Driver");
     const char *holder = device ? device : swarm_format(swarm, "driver %s", driver ? driver : "?");
     return plugin_fail(swarm->call, MEMORIES_UNSUPPORTED, place->node->name,
-                       "take that volume out of the configuration, restore the others, and restore its content with "
-                       "the tools of what keeps it",
-                       "volume %s on %s can't be restored: its content is kept by %s, not by the node's engine",
+                       "remove that volume from the configuration, restore the other volumes, and restore that "
+                       "volume's content with the tools of its storage system",
+                       "volume %s on %s can't be restored: its content is stored by %s, not by the node's Docker "
+                       "engine",
                        place->volume, place->node->name, holder);
 }
 
@@ -81,7 +82,7 @@ static int32_t create_again(struct swarm *swarm, const struct kept *kept, size_t
             batch_ask(&removals, kept[i].node, "DELETE", "/volumes/" NOTE_VOLUME);
     }
     return FIRST_FAILURE(volume_send(&creations, "create a volume", false),
-                         volume_send(&removals, "remove the note of what its volumes were", true));
+                         volume_send(&removals, "remove the saved definitions of its volumes", true));
 }
 
 /* Before anything is removed. */
@@ -99,7 +100,7 @@ static int32_t write_down(struct swarm *swarm, const struct kept *kept, size_t c
             return plugin_no_memory(swarm->call);
         batch_add(&batch, kept[i].node, swarm_post(swarm, kept[i].node, "/volumes/create", body));
     }
-    return volume_send(&batch, "note what its volumes are", false);
+    return volume_send(&batch, "save the definitions of its volumes", false);
 }
 
 /* The body of the request that creates such a volume. */
@@ -167,7 +168,7 @@ static int32_t renew(struct swarm *swarm, struct kept *kept, size_t count, const
             code = plugin_no_memory(swarm->call);
         batch_ask(&batch, places[i].node, "DELETE", swarm_format(swarm, "/volumes/%s", places[i].volume));
     }
-    return FIRST_FAILURE(code, write_down(swarm, kept, count), volume_send(&batch, "remove what is in a volume", true),
+    return FIRST_FAILURE(code, write_down(swarm, kept, count), volume_send(&batch, "empty a volume", true),
                          create_again(swarm, kept, count));
 }
 

@@ -120,13 +120,13 @@ static const char *advise(const struct comparison *comparison, json_object *succ
     struct memories_call *call = comparison->swarm->call;
     const char *id = comparison->swarm->deployment;
     if (!successor)
-        return "to keep the data in use, keep the volume's name in a service on that node";
+        return "to keep using the data, keep a volume of that name in a service on that node";
     if (!is_sure)
-        return plugin_format(call, "make the service run first, so that its node is known: memories start %s", id);
+        return plugin_format(call, "start the service first, so that its node is known: memories start %s", id);
     return plugin_format(call,
-                         "to keep the data, bind the service to that node with placement: {node: %s}; to take them "
-                         "along, bind it to another one, and run memories backup, this update with --allow-data-loss, "
-                         "and memories restore",
+                         "to keep the data, bind the service to that node with placement: {node: %s}; to move the "
+                         "data, bind the service to another node, and run memories backup, this update with "
+                         "--allow-data-loss, and memories restore",
                          node);
 }
 
@@ -139,10 +139,12 @@ static int add_loss(struct comparison *comparison, json_object *former, const ch
     const char *reason =
         successor
             ? plugin_format(call,
-                            "service %s is not bound to the node of its volume %s, and gets an empty one elsewhere",
+                            "service %s is not bound to the node of its volume %s, and would get an empty volume on "
+                            "another node",
                             name_of(successor), volume)
         : stays ? plugin_format(call, "service %s no longer has its volume %s", name_of(former), volume)
-                : plugin_format(call, "service %s is removed, and no other has its volume %s", name_of(former), volume);
+                : plugin_format(call, "service %s is removed, and no other service uses its volume %s", name_of(former),
+                                volume);
     int failed = json_set_string(loss, "node", node) | json_set_string(loss, "service", name_of(former));
     failed |= json_set_string(loss, "volume", volume) | json_set_bool(loss, "moves", successor != NULL);
     failed |= json_set_string(loss, "reason", reason) | json_set_bool(loss, "intended", !successor && !stays);
@@ -247,7 +249,7 @@ static int32_t judge_notes(const struct comparison *comparison)
         if (code || !notes)
             return code;
         const char *reason =
-            notes < 0 ? "the server is removed, and its volume " SERVER_DATABASE " may have notes"
+            notes < 0 ? "the server is removed, and its volume " SERVER_DATABASE " may contain notes"
                       : plugin_format(swarm->call,
                                       "the server is removed, and its volume " SERVER_DATABASE " has %lld note%s",
                                       (long long)notes, notes == 1 ? "" : "s");

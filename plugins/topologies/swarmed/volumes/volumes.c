@@ -15,20 +15,23 @@
 #define SERVICE_ID_LABEL "com.docker.swarm.service.id"
 /* By then an engine has removed the containers of the tasks that it knows. */
 #define REMOVAL_MS 3000
-#define UNBOUND "service %s has a volume, and any new task of it may start on another node, with an empty one"
+#define UNBOUND "service %s has a volume, but a new task may start on another node, where the volume is empty"
 #define SPLIT \
-    "each node has different files in the volumes of service %s: a task does not see what those on other nodes write"
+    "each node has different files in the volumes of service %s: a task does not see the files that tasks on other "
+"nodes write"
 
-/* ---- Where they are ---- */
+    /* ---- Where they are ---- */
 
-static int32_t refuse_loose(struct memories_call *call, const char *deployment, const char *service, int count)
+    static int32_t
+    refuse_loose(struct memories_call *call, const char *deployment, const char *service, int count)
 {
     return plugin_fail(call, MEMORIES_CONFLICT, service,
                        plugin_format(call,
-                                     "find the node on which it runs with: memories services %s --json; then bind the "
-                                     "service to it in the configuration: placement: {node: NAME}",
+                                     "find the service's current node with: memories services %s --json; then bind "
+                                     "the service to that node in the configuration: placement: {node: NAME}",
                                      deployment),
-                       "service %s may run on %d nodes, each of which has volumes of its own for it", service, count);
+                       "service %s may run on %d nodes, and each node has separate volumes for the service", service,
+                       count);
 }
 
 static int add_places(json_object *places, json_object *service, json_object *nodes)
@@ -97,9 +100,10 @@ int32_t volumes_check_placement(struct spec *spec)
         if (later_rule_applies(spec->request, RULE_BIND_VOLUMES))
             return plugin_fail(
                 spec->call, MEMORIES_INVALID, "config.services",
-                "bind it with placement: {node: NAME}, or give it mode: global, with different files on each node",
+                "bind the service with placement: {node: NAME}, or set mode: global, which keeps different files on "
+                "each node",
                 UNBOUND, name);
-        spec_warn(spec, UNBOUND "; bind it with placement: {node: NAME}", name);
+        spec_warn(spec, UNBOUND "; bind the service with placement: {node: NAME}", name);
         if (json_get_int(service, "replicas", 1) > 1)
             spec_warn(spec, SPLIT, name);
     }
@@ -217,10 +221,10 @@ static int32_t await_containers(struct swarm *swarm, json_object *places, bool o
     for (size_t i = 0; !code && !swarm->waiting && i < batch.count; i++) {
         AUTO_JSON json_object *left = swarm_document(batch.responses[i]);
         if (!json_object_is_type(left, json_type_array))
-            swarm_wait(swarm, "asking %s for its containers: %s", batch.nodes[i]->name,
+            swarm_wait(swarm, "listing the containers on %s: %s", batch.nodes[i]->name,
                        http_problem(swarm->call, batch.responses[i]));
         else if (orphans_only ? has_running_orphan(swarm, left) : json_count(left) > 0)
-            swarm_wait(swarm, "waiting for the tasks on %s to end", batch.nodes[i]->name);
+            swarm_wait(swarm, "waiting for the tasks on %s to stop", batch.nodes[i]->name);
         if (swarm_waits_for_ms(swarm) >= REMOVAL_MS)
             code = remove_ended_orphans(swarm, batch.nodes[i], left);
     }

@@ -117,8 +117,8 @@ static const struct {
     { DOCKERFILE ", keep: [a], image_user: shop, services: {web: {image_user: root}, mail: b}", SHIPMENT "/engine/user",
       "shop" },
     { "image_archive: 'bundle:1', port: 80, command: [b, '%d']", "/warnings/0",
-      "'with image_archive, %d belongs to root; if the image of service workload has another USER, use `volumes` at a "
-      "directory of that user'" },
+      "'with image_archive, %d belongs to root; if the image of service workload has another USER, mount `volumes` "
+      "at a directory that this user owns'" },
     { "image: a, image_user: shop, command: [b, '%d']", SHIPMENT "/engine/user", "shop" },
     { "image: a, disposable: [/a], volumes: ['db:/b:ro', '%c/d:/c'], files: [{path: '%c/d/a', content: b}]",
       SHIPMENT "/engine/services/0",
@@ -142,8 +142,8 @@ static const struct {
     /* Beside other services */
     { DOCKERFILE BESIDE "services: [{name: up, image: a, replicas: 2, volumes: [{name: up, path: /up}]}]",
       "/warnings/2",
-      "'each node has different files in the volumes of service up: a task does not see what those on other nodes "
-      "write'" },
+      "'each node has different files in the volumes of service up: a task does not see the files that tasks on "
+      "other nodes write'" },
     { DOCKERFILE BESIDE "services: [{name: db, image: redis}]", "/services/1/name", "web" },
     { DOCKERFILE BESIDE "server: {}", "/services/1/name", "memories-api" },
 };
@@ -239,10 +239,10 @@ static const struct {
     { DOCKERFILE ", services: {web: {depends_on: [b]}, b: a}", "workload.services.web.depends_on", "retry" },
     { DOCKERFILE ", services: {web: {publish: ['127.0.0.1:1:1']}}", "workload.services.web.publish", "127.0.0.1" },
     { DOCKERFILE ", services: {Mail_1: a}", "workload.services", "DNS label" },
-    { DOCKERFILE ", services: {memories-release: a}", "workload.services", "own services" },
+    { DOCKERFILE ", services: {memories-release: a}", "workload.services", "built-in services" },
     { DOCKERFILE BESIDE "services: [{name: web, image: a}]", "workload.services", "\"web\" too" },
     { DOCKERFILE BESIDE "update: {overlap: false}", "update.overlap", "two versions" },
-    { DOCKERFILE ", ports: [2377]", "workload.services.web", "the engines themselves" },
+    { DOCKERFILE ", ports: [2377]", "workload.services.web", "the Docker engines" },
     { DOCKERFILE ", ports: [8437]", "workload", "port 8437" },
     { DOCKERFILE ", ports: [80], health: {port: 81}", "workload.health.port", "which is 80" },
     { DOCKERFILE ", command: ['%p/a']", "workload.command", "in the image" },
@@ -264,7 +264,7 @@ static const struct {
     { "services: {db: {image: a}}, release: [b, '%d']", "workload.services.db.image", "volumes:" },
     { "services: {db: {image: a}}, environment: {A: '%d'}", "workload.services.db.image", "volumes:" },
     { "image: a, keep: [uploads]", "workload.keep", "volumes:" },
-    { "image: a, directory: 'bundle:1'", "workload.directory", "a ready one" },
+    { "image: a, directory: 'bundle:1'", "workload.directory", "a prebuilt image" },
     { "command: [sleep, '9']", "workload.command", "add workload.directory" },
 };
 

@@ -132,7 +132,8 @@ START_TEST(without_an_answer_the_effect_is_unknown)
     object = parse((struct memories_operation){ .inputs = "{}", .attempt = 2 });
     ck_assert(object_is_in_doubt(&objects, object));
     ck_assert(object_waits_for_doubt(&objects, object));
-    ck_assert_str_eq(answer()->error.message, "an earlier request may have made it, and Cirrus may not show it yet");
+    ck_assert_str_eq(answer()->error.message,
+                     "an earlier request may have created the resource, and Cirrus may not list it yet");
     ck_assert_uint_gt(answer()->error.retry_after_ms, 0);
 }
 END_TEST
@@ -205,7 +206,8 @@ START_TEST(an_id_that_is_unknown_may_be_too_new)
 {
     struct object *object = parse((struct memories_operation){ .outputs = "{\"created_ms\":1799999999000}" });
     ck_assert(object_may_be_hidden(&objects, object));
-    ck_assert_str_eq(answer()->error.message, "Cirrus does not know it, for it may be too new");
+    ck_assert_str_eq(answer()->error.message,
+                     "Cirrus does not find the resource, possibly because it was only just created");
     object_note_seen(&objects, object);
     ck_assert(!object_may_be_hidden(&objects, object));
 }

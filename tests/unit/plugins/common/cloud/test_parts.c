@@ -150,8 +150,9 @@ START_TEST(what_a_cloud_does_not_take_is_told)
     ck_assert_int_eq(fit(inputs, length - 1, false, &data, &count), MEMORIES_INVALID);
     AUTO_FREE char *message = NULL;
     ck_assert_int_gt(asprintf(&message,
-                              "what the node is to do at its first boot takes %zu bytes, and Cumulus takes %zu", length,
-                              length - 1),
+                              "the node's user data (its first-boot configuration) is %zu bytes, and Cumulus takes "
+                              "%zu",
+                              length, length - 1),
                      0);
     ck_assert_int_eq(strncmp(fake_call_error(call)->message, message, strlen(message)), 0);
     ck_assert_str_eq(fake_call_error(call)->where, "node/node1");

@@ -74,7 +74,8 @@ START_TEST(no_time_is_refused)
     ck_assert_int_eq(series_begin(&series, call, no_period), MEMORIES_INVALID);
     series_clear(&series);
     ck_assert_int_eq(series_begin(&series, call, backwards), MEMORIES_INVALID);
-    ck_assert_str_eq(fake_call_error(call)->message, "there is no time to ask about");
+    ck_assert_str_eq(fake_call_error(call)->message,
+                     "the query needs a period above 0, and an end that is not before its start");
 }
 END_TEST
 

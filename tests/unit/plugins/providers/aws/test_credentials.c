@@ -322,7 +322,7 @@ START_TEST(a_web_identity_needs_role_and_token)
     call = fake_call_new();
     settings_clear(&settings);
     setenv("AWS_ROLE_ARN", "arn:web", 1);
-    expect_failure(NULL, MEMORIES_FAILED, "AWS_WEB_IDENTITY_TOKEN_FILE has to be a path", "write that to a file");
+    expect_failure(NULL, MEMORIES_FAILED, "AWS_WEB_IDENTITY_TOKEN_FILE must be a path", "write the secret to a file");
 }
 END_TEST
 
@@ -477,7 +477,7 @@ static const struct {
     { "PASSWORD=secret sh -c 'exit 4'", "credential_process \"PASSWORD\" failed with status 4" },
     { "echo nothing", "credential_process \"echo\" prints no credentials" },
     { "echo '{\"Version\": 2, \"AccessKeyId\": \"a\", \"SecretAccessKey\": \"b\"}'", "prints no credentials" },
-    { "head -c 100000 /dev/zero", "prints more than credentials" },
+    { "head -c 100000 /dev/zero", "is too large to be credentials" },
 };
 
 START_TEST(a_process_that_fails_is_told)

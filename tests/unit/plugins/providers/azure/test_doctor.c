@@ -78,7 +78,7 @@ START_TEST(what_is_missing_is_named)
     cloud_script(steps, ARRAY_COUNT(steps));
     const char *report = examine(NULL, 0);
     cloud_script_done();
-    cloud_has(report, "region: warning: none is given");
+    cloud_has(report, "region: warning: no default is set");
     cloud_has(report, "subscription's state: failed: Tests is PastDue; ");
     cloud_has(report, "provider Microsoft.Compute: failed: it is not registered in the subscription: no deployments; ");
     cloud_has(report, "az provider register --namespace Microsoft.Compute --subscription 5a0f3c1e-");

@@ -558,7 +558,7 @@ static const char *const no_paths[] = { "{\n\"private_key\": \"hunter2\"}", "hun
 START_TEST(a_secret_in_place_of_a_path_is_not_repeated)
 {
     setenv("GOOGLE_APPLICATION_CREDENTIALS", no_paths[_i], 1);
-    expect_failure(MEMORIES_FAILED, "GOOGLE_APPLICATION_CREDENTIALS has to be a path", "write that to a file");
+    expect_failure(MEMORIES_FAILED, "GOOGLE_APPLICATION_CREDENTIALS must be a path", "write the secret to a file");
     ck_assert_str_eq(cloud_error()->where, "GOOGLE_APPLICATION_CREDENTIALS");
     ck_assert(!strstr(cloud_error()->message, "hunter2") && !strstr(cloud_error()->hint, "hunter2"));
 }

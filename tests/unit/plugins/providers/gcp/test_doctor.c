@@ -91,7 +91,7 @@ START_TEST(what_is_missing_is_named)
     cloud_script(steps, ARRAY_COUNT(steps));
     const char *report = examine(NULL, 0);
     cloud_script_done();
-    cloud_has(report, "region: warning: none is given");
+    cloud_has(report, "region: warning: no default is set");
     cloud_has(report, "service compute: failed: it is off in the project p1: no deployments; ");
     cloud_has(report, "gcloud services enable compute.googleapis.com --project=p1\n");
     cloud_has(report, "service logging: warning: it is off in the project p1: no logs; ");

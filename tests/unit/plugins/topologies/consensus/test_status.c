@@ -231,7 +231,7 @@ static const struct {
       { BAD(FOLLOWS(ID1, ID2, "2")), DOWN, BAD(FOLLOWS(ID3, ID2, "2")) },
       "ready ready ready",
       "unavailable",
-      "2 of 3 members answer, and are electing a leader; that takes a few seconds",
+      "2 of 3 members respond, and are electing a leader; an election takes a few seconds",
       NULL,
       "follower unreachable follower",
       2,
@@ -240,7 +240,7 @@ static const struct {
       { GOOD(FOLLOWS(ID1, ID2, "2")), DOWN, GOOD(FOLLOWS(ID3, ID2, "2")) },
       "ready ready ready",
       "degraded",
-      "2 of 3 members are healthy; node2: connection refused; no leader answers",
+      "2 of 3 members are healthy; node2: connection refused; no leader responds",
       NULL,
       "follower unreachable follower",
       2,
@@ -278,9 +278,9 @@ static const struct {
       { BAD(LEADERLESS(ID1, "7")), DOWN, DOWN },
       "ready ready ready",
       "unavailable",
-      "0 of 3 members are healthy and 2 are needed: nothing can be read or written; bring members back with `memories "
-      "start consensus-x`, or look why with `memories logs consensus-x --node node2`; if they are lost for "
-      "ever, " WAY_OUT_IN_PLACE,
+      "0 of 3 members are healthy and 2 are needed: nothing can be read or written; start the members with `memories "
+      "start consensus-x`, or find the cause with `memories logs consensus-x --node node2`; if the members are "
+      "permanently lost, " WAY_OUT_IN_PLACE,
       NULL,
       "follower unreachable unreachable",
       7,
@@ -289,8 +289,8 @@ static const struct {
       { GOOD(ALARMED(ID1, ID3, "4")), GOOD(ALARMED(ID2, ID3, "4")), GOOD(ALARMED(ID3, ID3, "4")) },
       "ready ready ready",
       "degraded",
-      "3 of 3 members are healthy; alarm NOSPACE of node2: its database is full, and nothing can be written; "
-      "free some space with `memories defragment consensus-x`",
+      "3 of 3 members are healthy; alarm NOSPACE of node2: the member's database is full, and nothing can be "
+      "written; free some space with `memories defragment consensus-x`",
       "node3",
       "follower follower leader",
       4,
@@ -317,9 +317,9 @@ static const struct {
       { DOWN, DOWN, DOWN },
       "absent absent absent",
       "unavailable",
-      "0 of 3 members are healthy and 2 are needed: nothing can be read or written; bring members back with `memories "
-      "start consensus-x`, or look why with `memories logs consensus-x --node node1`; if they are lost for "
-      "ever, " WAY_OUT,
+      "0 of 3 members are healthy and 2 are needed: nothing can be read or written; start the members with `memories "
+      "start consensus-x`, or find the cause with `memories logs consensus-x --node node1`; if the members are "
+      "permanently lost, " WAY_OUT,
       NULL,
       "unreachable unreachable unreachable",
       0,

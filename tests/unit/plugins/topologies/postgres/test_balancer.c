@@ -89,7 +89,7 @@ static const struct {
     const char *request, *message;
 } refused[] = {
     { WITH("{ports: [{port: 5432, protocol: http}]}"), "a port that follows the primary takes no `protocol`" },
-    { WITH("{ports: [{port: 8008, to: 5432}]}"), "both the balancer and config.postgres need port 8008" },
+    { WITH("{ports: [{port: 8008, to: 5432}]}"), "both the load balancer and config.postgres need port 8008" },
     { WITH("false, domain: db.example"), "a site needs HTTP, which port 5432 does not speak" },
     { DIRECT WITH("{ports: [5432]}"),
       "this provider's balancer listens on the nodes, where the replicas need port 5432" },

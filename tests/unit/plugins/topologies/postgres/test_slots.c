@@ -104,10 +104,10 @@ static const char *const wrong_configs[][2] = {
     { CONFIG("'port':8008"), "port and patroni_port are both 8008" },
     { CONFIG("'synchronous_standbys':3"), "3 nodes have 2 standbys, not 3" },
     { CONFIG("'parameters':{'fsync':false}"), "fsync can't be set: access, replication or durability depend on it" },
-    { CONFIG("'parameters':{'FSYNC':false}"), "\"FSYNC\" is not a parameter's name" },
+    { CONFIG("'parameters':{'FSYNC':false}"), "\"FSYNC\" is not a valid PostgreSQL parameter name" },
     { CONFIG("'parameters':{'work_mem':'1\\n2'}"), "the value has a line break" },
     { CONFIG("'parameters':{'max_connections':5}"), "expected a number of at least 25" },
-    { CONFIG("'parameters':{'wal_level':'minimal'}"), "standbys need replica or logical" },
+    { CONFIG("'parameters':{'wal_level':'minimal'}"), "standbys require the wal_level replica or logical" },
 };
 
 START_TEST(wrong_settings_are_refused)
@@ -139,13 +139,16 @@ static const struct {
     { { WHOLE }, "running", "node1", "done" },
     { { PRIMARY, NULL, SYNCHRONOUS }, "degraded", "node1", "node2: Patroni: refused" },
     { { PRIMARY, STANDBY, STANDBY }, "degraded", "node1", "waiting for a synchronous standby" },
-    { { LEADS(1, ""), STANDBY, SYNCHRONOUS }, "unavailable", "node1", "node2: it does not stream from the primary" },
+    { { LEADS(1, ""), STANDBY, SYNCHRONOUS },
+      "unavailable",
+      "node1",
+      "node2: the standby is not streaming from the primary" },
     { { NULL, STANDBY, SYNCHRONOUS }, "unavailable", NULL, "waiting for a primary" },
     { { RUNS "'role':'primary'}", "[", "{'state':7}" }, "unavailable", NULL, "waiting for a primary" },
     { { PRIMARY, SYNCHRONOUS, LEADS(2, SENDER("node2", "sync")) },
       "degraded",
       "node3",
-      "node1: it has lost the leader's lock, and is not a standby yet" },
+      "node1: the node has lost the leader lock, and is not a standby yet" },
 };
 
 START_TEST(status_tells_whether_commits_succeed)
@@ -181,8 +184,9 @@ END_TEST
 
 static const char *const updates[][2] = {
     { UPDATE("'version':15"), "done" },
-    { UPDATE("'version':17"), "an upgrade needs all nodes healthy, and their number unchanged" },
-    { UPDATE("'etcd_peer_port':2390"), "a cluster's ports can't change" },
+    { UPDATE("'version':17"), "an upgrade requires all nodes to be healthy, and can't be combined with a change in "
+                              "the number of nodes" },
+    { UPDATE("'etcd_peer_port':2390"), "the ports of a PostgreSQL cluster can't be changed" },
     { FIRST_UPDATE(""), "this update would drop the logical replication slots of db" },
     { FIRST_UPDATE(",'ignore_slots':[]"), "done" },
 };
@@ -210,7 +214,7 @@ START_TEST(a_primary_of_release_1_0_restarts_after_a_standby_has_its_slots)
     json_object *members = json_get(fake_call_result(call), "members");
     ck_assert(json_get_bool(json_at(members, 0), "restart_last", false));
     ck_assert_pstr_eq(json_get_string(json_at(members, 1), "message"),
-                      "it has yet to copy the primary's logical slots");
+                      "the standby has not copied the primary's logical replication slots yet");
     ck_assert(json_get_bool(json_at(members, 2), "healthy", false));
 }
 END_TEST
@@ -220,20 +224,20 @@ END_TEST
 #define ORPHAN(timeline, received)                                                                                  \
     RUNS "'role':'replica','cluster_unlocked':true,'timeline':" #timeline ",'xlog':{'received_location':" #received \
          ",'replayed_location':700}}"
-#define PROMOTED ", the most advanced standby, becomes the primary"
-#define SEARCHING "looking for a primary, and a standby that can take over"
+#define PROMOTED ", the most up-to-date standby, to primary"
+#define SEARCHING "looking for a primary, and for a standby that can take over"
 #define ACTION(token, arguments) "'action':'switchover','token':'" token "','arguments':{" arguments "}"
 
 static const struct {
     const char *patronis[3];
     const char *request, *outcome, *change;
 } moves[] = {
-    { { WHOLE }, "'leaving':['node1']", "node1 switches over to node3", SWITCH_TO_NODE3 },
-    { { WHOLE }, "'leaving':['node1'],'resting':true", "node1 switches over to node3", SWITCH_TO_NODE3 },
+    { { WHOLE }, "'leaving':['node1']", "node1 to node3", SWITCH_TO_NODE3 },
+    { { WHOLE }, "'leaving':['node1'],'resting':true", "node1 to node3", SWITCH_TO_NODE3 },
     { { WHOLE }, "'leaving':['node1'],'check':true", "done", "" },
     { { WHOLE },
       "'leaving':['node1','node3']",
-      "Patroni takes its new settings",
+      "Patroni is applying its new settings",
       "PUT /config {\"synchronous_node_count\":2}" },
     { { NULL, STANDBY, SYNCHRONOUS }, "'leaving':['node1']", "waiting for a primary", "" },
     { { NULL, STANDBY, SYNCHRONOUS }, "'leaving':['node1'],'resting':true", SEARCHING, "" },
@@ -244,7 +248,7 @@ static const struct {
     { { NULL, STANDBY, NULL }, "'leaving':['node2'],'resting':true", "done", "" },
     { { PRIMARY, STANDBY, STANDBY },
       "'leaving':['node1'],'resting':true",
-      "Patroni takes its new settings",
+      "Patroni is applying its new settings",
       "PUT /config {\"synchronous_node_count\":2}" },
     { { NULL, ORPHAN(2, 800), ORPHAN(2, 900) }, "'leaving':['node1'],'check':true", "done", "" },
     { { NULL, ORPHAN(2, 800), ORPHAN(2, 900) },
@@ -259,12 +263,12 @@ static const struct {
     { { NULL, ORPHAN(2, 800), NULL }, "'leaving':['node1','node3']", "waiting for a primary", "" },
     { { NULL, STANDBY, NULL },
       "'leaving':['node1'],'check':true",
-      "none of the nodes that would stay is known to have every commit",
+      "none of the remaining nodes is known to have every commit",
       "" },
-    { { WHOLE }, ACTION("new", ""), "node3 is to be the primary", "" },
+    { { WHOLE }, ACTION("new", ""), "node3 is chosen as the new primary", "" },
     { { WHOLE }, ACTION("new", "'to':'node9'"), "\"node9\" is not a node of db", "" },
     { { PRIMARY, NULL, SYNCHRONOUS }, ACTION("new", "'to':'node2'"), "node2 is not healthy", "" },
-    { { WHOLE }, ACTION("old", ""), "node1 switches over to node3", SWITCH_TO_NODE3 },
+    { { WHOLE }, ACTION("old", ""), "node1 to node3", SWITCH_TO_NODE3 },
     { { SYNCHRONOUS, NULL, LEADS(2, SENDER("node1", "sync")) }, ACTION("old", ""), "done", "" },
 };
 
@@ -315,7 +319,8 @@ static const char *const users[][2] = {
     { ACCOUNTS("") USER("shop", ",'is_admitted':true"), "app secret:token/app" },
     /* a cluster of an earlier release */
     { USER("shop", ",'is_alone':true"), "app secret:token/app" },
-    { USER("shop", ""), "an earlier release has set db up, with one database for all users" },
+    { USER("shop", ""), "db was set up by an earlier release of memories, with one database shared by all "
+                        "applications" },
     { USER("shop", NO_RULE), "app secret:token/app" },
     { USER("shop", ",'had_namesake':true"), "app secret:token/app" },
     /* a new user follows its own defaults */

@@ -318,7 +318,8 @@ START_TEST(without_a_health_check_the_receiver_is_waited_for)
     snprintf(spec, sizeof spec, "{},\"nodes\":[{\"bootstrap\":{\"shipment\":{\"port\":%d}}}]", ntohs(place.sin_port));
     AUTO_JSON json_object *request = json_tokener_parse(request_for(spec, "ready", "127.0.0.1"));
     ck_assert_int_eq(ops->converge(call, json_object_to_json_string(request)), MEMORIES_OK);
-    ck_assert_str_eq(fake_call_result_text(call), WAITING("its receiver has not started") ",\"steady_ms\":1000}");
+    ck_assert_str_eq(fake_call_result_text(call),
+                     WAITING("the node's upload service (memories-receiver) has not started") ",\"steady_ms\":1000}");
     ck_assert(!json_set_int(request, "elapsed_ms", 60000));
     ck_assert_int_eq(ops->converge(call, json_object_to_json_string(request)), MEMORIES_OK);
     ck_assert_ptr_nonnull(strstr(fake_call_result_text(call), "\"done\":true"));

@@ -127,8 +127,9 @@ START_TEST(a_gateway_that_does_not_serve_stops_the_update)
     expect_to_stay_at(swarmed->converge, "waiting for the new task of service " GATEWAY " to work");
     swarmed_elapsed_ms = PATIENCE_MS;
     ck_assert_str_eq(swarmed_fails(swarmed->converge, MEMORIES_FAILED)->message,
-                     "the update of service " GATEWAY " has stopped at its first failure: the gateway on manager-1 "
-                     "does not serve: the key is too short");
+                     "the update of service " GATEWAY
+                     " stopped at its first failure: the gateway on manager-1 is not serving "
+                     "requests: the key is too short");
 }
 END_TEST
 
@@ -137,7 +138,7 @@ START_TEST(a_service_gets_its_port_back_when_the_gateways_have_drained)
     open_balanced(1, WEB(1, 1));
     swarmed_plan(1, 1, SERVICE(1, 1));
     fake_engine("worker-1")->is_slow = true;
-    expect_to_stay_at(swarmed->converge, "the former gateways drain");
+    expect_to_stay_at(swarmed->converge, "draining the old gateways");
     ck_assert_ptr_null(json_get(defined("web", "EndpointSpec"), "Ports"));
     fake_engine("worker-1")->is_slow = false;
     swarmed_until_done(swarmed->converge, 20);
@@ -169,8 +170,8 @@ START_TEST(a_deaf_version_costs_one_task_and_never_the_last)
     ck_assert_uint_eq(fake_gateway_working(), _i ? 2 : 1);
     swarmed_elapsed_ms = PATIENCE_MS;
     ck_assert_str_eq(swarmed_fails(swarmed->converge, MEMORIES_FAILED)->message,
-                     "the update of service web has stopped at its first failure: after 30 s its new task does not "
-                     "pass the check of port 80 at the gateway on manager-1");
+                     "the update of service web stopped at its first failure: after 30 s its new task still fails "
+                     "the health check of port 80 at the gateway on manager-1");
     swarmed_plan(1, 1, _i ? WEB(1, 3) : WEB(1, 1));
     finish_with_working(swarmed->converge, 1);
     ck_assert_int_eq(replicas_of_web(), _i ? 3 : 1);
@@ -226,7 +227,7 @@ START_TEST(a_restart_or_other_replicas_after_an_interrupted_update_cost_no_furth
         ck_assert_uint_ge(fake_gateway_working(), _i ? 2 : 1);
     }
     swarmed_elapsed_ms = PATIENCE_MS;
-    ck_assert(strstr(swarmed_fails(swarmed->converge, MEMORIES_FAILED)->message, "does not pass the check"));
+    ck_assert(strstr(swarmed_fails(swarmed->converge, MEMORIES_FAILED)->message, "fails the health check"));
 }
 END_TEST
 
@@ -352,7 +353,7 @@ START_TEST(the_only_manager_rests_and_works_again)
     ck_assert(fake_engine("manager-1")->is_manager);
     swarmed_set_request("{" BALANCER "}");
     fake_swarm.is_split = true;
-    expect_to_stay_at(swarmed->converge, "waiting for the other nodes to find manager-1 again");
+    expect_to_stay_at(swarmed->converge, "waiting for the other nodes to reconnect to manager-1 again");
     ck_assert_uint_eq(fake_running(GATEWAY), 1);
     fake_swarm.is_split = false;
     finish_with_working(swarmed->converge, 2);
@@ -443,7 +444,7 @@ START_TEST(a_service_waits_for_the_port_of_former_sites)
     open_sites(1, SITES(1, ""));
     swarmed_plan(1, 1, SERVICE(1, 2));
     fake_engine("manager-1")->is_slow = true;
-    expect_to_stay_at(swarmed->converge, "the former gateways drain");
+    expect_to_stay_at(swarmed->converge, "draining the old gateways");
     ck_assert_ptr_null(json_get(defined("web", "EndpointSpec"), "Ports"));
 }
 END_TEST

@@ -124,7 +124,7 @@ START_TEST(the_engines_port_changes_only_while_they_are_off)
     swarmed_open_formed(1, 2, "");
     swarmed_set_check(1, 2, SWARM("'engine_port':2380"));
     ck_assert_str_eq(swarmed_fails(swarmed->converge, MEMORIES_UNSUPPORTED)->message,
-                     "the engines listen on port 2376, and can only change to 2380 all at once");
+                     "the Docker engines listen on port 2376, and must all change to port 2380 all at once");
     switch_off();
     swarmed_call(swarmed->converge);
 }
@@ -135,7 +135,7 @@ START_TEST(the_address_pool_changes_only_with_all_nodes)
     swarmed_open_formed(1, 2, "");
     swarmed_set_check(1, 2, SWARM("'address_pool':'10.200.0.0/16'"));
     ck_assert_str_eq(swarmed_fails(swarmed->converge, MEMORIES_UNSUPPORTED)->message,
-                     "Docker can't change the address pool of a swarm, which is 172.30.0.0/15");
+                     "Docker can't change the address pool of an existing swarm; the current pool is 172.30.0.0/15");
     swarmed_set_check(1, 2, SWARM("'address_pool':'10.200.0.0/16'") ",'network':{'cidr':'172.30.0.0/16'}");
     swarmed_call(swarmed->converge);
 }
@@ -169,7 +169,7 @@ START_TEST(an_image_that_is_nowhere_is_an_error)
     with_archive('c');
     swarmed_waits(swarmed->converge);
     ck_assert_ptr_nonnull(strstr(swarmed_fails(swarmed->converge, MEMORIES_NOT_FOUND)->message,
-                                 "neither the archive nor a node has the image of service a any more"));
+                                 "neither the archive nor any node still has the image of service a any more"));
 }
 END_TEST
 

@@ -97,7 +97,7 @@ START_TEST(a_source_is_read_only_when_the_swarm_lacks_it)
     ck_assert_str_eq(changes_of(WEB(",'files':[{'path':'/a','source':'bundle:1'}],'user':'7'")), "update web\n");
     swarmed_plan(1, 1, WEB(",'files':[{'path':'/a','source':'bundle:2'}]"));
     ck_assert_str_eq(swarmed_fails(swarmed->converge, MEMORIES_FAILED)->message,
-                     "can't read the copy of the source of /a");
+                     "can't read the stored copy of the source file for /a");
     ck_assert_str_eq(fake_swarm_log(), "");
 }
 END_TEST
@@ -112,7 +112,7 @@ START_TEST(a_secret_that_is_too_large_changes_no_service)
     json_object *file = json_at(json_get(json_at(json_get(swarmed_spec(), "services"), 0), "secrets"), 0);
     ck_assert(!json_set_string(file, "content", memset(value, 'x', limit)));
     ck_assert_str_eq(swarmed_fails(swarmed->converge, MEMORIES_INVALID)->message,
-                     "/a has 512000 bytes, and Docker takes at most 511999");
+                     "/a has 512000 bytes, but Docker accepts at most 511999");
     ck_assert_str_eq(fake_swarm_log(), "");
     ck_assert(!json_set_string(file, "content", value + 1));
     swarmed_until_done(swarmed->converge, 30);

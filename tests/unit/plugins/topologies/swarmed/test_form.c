@@ -46,13 +46,13 @@ START_TEST(a_swarm_is_formed_step_by_step)
     swarmed_open(3, 2, "");
     for (size_t i = 0; i < fake_swarm.count; i++)
         fake_engine_die(fake_swarm.engines[i].name);
-    expect_step("0 of 5 engines answer; waiting for manager-1: connection refused", "");
+    expect_step("0 of 5 Docker engines respond; waiting for manager-1: connection refused", "");
     for (size_t i = 0; i < fake_swarm.count - 1; i++)
         fake_swarm.engines[i].silence = NULL;
     /* An engine that says nothing could be a member of a swarm. */
-    expect_step("4 of 5 engines answer; waiting for worker-2: connection refused", "");
+    expect_step("4 of 5 Docker engines respond; waiting for worker-2: connection refused", "");
     fake_engine("worker-2")->silence = NULL;
-    expect_step("the swarm begins on manager-1", "init manager-1\n");
+    expect_step("initializing the swarm on manager-1", "init manager-1\n");
     /* Workers all at once, managers one after the other, each with what it will run. */
     expect_step("1 of 5 nodes are in the swarm; waiting for manager-2",
                 "load manager-2, load worker-1, load worker-2\njoin manager-2, join worker-1, join worker-2\n");
@@ -65,20 +65,17 @@ START_TEST(a_swarm_is_formed_step_by_step)
     fake_swarm_pass();
     expect_step("0 of 1 tasks of service memories-db run", "");
     json_object *result = swarmed_call(swarmed->converge);
-    ck_assert_str_eq(json_object_to_json_string_ext(result, JSON_C_TO_STRING_PLAIN | JSON_C_TO_STRING_NOSLASHESCAPE),
-                     "{\"done\":true,\"result\":{\"manager_nodes\":[\"manager-1\",\"manager-2\",\"manager-3\"],"
-                     "\"worker_nodes\":[\"worker-1\",\"worker-2\"],"
-                     "\"endpoints\":[\"https://10.0.0.1:2376\",\"https://10.0.0.2:2376\",\"https://10.0.0.3:2376\"],"
-                     "\"services\":["
-                     "{\"name\":\"memories-api\",\"replicas\":3,\"running\":3,\"status\":\"running\",\"message\":null,"
-                     "\"addresses\":[\"10.0.0.1:8000\",\"10.0.0.2:8000\",\"10.0.0.4:8000\"]},"
-                     "{\"name\":\"memories-db\",\"replicas\":1,\"running\":1,\"status\":\"running\",\"message\":null,"
-                     "\"addresses\":[]},"
-                     "{\"name\":\"memories-worker\",\"replicas\":2,\"running\":2,\"status\":\"running\","
-                     "\"message\":null,\"addresses\":[]}]},"
-                     "\"ports_to_check\":[{\"port\":8000,\"hosts\":[\"10.0.0.1\",\"10.0.0.2\",\"10.0.0.4\"],"
-                     "\"hint\":\"see that service memories-api listens at 0.0.0.0:8000, that net.ipv4.ip_forward is 1 "
-                     "on the node, and that no firewall is in the way\"}]}");
+    ck_assert_str_eq(
+        json_object_to_json_string_ext(result, JSON_C_TO_STRING_PLAIN | JSON_C_TO_STRING_NOSLASHESCAPE),
+        "{\"done\":true,\"result\":{\"manager_nodes\":[\"manager-1\",\"manager-2\",\"manager-3\"],\"worker_nodes\":["
+        "\"worker-1\",\"worker-2\"],\"endpoints\":[\"https://10.0.0.1:2376\",\"https://10.0.0.2:2376\",\"https://"
+        "10.0.0.3:2376\"],\"services\":[{\"name\":\"memories-api\",\"replicas\":3,\"running\":3,\"status\":\"running\","
+        "\"message\":null,\"addresses\":[\"10.0.0.1:8000\",\"10.0.0.2:8000\",\"10.0.0.4:8000\"]},{\"name\":\"memories-"
+        "db\",\"replicas\":1,\"running\":1,\"status\":\"running\",\"message\":null,\"addresses\":[]},{\"name\":"
+        "\"memories-worker\",\"replicas\":2,\"running\":2,\"status\":\"running\",\"message\":null,\"addresses\":[]}]},"
+        "\"ports_to_check\":[{\"port\":8000,\"hosts\":[\"10.0.0.1\",\"10.0.0.2\",\"10.0.0.4\"],\"hint\":\"check that "
+        "service memories-api listens at 0.0.0.0:8000, that net.ipv4.ip_forward is 1 on the node, and that no firewall "
+        "blocks the port\"}]}");
     expect_log("");
 }
 END_TEST
@@ -108,10 +105,10 @@ START_TEST(a_swarm_that_can_not_begin_is_an_error)
 {
     swarmed_open(1, 1, NO_SERVICES);
     fake_swarm_refuse("init manager-1", 500, "context deadline exceeded");
-    expect_step("beginning the swarm on manager-1: HTTP status 500: context deadline exceeded", "init manager-1\n");
+    expect_step("initializing the swarm on manager-1: HTTP status 500: context deadline exceeded", "init manager-1\n");
     fake_swarm_refuse("init manager-1", 400, "invalid listen address");
     expect_error(MEMORIES_FAILED, "manager-1",
-                 "manager-1 can't begin the swarm: HTTP status 400: invalid listen address", NULL);
+                 "manager-1 can't initialize the swarm: HTTP status 400: invalid listen address", NULL);
 }
 END_TEST
 
@@ -119,7 +116,7 @@ START_TEST(a_manager_under_way_holds_up_managers_only)
 {
     swarmed_open(3, 2, NO_SERVICES);
     fake_swarm.joins_take = 2;
-    expect_step("the swarm begins on manager-1", "init manager-1\n");
+    expect_step("initializing the swarm on manager-1", "init manager-1\n");
     expect_step("1 of 5 nodes are in the swarm; waiting for manager-2",
                 "join manager-2, join worker-1, join worker-2\n");
     fake_swarm.joins_take = 1;
@@ -133,7 +130,7 @@ END_TEST
 START_TEST(a_pending_manager_is_waited_for)
 {
     swarmed_open(3, 1, NO_SERVICES);
-    expect_step("the swarm begins on manager-1", "init manager-1\n");
+    expect_step("initializing the swarm on manager-1", "init manager-1\n");
     fake_swarm.joins_take = 9;
     expect_step("1 of 4 nodes are in the swarm; waiting for manager-2", "join manager-2, join worker-1\n");
     expect_step("1 of 4 nodes are in the swarm; waiting for manager-2", "");
@@ -234,7 +231,7 @@ END_TEST
 START_TEST(a_refused_join_is_tried_again)
 {
     swarmed_open(1, 2, NO_SERVICES);
-    expect_step("the swarm begins on manager-1", "init manager-1\n");
+    expect_step("initializing the swarm on manager-1", "init manager-1\n");
     fake_swarm_refuse("join worker-1", 500, "Timeout was reached before node joined");
     expect_step(
         "1 of 3 nodes are in the swarm; waiting for worker-1: HTTP status 500: Timeout was reached before node joined",
@@ -260,8 +257,8 @@ START_TEST(a_node_that_does_not_get_in_is_an_error_in_the_end)
     expect_wait(wait);
     swarmed_waiting_ms = 180000;
     expect_error(MEMORIES_FAILED, "worker-2",
-                 "worker-2 does not get into the swarm: HTTP status 503: Timeout was reached before node joined",
-                 "let the nodes reach each other at 2377/tcp and at 7946/tcp and udp, then: memories resume "
+                 "worker-2 can't join the swarm: HTTP status 503: Timeout was reached before node joined",
+                 "allow the nodes to reach each other at 2377/tcp and at 7946/tcp and udp, then run: memories resume "
                  "swarmed-local-20260225-123456");
     swarmed_reason = "start";
     expect_wait(wait);
@@ -272,12 +269,10 @@ END_TEST
 START_TEST(tokens_that_are_not_told_are_waited_for)
 {
     swarmed_open(1, 1, NO_SERVICES);
-    expect_step("the swarm begins on manager-1", "init manager-1\n");
+    expect_step("initializing the swarm on manager-1", "init manager-1\n");
     fake_swarm.electing = 1;
-    expect_step(
-        "asking manager-1 for the way into the swarm: HTTP status 500: rpc error: code = Unknown desc = The swarm "
-        "does not have a leader.",
-        "");
+    expect_step("asking manager-1: HTTP status 500: rpc error: code = Unknown desc = The swarm does not have a leader.",
+                "");
     swarmed_until_done(swarmed->converge, 3);
 }
 END_TEST
@@ -288,7 +283,7 @@ START_TEST(a_locked_swarm_is_an_error)
     fake_engine("manager-2")->state = "locked";
     expect_error(MEMORIES_CONFLICT, "manager-2",
                  "the swarm of manager-2 is locked with a key that memories does not have",
-                 "unlock it with `docker swarm unlock` on that node");
+                 "unlock the swarm with `docker swarm unlock` on that node");
 }
 END_TEST
 
@@ -297,8 +292,8 @@ START_TEST(an_engine_that_is_too_old_is_an_error)
     swarmed_open(1, 1, NO_SERVICES);
     fake_engine("worker-1")->api = _i ? NULL : "1.40";
     expect_error(MEMORIES_UNSUPPORTED, "worker-1",
-                 _i ? "worker-1: its engine speaks API of no version, and 1.41 is needed"
-                    : "worker-1: its engine speaks API 1.40, and 1.41 is needed",
+                 _i ? "worker-1: its Docker engine has the API version of no version, and 1.41 is needed"
+                    : "worker-1: its Docker engine has the API version 1.40, and 1.41 is needed",
                  "install docker.io 20.10 or newer on that node");
     expect_log("");
 }
@@ -323,7 +318,9 @@ START_TEST(something_else_that_answers_is_waited_for)
 {
     swarmed_open(1, 1, NO_SERVICES);
     fake_engine("worker-1")->body = _i ? "{\"ID\":1}" : "<html>";
-    expect_step("1 of 2 engines answer; waiting for worker-1: it answers, but not as a Docker Engine does", "");
+    expect_step("1 of 2 Docker engines respond; waiting for worker-1: the node responds, but not with a valid Docker "
+                "Engine response",
+                "");
 }
 END_TEST
 
@@ -331,10 +328,10 @@ START_TEST(nodes_that_do_not_run_are_not_asked)
 {
     static const char *const states[] = { "stopped", "pending", "broken", "absent" };
     static const char *const messages[] = {
-        "1 of 2 engines answer; waiting for worker-1: the node is stopped",
-        "1 of 2 engines answer; waiting for worker-1: the node is pending",
-        "1 of 2 engines answer; waiting for worker-1: the node is broken",
-        "1 of 2 engines answer; waiting for worker-1: the node is not there",
+        "1 of 2 Docker engines respond; waiting for worker-1: the node is stopped",
+        "1 of 2 Docker engines respond; waiting for worker-1: the node is pending",
+        "1 of 2 Docker engines respond; waiting for worker-1: the node is broken",
+        "1 of 2 Docker engines respond; waiting for worker-1: the node is not there",
     };
     swarmed_open(1, 1, NO_SERVICES);
     swarmed_set_state("worker-1", states[_i]);
@@ -376,7 +373,7 @@ START_TEST(entries_of_lost_nodes_are_waited_for_until_they_are_missed)
     expect_step("4 of 5 nodes are in the swarm; waiting for worker-1", "join worker-1\n");
     fake_swarm_pass();
     ck_assert(!json_set_string(json_get_object(former, "Status"), "State", "unknown"));
-    expect_step("waiting for the managers to miss the former worker-1", "");
+    expect_step("waiting for the managers to notice that the previous worker-1", "");
     ck_assert(!json_set_string(json_get_object(former, "Status"), "State", "down"));
     ck_assert_int_le(swarmed_until_done(swarmed->converge, 8), 5);
     ck_assert_uint_eq(fake_listed_count("worker-1"), 1);
@@ -389,7 +386,7 @@ START_TEST(strangers_that_run_are_left_alone)
     fake_engine("worker-2")->state = "active";
     expect_wait("waiting for a manager of the swarm");
     fake_engine("worker-2")->state = "inactive";
-    expect_step("the swarm begins on manager-1", "init manager-1\n");
+    expect_step("initializing the swarm on manager-1", "init manager-1\n");
     fake_swarm_add("worker-2", false);
     fake_engine("worker-2")->is_stranger = true;
     swarmed_until_done(swarmed->converge, 5);
@@ -475,7 +472,8 @@ START_TEST(a_manager_that_hangs_is_an_error_in_the_end)
     expect_wait("3 of 4 nodes are ready; waiting for manager-2");
     swarmed_waiting_ms = 120000;
     expect_error(MEMORIES_FAILED, "manager-2",
-                 "manager-2 does not find back into the swarm, although its engine runs: the managers count it as down",
+                 "manager-2 can't rejoin the swarm: its Docker engine is running, but the managers report the node "
+                 "as down",
                  "replace it with: memories heal swarmed-local-20260225-123456 --node manager-2");
     expect_log("");
 }
@@ -493,13 +491,14 @@ START_TEST(a_worker_that_is_counted_as_down_for_a_minute_joins_anew)
     swarmed_waiting_ms = 60000;
     if (_i) {
         fake_swarm_refuse("leave worker-2", 500, "context deadline exceeded");
-        expect_wait("worker-2 leaves, to join again: HTTP status 500: context deadline exceeded");
+        expect_wait("worker-2 is leaving the swarm in order to rejoin: HTTP status 500: context deadline exceeded");
         expect_log("leave worker-2\n");
         swarmed_waiting_ms = 0;
         expect_wait("2 of 3 nodes are ready; waiting for worker-2");
         swarmed_waiting_ms = 60000;
     }
-    expect_wait("worker-2 joins again: its engine runs, and the managers go on to count it as down");
+    expect_wait("worker-2 is rejoining the swarm: its Docker engine is running, but the managers still report the "
+                "node as down");
     expect_log("leave worker-2\n");
     swarmed_waiting_ms = 0;
     ck_assert_int_le(swarmed_until_done(swarmed->converge, 5), 3);
@@ -514,23 +513,23 @@ START_TEST(an_engine_that_stays_silent_is_an_error_in_the_end)
     swarmed_open_formed(3, 2, NO_SERVICES);
     swarmed_reason = "heal";
     fake_engine("worker-2")->silence = "connection reset";
-    expect_wait("4 of 5 engines answer; waiting for worker-2: connection reset");
+    expect_wait("4 of 5 Docker engines respond; waiting for worker-2: connection reset");
     fake_engine("worker-2")->silence = "connection refused";
     swarmed_waiting_ms = 119999;
-    expect_wait("4 of 5 engines answer; waiting for worker-2: connection reset");
+    expect_wait("4 of 5 Docker engines respond; waiting for worker-2: connection reset");
     swarmed_waiting_ms = 120000;
     expect_error(
         MEMORIES_FAILED, "worker-2",
-        "the engine of worker-2 does not answer, although the node runs: connection refused",
+        "the engine of worker-2 does not respond, although the node is running: connection refused",
         "replace it with: memories heal swarmed-local-20260225-123456 --node worker-2; its last words: memories logs "
         "swarmed-local-20260225-123456");
     /* After a start all engines have to come up first. */
     swarmed_reason = "start";
-    expect_wait("4 of 5 engines answer; waiting for worker-2: connection reset");
+    expect_wait("4 of 5 Docker engines respond; waiting for worker-2: connection reset");
     /* Then another one is waited for. */
     swarmed_reason = "heal";
     fake_engine("manager-2")->silence = "connection refused";
-    expect_wait("3 of 5 engines answer; waiting for manager-2: connection refused");
+    expect_wait("3 of 5 Docker engines respond; waiting for manager-2: connection refused");
     expect_log("");
 }
 END_TEST
@@ -541,9 +540,9 @@ START_TEST(a_new_engine_may_take_its_time)
     swarmed_reason = "scale";
     fake_engine("worker-2")->silence = "connection refused";
     json_object_array_del_idx(fake_swarm.nodes, 2, 1);
-    expect_wait("2 of 3 engines answer; waiting for worker-2: connection refused");
+    expect_wait("2 of 3 Docker engines respond; waiting for worker-2: connection refused");
     swarmed_waiting_ms = 500000;
-    expect_wait("2 of 3 engines answer; waiting for worker-2: connection refused");
+    expect_wait("2 of 3 Docker engines respond; waiting for worker-2: connection refused");
 }
 END_TEST
 
@@ -552,11 +551,11 @@ START_TEST(an_only_manager_that_stays_silent_is_to_be_started_again)
 {
     swarmed_open_formed(1, 1, NO_SERVICES);
     fake_engine("manager-1")->silence = "connection refused";
-    expect_wait("1 of 2 engines answer; waiting for manager-1: connection refused");
+    expect_wait("1 of 2 Docker engines respond; waiting for manager-1: connection refused");
     swarmed_waiting_ms = 120000;
     expect_error(MEMORIES_FAILED, "manager-1",
-                 "the engine of manager-1 does not answer, although the node runs: connection refused",
-                 "end it and start it again: memories stop swarmed-local-20260225-123456, then memories start "
+                 "the engine of manager-1 does not respond, although the node is running: connection refused",
+                 "restart the deployment: memories stop swarmed-local-20260225-123456, then memories start "
                  "swarmed-local-20260225-123456; its last words: memories logs swarmed-local-20260225-123456");
 }
 END_TEST
@@ -632,10 +631,10 @@ static const struct {
     const char *why;
 } damaged[] = {
     { NULL, "No such file or directory" },
-    { "", "it is not an archive of an image" },
-    { "this is text", "it is not an archive of an image" },
-    { TAR_HEADER("-0000001000"), "it is not an archive of an image" }, /* read on from there, it would never end */
-    { TAR_HEADER("777777777777"), "it is not an archive of an image" },
+    { "", "the file is not an image archive" },
+    { "this is text", "the file is not an image archive" },
+    { TAR_HEADER("-0000001000"), "the file is not an image archive" }, /* read on from there, it would never end */
+    { TAR_HEADER("777777777777"), "the file is not an image archive" },
 };
 
 /* Updates the only service to an image, and returns which images were removed. */
@@ -702,9 +701,10 @@ START_TEST(an_archive_that_can_not_be_used_is_an_error)
     }
     snprintf(config, sizeof config, "'services':[{'name':'a','image':'agent:1','image_archive':'%s'}]", path);
     swarmed_open(1, 1, config);
-    expect_step("the swarm begins on manager-1", "init manager-1\n");
-    snprintf(message, sizeof message, "the archive of service a's image can't be used: %s", damaged[_i].why);
-    expect_error(MEMORIES_NOT_FOUND, path, message, "make it with `docker save`, and give its absolute path");
+    expect_step("initializing the swarm on manager-1", "init manager-1\n");
+    snprintf(message, sizeof message, "the image archive of service a can't be used: %s", damaged[_i].why);
+    expect_error(MEMORIES_NOT_FOUND, path, message,
+                 "create the archive with `docker save`, and give its absolute path");
     expect_log("");
 }
 END_TEST
@@ -714,9 +714,9 @@ START_TEST(the_builtin_image_says_how_it_is_made)
     const char *path = swarmed_archive("memories-server", 'a');
     ck_assert_int_eq(remove(path), 0);
     swarmed_open(1, 1, "");
-    expect_step("the swarm begins on manager-1", "init manager-1\n");
+    expect_step("initializing the swarm on manager-1", "init manager-1\n");
     expect_error(MEMORIES_NOT_FOUND, path,
-                 "the archive of service memories-api's image can't be used: No such file or directory",
+                 "the image archive of service memories-api can't be used: No such file or directory",
                  "install it (apt-get install memories-server), or name another image");
 }
 END_TEST
@@ -725,12 +725,13 @@ END_TEST
 START_TEST(an_image_that_can_not_be_loaded_is_an_error)
 {
     swarmed_open(1, 1, "");
-    expect_step("the swarm begins on manager-1", "init manager-1\n");
+    expect_step("initializing the swarm on manager-1", "init manager-1\n");
     fake_swarm_refuse("load worker-1", _i ? 500 : 200, _i ? "no space left on device" : "\",\"errorDetail\":\"no space left");
-    expect_error(MEMORIES_FAILED, "worker-1",
-                 _i ? "worker-1 can't load the image memories-server: HTTP status 500: no space left on device"
-                    : "worker-1 can't load the image memories-server: {\"message\":\"\",\"errorDetail\":\"no space left\"}",
-                 "look for a full disk on that node");
+    expect_error(
+        MEMORIES_FAILED, "worker-1",
+        _i ? "worker-1 can't load the image memories-server: HTTP status 500: no space left on device"
+           : "worker-1 can't load the image memories-server: {\"message\":\"\",\"errorDetail\":\"no space left\"}",
+        "check whether the disk of that node is full");
     expect_log("load worker-1\n");
 }
 END_TEST
@@ -872,10 +873,10 @@ START_TEST(the_reason_why_an_update_has_stopped_is_waited_for)
     ck_assert(!json_set_string(json_set_new_object(fake_service("web"), "UpdateStatus"), "State", "paused"));
     swarmed_elapsed_ms = 5000;
     fake_host_set_now(STARTED_MS + 100);
-    expect_wait("a task of service web has ended");
+    expect_wait("a task of service web has exited");
     ck_assert(!json_set_string(json_get_object(json_at(fake_swarm.tasks, 0), "Status"), "State", "complete"));
     ck_assert_str_eq(swarmed_fails(swarmed->converge, MEMORIES_FAILED)->message,
-                     "the update of service web has stopped at its first failure: its program ends (exit 0)");
+                     "the update of service web stopped at its first failure: its program exits (exit 0)");
 }
 END_TEST
 
@@ -892,7 +893,7 @@ START_TEST(a_new_task_that_no_node_takes_fails_the_update)
     expect_wait("service web is being updated: 2 of 2 tasks run");
     fake_host_set_now(STARTED_MS + 30001);
     ck_assert_str_eq(swarmed_fails(swarmed->converge, MEMORIES_FAILED)->message,
-                     "no node takes the new task of service web: no suitable node");
+                     "no node can run the new task of service web: no suitable node");
 }
 END_TEST
 
@@ -901,7 +902,7 @@ START_TEST(the_period_of_heartbeats_follows_the_configuration)
     swarmed_open_formed(1, 1, NO_SERVICES);
     json_object *dispatcher = json_set_new_object(json_get_object(fake_swarm.cluster, "Spec"), "Dispatcher");
     ck_assert(!json_set_int(dispatcher, "HeartbeatPeriod", 7000000000));
-    expect_step("changing the period of heartbeats", "update swarm\n");
+    expect_step("changing the heartbeat period", "update swarm\n");
     dispatcher = json_get_object(json_get_object(fake_swarm.cluster, "Spec"), "Dispatcher");
     ck_assert_int_eq(json_get_int(dispatcher, "HeartbeatPeriod", 0), 2000000000);
     swarmed_until_done(swarmed->converge, 1);
@@ -931,7 +932,7 @@ START_TEST(somebody_elses_service_is_not_touched)
     swarmed_plan(1, 1, ONE_SERVICE);
     expect_error(MEMORIES_CONFLICT, "web",
                  "the swarm has a service web that does not belong to swarmed-local-20260225-123456",
-                 "remove that service, or give this one another name");
+                 "remove the existing service, or give the configured service another name");
     expect_log("");
 }
 END_TEST
@@ -943,7 +944,7 @@ START_TEST(a_service_that_docker_refuses_is_an_error)
     fake_swarm_refuse("create web", 500, "context deadline exceeded");
     expect_step("service web: HTTP status 500: context deadline exceeded", "network memories\ncreate web\n");
     fake_swarm_refuse("create web", 400, "invalid reference format");
-    expect_error(MEMORIES_INVALID, "web", "Docker does not take service web: HTTP status 400: invalid reference format",
+    expect_error(MEMORIES_INVALID, "web", "Docker rejects service web: HTTP status 400: invalid reference format",
                  "correct the service's configuration");
     swarmed_until_done(swarmed->converge, 5);
 }
@@ -954,7 +955,7 @@ START_TEST(a_network_that_can_not_be_made_is_tried_again)
     swarmed_open_formed(1, 1, NO_SERVICES);
     swarmed_plan(1, 1, ONE_SERVICE);
     fake_swarm_refuse("network memories", 500, "no leader");
-    expect_step("making the services' network: HTTP status 500: no leader", "network memories\n");
+    expect_step("creating the services' network: HTTP status 500: no leader", "network memories\n");
     fake_swarm_refuse("network memories", 409, "network with name memories already exists");
     expect_step("1 service is made", "network memories\ncreate web\n");
 }
@@ -1010,7 +1011,7 @@ END_TEST
 /* Somebody's own container may be in it for good. */
 START_TEST(a_former_network_that_is_in_use_is_left_in_the_end)
 {
-    static const char used[] = "the services' former network is still in use";
+    static const char used[] = "the services' previous network is still in use";
     swarmed_open_formed(1, 1, ONE_SERVICE);
     swarmed_plan(1, 1, ENCRYPTED);
     expect_step("1 service is made", "network memories-encrypted\nupdate web\n");
@@ -1048,9 +1049,8 @@ START_TEST(an_update_that_fails_is_an_error)
     expect_step("0 of 2 tasks of service web run", "");
     expect_error(
         MEMORIES_FAILED, "web",
-        "the update of service web has stopped at its first failure: starting container failed: exec: \"/web\": "
-        "not found",
-        "look at its image, command and variables");
+        "the update of service web stopped at its first failure: starting container failed: exec: \"/web\": not found",
+        "check the service's image, command and variables");
     expect_log("");
     /* What made it fail may be gone by then. Other commands do not risk one more task. */
     static const char wait[] = "0 of 2 tasks of service web run: starting container failed: exec: \"/web\": not found";
@@ -1116,8 +1116,8 @@ START_TEST(a_restart_that_fails_is_an_error)
     expect_step("0 of 2 tasks of service web run", "");
     const struct memories_error_detail *error = swarmed_fails(swarmed->converge, MEMORIES_FAILED);
     ck_assert_str_eq(error->message,
-                     "the restart of service web has stopped at its first failure: task: non-zero exit (1)");
-    ck_assert_ptr_nonnull(strstr(error->hint, "go on with: memories resume "));
+                     "the restart of service web stopped at its first failure: task: non-zero exit (1)");
+    ck_assert_ptr_nonnull(strstr(error->hint, "continue with: memories resume "));
     expect_log("");
 }
 END_TEST
@@ -1134,7 +1134,7 @@ START_TEST(a_service_that_always_fails_is_an_error_after_a_while)
     expect_step("0 of 2 tasks of service web run: task: non-zero exit (1)", "");
     swarmed_elapsed_ms = 30001;
     expect_error(MEMORIES_FAILED, "web", "0 of 2 tasks of service web run: task: non-zero exit (1)",
-                 "look at its image, command and placement");
+                 "check the service's image, command and placement");
 }
 END_TEST
 
@@ -1185,7 +1185,7 @@ START_TEST(nodes_that_come_back_bring_failed_tasks)
     expect_step("0 of 2 tasks of service web run: task: non-zero exit (255)", "");
     swarmed_elapsed_ms = 120001;
     expect_error(MEMORIES_FAILED, "web", "0 of 2 tasks of service web run: task: non-zero exit (255)",
-                 "look at its image, command and placement");
+                 "check the service's image, command and placement");
 }
 END_TEST
 
@@ -1204,7 +1204,7 @@ START_TEST(an_engine_that_was_restarted_may_miss_containers)
     swarmed_elapsed_ms = 120000;
     expect_step(message, "");
     swarmed_elapsed_ms = 120001;
-    expect_error(MEMORIES_FAILED, "web", message, "look at its image, command and placement");
+    expect_error(MEMORIES_FAILED, "web", message, "check the service's image, command and placement");
 }
 END_TEST
 
@@ -1224,7 +1224,7 @@ START_TEST(a_node_that_is_not_available_is_waited_for)
     expect_step(message, "");
     swarmed_elapsed_ms = 120001;
     expect_error(MEMORIES_FAILED, "web", message,
-                 "a node that it may need is down, overloaded or drained; see: memories status "
+                 "a node that the service may need is down, overloaded or drained; see: memories status "
                  "swarmed-local-20260225-123456");
 }
 END_TEST
@@ -1249,7 +1249,7 @@ START_TEST(what_failed_before_an_update_does_not_fail_it)
     expect_step("0 of 2 tasks of service web run", "");
     fake_host_set_now(STARTED_MS + 30001);
     expect_error(MEMORIES_FAILED, "web", "0 of 2 tasks of service web run: No such container: web.1",
-                 "look at its image, command and placement");
+                 "check the service's image, command and placement");
 }
 END_TEST
 
@@ -1269,7 +1269,7 @@ START_TEST(the_time_that_nodes_took_to_come_is_not_the_services)
     expect_step("0 of 2 tasks of service web run: task: non-zero exit (255)", "");
     fake_host_set_now(1772022926124);
     expect_error(MEMORIES_FAILED, "web", "0 of 2 tasks of service web run: task: non-zero exit (255)",
-                 "look at its image, command and placement");
+                 "check the service's image, command and placement");
 }
 END_TEST
 
@@ -1296,7 +1296,7 @@ START_TEST(a_service_without_room_is_an_error_in_the_end)
     expect_step("2 of 3 tasks of service web run: " NO_ROOM, "");
     swarmed_elapsed_ms = 120001;
     expect_error(MEMORIES_FAILED, "web", "2 of 3 tasks of service web run: " NO_ROOM,
-                 "look at its image, command and placement");
+                 "check the service's image, command and placement");
 }
 END_TEST
 
@@ -1424,13 +1424,14 @@ START_TEST(the_swarm_s_own_authority_is_replaced_once_with_the_deployment_s)
 {
     swarmed_open_formed(1, 1, "'services':[]");
     swarmed_set_request("{'new_authority':'first'}");
-    ck_assert_str_eq(swarmed_waits(swarmed->converge), "replacing the swarm's own certificate authority");
+    ck_assert_str_eq(swarmed_waits(swarmed->converge), "replacing the swarm's internal certificate authority");
     ck_assert_str_eq(swarmed_waits(swarmed->converge),
-                     "waiting until all nodes have certificates of the swarm's new authority");
+                     "waiting until all nodes have certificates from the swarm's new certificate authority");
     fake_swarm_pass();
     json_object *worker = json_get_object(fake_listed("worker-1"), "Description");
     ck_assert(!json_set_string(json_set_new_object(worker, "TLSInfo"), "TrustRoot", "the old one"));
-    ck_assert_str_eq(swarmed_waits(swarmed->converge), "waiting until worker-1 trusts the swarm's new authority only");
+    ck_assert_str_eq(swarmed_waits(swarmed->converge),
+                     "waiting until worker-1 trusts only the swarm's new certificate authority");
     json_object_object_del(worker, "TLSInfo");
     swarmed_until_done(swarmed->converge, 1);
     expect_log("new authority\n");

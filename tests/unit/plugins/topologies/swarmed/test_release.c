@@ -76,11 +76,11 @@ START_TEST(others_take_over_before_a_node_is_emptied)
     swarmed_open_formed(1, 3, WEB(4));
     swarmed_plan(1, 1, WEB(4));
     swarmed_set_request("{'leaving':['worker-2','worker-3']}");
-    expect_step("other nodes take over web: 2 of 4 tasks",
+    expect_step("moving service web: 2 of 4 tasks",
                 "update web\nchange worker-2 pause marked, change worker-3 pause marked\n");
-    expect_step("other nodes take over web: 2 of 4 tasks", ""); /* the new ones are being prepared */
+    expect_step("moving service web: 2 of 4 tasks", ""); /* the new ones are being prepared */
     ck_assert_uint_eq(fake_running("web"), 6);
-    expect_step("0 of 2 nodes are empty and gone", "change worker-2 drain, change worker-3 drain\n");
+    expect_step("0 of 2 nodes are drained and gone", "change worker-2 drain, change worker-3 drain\n");
     ck_assert_uint_eq(fake_running("web"), 4);
     fake_swarm_pass();
     /* Emptied, they leave all at once, and what was raised for them goes down again. */
@@ -97,7 +97,7 @@ START_TEST(new_tasks_get_time_to_listen_unless_they_keep_ending)
     static const int64_t started_ms = 1772022896000;
     swarmed_open_formed(1, 1, WEB(2));
     swarmed_set_request("{'leaving':['worker-1']}");
-    expect_step("other nodes take over web: 1 of 2 tasks", "update web\nchange worker-1 pause marked\n");
+    expect_step("moving service web: 1 of 2 tasks", "update web\nchange worker-1 pause marked\n");
     fake_swarm_pass();
     json_object *newest = json_at(fake_swarm.tasks, json_count(fake_swarm.tasks) - 1);
     ck_assert(!json_set_string(json_get(newest, "Status"), "Timestamp", "2026-02-25T12:34:56Z"));
@@ -111,7 +111,7 @@ START_TEST(new_tasks_get_time_to_listen_unless_they_keep_ending)
     } else {
         fake_host_set_now(started_ms + 2000);
     }
-    expect_step("0 of 1 nodes are empty and gone", "change worker-1 drain\n");
+    expect_step("0 of 1 nodes are drained and gone", "change worker-1 drain\n");
 }
 END_TEST
 
@@ -203,7 +203,7 @@ START_TEST(one_slow_node_does_not_hold_up_the_others)
         fake_swarm_pass();
     }
     ck_assert(!json_get_bool(result, "done", true));
-    ck_assert_str_eq(json_get_string(result, "message"), "worker-2 ends its tasks");
+    ck_assert_str_eq(json_get_string(result, "message"), "worker-2");
     ck_assert_str_eq(released(result), "worker-3");
     fake_engine("worker-2")->is_slow = false;
     release_all("web", 3);
@@ -271,7 +271,7 @@ START_TEST(a_node_that_does_not_get_empty_goes_in_the_end)
         ck_assert(!json_set_int(container_of("web"), "StopGracePeriod", 300000000000));
     fake_swarm_log();
     swarmed_waiting_ms = _i ? 59999 : 359999;
-    expect_step("worker-2 ends its tasks", "");
+    expect_step("worker-2", "");
     swarmed_waiting_ms++;
     expect_done("worker-2", _i ? "new tokens\nforget worker-2\n" : "new tokens\nleave worker-2\nforget worker-2\n");
     ck_assert(!_i || fake_running("web") == 3);
@@ -285,8 +285,8 @@ START_TEST(what_is_refused_is_tried_again)
     swarmed_set_request("{'leaving':['worker-2']}");
     fake_swarm_refuse("change worker-2 pause marked", 500, "update out of sequence");
     expect_step("changing worker-2: HTTP status 500: update out of sequence", "change worker-2 pause marked\n");
-    expect_step("0 of 1 nodes are empty and gone", "change worker-2 pause marked\n");
-    expect_step("0 of 1 nodes are empty and gone", "change worker-2 drain\n");
+    expect_step("0 of 1 nodes are drained and gone", "change worker-2 pause marked\n");
+    expect_step("0 of 1 nodes are drained and gone", "change worker-2 drain\n");
     fake_swarm_refuse("forget worker-2", 500, "context deadline exceeded");
     expect_step("removing worker-2 from the swarm: HTTP status 500: context deadline exceeded",
                 "new tokens\nleave worker-2\nforget worker-2\n");
@@ -329,7 +329,7 @@ START_TEST(a_dead_manager_is_taken_out_first)
     fake_swarm_pass();
     swarmed_plan(2, 1, NO_SERVICES);
     swarmed_set_request("{'leaving':['manager-3']}");
-    expect_step("0 of 1 nodes are empty and gone", "change manager-3 worker pause marked\n");
+    expect_step("0 of 1 nodes are drained and gone", "change manager-3 worker pause marked\n");
     expect_done("manager-3", "new tokens\nforget manager-3\n");
 }
 END_TEST
@@ -377,11 +377,11 @@ START_TEST(a_manager_that_was_demoted_still_holds_up_the_next)
     swarmed_plan(3, 1, NO_SERVICES);
     swarmed_set_request("{'leaving':['manager-4','manager-5']}");
     fake_swarm.demotions_take = 3;
-    expect_step("0 of 2 nodes are empty and gone",
+    expect_step("0 of 2 nodes are drained and gone",
                 "change manager-4 worker pause marked, change manager-5 pause marked\n");
-    expect_step("0 of 2 nodes are empty and gone", "change manager-4 drain, change manager-5 drain\n");
-    expect_step("0 of 2 nodes are empty and gone", "");
-    expect_step("1 of 2 nodes are empty and gone",
+    expect_step("0 of 2 nodes are drained and gone", "change manager-4 drain, change manager-5 drain\n");
+    expect_step("0 of 2 nodes are drained and gone", "");
+    expect_step("1 of 2 nodes are drained and gone",
                 "change manager-5 worker\nnew tokens\nleave manager-4\nforget manager-4\n");
     release_all(NULL, 0);
 }
@@ -438,7 +438,7 @@ START_TEST(an_engine_that_does_not_answer_is_waited_for)
     swarmed_open(1, 2, "");
     fake_engine_die("manager-1");
     swarmed_set_request("{'leaving':['worker-2']}");
-    expect_step("waiting for a manager that stays", "");
+    expect_step("waiting for one of the remaining managers", "");
 }
 END_TEST
 
@@ -471,8 +471,8 @@ START_TEST(managers_that_stay_need_a_majority)
     swarmed_plan(2, 1, NO_SERVICES);
     swarmed_set_request("{'leaving':['manager-3'],'check':true}");
     expect_error(MEMORIES_CONFLICT, "config.swarm.manager_nodes",
-                 "of the 2 managers that would stay only 1 are healthy, which is not a majority",
-                 "bring the managers that are down back first (memories status)");
+                 "of the 2 managers that would remain, only 1 are healthy, which is not a majority",
+                 "first recover the managers that are down (memories status)");
     /* The dead one may go. */
     swarmed_set_request("{'leaving':['manager-2'],'check':true}");
     swarmed_call(swarmed->release);
@@ -492,11 +492,11 @@ START_TEST(reservations_need_room_on_the_nodes_that_stay)
     static const struct {
         const char *config, *message;
     } cases[] = {
-        { RESERVES("'cpus':1.5"), "the nodes that stay have 4 CPUs, and the services reserve 6" },
-        { RESERVES("'memory_mb':2001"), "the nodes that stay have 8000 MB of memory, and the services reserve 8004" },
+        { RESERVES("'cpus':1.5"), "the remaining nodes have 4 CPUs, but the services reserve 6" },
+        { RESERVES("'memory_mb':2001"), "the remaining nodes have 8000 MB of memory, but the services reserve 8004" },
         { RESERVES("'cpus':1,'memory_mb':2000"), NULL },
         { "'services':[{'name':'web','image':'web:1','mode':'global','resources':{'reservations':{'memory_mb':4001}}}]",
-          "the nodes that stay have 8000 MB of memory, and the services reserve 8002" },
+          "the remaining nodes have 8000 MB of memory, but the services reserve 8002" },
     };
     swarmed_open_formed(1, 3, cases[_i].config);
     swarmed_plan(1, 1, cases[_i].config);
@@ -518,8 +518,8 @@ START_TEST(a_volume_does_not_go_unasked)
         "'placement':{'node':'worker-2'}},{'name':'web','image':'web:1','replicas':3}]";
     swarmed_open_formed(1, 3, config);
     swarmed_set_request("{'leaving':['worker-2'],'check':true,'keep_data':true}");
-    expect_error(MEMORIES_CONFLICT, "worker-2", "worker-2 would go, and with it the volume state",
-                 "to keep the data, keep the node; to lose it, add --allow-data-loss");
+    expect_error(MEMORIES_CONFLICT, "worker-2", "worker-2 would be removed, together with the volume state",
+                 "to keep the data, keep the node; to accept the loss of the data, add --allow-data-loss");
     swarmed_set_request("{'leaving':['worker-3'],'check':true,'keep_data':true}");
     swarmed_call(swarmed->release);
     swarmed_set_request("{'leaving':['worker-2'],'check':true,'keep_data':false}");
@@ -580,8 +580,8 @@ START_TEST(the_notes_are_named_while_their_node_is_down)
 }
 END_TEST
 
-#define LOST_HINT                                                                                            \
-    "bring them back with `memories start " ID "`, or, when a majority is lost for ever, `memories heal " ID \
+#define LOST_HINT                                                                                                    \
+    "start the managers with `memories start " ID "`, or, if a majority is permanently lost, run `memories heal " ID \
     " --force-new-cluster MANAGER`"
 
 START_TEST(without_a_majority_nobody_can_let_nodes_go)
@@ -594,8 +594,8 @@ START_TEST(without_a_majority_nobody_can_let_nodes_go)
     swarmed_set_state("manager-3", "lost");
     swarmed_set_request(_i ? "{'leaving':['worker-2'],'check':true}"
                            : "{'leaving':['manager-2','manager-3'],'check':true}");
-    expect_error(MEMORIES_CONFLICT, NULL, "1 of 3 managers answer and 2 are needed: no node can be released",
-                 LOST_HINT);
+    expect_error(MEMORIES_CONFLICT, NULL,
+                 "1 of 3 managers respond and 2 are needed: no node can be removed from the swarm", LOST_HINT);
 }
 END_TEST
 
@@ -631,7 +631,7 @@ static void lose_majority(void)
 START_TEST(one_manager_begins_anew)
 {
     lose_majority();
-    expect_step("the swarm is formed again on manager-1", "init manager-1 anew\n");
+    expect_step("recreating the swarm on manager-1", "init manager-1 anew\n");
     fake_swarm_pass();
     expect_done("manager-2 manager-3", "new tokens\nforget manager-2, forget manager-3\n");
     for (int step = 0; step < 3; step++)
@@ -645,7 +645,7 @@ START_TEST(one_manager_begins_anew_though_it_leads_still)
 {
     lose_majority();
     fake_swarm.leads_still = true;
-    expect_step("the swarm is formed again on manager-1", "init manager-1 anew\n");
+    expect_step("recreating the swarm on manager-1", "init manager-1 anew\n");
     fake_swarm_pass();
     expect_done("manager-2 manager-3", "new tokens\nforget manager-2, forget manager-3\n");
 }
@@ -673,10 +673,11 @@ START_TEST(beginning_anew_is_checked)
     expect_log("");
     swarmed_set_request("{'leaving':['manager-2'],'force_new_cluster':'worker-1'}");
     expect_error(MEMORIES_INVALID, "worker-1",
-                 "only a manager knows enough to form the swarm again, and worker-1 is a worker", "name a manager");
+                 "only a manager has the state needed to recreate the swarm, and worker-1 is a worker",
+                 "name a manager");
     swarmed_set_request("{'leaving':['manager-1'],'force_new_cluster':'manager-2'}");
-    expect_error(MEMORIES_CONFLICT, "manager-2", "manager-2 does not run: it is lost",
-                 "bring it back first: memories start " ID);
+    expect_error(MEMORIES_CONFLICT, "manager-2", "manager-2 is not running: it is lost",
+                 "start the node first: memories start " ID);
 }
 END_TEST
 
@@ -684,11 +685,11 @@ START_TEST(beginning_anew_that_fails_is_an_error)
 {
     lose_majority();
     fake_swarm_refuse("init manager-1 anew", 500, "context deadline exceeded");
-    expect_step("the swarm is formed again on manager-1: HTTP status 500: context deadline exceeded",
+    expect_step("recreating the swarm on manager-1: HTTP status 500: context deadline exceeded",
                 "init manager-1 anew\n");
     fake_swarm_refuse("init manager-1 anew", 400, "no raft state");
     const struct memories_error_detail *error = swarmed_fails(swarmed->release, MEMORIES_FAILED);
-    ck_assert_str_eq(error->message, "manager-1 can't form the swarm again: HTTP status 400: no raft state");
+    ck_assert_str_eq(error->message, "manager-1 can't recreate the swarm: HTTP status 400: no raft state");
     ck_assert_str_eq(error->hint, "name another manager that has not lost its data");
 }
 END_TEST

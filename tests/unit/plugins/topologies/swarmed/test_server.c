@@ -384,7 +384,7 @@ START_TEST(only_a_server_without_notes_goes_unasked)
     fake_server.notes = 2;
     ck_assert_str_eq(refusal(), "the server is removed, and its volume memories-db has 2 notes");
     fake_server = (struct fake_server){ .failure = "0" };
-    ck_assert_str_eq(refusal(), "the server is removed, and its volume memories-db may have notes");
+    ck_assert_str_eq(refusal(), "the server is removed, and its volume memories-db may contain notes");
 }
 END_TEST
 

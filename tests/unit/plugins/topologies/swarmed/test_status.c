@@ -12,10 +12,10 @@
 
 #define WEB "'services':[{'name':'web','image':'web:1','replicas':5,'ports':[{'published':80}]}]"
 #define ID "swarmed-local-20260225-123456"
-#define LOST(answering)                                                                                              \
-    answering " of 3 managers answer and 2 are needed: nothing can be changed, and what runs is not watched; bring " \
-              "them back with `memories start " ID "`, or, when a majority is lost for ever, `memories heal " ID     \
-              " --force-new-cluster MANAGER`"
+#define LOST(answering)                                                                                                \
+    answering " of 3 managers respond and 2 are needed: nothing can be changed, and running tasks are not monitored; " \
+              "start the managers with `memories start " ID                                                            \
+              "`, or, if a majority is permanently lost, run `memories heal " ID " --force-new-cluster MANAGER`"
 
 static void well(void)
 {
@@ -148,31 +148,31 @@ static const struct {
     { "an engine hangs", engine_hangs, "degraded", "4 of 5 nodes are healthy; worker-1: it is down: heartbeat failure",
       "manager-1", "leader manager manager worker worker", "running", 2 },
     { "an engine has left", engine_left, "degraded",
-      "4 of 5 nodes are healthy; worker-1: its engine's swarm is inactive", "manager-1",
+      "4 of 5 nodes are healthy; worker-1: the swarm state of its Docker engine is inactive", "manager-1",
       "leader manager manager worker worker", "running", 2 },
     { "the swarm has another entry", worker_is_unknown, "degraded",
-      "4 of 5 nodes are healthy; worker-1: the swarm does not know it", "manager-1",
+      "4 of 5 nodes are healthy; worker-1: the node is not in the swarm's node list", "manager-1",
       "leader manager manager worker worker", "running", 2 },
     { "a manager has died", manager_dies, "degraded", "4 of 5 nodes are healthy; manager-1: connection refused",
       "manager-2", "unreachable leader manager worker worker", "degraded (4 of 5)", 2 },
     { "managers elect, and say nothing", managers_elect, "degraded",
-      "the managers are electing a leader; what runs goes on running", NULL,
+      "the managers are electing a leader; running tasks are not affected", NULL,
       "unreachable unreachable unreachable worker worker", NULL, 1 },
     { "managers elect, and say so", managers_have_no_leader, "degraded",
-      "the managers are electing a leader; what runs goes on running", NULL, "manager manager manager worker worker",
-      NULL, 2 },
+      "the managers are electing a leader; running tasks are not affected", NULL,
+      "manager manager manager worker worker", NULL, 2 },
     { "the majority is lost", majority_is_lost, "unavailable", LOST("1"), NULL,
       "manager unreachable unreachable worker worker", NULL, 2 },
     { "all managers are stopped", managers_are_stopped, "unavailable", LOST("0"), NULL,
       "stopped stopped stopped worker worker", NULL, 1 },
     { "there is no swarm yet", no_swarm_yet, "unavailable",
-      "no swarm has been formed; form it with `memories resume " ID "`", NULL, "worker worker worker worker worker",
-      NULL, 1 },
+      "the swarm has not been created; create it with `memories resume " ID "`", NULL,
+      "worker worker worker worker worker", NULL, 1 },
     { "a service fails", service_fails, "degraded", "5 of 5 nodes are healthy; service web is degraded (4 of 5)",
       "manager-1", "leader manager manager worker worker", "degraded (4 of 5)", 2 },
     { "a service is gone", service_is_gone, "degraded",
-      "5 of 5 nodes are healthy; service web is degraded (0 of 5): the swarm does not have it; create it with "
-      "`memories resume " ID "`",
+      "5 of 5 nodes are healthy; service web is degraded (0 of 5): the service does not exist in the swarm; create "
+      "it with `memories resume " ID "`",
       "manager-1", "leader manager manager worker worker", "degraded (0 of 5)", 2 },
     { "only the services are not listed", services_are_not_listed, "degraded",
       "5 of 5 nodes are healthy; the services can't be read: HTTP status 503: busy", "manager-1",
@@ -289,8 +289,8 @@ START_TEST(engines_of_different_versions_are_a_warning)
     json_object *status = swarmed_call(swarmed->status);
     ck_assert_str_eq(json_get_string(status, "status"), "running");
     ck_assert_str_eq(json_object_get_string(json_at(json_get_array(status, "warnings"), 0)),
-                     "the engines' versions differ: manager-1 runs Docker 20.10.24, and worker-2 runs 29.1.3; upgrade "
-                     "the package docker.io on the nodes that are behind, and run: memories restart " ID);
+                     "the Docker versions differ: manager-1 runs Docker 20.10.24, and worker-2 runs 29.1.3; upgrade "
+                     "the package docker.io on the outdated nodes, and run: memories restart " ID);
 }
 END_TEST
 
@@ -307,8 +307,8 @@ START_TEST(a_node_with_another_host_name_is_found_and_told)
     json_object *status = swarmed_call(swarmed->status);
     ck_assert_str_eq(json_get_string(status, "status"), "running");
     ck_assert_str_eq(json_string_at(json_get_array(status, "warnings"), 0),
-                     "worker-2 has the host name \"two.internal\", so no service can be bound to it; keep its image "
-                     "from renaming it, and restart the node");
+                     "worker-2 has the host name \"two.internal\", so no service can be bound to the node; prevent "
+                     "its machine image from changing the host name, and restart the node");
     swarmed_until_done(swarmed->converge, 5);
     rename_host("worker-1", "one.internal");
     ck_assert_ptr_nonnull(strstr(swarmed_waits(swarmed->converge), "web waits: worker-1 has the host name \"one."));
@@ -326,7 +326,8 @@ START_TEST(services_tell_where_they_answer)
     json_object *ports = json_get_array(result, "ports_to_check");
     ck_assert_uint_eq(json_count(ports), 2);
     ck_assert_ptr_null(json_get(json_at(ports, 0), "unchecked"));
-    ck_assert_pstr_eq(json_get_string(json_at(ports, 1), "unchecked"), "UDP has no connections");
+    ck_assert_pstr_eq(json_get_string(json_at(ports, 1), "unchecked"),
+                      "a UDP port can't be checked by connecting to it");
     /* Programs can be run in the containers that run. */
     json_object *tasks = json_get_array(json_at(services, 2), "tasks");
     ck_assert_uint_eq(json_count(tasks), 2);
@@ -434,7 +435,7 @@ START_TEST(a_service_tells_that_its_update_has_stopped)
     ck_assert(!json_set_string(json_set_new_object(fake_service("web"), "UpdateStatus"), "State", "paused"));
     json_object *service = json_at(json_get_array(swarmed_call(swarmed->status), "services"), 0);
     ck_assert_str_eq(json_get_string(service, "status"), "degraded (0 of 5)");
-    ck_assert_str_eq(json_get_string(service, "message"), "its update has stopped at its first failure");
+    ck_assert_str_eq(json_get_string(service, "message"), "its update stopped at its first failure");
 }
 END_TEST
 

@@ -100,7 +100,8 @@ START_TEST(a_volume_that_could_be_anywhere_is_refused)
     swarmed_open_formed(1, 2, "'services':[" DB(",'placement':{'role':'worker'}") "]");
     swarmed_set_request("{'release_data':true}");
     const struct memories_error_detail *error = swarmed_fails(swarmed->converge, MEMORIES_CONFLICT);
-    ck_assert_str_eq(error->message, "service db may run on 2 nodes, each of which has volumes of its own for it");
+    ck_assert_str_eq(error->message, "service db may run on 2 nodes, and each node has separate volumes for the "
+                                     "service");
     ck_assert_str_eq(fake_swarm_log(), "");
 }
 END_TEST
@@ -122,7 +123,7 @@ START_TEST(a_backup_warns_of_an_archive_without_the_image_that_runs)
     swarmed_open_formed(1, 2, config);
     ck_assert_uint_eq(json_count(json_get(swarmed_call(swarmed->backup), "warnings")), 0);
     AUTO_FREE char *path = strdup(swarmed_archive("a", 'c'));
-    expect_warning("it has another build now");
+    expect_warning("the archive now contains a different build");
     ck_assert_int_eq(unlink(path), 0);
     expect_warning("No such file or directory");
 }
@@ -227,18 +228,18 @@ static const struct {
     { of_worker_2, 0, "" },
     { of_worker_9, 0, "" }, /* the only one, and there is one place for it */
     { of_two_others, MEMORIES_CONFLICT,
-      "the backup has volume data of 2 nodes, such as worker-8, and the services want it" },
-    { of_all, 0, "1 of 3 copies of volume cache are left out: the services are not on their nodes" },
-    { of_nobody, MEMORIES_CONFLICT, "no service of the configuration has one of the backup's volumes" },
+      "the backup contains volume data from 2 nodes, such as worker-8, but the services need the volume" },
+    { of_all, 0, "1 of 3 copies of volume cache are skipped: the services do not run on the nodes of those copies" },
+    { of_nobody, MEMORIES_CONFLICT, "no configured service uses any of the backup's volumes" },
     { none, 0, "" },
-    { parent, MEMORIES_INVALID, REFUSED "it has a file whose name leads out of its volume" },
-    { absolute, MEMORIES_INVALID, REFUSED "it has a file whose name leads out of its volume" },
-    { stray, MEMORIES_INVALID, REFUSED "it has a file that is in no volume" },
-    { volume_is_a_link, MEMORIES_INVALID, REFUSED "it has a file that is in no volume" },
-    { link_out, MEMORIES_INVALID, REFUSED "it has a link that leads out of its volume" },
-    { device, MEMORIES_INVALID, REFUSED "it has device files in it, which no program's data are" },
-    { twice, MEMORIES_INVALID, REFUSED "it has a volume twice" },
-    { file_beside_volumes, MEMORIES_INVALID, REFUSED "it has a file that is in no volume" },
+    { parent, MEMORIES_INVALID, REFUSED "it contains a file whose path points outside its volume" },
+    { absolute, MEMORIES_INVALID, REFUSED "it contains a file whose path points outside its volume" },
+    { stray, MEMORIES_INVALID, REFUSED "it contains a file that belongs to no volume" },
+    { volume_is_a_link, MEMORIES_INVALID, REFUSED "it contains a file that belongs to no volume" },
+    { link_out, MEMORIES_INVALID, REFUSED "it contains a link that points outside its volume" },
+    { device, MEMORIES_INVALID, REFUSED "it contains device files, which are not application data" },
+    { twice, MEMORIES_INVALID, REFUSED "it contains the same volume twice" },
+    { file_beside_volumes, MEMORIES_INVALID, REFUSED "it contains a file that belongs to no volume" },
 };
 
 START_TEST(each_volume_has_its_place_or_is_refused)
@@ -348,10 +349,11 @@ END_TEST
 static const struct {
     const char *volume, *told;
 } foreign[] = {
-    { VOLUME("theirs", "local", BOUND),
-      "volume data on worker-2 can't be restored: its content is kept by /srv/data, not by the node's engine" },
+    { VOLUME("theirs", "local", BOUND), "volume data on worker-2 can't be restored: its content is stored by "
+                                        "/srv/data, not by the node's Docker engine" },
     { VOLUME("theirs", "shares", "null"),
-      "volume data on worker-2 can't be restored: its content is kept by driver shares, not by the node's engine" },
+      "volume data on worker-2 can't be restored: its content is stored by driver shares, not by the node's Docker "
+      "engine" },
 };
 
 START_TEST(what_the_engine_does_not_keep_is_left_alone)
