@@ -21,7 +21,7 @@ static int note_changes(char *words, json_object *changes)
         if (said && !strstr(said, ": socket ignored"))
             failed = json_add_string(changes, said + strlen(own));
     }
-    return failed || json_count(changes) ? failed : json_add_string(changes, "tar does not say which");
+    return failed || json_count(changes) ? failed : json_add_string(changes, "tar did not report which files");
 }
 
 /* Runs tar. Its first message becomes the cause of the error. */
@@ -36,7 +36,7 @@ static int run(const struct child *tar, int lost_code, json_object *changes, con
     if (changes && result.code == SOME_DIFFER)
         return note_changes(result.words, changes) ? error_no_memory(error) : 0;
     if (lost_code && result.code == lost_code)
-        error_set(error, MEMORIES_FAILED, "the connection to the node broke while its data were read");
+        error_set(error, MEMORIES_FAILED, "the connection to the node was lost while its data was being read");
     else
         error_set(error, MEMORIES_FAILED, "tar can't %s", what);
     error_cause(error, "%s", child_first_line(&result));
@@ -76,7 +76,7 @@ int archive_write(const char *directory, const char *file, const atomic_int *can
 {
     const struct archive_command command = archive_command(file, directory, NULL);
     const struct child tar = { .arguments = command.words, .cancel = cancel, .has_own_environment = true };
-    return run(&tar, 0, NULL, "make an archive of the data", error);
+    return run(&tar, 0, NULL, "create an archive of the data", error);
 }
 
 /* The fields of a member's header, see "ustar Interchange Format" in POSIX's pax. */

@@ -27,9 +27,10 @@ static int read_first_line(struct backup_file *file, memories_error **error)
     if (strncmp(line, BACKUP_MAGIC, strlen(BACKUP_MAGIC)) != 0)
         return backup_refuse(file->name, "is not a backup", error);
     if (sscanf(line + strlen(BACKUP_MAGIC), "%9d", &format) == 1 && format > BACKUP_FORMAT_LATEST)
-        return error_with_hint(error, MEMORIES_UNSUPPORTED, "a newer memories wrote it: use that one",
-                               "%s has format %d; this memories knows formats up to %d", file->name, format,
-                               BACKUP_FORMAT_LATEST);
+        return error_with_hint(error, MEMORIES_UNSUPPORTED,
+                               "a newer version of memories wrote this backup: use that version",
+                               "%s has format %d; this version of memories supports formats up to %d", file->name,
+                               format, BACKUP_FORMAT_LATEST);
     if ((format != BACKUP_FORMAT_PLAIN && format != BACKUP_FORMAT_PLAIN_BUNDLES) ||
         sscanf(line, BACKUP_MAGIC "%c %20" SCNu64 " %64[0-9a-f]", &file->format, &file->data_bytes, file->digest) !=
             3 ||
@@ -69,7 +70,7 @@ static int check_length(const struct backup_file *file, memories_error **error)
         return error_set_errno(error, errno, "can't read %s", file->name);
     if (file->data_bytes == (uint64_t)info.st_size - file->data_at)
         return 0;
-    return backup_refuse(file->name, "is not whole: its length is not what it says", error);
+    return backup_refuse(file->name, "is incomplete: its length differs from the recorded length", error);
 }
 
 /* Up to here the bundles have counted as data. */
@@ -135,7 +136,7 @@ int backup_file_extract(const struct backup_file *file, const char *target, memo
     if (!failed && bundle_hash_end(digest, found))
         failed = error_no_memory(error);
     if (!failed && strcmp(found, file->digest) != 0)
-        failed = backup_refuse(file->name, "is damaged: it does not match its digest", error);
+        failed = backup_refuse(file->name, "is damaged: it does not match its checksum", error);
     if (failed && target)
         unlink(target);
     return failed;

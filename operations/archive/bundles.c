@@ -45,7 +45,7 @@ static int read_part(void *user_data, void *bytes, size_t count, memories_error 
     ssize_t got = count > part->end - part->at ? 0 : read_all_at(part->fd, bytes, count, part->at);
     if (got != (ssize_t)count)
         return got < 0 ? error_set_errno(error, errno, "can't read %s", part->name)
-                       : error_set(error, MEMORIES_INVALID, "%s is damaged: a file of it ends too early", part->name);
+                       : error_set(error, MEMORIES_INVALID, "%s is damaged: a file in it is truncated", part->name);
     part->at += count;
     return part->copy && backup_writer_add(part->copy, bytes, count) ? backup_writer_check(part->copy, error) : 0;
 }
@@ -148,7 +148,7 @@ static int read_object(const struct entry *entry, void *user_data, memories_erro
     int failed = intake_add(reading->intake, entry->bytes, read_part, &reading->part, found, error);
     return failed || !strcmp(found, entry->sha256)
                ? failed
-               : backup_refuse(reading->part.name, "is damaged: a file in it does not match its digest", error);
+               : backup_refuse(reading->part.name, "is damaged: a file in it does not match its checksum", error);
 }
 
 static int read_manifest(struct part *part, int64_t bytes, const char *digest, struct manifest *manifest,

@@ -54,7 +54,7 @@ static inline uint64_t backup_bundle_bytes(json_object *header)
 static inline int backup_refuse(const char *name, const char *what, memories_error **error)
 {
     error_set(error, MEMORIES_INVALID, "%s %s", name, what);
-    error_hint(error, "use a file that `memories backup` has written, as it was");
+    error_hint(error, "use an unmodified file that `memories backup` has written");
     return MEMORIES_INVALID;
 }
 

@@ -54,7 +54,9 @@ static int parse_line(const char *line, struct parameters *parameters, const cha
         print_line(parameters, again);
     if (strcmp(line, again) != 0 || !parameters->cost)
         return backup_refuse(name, "is damaged at its beginning", error);
-    return parameters->cost > COST_MAX ? backup_refuse(name, "asks for more than 1 GiB to make its key", error) : 0;
+    return parameters->cost > COST_MAX
+               ? backup_refuse(name, "requires more than 1 GiB of memory to derive its key", error)
+               : 0;
 }
 
 int sealing_check_line(const char *line, const char *name, memories_error **error)
@@ -80,8 +82,9 @@ static struct sealing *derive(const char *passphrase, struct parameters *paramet
     if (is_made)
         return sealing;
     sealing_free(sealing);
-    error_set(error, MEMORIES_FAILED, "can't make a key of the passphrase");
-    error_cause(error, "that needs OpenSSL's scrypt, and %u MiB of memory", (1u << parameters->cost) / 1024);
+    error_set(error, MEMORIES_FAILED, "can't derive a key from the passphrase");
+    error_cause(error, "key derivation requires OpenSSL's scrypt, and %u MiB of memory",
+                (1u << parameters->cost) / 1024);
     return NULL;
 }
 
@@ -112,7 +115,9 @@ int sealing_open(struct sealing **sealing, const char *line, const char *passphr
         return 0;
     }
     sealing_free(derived);
-    return error_with_hint(error, MEMORIES_DENIED, "give the one that it was encrypted with; nothing else opens it",
+    return error_with_hint(error, MEMORIES_DENIED,
+                           "provide the passphrase that the backup was encrypted with; there is no other "
+                           "way to decrypt it",
                            "the passphrase of %s is wrong", name);
 }
 

@@ -46,7 +46,7 @@ char *backup_private_directory(const char *parent, int *lock, memories_error **e
     sweep(parent);
     AUTO_FREE char *directory = text_format("%s/" COPY_PREFIX "XXXXXX", parent);
     if (!directory || !mkdtemp(directory)) {
-        error_set_errno(error, directory ? errno : ENOMEM, "can't make a directory in %s", parent);
+        error_set_errno(error, directory ? errno : ENOMEM, "can't create a directory in %s", parent);
         return NULL;
     }
     *lock = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
@@ -185,7 +185,8 @@ int backup_source_unseal(memories_backup_file *source, const char *passphrase, b
     if (source->path)
         return 0;
     if (!source->stream)
-        return error_set(error, MEMORIES_CONFLICT, "%s was read already, and that has failed", source->name);
+        return error_set(error, MEMORIES_CONFLICT, "an earlier attempt to read %s failed, and it can't be read again",
+                         source->name);
     int failed = backup_stream_unseal(source->stream, passphrase, error);
     if (failed)
         return failed;
@@ -232,7 +233,7 @@ int backup_source_read(const memories_backup_file *source, struct backup_file *f
 {
     if (source->path)
         return backup_file_open(file, source->path, source->name, error);
-    return error_with_hint(error, MEMORIES_DENIED, "give the passphrase that it was written with",
+    return error_with_hint(error, MEMORIES_DENIED, "provide the passphrase that the backup was encrypted with",
                            "%s is encrypted with a passphrase", source->name);
 }
 

@@ -98,7 +98,7 @@ static int refill(struct backup_stream *stream, memories_error **error)
     size_t tag_bytes = stream->sealing ? SEALING_TAG_BYTES : 0;
     if (got < tag_bytes ||
         (stream->sealing && !sealing_apply(stream->sealing, GCM_DECRYPT, stream->chunk, got - tag_bytes)))
-        return backup_refuse(stream->name, "is damaged or cut off, though the passphrase is right", error);
+        return backup_refuse(stream->name, "is damaged or truncated, although the passphrase is correct", error);
     stream->has_ended = got < sizeof stream->chunk;
     stream->at = 0;
     stream->end = got - tag_bytes;

@@ -70,8 +70,9 @@ static int resolve(struct backup_target *target, memories_error **error)
     }
     if (path_is_address(target->name))
         return error_with_hint(error, MEMORIES_INVALID,
-                               "write it as ssh://HOST/PATH or s3://BUCKET/PATH; if it is a path, write ./ before it",
-                               "a backup goes to a file or a URL, but this is an address of another form");
+                               "write the URL as ssh://HOST/PATH or s3://BUCKET/PATH; if you mean a local path, put "
+                               "./ before it",
+                               "the backup destination is neither a file nor a supported URL");
     /* stat, because the kernel refuses links that others have laid in a shared directory, and readlink does not */
     int number = stat(target->name, &info) && (errno != ENOENT || !*target->name) ? errno : follow(target);
     return number ? error_set_errno(error, number, "can't write %s", target->name) : 0;
@@ -83,11 +84,12 @@ static int check_output(const struct backup_target *target, memories_error **err
 {
     /* A descriptor that is closed on exec was not inherited: it may be the store's. */
     if (fcntl(target->output, F_GETFD) != 0 || (fcntl(target->output, F_GETFL) & O_ACCMODE) == O_RDONLY)
-        return error_set(error, MEMORIES_INVALID, "%s was not handed to this program for writing", target->name);
+        return error_set(error, MEMORIES_INVALID, "%s was not opened for writing when this program was started",
+                         target->name);
     if (!isatty(target->output))
         return 0;
-    return error_with_hint(error, MEMORIES_INVALID, "redirect it to a file or a pipe, or name a file",
-                           "%s is a terminal, and a backup is not text", target->name);
+    return error_with_hint(error, MEMORIES_INVALID, "redirect the output to a file or a pipe, or specify a file",
+                           "%s is a terminal, and a backup is binary data", target->name);
 }
 
 static int refuse_kind(const struct backup_target *target, mode_t mode, memories_error **error)
@@ -96,8 +98,9 @@ static int refuse_kind(const struct backup_target *target, mode_t mode, memories
                        : S_ISFIFO(mode) ? "a named pipe"
                        : S_ISSOCK(mode) ? "a socket"
                                         : "a device";
-    error_set(error, MEMORIES_INVALID, "%s is there already, and is not a file but %s", target->name, kind);
-    error_hint(error, "%s", S_ISDIR(mode) ? "name a file in it" : "name a file, or - for standard output");
+    error_set(error, MEMORIES_INVALID, "%s already exists, and is not a file but %s", target->name, kind);
+    error_hint(error, "%s",
+               S_ISDIR(mode) ? "specify a file in that directory" : "specify a file, or - for standard output");
     return MEMORIES_INVALID;
 }
 
@@ -113,11 +116,11 @@ static int open_former(struct backup_target *target, memories_error **error)
         return 0;
     target->former = open(target->path, O_RDONLY | O_CLOEXEC);
     if (target->former < 0 || pread(target->former, begin, sizeof begin - 1, 0) < 0)
-        return error_set_errno(error, errno, "can't look whether %s is a backup, which may be replaced", target->name);
+        return error_set_errno(error, errno, "can't check whether %s is a backup that may be replaced", target->name);
     if (!strcmp(begin, BACKUP_MAGIC))
         return 0;
     return error_with_hint(error, MEMORIES_CONFLICT, "choose another name, or move that file away first",
-                           "%s is there already, and is not a backup", target->name);
+                           "%s already exists, and is not a backup", target->name);
 }
 
 /* ---- The temporary file ---- */
@@ -133,7 +136,7 @@ static int open_beside(struct backup_target *target, const char *path, memories_
         return 0;
     target->fd = mkostemp(temporary, O_CLOEXEC);
     if (target->fd < 0)
-        return error_set_errno(error, errno, "can't make a file beside %s", path);
+        return error_set_errno(error, errno, "can't create a temporary file next to %s", path);
     target->temporary = STEAL(temporary);
     return 0;
 }
@@ -207,7 +210,7 @@ static int send_chunk(const struct backup_target *target, const char *bytes, siz
 {
     while (count) {
         if (atomic_load(cancel))
-            return error_set(error, MEMORIES_CANCELLED, "stopped on request; %s has only a part of the backup",
+            return error_set(error, MEMORIES_CANCELLED, "stopped on request; %s contains only part of the backup",
                              target->name);
         if (poll(&(struct pollfd){ .fd = target->output, .events = POLLOUT }, 1, LOOK_MS) <= 0)
             continue;

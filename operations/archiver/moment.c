@@ -34,7 +34,7 @@ static int ask_deployment(struct archiver_step *step, const char *id, memories_e
     if (!session)
         return MEMORIES_FAILED;
     if (!json_get(record_spec(session->record), "archive"))
-        return error_with_hint(error, MEMORIES_NOT_FOUND, "give it one with the key backup.archive",
+        return error_with_hint(error, MEMORIES_NOT_FOUND, "configure an archive with the key backup.archive",
                                "%s has no archive", session->id);
     if (care_put_archive(step->request, session->record))
         return error_no_memory(error);
@@ -54,7 +54,7 @@ static int ask(struct archiver_step *step, const char *source, const struct memo
     int failed = strchr(source, '/')
                      ? put_address(step->request, source, options, error) || archiver_step_run(step, error)
                      : ask_deployment(step, source, error);
-    return failed || step->answer ? failed : error_set(error, MEMORIES_FAILED, "the archive has given no answer");
+    return failed || step->answer ? failed : error_set(error, MEMORIES_FAILED, "the archive did not respond");
 }
 
 json_object *archiver_describe(memories_context *context, const char *source,
@@ -73,7 +73,8 @@ static int put_time(json_object *request, const char *at, memories_error **error
 {
     int64_t time_us = clock_parse_us(at);
     if (time_us <= 0)
-        return error_with_hint(error, MEMORIES_INVALID, "write it as 2026-02-25T12:34:56Z", "\"%s\" is not a time", at);
+        return error_with_hint(error, MEMORIES_INVALID, "write the time like 2026-02-25T12:34:56Z",
+                               "\"%s\" is not a time", at);
     return json_set_int(request, "at_us", time_us) ? error_no_memory(error) : 0;
 }
 

@@ -49,9 +49,10 @@ int archiver_put_takeover(json_object *changes, json_object *record, uint32_t fl
     if (!takes && !leaves)
         return 0;
     if (takes && leaves)
-        return error_set(error, MEMORIES_INVALID, "an archive can't be both taken over and left");
+        return error_set(error, MEMORIES_INVALID,
+                         "the options to take over the archive and to leave it alone can't be combined");
     if (takes && !json_get(record_spec(changes), "archive"))
-        return error_with_hint(error, MEMORIES_INVALID, "give its address as backup.archive.to",
+        return error_with_hint(error, MEMORIES_INVALID, "set backup.archive.to to the archive's address",
                                "the configuration has no archive to take over");
 
     char token[16 + 1];
@@ -196,7 +197,7 @@ void archiver_warn_of_deletion(struct session *session)
         return;
 
     session_printf(session, MEMORIES_EVENT_WARNING, "warning",
-                   "the archive at %s stays, but its passphrase is deleted from the secrets of %s; a restore needs "
+                   "the archive at %s is kept, but its passphrase is deleted from the secrets of %s; a restore needs "
                    "another copy of that passphrase",
                    json_get_string(care_archive_key(record_config(session->record)), "to"), session->id);
 }
@@ -219,10 +220,11 @@ static char *describe_problem(json_object *told, bool lags, const char *why)
     if (!lags)
         return text_format("the archive: %s", why);
     if (until_s)
-        return text_format("the archive lags, and has nothing since %s: %s", CLOCK_TEXT(until_s * 1000, false), why);
+        return text_format("the archive is behind, and has received no changes since %s: %s",
+                           CLOCK_TEXT(until_s * 1000, false), why);
     if (archive_status_seconds(told, "now"))
-        return text_format("the archive is not known to have these data: %s", why);
-    return text_format("the archive: %s; after a loss, use `memories deploy --from`", why);
+        return text_format("can't confirm that the archive contains this data: %s", why);
+    return text_format("the archive: %s; to recover after data loss, use `memories deploy --from`", why);
 }
 
 static int report_fault(json_object *status, const char *state, const char *text)
@@ -276,7 +278,7 @@ int archiver_report(struct session *session, json_object *resources, json_object
     bool lags = archive_status_lags(told);
     const char *why = json_get_string(told, "problem");
     if (!why && lags)
-        why = until_s ? "see the log of the service " ARCHIVE_SERVICE : "its first backup is under way";
+        why = until_s ? "see the log of the service " ARCHIVE_SERVICE : "its first backup is in progress";
 
     json_object *archive = json_set_new_object(status, "archive");
     const char *address = json_get_string(care_archive_key(record_config(session->record)), "to");

@@ -27,7 +27,7 @@ static void take_line(struct reading *reading)
     struct archiver_step *step = reading->step;
     const char *line = text_make_printable(reading->line.data);
     if (*line == '{')
-        step->answer = json_parse(line, "the archive's answer", &reading->problem);
+        step->answer = json_parse(line, "the archive's response", &reading->problem);
     else
         context_say(step->context, MEMORIES_EVENT_WARNING, step->session ? step->session->id : NULL, "archive",
                     text_after(line, SAID));
@@ -40,7 +40,7 @@ static int read_output(const char *bytes, size_t count, void *user_data)
     struct archiver_step *step = reading->step;
     for (; count && !step->answer && !reading->problem; bytes++, count--) {
         if (reading->line.failed || reading->line.length > LINE_BYTES_MAX)
-            return error_set(&reading->problem, MEMORIES_FAILED, "the archive's answer is too long");
+            return error_set(&reading->problem, MEMORIES_FAILED, "the archive's response is too long");
         if (*bytes != '\n')
             buffer_add_bytes(&reading->line, bytes, 1);
         else if (reading->line.length)
@@ -69,7 +69,7 @@ static int explain(const struct archiver_step *step, struct child_result *result
     error_cause(error, "%s", said ? said : result->how);
     if (!said)
         error_output(error, "%s", result->words);
-    error_hint(error, "archive.md of the documentation says what its address and keys need");
+    error_hint(error, "see docs/operating/archive.md for the requirements on the archive's address and access keys");
     return MEMORIES_FAILED;
 }
 

@@ -73,7 +73,7 @@ static json_object *run_probes(struct session *session, json_object *probes)
         struct buffer output = { 0 };
         const char *const words[] = { "sh", "-c", json_object_get_string(script), NULL };
         const struct node_command command = {
-            .node = node, .words = words, .doing = "tell of its data", .output = &output, .timeout_ms = PROBE_MS
+            .node = node, .words = words, .doing = "report on its data", .output = &output, .timeout_ms = PROBE_MS
         };
         int failed = node_command_run(session, &command, NULL);
         AUTO_FREE char *text = buffer_take(&output);
@@ -139,7 +139,8 @@ static void warn_of_changes(struct backup_output *output, json_object *changes)
     AUTO_FREE char *files = buffer_take(&text);
     if (json_count(changes))
         backup_output_warn(output,
-                           "workload.backup.before did not hold all files still, so their copies may be useless: %s%s",
+                           "some files still changed after workload.backup.before had run, so their copies may be "
+                           "unusable: %s%s",
                            files ? files : "?", json_count(changes) > CHANGES_TOLD ? "; and more" : "");
 }
 
@@ -176,8 +177,8 @@ static int begin_holding(struct session *session, const char *status, struct way
     memories_error *problem = NULL;
     int failed = hooks_begin(session, way, &problem);
     if (failed == MEMORIES_FAILED && !strcmp(status, "deploying")) {
-        error_set(error, failed, "%s may not be ready for a backup: its deploy was interrupted", session->id);
-        error_hint(error, "finish that with: memories resume %s", session->id);
+        error_set(error, failed, "%s may not be ready for a backup: its deployment was interrupted", session->id);
+        error_hint(error, "finish the deployment with: memories resume %s", session->id);
     }
     if (failed)
         error_chain(error, problem);

@@ -40,7 +40,7 @@ static int weigh_source(struct backup_lineage *lineage, const char *name, json_o
     lineage->losses += lacks ? lineage_losses(set) : 0;
     if (lacks && !lineage->loss) {
         lineage->loss = is_lost ? text_format("%s", json_get_string(set, "message"))
-                                : text_format("the copy on %s is behind the last backup (%s)",
+                                : text_format("the copy of the data on %s is older than the last backup (%s)",
                                               json_get_string(source, "node"), name);
         if (!lineage->loss)
             return MEMORIES_NO_MEMORY;

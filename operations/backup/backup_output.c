@@ -68,7 +68,9 @@ static int list_bundles(struct backup_output *output, json_object *header, memor
         if (failed == MEMORIES_NO_MEMORY)
             return error_no_memory(error);
         if (failed)
-            backup_output_warn(output, "the backup lacks files that the configuration names, so keep them too: %s",
+            backup_output_warn(output,
+                               "the backup lacks files that the configuration refers to, so keep those files "
+                               "separately: %s",
                                memories_error_message(problem));
     }
     return 0;
@@ -86,13 +88,14 @@ static int write_bundles(struct backup_output *output, json_object *header, memo
     bool is_damaged;
     if (!json_get(header, "bundles"))
         return 0;
-    session_say(output->session, MEMORIES_EVENT_PHASE, "backup", "copying the files that the configuration names");
+    session_say(output->session, MEMORIES_EVENT_PHASE, "backup", "copying the files that the configuration refers to");
     int failed = backup_bundles_write(output->writer, header, context->state_dir, &context->cancel, &is_damaged, error);
     if (!failed && output->target.path && fdatasync(output->target.fd))
         failed = error_set_errno(error, errno, "can't write %s", name_on_disk(output));
     if (is_damaged)
         backup_output_warn(output,
-                           "the copy of a file that the configuration names is damaged in %s, so keep these files too",
+                           "the copy in %s of a file that the configuration refers to is damaged, so keep the "
+                           "original files separately",
                            context->state_dir);
     return failed;
 }
@@ -161,7 +164,7 @@ int backup_output_open(struct backup_output *output, struct session *session, co
     bool is_spooled = output->offsite || !output->target.path;
     if (is_spooled)
         output->spool_name =
-            text_format("the backup to the state directory %s, through which it passes", session->context->state_dir);
+            text_format("the backup's temporary copy to the state directory %s", session->context->state_dir);
     output->warnings = json_object_new_array();
     if (!output->warnings || (is_spooled && !output->spool_name))
         return error_no_memory(error);
@@ -210,13 +213,12 @@ static bool has_more(const struct glance *former, const struct glance *own)
 static int refuse_empty(const struct backup_output *output, memories_error **error)
 {
     const char *id = output->session->id;
-    error_set(error, MEMORIES_CONFLICT, "%s has no data, so its backup does not replace the one in %s", id,
+    error_set(error, MEMORIES_CONFLICT, "%s has no data, so its backup does not overwrite the existing backup %s", id,
               output->file);
-    error_hint(
-        error,
-        "if its data are lost, bring them back with: memories restore %s %s; otherwise name another file, or add "
-        "--allow-data-loss",
-        id, output->file);
+    error_hint(error,
+               "if the data is lost, restore it with: memories restore %s %s; otherwise choose another file, or add "
+               "--allow-data-loss",
+               id, output->file);
     return MEMORIES_CONFLICT;
 }
 
@@ -229,10 +231,10 @@ static bool precedes_loss(const struct backup_output *output, const struct glanc
 
 static int refuse_after_loss(const struct backup_output *output, memories_error **error)
 {
-    error_set(error, MEMORIES_CONFLICT, "%s has lost data, so its backup does not replace the one in %s",
+    error_set(error, MEMORIES_CONFLICT, "%s has lost data, so its backup does not overwrite the existing backup %s",
               output->session->id, output->file);
     error_cause(error, "%s", output->lineage.loss);
-    error_hint(error, "name another file, or add --allow-data-loss");
+    error_hint(error, "choose another file, or add --allow-data-loss");
     return MEMORIES_CONFLICT;
 }
 
@@ -253,11 +255,11 @@ static int judge_emptied(struct backup_output *output, memories_error **error)
         return 0;
 
     if (verdict_is_strict(output->session->record))
-        return error_with_hint(error, MEMORIES_CONFLICT, "name another file, or add --allow-data-loss",
-                               "the data directory of %s, or a kept path, was emptied, so its backup does not "
-                               "replace the one in %s",
+        return error_with_hint(error, MEMORIES_CONFLICT, "choose another file, or add --allow-data-loss",
+                               "the data directory of %s, or a path in workload.keep, was emptied, so its backup "
+                               "does not overwrite the existing backup %s",
                                output->session->id, output->file);
-    backup_output_warn(output, "%s was a backup from before a kept path or the data directory was emptied",
+    backup_output_warn(output, "%s was a backup from before the data directory or a path in workload.keep was emptied",
                        output->file);
     return 0;
 }
@@ -274,7 +276,7 @@ static int judge_former(struct backup_output *output, const struct glance *own, 
         backup_output_warn(output, "%s was a backup of another deployment: %s", output->file, id);
     if (former->is_locked)
         backup_output_warn(output, "%s was encrypted %s", output->file,
-                           output->passphrase ? "with another passphrase" : "before, and is in clear now");
+                           output->passphrase ? "with another passphrase" : "before, and is now unencrypted");
     return judge_emptied(output, error);
 }
 
@@ -329,8 +331,8 @@ static void warn_of_lost_paths(struct backup_output *output)
     json_each_string(output->lineage.gone, name)
         if (text_begins_with(name, MARKER_KEPT "/"))
             backup_output_warn(output,
-                               "%%d/%s was lost, so this backup is unconfirmed; restore an earlier one, or accept the "
-                               "loss with `memories exec %s -- rm " MARKER_KEPT_LIST "`",
+                               "%%d/%s was lost, so this backup may be incomplete; restore an earlier backup, or "
+                               "accept the loss with `memories exec %s -- rm " MARKER_KEPT_LIST "`",
                                name, output->session->id);
 }
 
@@ -345,7 +347,7 @@ int backup_output_complete(struct backup_output *output, memories_error **error)
     warn_of_omissions(output);
     warn_of_lost_paths(output);
     if (output->lineage.loss)
-        backup_output_warn(output, "this backup may lack data that %s has had: %s", output->session->id,
+        backup_output_warn(output, "this backup may lack data that %s previously had: %s", output->session->id,
                            output->lineage.loss);
     if (output->target.path && !output->offsite && !output->is_private)
         record(output, output->target.path);
@@ -362,9 +364,11 @@ static json_object *list_kept(const struct backup_output *output)
     if (!output->needs_key)
         return STEAL(kept);
     json_object *key = json_object_new_object();
-    int failed =
-        json_add(kept, key) || json_set_format(key, "path", "%s/memories.key", output->session->context->state_dir) ||
-        json_set_string(key, "why", "it opens the backup's secrets; a backup with a passphrase does not need it");
+    int failed = json_add(kept, key) ||
+                 json_set_format(key, "path", "%s/memories.key", output->session->context->state_dir) ||
+                 json_set_string(key, "why",
+                                 "this key decrypts the backup's secrets; a backup with a passphrase does not "
+                                 "need it");
     return failed ? NULL : STEAL(kept);
 }
 

@@ -30,10 +30,11 @@ int backup_room_require(const memories_context *context, const char *what, int64
     if (bytes <= free_bytes(context))
         return 0;
 
-    error_set(error, MEMORIES_FAILED, "the state directory %s has no room for %s", context->state_dir, what);
+    error_set(error, MEMORIES_FAILED, "the state directory %s does not have enough disk space for %s",
+              context->state_dir, what);
     error_cause(error, "its disk has %" PRId64 " MiB free, and about %" PRId64 " MiB are needed",
                 free_bytes(context) / MIB, howmany(bytes, MIB));
-    error_hint(error, "free some space there, or %s", other_way);
+    error_hint(error, "free some space on that disk, or %s", other_way);
     return MEMORIES_FAILED;
 }
 
@@ -82,16 +83,17 @@ int backup_room_for_data(struct session *session, memories_error **error)
         bytes = bytes_of_last_backup(session);
     else if (restore_has_files(session->topology) && !hooks_are_given(session))
         bytes = bytes_of_files(session);
-    return backup_room_require(session->context, "the backup, which passes through it; nothing was stopped", bytes,
+    return backup_room_require(session->context, "a temporary copy of the backup; nothing was stopped", bytes,
                                "write the backup to a file on another disk", error);
 }
 
 static int require_for_restore(const memories_context *context, int64_t bytes, const char *url, memories_error **error)
 {
-    AUTO_FREE char *what = text_format("a decrypted copy of %s beside its download", url);
+    AUTO_FREE char *what = text_format("a decrypted copy of %s in addition to the download", url);
     if (!what)
         return error_no_memory(error);
-    return backup_room_require(context, what, bytes, "download the backup to another disk, and give its path", error);
+    return backup_room_require(context, what, bytes, "download the backup to another disk, and specify its path",
+                               error);
 }
 
 int backup_room_for_download(const memories_context *context, int64_t bytes, const char *url, memories_error **error)

@@ -105,7 +105,8 @@ static bool may_have(const struct backup_file *file, const char *name)
 static void explain_unreadable(const struct backup_file *file, memories_error **error)
 {
     const char *id = json_get_string(file->header, "deployment_id");
-    error_cause(error, "they are encrypted with memories.key of the state directory that %s was in", id ? id : "it");
+    error_cause(error, "the secrets are encrypted with the file memories.key of the state directory that held %s",
+                id ? id : "it");
 }
 
 json_object *backup_secrets_config(memories_context *context, const struct backup_file *file, memories_error **error)
@@ -121,7 +122,10 @@ json_object *backup_secrets_config(memories_context *context, const struct backu
         return NULL;
     AUTO_FREE char *names = json_join(json_get_array(file->header, "secret_names"), NULL, ", ", SIZE_MAX);
     bool has_names = names && *names;
-    error_set(error, MEMORIES_DENIED, "the configuration in %s has secrets that can't be read here", file->name);
+    error_set(error, MEMORIES_DENIED,
+              "the configuration in %s contains secrets that can't be decrypted with this "
+              "state directory's key",
+              file->name);
     explain_unreadable(file, error);
     error_hint(error, WITH_THE_KEY "; or give the configuration as a file too: memories deploy FILE --from BACKUP%s%s",
                has_names ? ", with --secret NAME=FILE for " : "", has_names ? names : "");
@@ -142,12 +146,14 @@ static int refuse_missing(const struct backup_file *file, json_object *missing, 
     if (!names)
         return error_no_memory(error);
     const char *name = json_count(missing) == 1 ? names : "NAME";
-    error_set(error, MEMORIES_DENIED, "the data in %s were written with secrets that can't be read here: %s",
+    error_set(error, MEMORIES_DENIED,
+              "the data in %s was written with secrets that can't be decrypted with this state "
+              "directory's key: %s",
               file->name, names);
     explain_unreadable(file, error);
     error_hint(error,
                "give the value with --secret %s=FILE; or " WITH_THE_KEY
-               "; or, if the data do not need the value, get a new one with --secret %s",
+               "; or, if the data does not need that value, generate a new value with --secret %s",
                name, name);
     return MEMORIES_DENIED;
 }
@@ -158,7 +164,8 @@ int backup_secrets_adopt(memories_context *context, const char *id, const memori
     AUTO_BACKUP_FILE struct backup_file file = { .fd = -1 };
     struct store *store = context_store(context, error);
     int failed = store ? backup_source_read(config->backup_file, &file, error) : MEMORIES_FAILED;
-    static const char copy[] = "to copy only its data, deploy without it, and then: memories restore ID BACKUP";
+    static const char copy[] = "to copy only the data, deploy without the backup, and then run: memories restore ID "
+                               "BACKUP";
     if (!failed)
         failed = environment_require_same(config, json_get(file.header, "config"), file.name, copy, error);
     if (failed || !values)
@@ -172,14 +179,18 @@ int backup_secrets_adopt(memories_context *context, const char *id, const memori
         bool is_given = config->secrets && json_object_object_get_ex(config->secrets, name, NULL);
         if (is_given && saved && !json_equal(saved, value))
             warn(context, id,
-                 text_format("the secret %s gets another value than the backup's data were written with", name));
+                 text_format("the secret %s gets a value that differs from the value that the backup's data was "
+                             "written with",
+                             name));
         else if (!is_given && saved)
             failed |= secret_values_copy(values, secrets, name);
         else if (!is_given && !whole && may_have(&file, name))
             failed |= json_add_string(missing, name);
         else if (!saved && value && !json_get(config->secrets, name))
             warn(context, id,
-                 text_format("the secret %s gets a new random value, which the backup's data do not know", name));
+                 text_format("the secret %s gets a new random value, which differs from the value that the backup's "
+                             "data was written with",
+                             name));
     }
     if (failed)
         return error_no_memory(error);
@@ -201,15 +212,15 @@ void backup_secrets_compare(struct session *session, const struct backup_file *f
         if (saved && !json_equal(saved, value))
             warn(session->context, session->id,
                  text_format(
-                     "the secret %s had another value when the backup was made; if its data need that one, give it "
-                     "with: memories update %s --secret %s=FILE. A new deployment has the data and that value: "
-                     "memories deploy --from BACKUP --name NEW; memories show NEW --reveal %s",
+                     "the secret %s had a different value when the backup was created; if the data needs that value, "
+                     "set it with: memories update %s --secret %s=FILE. A new deployment gets both the data and that "
+                     "value: memories deploy --from BACKUP --name NEW; memories show NEW --reveal %s",
                      name, session->id, name, name));
         else if (!whole && may_have(file, name))
             warn(session->context, session->id,
                  text_format(
-                     "the backup's value of the secret %s can't be read here; if it was another one, give it with: "
-                     "memories update %s --secret %s=FILE",
+                     "the backup's value of the secret %s can't be decrypted here; if it differs from the current "
+                     "value, set it with: memories update %s --secret %s=FILE",
                      name, session->id, name));
     }
 }

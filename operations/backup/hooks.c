@@ -95,10 +95,10 @@ static json_object *prepare(const struct session *session, enum hook hook, json_
 static int explain_connection(const struct session *session, const char *which, const struct child_result *result,
                               memories_error **error)
 {
-    error_set(error, MEMORIES_TRANSIENT, "memories can't log in to %s for the workload's command %s a backup",
+    error_set(error, MEMORIES_TRANSIENT, "memories can't log in to %s to run the workload's command %s a backup",
               session->id, which);
     error_output(error, "%s", result->words);
-    error_hint(error, "when `memories exec %s -- true` works, let the workload go on with: memories resume %s",
+    error_hint(error, "when `memories exec %s -- true` works, resume the workload with: memories resume %s",
                session->id, session->id);
     return MEMORIES_TRANSIENT;
 }
@@ -114,13 +114,13 @@ static int judge(const struct session *session, const char *which, const struct 
         return error_set(error, MEMORIES_CANCELLED, "stopped on request");
     bool is_late = result->end == CHILD_LATE;
     if (is_late)
-        error_set(error, MEMORIES_TIMEOUT, "the workload's command %s a backup did not end within %lld s", which,
+        error_set(error, MEMORIES_TIMEOUT, "the workload's command %s a backup did not finish within %lld s", which,
                   (long long)timeout_s_of(session));
     else
         error_set(error, MEMORIES_FAILED, "the workload's command %s a backup failed: %s", which, result->how);
     error_where(error, "config.workload.backup.%s", which);
     error_output(error, "%s", result->words);
-    error_hint(error, "try it with: memories exec %s -- COMMAND", session->id);
+    error_hint(error, "test the command with: memories exec %s -- COMMAND", session->id);
     return is_late ? MEMORIES_TIMEOUT : MEMORIES_FAILED;
 }
 
@@ -144,7 +144,8 @@ static int run(struct session *session, const char *which, bool *has_ended, memo
                                  .is_unattended = is_before /* or it could begin after the way back has ended */ };
     struct child_result result;
     session_say(session, MEMORIES_EVENT_PHASE, "backup",
-                is_before ? "the workload prepares its data for the backup" : "the workload goes on");
+                is_before ? "running the workload's command that prepares its data for the backup"
+                          : "resuming the workload");
     int failed = child_run(&child, &result);
     if (failed)
         return error_set_errno(error, failed, "can't run %s", child.arguments[0]);
@@ -180,7 +181,7 @@ static int run_after(struct session *session, struct way_back *way, bool *has_en
 {
     struct child_result result;
     if (way)
-        session_say(session, MEMORIES_EVENT_PHASE, "backup", "the workload goes on");
+        session_say(session, MEMORIES_EVENT_PHASE, "backup", "resuming the workload");
     if (!way_back_take(way, (timeout_s_of(session) + ALONE_S) * 1000, &result))
         return run(session, "after", has_ended, error);
     return judge(session, "after", &result, has_ended, error);

@@ -71,7 +71,7 @@ json_object *node_data_paths(struct session *session, const char *suffix, memori
     }
     if (!failed)
         return STEAL(paths);
-    error_set(error, MEMORIES_FAILED, "it is not known where the nodes of %s hold their data", session->id);
+    error_set(error, MEMORIES_FAILED, "can't determine where the nodes of %s store their data", session->id);
     return NULL;
 }
 
@@ -89,7 +89,8 @@ char *node_data_directory(struct session *session, memories_error **error)
     }
     if (is_here && count != 1) {
         if (paths)
-            error_set(error, MEMORIES_UNSUPPORTED, "the data of %s are in %zu places, not in one", session->id, count);
+            error_set(error, MEMORIES_UNSUPPORTED, "the data of %s is in %zu locations, expected exactly one",
+                      session->id, count);
         return NULL;
     }
     char *copy = strdup(directory);
@@ -128,16 +129,16 @@ static const struct {
     { "pause", "stop its services" },
     { "start", "start its services" },
     { "watch", "keep its services running" },
-    { "receive", "take the data" },
+    { "receive", "receive the data" },
     { "fill", "restore the data from the archive" },
-    { "hold_jobs", "hold its jobs" },
-    { "clear", "take the data" },
-    { "mend", "get its data directory back" },
-    { "set_aside", "keep its former data" },
-    { "put", "put the restored data in place" },
-    { "allow_back", "put its former data back" },
-    { "back", "put its former data back" },
-    { "forget", "remove what is left of the restore" },
+    { "hold_jobs", "pause its jobs" },
+    { "clear", "receive the data" },
+    { "mend", "recover its data directory" },
+    { "set_aside", "save its previous data" },
+    { "put", "move the restored data into place" },
+    { "allow_back", "put its previous data back" },
+    { "back", "put its previous data back" },
+    { "forget", "remove the restore's temporary files" },
 };
 
 static const char *describe(const char *step)
@@ -296,7 +297,8 @@ int node_data_fetch(struct session *session, json_object *recipe, json_object *s
     const char *place = json_get_string(json_get(recipe, "layout"), "place");
     json_object *node = json_at(record_nodes(session->record), 0);
     if (!place || !json_has_string(json_get(node, "data"), place))
-        return error_set(error, MEMORIES_INVALID, "the archive's data have no place on the nodes of %s", session->id);
+        return error_set(error, MEMORIES_INVALID, "the nodes of %s have no location for the archive's data",
+                         session->id);
     if (care_put_archive_identity(recipe, node_data_are_here(session->provider) ? NULL : session->record))
         return error_no_memory(error);
 
@@ -315,7 +317,8 @@ int node_data_fetch(struct session *session, json_object *recipe, json_object *s
         return failed;
 
     if (json_get_bool(recipe, "is_partial", false) && !json_get_array(report, "missing"))
-        return error_set(error, MEMORIES_FAILED, "the node of %s has not reported what the archive lacks", session->id);
+        return error_set(error, MEMORIES_FAILED, "the node of %s has not reported which data the archive lacks",
+                         session->id);
     return json_set_optional_ref(state, RESTORE_REPORT, report) ? error_no_memory(error) : 0;
 }
 
@@ -326,7 +329,7 @@ int node_data_pause(struct session *session, struct way_back **way, memories_err
         if (!json_count(json_get_array(node, "data")))
             continue;
         if (holder)
-            return error_set(error, MEMORIES_UNSUPPORTED, "the data of %s are on more than one node", session->id);
+            return error_set(error, MEMORIES_UNSUPPORTED, "the data of %s is on more than one node", session->id);
         holder = node;
     }
     return holder ? take_step(session, holder, &(struct step){ .name = "pause", .way = way }, error) : 0;
@@ -363,7 +366,7 @@ static int give_up(struct session *session, json_object *node, memories_error *p
 {
     error_set(error, MEMORIES_TIMEOUT, "%s of %s could not be used within %lld s", json_get_string(node, "name"),
               session->id, (long long)(session->options.timeout_ms / 1000));
-    error_deployment_hint(error, "go on with: memories resume %s", session->id);
+    error_deployment_hint(error, "continue with: memories resume %s", session->id);
     error_chain(error, problem);
     return MEMORIES_TIMEOUT;
 }

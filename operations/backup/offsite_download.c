@@ -12,8 +12,8 @@
 /* Whoever can write to the bucket could have put it there, with programs of their own. */
 static void *refuse_plain(const char *url, memories_error **error)
 {
-    error_set(error, MEMORIES_INVALID, "%s is not encrypted, so memories has not written it there", url);
-    error_hint(error, "if you trust it, download it, and give its path");
+    error_set(error, MEMORIES_INVALID, "%s is not encrypted, so it was not uploaded by memories", url);
+    error_hint(error, "if you trust this file, download it, and specify its local path");
     return NULL;
 }
 

@@ -23,7 +23,8 @@ struct place_limits backup_limits(const memories_context *context)
 static int refuse_name(memories_error **error)
 {
     return error_with_hint(error, MEMORIES_INVALID,
-                           "write it as s3://bucket/folder/one.backup; a name has letters, digits, dots, - and _",
+                           "write the URL like s3://bucket/folder/one.backup; a name may contain letters, digits, "
+                           "dots, - and _",
                            "the URL does not end in the name of a backup");
 }
 
@@ -106,6 +107,6 @@ int backup_object_download(const struct backup_object *object, const char *file,
     if (outcome != PLACE_ABSENT)
         return outcome < 0 ? outcome : 0;
     return error_with_hint(error, MEMORIES_NOT_FOUND,
-                           "give the whole address of one backup; each is named by: memories events ID",
+                           "specify the full URL of one backup; list the URLs with: memories events ID",
                            "there is no backup \"%s\" in %s", object->name, place_address(object->folder));
 }

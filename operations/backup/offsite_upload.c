@@ -26,7 +26,7 @@ struct upload {
 static int refuse_clear(const char *hint, memories_error **error)
 {
     return error_with_hint(error, MEMORIES_INVALID, hint,
-                           "a backup at a URL is always encrypted, and there is no passphrase");
+                           "a backup to a URL must be encrypted, but no passphrase was provided");
 }
 
 int offsite_check_config(memories_context *context, const struct plugin *topology, const struct plugin *provider,
@@ -42,7 +42,7 @@ int offsite_check_config(memories_context *context, const struct plugin *topolog
     memories_error *problem = NULL;
     place_close(place_open(context, url, &problem));
     if (!problem && !json_get(backup, "passphrase") && !shared_is_configured(context))
-        refuse_clear("add passphrase: secret:backup, and give its value with --secret backup=FILE", &problem);
+        refuse_clear("add passphrase: secret:backup, and provide its value with --secret backup=FILE", &problem);
     if (!problem)
         return 0;
     error_where(&problem, "config.backup.to");
@@ -56,7 +56,8 @@ static int choose_passphrase(struct upload *upload, const char *given, memories_
     if (given)
         return text_keep(&upload->offsite.passphrase, given) ? 0 : error_no_memory(error);
     if (!shared_is_configured(upload->object.context))
-        return refuse_clear("give one with --seal, with --passphrase-file FILE, or in MEMORIES_PASSPHRASE", error);
+        return refuse_clear("provide a passphrase with --seal, with --passphrase-file FILE, or in MEMORIES_PASSPHRASE",
+                            error);
     upload->offsite.passphrase = backup_team_secret(upload->object.context, error);
     return upload->offsite.passphrase ? 0 : MEMORIES_FAILED;
 }
@@ -103,7 +104,7 @@ static int try_writing(const struct upload *upload, bool *may_replace, memories_
 
 static int refuse_former(const struct upload *upload, const char *why, memories_error **error)
 {
-    return error_with_hint(error, MEMORIES_CONFLICT, "give each backup a new name", "%s is there already, and %s",
+    return error_with_hint(error, MEMORIES_CONFLICT, "give each backup a new name", "%s already exists, and %s",
                            upload->offsite.url, why);
 }
 
@@ -113,7 +114,8 @@ static int fetch_former(const struct upload *upload, bool may_replace, memories_
     const struct backup_object *object = &upload->object;
     if (!may_replace) {
         int found = is_listed(object, object->name, error);
-        return found == 1 ? refuse_former(upload, "this place lets no object be replaced", error) : found;
+        return found == 1 ? refuse_former(upload, "this storage backend does not allow overwriting objects", error)
+                          : found;
     }
     AUTO_ERROR memories_error *problem = NULL;
     int outcome = backup_object_send(object, PLACE_DOWNLOAD, upload->offsite.path, &problem);
@@ -121,7 +123,7 @@ static int fetch_former(const struct upload *upload, bool may_replace, memories_
     if (found < 0)
         return error_move(error, STEAL(problem));
     if (outcome == MEMORIES_DENIED && found)
-        return refuse_former(upload, "these credentials can't read it to see whether it may be replaced", error);
+        return refuse_former(upload, "these credentials can't read it to check whether it may be overwritten", error);
     return 0;
 }
 

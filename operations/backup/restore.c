@@ -54,8 +54,8 @@ static int refuse_without_files(const struct session *session, memories_error **
     const char *machine = json_get_string(state, "machine"), *file = json_get_string(json_get(state, "origin"), "file");
     error_set(error, MEMORIES_CONFLICT, "the backup that is being restored into %s is not in this state directory",
               session->id);
-    error_hint(error, "resume on %s, or give it again: memories restore %s %s",
-               machine ? machine : "the machine that began", session->id, file ? file : "BACKUP");
+    error_hint(error, "resume on %s, or provide the backup again: memories restore %s %s",
+               machine ? machine : "the machine that started the restore", session->id, file ? file : "BACKUP");
     return MEMORIES_CONFLICT;
 }
 
@@ -109,13 +109,13 @@ memories_error *restore_blame(const struct session *session, bool was_tried, mem
 {
     memories_error *error = NULL;
     const char *cause = memories_error_cause(problem), *output = memories_error_output(problem);
-    error_set(&error, memories_error_code(problem), "the %s; %s runs with the data that it had before",
-              was_tried ? "restored data do not work" : "backup can't be restored", session->id);
+    error_set(&error, memories_error_code(problem), "the %s; %s is running with its previous data",
+              was_tried ? "restored data does not work" : "backup can't be restored", session->id);
     error_cause(&error, "%s%s%s", memories_error_message(problem), cause ? ": " : "", cause ? cause : "");
     if (output)
         error_output(&error, "%s", output);
     if (was_tried)
-        error_hint(&error, "look whether the backup is of the same version of the programs");
+        error_hint(&error, "check whether the backup was created with the same version of the programs");
     else
         error_hint(&error, "%s", memories_error_hint(problem) ? memories_error_hint(problem) : "run the command again");
     memories_error_free(problem);
@@ -167,14 +167,14 @@ bool restore_undo(struct session *session, int failed, memories_error **error)
     /* A rollback would discard what the node acknowledges after its boot. */
     if (!restore_is_live(session->topology) && node_data_may_go_on_alone(session)) {
         session_printf(session, MEMORIES_EVENT_WARNING, "restore",
-                       "the restore is not rolled back, since the node may have taken new writes");
+                       "the restore is not rolled back, because the node may have accepted new writes");
         error_deployment_hint(error, "remove the cause, and finish the restore: memories resume %s", session->id);
         return false;
     }
 
     bool was_tried = pending_is_restoring(session->record, "check");
-    session_printf(session, MEMORIES_EVENT_PHASE, "undo", "%s: putting back what was there",
-                   was_tried ? "the restored data do not work" : "the restore has failed");
+    session_printf(session, MEMORIES_EVENT_PHASE, "undo", "%s: putting the previous data back",
+                   was_tried ? "the restored data does not work" : "the restore failed");
     session->command.has_undone_restore = true;
     note_undone(session, *error);
     if (!restore_method_of(session)->undo(session, &problem))
@@ -190,8 +190,9 @@ int restore_check_provider(const struct plugin *provider, memories_error **error
     if (node_data_can(provider))
         return 0;
     return error_with_hint(error, MEMORIES_UNSUPPORTED,
-                           "use the tools of the programs on them; backup.md of the documentation says what that needs",
-                           "the data of nodes of provider %s can't be reached from here", provider->name);
+                           "use the backup tools of the programs on the nodes; see docs/operating/backup.md for the "
+                           "requirements",
+                           "this machine can't access the data on nodes of provider %s", provider->name);
 }
 
 int restore_check_able(const struct plugin *topology, const struct plugin *provider, memories_error **error)
@@ -200,7 +201,7 @@ int restore_check_able(const struct plugin *topology, const struct plugin *provi
         return 0;
     if (topology->ops.topology.restore || restore_has_files(topology))
         return restore_check_provider(provider, error);
-    return error_with_hint(error, MEMORIES_UNSUPPORTED, "restore what its programs store with their own tools",
+    return error_with_hint(error, MEMORIES_UNSUPPORTED, "restore the programs' data with their own tools",
                            "topology %s can't restore backups", topology->name);
 }
 

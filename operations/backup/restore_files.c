@@ -206,7 +206,7 @@ static int switch_off(struct session *session, bool is_undo, memories_error **er
     AUTO_JSON json_object *lost = !failed && is_undo ? session_find_lost(session, error) : NULL;
     if (failed || (is_undo && !lost))
         return failed ? failed : MEMORIES_FAILED;
-    session_say(session, MEMORIES_EVENT_PHASE, "stop", "switching the nodes off, to replace their data");
+    session_say(session, MEMORIES_EVENT_PHASE, "stop", "stopping the nodes, to replace their data");
     return session_run_engine_except(session, record_resources(session->record), true,
                                      &(struct engine_exceptions){ .nodes = lost }, error);
 }
@@ -216,7 +216,7 @@ static int await_nodes(struct session *session, memories_error **error)
 {
     if (is_here(session))
         return session_run_engine(session, record_resources(session->record), true, error);
-    session_say(session, MEMORIES_EVENT_PHASE, "restore", "waiting until the nodes can take the data");
+    session_say(session, MEMORIES_EVENT_PHASE, "restore", "waiting until the nodes can receive the data");
     return node_data_await(session, error);
 }
 
@@ -248,7 +248,8 @@ static int start_with_restored(struct session *session, memories_error **error)
     int failed = node_data_insist(session, "start", NULL, error);
     if (failed || !restore_has_files(session->topology))
         return failed;
-    session_say(session, MEMORIES_EVENT_PHASE, "restore", "checking that the services keep running with the data");
+    session_say(session, MEMORIES_EVENT_PHASE, "restore",
+                "checking that the services keep running with the restored data");
     return node_data_insist(session, "watch", NULL, error);
 }
 
@@ -342,7 +343,7 @@ static int halt_nodes(struct session *session, struct way_back **way, memories_e
     int failed = watchdog_open(session, WATCHDOG_FINISH, way, error);
     if (failed)
         return failed;
-    session_say(session, MEMORIES_EVENT_PHASE, "stop", "switching the nodes off, so that their data stay as they are");
+    session_say(session, MEMORIES_EVENT_PHASE, "stop", "stopping the nodes, so that their data does not change");
     return session_run_engine(session, record_resources(session->record), true, error);
 }
 
@@ -350,7 +351,7 @@ static int halt(struct session *session, struct way_back **way, memories_error *
 {
     if (is_here(session))
         return halt_nodes(session, way, error);
-    session_say(session, MEMORIES_EVENT_PHASE, "stop", "stopping the services, so that their data stay as they are");
+    session_say(session, MEMORIES_EVENT_PHASE, "stop", "stopping the services, so that their data does not change");
     json_object *state = restore_new_state(session, "read", NULL, NULL);
     int failed = state ? session_set_pending(session, PENDING_RESTORING, state, error) : error_no_memory(error);
     return failed ? failed : node_data_pause(session, way, error);

@@ -92,7 +92,7 @@ static int save_former(struct session *session, memories_error **error)
     environment.on_stream = on_data;
     environment.user_data = &copy;
     session_say(session, MEMORIES_EVENT_PHASE, "restore",
-                "copying the present data, in case the restored data do not work");
+                "saving a copy of the current data, in case the restored data does not work");
     memories_error *problem = NULL;
     int failed = call_document(session->topology, &environment, "backup", request, &answer, &problem);
     /* With the staged file beside it, this is the only copy of either data while the nodes are filled. */
@@ -116,7 +116,7 @@ static int fill(struct session *session, const char *path, const char *undone, m
                   JSON_TEXT("token", json_get_string(state, "token")),
                   JSON_OPTIONAL_REF("new_nodes", json_get(state, "new_nodes"))))
         return error_no_memory(error);
-    session_say(session, MEMORIES_EVENT_PHASE, "restore", "putting the data into the nodes");
+    session_say(session, MEMORIES_EVENT_PHASE, "restore", "loading the data into the nodes");
     const struct call_environment environment = undone ? session->environment : session_transfer_environment(session);
     int failed = call_document(session->topology, &environment, "restore", request, &answer, error);
     return failed || !node_data_are_here(session->provider) ? failed : node_data_sync(session, error);
@@ -234,7 +234,9 @@ static int open_way_back(struct session *session, struct way_back **way, memorie
         way_back_take(STEAL(*way), 0, &(struct child_result){ 0 });
         if (!session_can_go_on(session, problem))
             return error_move(error, STEAL(problem));
-        session_printf(session, MEMORIES_EVENT_WARNING, "stop", "only this machine can start again what stops now: %s",
+        session_printf(session, MEMORIES_EVENT_WARNING, "stop",
+                       "if this command is interrupted, only this machine can restart the services that "
+                       "are being stopped: %s",
                        memories_error_message(problem));
     }
     return *way ? 0 : watchdog_open(session, WATCHDOG_FINISH, way, error);
@@ -245,7 +247,8 @@ static int halt(struct session *session, struct way_back **way, memories_error *
     int failed = open_way_back(session, way, error);
     if (failed)
         return failed;
-    session_say(session, MEMORIES_EVENT_PHASE, "stop", "stopping what uses the data, so that they stay as they are");
+    session_say(session, MEMORIES_EVENT_PHASE, "stop",
+                "stopping the services that use the data, so that it does not change");
     return session_quiesce(session, error);
 }
 

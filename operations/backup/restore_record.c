@@ -26,7 +26,7 @@ int restore_refuse_pending(const struct session *session, memories_error **error
     if (!pending_get(session->record, PENDING_RESTORING) || pending_is_restoring(session->record, "read"))
         return 0;
     error_set(error, MEMORIES_CONFLICT, "a backup is being restored into %s", session->id);
-    error_hint(error, "finish that first: memories resume %s", session->id);
+    error_hint(error, "finish the restore first: memories resume %s", session->id);
     return MEMORIES_CONFLICT;
 }
 

@@ -27,7 +27,8 @@ static int check_role_form(const struct plugin *provider, const char *key, json_
 
 static int check_role(const struct plugin *provider, json_object *config, memories_error **error)
 {
-    static const char use_keys[] = "set backup.archive.role=null, and give keys with --secret archive-keys=FILE";
+    static const char use_keys[] = "set backup.archive.role=null, and provide access keys with --secret "
+                                   "archive-keys=FILE";
     json_object *archive = care_archive_key(config);
     json_object *support = json_get_object(provider->description, "archive_role");
     if (!support)
@@ -36,17 +37,17 @@ static int check_role(const struct plugin *provider, json_object *config, memori
 
     const char *prefix = json_get_string(support, "prefix");
     if (!text_begins_with(json_get_string(archive, "to"), prefix))
-        return error_with_hint(error, MEMORIES_INVALID, use_keys, "a role on %s reaches only an archive at %s",
+        return error_with_hint(error, MEMORIES_INVALID, use_keys, "a role on %s can only access an archive at %s",
                                provider->name, prefix);
     if (json_get(archive, "keys"))
-        return error_with_hint(error, MEMORIES_INVALID, "leave backup.archive.keys out",
-                               "the archive has both a role and keys");
+        return error_with_hint(error, MEMORIES_INVALID, "remove the key backup.archive.keys",
+                               "the archive has both a role and access keys");
 
     const char *key = services_role_key(provider->description);
     if (json_get(config, key))
-        return error_with_hint(error, MEMORIES_INVALID, "remove that key, or give the archive keys in place of a role",
-                               "%s opens the metadata service to the application, which could then delete the archive",
-                               key);
+        return error_with_hint(
+            error, MEMORIES_INVALID, "remove that key, or give the archive access keys instead of a role",
+            "%s opens the metadata service to the application, which could then delete the archive", key);
     return check_role_form(provider, key, json_get(archive, "role"), error);
 }
 
@@ -80,7 +81,8 @@ int archive_access_warn_of_root(struct blueprint *blueprint)
     json_object *node = json_at(json_get_array(blueprint->spec, "nodes"), 0);
     json_each(json_get_array(json_get(node, "bootstrap"), "services"), service)
         if (is_application_as_root(service))
-            failed |= warn_of_root(blueprint, "the service", json_get_string(service, "name"), "give it another user");
+            failed |=
+                warn_of_root(blueprint, "the service", json_get_string(service, "name"), "run it as another user");
 
     json_object *hooks = json_get(json_get(blueprint->config, "workload"), "backup");
     if ((json_get(hooks, "before") || json_get(hooks, "after")) && !json_get(hooks, "service"))
@@ -106,6 +108,6 @@ int archive_access_warn_of_session(struct blueprint *blueprint, const char *keys
         return 0;
 
     return notes_warn(blueprint->notes, "config.backup.archive.keys",
-                      "these keys belong to a session, and the archive stops when they expire; give it lasting keys, "
-                      "or on a cloud the nodes' own role with backup.archive.role");
+                      "these access keys are temporary, and archiving stops when they expire; use long-term keys, or "
+                      "on a cloud use the nodes' role with backup.archive.role");
 }

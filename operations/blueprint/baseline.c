@@ -48,7 +48,7 @@ int baseline_plan(const struct schema *schema, const struct call_environment *en
     AUTO_ERROR memories_error *problem = NULL;
     int failed = plan_recorded(schema, environment, blueprint, counts, &problem);
     if (failed == MEMORIES_INVALID) {
-        AUTO_FREE char *cause = text_format("the recorded configuration is refused: %s: %s",
+        AUTO_FREE char *cause = text_format("the stored configuration is rejected: %s: %s",
                                             problem->where ? problem->where : "config", problem->message);
         return preserve_refuse(blueprint, cause, error);
     }
@@ -57,7 +57,7 @@ int baseline_plan(const struct schema *schema, const struct call_environment *en
         return error_move(error, STEAL(problem));
 
     if (!preserve_has_same_nodes(record_spec(blueprint->preserved), blueprint->baseline))
-        return preserve_refuse(blueprint, "this version plans other nodes for the recorded configuration", error);
+        return preserve_refuse(blueprint, "this version plans different nodes for the stored configuration", error);
     return 0;
 }
 

@@ -55,7 +55,8 @@ static int note_plain_texts(struct blueprint *blueprint, json_object *texts)
     json_each_string(texts, text)
         if (secret_looks_like_one(text) && !secret_name(text))
             return notes_add(blueprint->notes, "config",
-                             "a value that begins with `secret:` is used as it is: no name of a secret follows");
+                             "this value begins with `secret:`, but no valid secret name follows, so it is used as "
+                             "plain text");
     return 0;
 }
 

@@ -44,14 +44,14 @@ static int refuse_secret(const char *name, const char *where, const char *fault,
 {
     error_set(error, MEMORIES_INVALID, "the secret %s %s", name, fault);
     error_where(error, "%s", where);
-    error_hint(error, "give its value with --secret %s=FILE%s", name,
+    error_hint(error, "provide its value with --secret %s=FILE%s", name,
                strcmp(where, ARCHIVE_KEYS_WHERE) ? "" : ", or give a cloud's nodes a role with backup.archive.role");
     return MEMORIES_INVALID;
 }
 
 static int warn_missing(struct blueprint *blueprint, const char *name, const char *where)
 {
-    AUTO_FREE char *text = text_format("the secret %s is not given; give it with --secret %s=FILE", name, name);
+    AUTO_FREE char *text = text_format("the secret %s has no value; provide it with --secret %s=FILE", name, name);
     return notes_warn(blueprint->notes, where, text);
 }
 
@@ -66,7 +66,10 @@ static int take_back_random(json_object *care, const memories_config *config, js
         if (json_get(config->secrets, name))
             continue;
         if (json_object_object_get_ex(config->secrets, name, NULL))
-            return refuse_secret(name, where, "can't be a random one, which nobody else would know", error);
+            return refuse_secret(name, where,
+                                 "can't be generated randomly, because its value must be known outside the "
+                                 "deployment",
+                                 error);
         if (json_get(recorded, name))
             continue;
         if (json_set(blueprint->secrets, name, NULL) || (!config->backup && warn_missing(blueprint, name, where)))
@@ -112,7 +115,7 @@ static int check_url(const char *url, const char *where, memories_error **error)
         return 0;
     error_set(error, MEMORIES_INVALID, "the %s is not a URL", strrchr(where, '.') + 1);
     error_where(error, "%s", where);
-    error_hint(error, "it is one line without spaces, such as https://chat.example.com/hooks/KEY");
+    error_hint(error, "write the URL on one line without spaces, such as https://chat.example.com/hooks/KEY");
     return MEMORIES_INVALID;
 }
 
@@ -120,9 +123,9 @@ static int check_passphrase(const char *passphrase, const char *where, memories_
 {
     if (!passphrase || (strlen(passphrase) <= PASSPHRASE_BYTES_MAX && !strpbrk(passphrase, "\r\n")))
         return 0;
-    error_set(error, MEMORIES_INVALID, "this passphrase could not be entered to restore a backup");
+    error_set(error, MEMORIES_INVALID, "this passphrase would be impossible to enter when restoring a backup");
     error_where(error, "%s", where);
-    error_hint(error, "a passphrase is one line of at most %d bytes", PASSPHRASE_BYTES_MAX);
+    error_hint(error, "a passphrase must be a single line of at most %d bytes", PASSPHRASE_BYTES_MAX);
     return MEMORIES_INVALID;
 }
 
@@ -130,9 +133,9 @@ static int check_topology(const struct plugin *topology, json_object *backup, me
 {
     if (!backup || topology->ops.topology.backup || json_get_bool(topology->description, "data_are_files", false))
         return 0;
-    error_set(error, MEMORIES_INVALID, "topology %s can't make backups", topology->name);
+    error_set(error, MEMORIES_INVALID, "topology %s does not support backups", topology->name);
     error_where(error, "config.backup");
-    error_hint(error, "leave `backup` out, and back up what its programs store with their own tools");
+    error_hint(error, "remove the key `backup`, and back up the programs' data with their own tools");
     return MEMORIES_INVALID;
 }
 
@@ -159,8 +162,8 @@ static int warn_of_minutes(json_object *archive, json_object *notes, memories_er
     if (!text_equals(unit, "m"))
         return 0;
 
-    AUTO_FREE char *text = text_format("%ldm means %ld minute%s, after which the archive deletes its past; for months, "
-                                       "write %ldmo",
+    AUTO_FREE char *text = text_format("%ldm means %ld minute%s, after which the archive deletes its history; for "
+                                       "months, write %ldmo",
                                        count, count, count == 1 ? "" : "s", count);
     return notes_warn(notes, "config.backup.archive.keep", text) ? error_no_memory(error) : 0;
 }
@@ -168,17 +171,18 @@ static int warn_of_minutes(json_object *archive, json_object *notes, memories_er
 static int check_archive(const struct plugin *topology, const struct plugin *provider, json_object *archive,
                          struct blueprint *blueprint, memories_error **error)
 {
-    static const char instead[] = "have the agent make backups, by backup.every and backup.to";
+    static const char instead[] = "schedule backups by the agent instead, with backup.every and backup.to";
     json_object *secrets = blueprint->secrets;
     if (!archive)
         return 0;
     if (!json_get_bool(topology->description, "archives", false))
-        error_with_hint(error, MEMORIES_INVALID, instead, "topology %s writes no archive", topology->name);
+        error_with_hint(error, MEMORIES_INVALID, instead, "topology %s does not support a continuous archive",
+                        topology->name);
     else if (!provider->ops.provider.enter)
         error_with_hint(error, MEMORIES_INVALID, instead, "provider %s can't log in to its nodes", provider->name);
     else if (has_keys_of_state(blueprint->context, value_of(archive, "keys", secrets)))
-        error_with_hint(error, MEMORIES_INVALID, "make keys for the archive alone",
-                        "the nodes would get the keys of the shared state");
+        error_with_hint(error, MEMORIES_INVALID, "create separate access keys for the archive",
+                        "the nodes would get the access keys of the shared state");
     else
         free(place_normal_address(json_get_string(archive, "to"), error));
     if (*error) {
@@ -212,8 +216,8 @@ static int note_copy_without_file(json_object *copy, struct blueprint *blueprint
         if (names_file(json_string_at(copy, i)))
             return 0;
     int failed = notes_add(blueprint->notes, "config.backup.copy",
-                           "no argument has %f, so the command is not told which file to copy; a backup counts "
-                           "as copied whenever it exits with 0");
+                           "no argument contains %f, so the command does not receive the name of the file to copy; a "
+                           "backup counts as copied whenever the command exits with 0");
     return failed ? error_no_memory(error) : 0;
 }
 

@@ -245,7 +245,7 @@ static char *advice(const struct secrets *secrets, const char *deployment)
 {
     if (secrets_lack_authority(secrets))
         return text_format(
-            "renew them with ca.key, from the machine that deployed %s, or with `memories rotate %s --ca`", deployment,
+            "renew them with ca.key, from the machine that created %s, or with `memories rotate %s --ca`", deployment,
             deployment);
     return text_format("`memories start %s` renews them, and keeps all data", deployment);
 }
@@ -256,8 +256,8 @@ static int report_exchange(const char *deployment, json_object *status, memories
 {
     json_object *report = json_get_object(status, "certificates");
     AUTO_FREE char *warning =
-        text_format("nodes with certificates of the former authority are refused: `memories resume "
-                    "%s` brings them others",
+        text_format("nodes with certificates from the previous certificate authority are rejected: `memories resume "
+                    "%s` gives them new certificates",
                     deployment);
     if (json_says(status, "status", "running"))
         return 0;
@@ -271,8 +271,9 @@ static char *describe_end(const struct secrets *secrets, const char *deployment,
     AUTO_FREE char *help = advice(secrets, deployment);
     if (!help)
         return NULL;
-    return is_valid ? text_format("certificates end at %s: %s", date, help)
-                    : text_format("certificates ended at %s, and nodes are refused: %s", date, help);
+    return is_valid
+               ? text_format("certificates expire at %s: %s", date, help)
+               : text_format("certificates expired at %s, so connections to the nodes are rejected: %s", date, help);
 }
 
 /* True when this machine's clock is so far behind that nothing here accepts the nodes' certificates. Nothing is wrong
@@ -284,7 +285,8 @@ static bool judge_clock(const struct secrets *secrets, char **warning)
     if (!secrets_dates(secrets, "secret:client/certificate", &client) || client.from_ms <= earlier_ms)
         return false;
     const char *from = CLOCK_TEXT(client.from_ms, false);
-    *warning = text_format("this machine's clock says %s, but the certificates are valid from %s on: correct the clock",
+    *warning = text_format("this machine's clock shows %s, but the certificates are only valid from %s: correct the "
+                           "clock",
                            CLOCK_TEXT(earlier_ms, false), from);
     return true;
 }

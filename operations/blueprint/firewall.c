@@ -78,8 +78,9 @@ static int warn_of_provider(const struct plugin *provider, const struct blueprin
     const char *where = json_count(configured_rules(blueprint)) ? RULES_KEY : "config.network";
     AUTO_FREE char *text = NULL;
     if (claim == FIREWALL_IGNORED)
-        text = text_format("provider %s does not enforce firewall rules, so whoever reaches a node reaches all of its "
-                           "ports; filter them at the hosting company or on the nodes, or use another provider",
+        text = text_format("provider %s does not enforce firewall rules, so anyone who can reach a node can reach "
+                           "all of its ports; filter the ports at the hosting provider or on the nodes, or use "
+                           "another provider",
                            provider->name);
     else
         text =

@@ -71,7 +71,7 @@ int given_secrets_warn(struct blueprint *blueprint, json_object *given)
         if (!name || json_get(blueprint->secrets, name) || json_get(given, name))
             continue;
         AUTO_FREE char *text =
-            text_format("the secret %s is not given%s; give it with --secret %s=FILE", name,
+            text_format("the secret %s has no value%s; provide it with --secret %s=FILE", name,
                         json_get_bool(entry, "is_certificate", false) ? "" : ", so the model gets a random key", name);
         failed = notes_warn(blueprint->notes, json_get_string(entry, "where"), text);
     }
@@ -89,10 +89,10 @@ static int check_for_sites(json_object *spec, json_object *entry, const char *pe
     if (!lacking && !(is_new && until_ms <= clock_true_ms()))
         return 0;
     error_set(error, MEMORIES_INVALID, "the site's certificate can't be used: it %s %s",
-              lacking ? "does not cover" : "has expired at", lacking ? lacking : CLOCK_TEXT(until_ms, false));
+              lacking ? "does not cover" : "expired at", lacking ? lacking : CLOCK_TEXT(until_ms, false));
     error_where(error, "%s", json_get_string(entry, "where"));
-    error_hint(error, "give another one, or leave out `certificate` to have one ordered; this shows what it is for: "
-                      "openssl x509 -noout -dates -ext subjectAltName -in FILE");
+    error_hint(error, "provide another certificate, or remove the key `certificate` to get one automatically; to see "
+                      "a certificate's names and dates, run: openssl x509 -noout -dates -ext subjectAltName -in FILE");
     return MEMORIES_INVALID;
 }
 
@@ -113,12 +113,12 @@ int given_secrets_check(const struct blueprint *blueprint, json_object *given, m
         if (!fault)
             continue;
         if (name && !given && !strstr(pem, "-----BEGIN "))
-            fault = "its secret was not given";
+            fault = "its secret has no value";
         error_set(error, MEMORIES_INVALID, "the site's certificate can't be used: %s", fault);
         error_where(error, "%s", json_get_string(entry, "where"));
         error_hint(error,
-                   "join the certificate, its chain and its key: cat fullchain.pem privkey.pem >site.pem; and give "
-                   "that with --secret %s=site.pem",
+                   "concatenate the certificate, its chain and its key: cat fullchain.pem privkey.pem >site.pem; and "
+                   "provide that file with --secret %s=site.pem",
                    name ? name : "NAME");
         return MEMORIES_INVALID;
     }
@@ -138,9 +138,10 @@ int given_secrets_report(json_object *record, json_object *status, memories_erro
         if (!until_ms || left_ms > WARNING_MS || is_young)
             continue;
         const char *date = CLOCK_TEXT(until_ms, false);
-        AUTO_FREE char *warning = text_format(
-            "%s %s %s; give a new one with: memories update %s --secret %s=FILE", json_get_string(entry, "where"),
-            until_ms > clock_true_ms() ? "ends at" : "has ended at", date, record_id(record), name ? name : "NAME");
+        AUTO_FREE char *warning =
+            text_format("%s %s %s; provide a new certificate with: memories update %s --secret %s=FILE",
+                        json_get_string(entry, "where"), until_ms > clock_true_ms() ? "expires at" : "expired at", date,
+                        record_id(record), name ? name : "NAME");
         failed = !warning ||
                  json_add_object(json_ensure_array(status, "site_certificates"), JSON_TEXT("valid_until", date),
                                  JSON_TEXT("warning", warning)) ||

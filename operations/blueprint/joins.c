@@ -58,11 +58,12 @@ int joins_check(const struct plugin *provider, const memories_config *config, me
 {
     if (!json_count(wanted_joins(config->config)) || json_get_bool(provider->description, "joins", false))
         return 0;
-    error_set(error, MEMORIES_INVALID, "the provider %s can't join the networks of deployments", provider->name);
+    error_set(error, MEMORIES_INVALID, "the provider %s can't connect the networks of different deployments",
+              provider->name);
     error_where(error, "config.network.join");
     error_hint(error,
-               "leave it out, let the other deployment's network.security.rules admit this one, and connect to the "
-               "addresses that `memories env` prints for the other");
+               "remove the key, allow this deployment in the other deployment's network.security.rules, and connect "
+               "to the addresses that `memories env` prints for the other deployment");
     config_locate(config, error ? *error : NULL);
     return MEMORIES_INVALID;
 }

@@ -134,7 +134,9 @@ void late_addresses_explain(const char *provider, json_object *spec, json_object
     if (!resolves_with_placeholders(spec, choices))
         return;
 
-    error_cause(error, "provider %s learns the address only after it has created the node, which needs it beforehand",
+    error_cause(error,
+                "provider %s only learns the address after creating the node, but the node needs the address "
+                "before it is created",
                 provider);
     error_hint(
         error,

@@ -11,17 +11,17 @@ static const struct feature {
     const char *name, *ability;
 } features[] = {
     { "enter", "run commands on its nodes" },
-    { "power", "switch nodes off and on" },
+    { "power", "stop and start nodes" },
     { "update", "change a node without replacing it" },
     { "logs", "read the nodes' logs" },
     { "metrics", "measure the nodes' load" },
-    { "changes_bootstraps", "run changed commands on a node that exists" },
+    { "changes_bootstraps", "run changed commands on an existing node" },
     { "restarts_services", "restart a single service" },
-    { "service_units", "promise nodes with systemd" },
+    { "service_units", "guarantee that nodes have systemd" },
     { "local_data", "keep the nodes' data on this machine" },
     { "load_balancer", "create load balancers" },
     { "static_ips", "keep the nodes' public addresses" },
-    { "joins", "join the networks of deployments" },
+    { "joins", "connect the networks of different deployments" },
 };
 
 static bool has_feature(const struct plugin *provider, const char *name)
@@ -51,9 +51,9 @@ static int require(const struct plugin *provider, const struct blueprint *bluepr
 {
     const struct feature *feature = ARRAY_FIND(features, ARRAY_COUNT(features), name, name);
     if (!feature)
-        return error_with_hint(error, MEMORIES_INVALID, "it is misspelt in the plugin, or comes with a later version",
-                               "topology %s needs `%s`, which is not a feature of providers", blueprint->topology->name,
-                               name);
+        return error_with_hint(
+            error, MEMORIES_INVALID, "the name is misspelled in the plugin, or requires a later version of memories",
+            "topology %s needs `%s`, which is not a feature of providers", blueprint->topology->name, name);
     if (has_feature(provider, name))
         return 0;
     const char *path = blueprint->context ? blueprint->context->plugin_path : NULL;
@@ -62,7 +62,7 @@ static int require(const struct plugin *provider, const struct blueprint *bluepr
     AUTO_FREE char *others = list_providers(*installed, path, name);
     error_set(error, MEMORIES_INVALID, "topology %s needs `%s`, but provider %s can't %s", blueprint->topology->name,
               name, provider->name, feature->ability);
-    error_hint(error, "use a provider that has it: %s", text_or_null(others) ? others : "none is installed");
+    error_hint(error, "use a provider that has this feature: %s", text_or_null(others) ? others : "none is installed");
     return MEMORIES_INVALID;
 }
 
@@ -87,7 +87,7 @@ int needs_check_undeclared_login(const struct plugin *topology, const struct plu
     if (json_get(topology->description, "needs") || has_feature(provider, "enter"))
         return 0;
 
-    return error_with_hint(error, MEMORIES_UNSUPPORTED, "use a provider that has the slot `enter`",
-                           "topology %s waits for commands on its nodes, which provider %s can't run", topology->name,
-                           provider->name);
+    return error_with_hint(error, MEMORIES_UNSUPPORTED, "use a provider that implements the function `enter`",
+                           "topology %s needs to run commands on its nodes, which provider %s does not support",
+                           topology->name, provider->name);
 }

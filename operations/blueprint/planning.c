@@ -65,18 +65,20 @@ static int require_gateways(const struct plugin *topology, const struct blueprin
     json_object *network = json_get(blueprint->config, "network"), *spec = blueprint->spec;
     const char *key = key_of_sites(network);
     if (key && !sites_in(spec)) {
-        error_set(error, MEMORIES_INVALID, "the topology %s serves no sites", topology->name);
+        error_set(error, MEMORIES_INVALID, "the topology %s does not support sites", topology->name);
         error_where(error, "config.network.%s", key);
-        error_hint(error, "leave it out; a topology that has gateways gets sites when it is built with today's kit");
+        error_hint(error, "remove the key; a topology with gateways supports sites when it is rebuilt with the "
+                          "current plugin kit");
         return MEMORIES_INVALID;
     }
 
     for (size_t i = 0; i < ARRAY_COUNT(keys); i++) {
         if (!has_key(network, keys[i]) || has_key(json_get(spec, "load_balancer"), keys[i]))
             continue;
-        error_set(error, MEMORIES_INVALID, "the deployment has no gateway for HTTP that would honour `%s`", keys[i]);
+        error_set(error, MEMORIES_INVALID, "the deployment has no HTTP gateway, so `%s` would have no effect", keys[i]);
         error_where(error, "config.network.%s", json_get(network, keys[i]) ? keys[i] : "sites");
-        error_hint(error, "leave it out, or %s", key ? "build the topology with today's kit" : "add network.domain");
+        error_hint(error, "remove the key, or %s",
+                   key ? "rebuild the topology with the current plugin kit" : "add network.domain");
         return MEMORIES_INVALID;
     }
     return 0;

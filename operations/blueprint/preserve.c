@@ -21,11 +21,14 @@ int preserve_refuse(const struct blueprint *blueprint, const char *cause, memori
 
     const char *id = record_id(blueprint->preserved);
     json_object *recorded = software_plugin(blueprint->preserved, MEMORIES_PLUGIN_TOPOLOGY);
-    error_set(error, MEMORIES_CONFLICT, "the installed topology %s %s can't do this without redesigning %s",
+    error_set(error, MEMORIES_CONFLICT,
+              "the installed topology %s %s can't do this without changing the setup of the "
+              "existing nodes of %s",
               blueprint->topology->name, blueprint->topology->version, id);
     error_cause(error, "%s", cause);
     error_hint(error,
-               "install the version that designed it (%s), or review `memories plan %s` and run: memories update %s",
+               "install the version that set up the deployment (%s), or review `memories plan %s` and run: memories "
+               "update %s",
                json_get_string_or(recorded, "version", "not recorded"), id, id);
     return MEMORIES_CONFLICT;
 }
@@ -215,7 +218,8 @@ static int note_underived(struct blueprint *blueprint, json_object *underived)
         return MEMORIES_NO_MEMORY;
 
     AUTO_FREE char *text =
-        text_format("the installed topology %s %s designs %s; the other nodes keep their design until the next update",
+        text_format("the installed topology %s %s sets up %s; the other nodes keep their current setup until the "
+                    "next update",
                     blueprint->topology->name, blueprint->topology->version, names);
     return notes_add(blueprint->notes, NULL, text);
 }
@@ -236,7 +240,7 @@ int preserve_spec(struct blueprint *blueprint, json_object *baseline, memories_e
         return error_no_memory(error);
     if (json_count(conflicts)) {
         AUTO_FREE char *cause =
-            text_format("%s has to change, and this version designs it differently", json_string_at(conflicts, 0));
+            text_format("%s must change, and this version would set it up differently", json_string_at(conflicts, 0));
         return preserve_refuse(blueprint, cause, error);
     }
 

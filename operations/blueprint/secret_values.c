@@ -56,7 +56,7 @@ static int settle_one(json_object *values, const char *name, json_object *given,
         return 0;
     value = value ? json_ref(value) : new_random();
     if (!value)
-        return error_set(error, MEMORIES_FAILED, "can't make the secret %s: there are no random numbers", name);
+        return error_set(error, MEMORIES_FAILED, "can't generate the secret %s: no random numbers are available", name);
     return json_set(values, name, value) || settle_content(values, name, given) ? error_no_memory(error) : 0;
 }
 
@@ -67,7 +67,8 @@ static int refuse_unused(json_object *used, json_object *given, memories_error *
             !strcmp(name, ARCHIVE_PASSPHRASE_SECRET) || !strcmp(name, ARCHIVE_KEYS_SECRET))
             continue;
         error_set(error, MEMORIES_INVALID, "the configuration does not refer to the secret %s", name);
-        error_hint(error, "write secret:%s in its place, as in environment: {PASSWORD: \"secret:%s\"}", name, name);
+        error_hint(error, "write secret:%s where the value is needed, as in environment: {PASSWORD: \"secret:%s\"}",
+                   name, name);
         return MEMORIES_INVALID;
     }
     return 0;
@@ -226,7 +227,7 @@ int secret_values_check(json_object *spec, json_object *values, memories_error *
     json_each_member(values, name, value) {
         if (!secret_is_name(name) || value_at(&file, name) || !is_used(&top, spec, name, true))
             continue;
-        return error_with_hint(error, MEMORIES_INVALID, "convert it with: iconv -f UTF-16 -t UTF-8",
+        return error_with_hint(error, MEMORIES_INVALID, "convert the file with: iconv -f UTF-16 -t UTF-8",
                                "the secret %s is UTF-16, which can't be the content of a file", name);
     }
     return 0;

@@ -41,22 +41,25 @@ static int check_text(struct blueprint *blueprint, const char *text, const char 
         if (takes_secrets && json_get(blueprint->secrets, insert.name))
             continue;
         error_set(error, MEMORIES_INVALID, "%s",
-                  *insert.name ? "a secret can stand inside a text only in a variable or in a file's content"
+                  *insert.name ? "a secret can only be embedded in text in an environment variable or in a file's "
+                                 "content"
                                : "expected %{secret:NAME} or %{secret:NAME:url}");
         error_where(error, "%s", path);
-        error_hint(error, *insert.name ? "give it to a program in a variable: every user of a node can read arguments"
-                                       : "a name has at most 63 letters, digits, hyphens, underscores and dots");
+        error_hint(error, *insert.name ? "pass the secret in an environment variable: every user of a node can read "
+                                         "command-line arguments"
+                                       : "a secret's name may contain at most 63 letters, digits, hyphens, underscores "
+                                         "and dots");
         return MEMORIES_INVALID;
     }
     int failed = has_bare_reference(text) &&
                  notes_warn(blueprint->notes, path,
-                            "`secret:` inside a text stays as it is; for the secret's value, write %{secret:NAME} in a "
-                            "variable or a file, and %{secret:NAME:url} in a URL");
+                            "`secret:` in the middle of a text is not expanded; to insert the secret's value, write "
+                            "%{secret:NAME} in a variable or a file, and %{secret:NAME:url} in a URL");
     const char *key = text_after(path, "config.workload.");
     if (key && !text_begins_with(key, "backup.") && !text_begins_with(key, "health.") && has_placeholder_in_word(text))
         failed |= notes_warn(blueprint->notes, path,
-                             "%a, %c, %d, %l, %n, %p and %r become an address, a path or a name, also in the middle of "
-                             "a word, as here; write %% for each per cent sign that is to stay");
+                             "%a, %c, %d, %l, %n, %p and %r expand to an address, a path or a name, even in the "
+                             "middle of a word, as in this value; write %% for a literal percent sign");
     return failed ? error_no_memory(error) : 0;
 }
 

@@ -29,7 +29,7 @@ static int note_static_ips(const struct plugin *provider, struct blueprint *blue
     if (json_get_bool(provider->description, "static_ips", false) || !json_find_true(nodes, "static_ip"))
         return 0;
     return notes_add(blueprint->notes, "config.network.static_ips",
-                     "it is recorded, not honoured: the provider's description lacks `static_ips` (since 1.2)");
+                     "this key is stored but has no effect: the provider's description lacks `static_ips` (since 1.2)");
 }
 
 /* So would a topology or a provider that does not know load balancers. */
@@ -39,19 +39,20 @@ static int note_balancer(const struct plugin *provider, struct blueprint *bluepr
     json_object *asked = json_get(json_get(blueprint->config, "network"), "load_balancer");
     bool is_asked_for = json_object_is_type(asked, json_type_object) || json_object_get_boolean(asked);
     if (!json_get(blueprint->spec, "load_balancer"))
-        return is_asked_for
-                   ? notes_add(blueprint->notes, where, "it is recorded, not honoured: the topology has no gateways")
-                   : 0;
+        return is_asked_for ? notes_add(blueprint->notes, where,
+                                        "this key is stored but has no effect: the topology has no gateways")
+                            : 0;
     if (json_get_bool(provider->description, "load_balancer", false) || sites_in(blueprint->spec))
         return 0;
     if (json_get_bool(json_get(blueprint->spec, "load_balancer"), "direct", false))
         return notes_add(blueprint->notes, where,
-                         "clients connect to the gateways themselves: give your name a DNS record for each gateway's "
-                         "address, and change the records when nodes come or go");
-    return notes_add(blueprint->notes, where,
-                     "this provider has no load balancer: the nodes get their gateways, and the endpoints are those of "
-                     "one node; a balancer of your own can check them at port " MEMORIES_STRINGIFY(
-                         GATEWAY_CHECK_PORT) ", path " GATEWAY_CHECK_PATH);
+                         "clients connect directly to the gateways: create a DNS record of your domain for each "
+                         "gateway's address, and update the records when nodes are added or removed");
+    return notes_add(
+        blueprint->notes, where,
+        "this provider has no load balancer: the nodes still run gateways, and the endpoints shown "
+        "belong to one node; your own load balancer can check the gateways' health at port " MEMORIES_STRINGIFY(
+            GATEWAY_CHECK_PORT) ", path " GATEWAY_CHECK_PATH);
 }
 
 /* Nobody wants to hear of a hundred bytes a second. */
@@ -60,8 +61,8 @@ static int note_disk_alerts(struct blueprint *blueprint)
     json_each(json_get_array(json_get(blueprint->spec, "monitoring"), "alerts"), alert)
         if (json_says(alert, "type", "disk") && json_get_double(alert, "threshold") <= 100)
             return notes_warn(blueprint->notes, "config.monitoring.alerts",
-                              "`type: disk` watches disk traffic, in bytes a second, and its threshold looks like a "
-                              "percentage; for how full a disk is, write `type: space`");
+                              "`type: disk` monitors disk traffic in bytes per second, but its threshold looks like "
+                              "a percentage; to monitor how full a disk is, write `type: space`");
     return 0;
 }
 
@@ -82,14 +83,14 @@ static int note_exposed_root(struct blueprint *blueprint)
 
     if (may_import_from_data(json_get(workload, "commands")) &&
         notes_warn(blueprint->notes, "config.workload.commands",
-                   "they run as root in the data directory, from which Python imports what a service has put there; "
-                   "write `python3 -I`, or set defaults: \"1.2\""))
+                   "these commands run as root in the data directory, so Python can import modules that a service "
+                   "has written there; write `python3 -I`, or set defaults: \"1.2\""))
         return MEMORIES_NO_MEMORY;
     if (!workload_sets_loader(workload))
         return 0;
     return notes_warn(blueprint->notes, "config.workload",
-                      "`exec --service` starts root's shell with the LD_ variables, so they must not lead to files "
-                      "that a service can write; defaults: \"1.2\" prevents that");
+                      "`exec --service` starts root's shell with the LD_ variables, so these variables must not "
+                      "point to files that a service can write; defaults: \"1.2\" prevents that");
 }
 
 /* Other tools run an application on each host that is listed. */
@@ -101,8 +102,8 @@ static int note_spare_hosts(struct blueprint *blueprint)
         return 0;
 
     return notes_add(blueprint->notes, "config.hosts",
-                     "the workload runs on one host, and the others are only spares for `heal`; to run it on all of "
-                     "them, deploy it with topology: swarmed");
+                     "the workload runs on one host, and the other hosts are only spares for `heal`; to run the "
+                     "workload on all hosts, deploy it with topology: swarmed");
 }
 
 int warnings_of_spec(const struct plugin *provider, struct blueprint *blueprint)
@@ -137,7 +138,7 @@ int warnings_of_choices(struct blueprint *blueprint)
     if (failed)
         return MEMORIES_NO_MEMORY;
     json_each_member(kept, key, value) {
-        AUTO_FREE char *text = text_format("%s is not given any more: nodes keep %s until another one is named", key,
+        AUTO_FREE char *text = text_format("%s is no longer set: the nodes keep %s until you set another value", key,
                                            json_object_get_string(value));
         if (notes_add(blueprint->notes, NULL, text))
             return MEMORIES_NO_MEMORY;

@@ -127,7 +127,8 @@ static int refuse(const struct knowledge *known, json_object *node, json_object 
 {
     const char *has = architecture_of(known, node);
     const char *given = json_get_string(executable, "hint");
-    AUTO_FREE char *machine = describe_machine(known, node), *usual = text_format("use one that was built for %s", has);
+    AUTO_FREE char *machine = describe_machine(known, node),
+                   *usual = text_format("use a program that was built for %s", has);
     AUTO_FREE char *hint = offer_types(known, given && !known->own ? given : usual, needs);
     if (!machine || !hint)
         return error_no_memory(error);
@@ -193,9 +194,10 @@ static int check_shipped(const struct knowledge *known, json_object *node, const
         AUTO_FREE char *machine = describe_machine(known, node);
         AUTO_FREE char *problem = machine ? text_format(FOR_OTHER, what ? what : name, built_for, machine, has) : NULL;
         /* A build without a sysroot, like that of Debian's packages, has all but the worker. */
-        AUTO_FREE char *remedy = shipped->is_folder && architecture_has(has, GATEWAY_PROGRAM)
-                                     ? text_format("copy the one for %s as docs/operating/install.md tells", has)
-                                     : architecture_remedy(has);
+        AUTO_FREE char *remedy =
+            shipped->is_folder && architecture_has(has, GATEWAY_PROGRAM)
+                ? text_format("copy the build for %s as described in docs/operating/install.md", has)
+                : architecture_remedy(has);
         AUTO_FREE char *hint = offer_types(known, remedy, built_for);
         return tell_lack(shipped, MEMORIES_INVALID, problem, hint, notes, error);
     }

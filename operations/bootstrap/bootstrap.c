@@ -40,7 +40,8 @@ static int unknown(const struct resolver *resolver, const char *specifier)
 {
     error_set(resolver->error, MEMORIES_INVALID, "the specifier %s is not known", specifier);
     locate(resolver);
-    error_hint(resolver->error, "known are %%c %%d %%l %%p %%n %%a %%r %%{NODE} and %%%%, which is a per cent sign");
+    error_hint(resolver->error, "the valid specifiers are %%c %%d %%l %%p %%n %%a %%r %%{NODE} and %%%%, which is "
+                                "a percent sign");
     return MEMORIES_INVALID;
 }
 
@@ -86,9 +87,10 @@ static const char *append_specifier(const struct resolver *resolver, struct buff
             return at + 1;
         }
         error_set(resolver->error, MEMORIES_INVALID,
-                  "%%p stands for a directory that is brought to the node, and there is none");
+                  "%%p stands for the directory that is shipped to the node, but the configuration has no such "
+                  "directory");
         locate(resolver);
-        error_hint(resolver->error, "name one with workload.directory, or write %%%% for a per cent sign");
+        error_hint(resolver->error, "set workload.directory, or write %%%% for a percent sign");
         return NULL;
     case 'n':
         buffer_add(text, resolver->node);

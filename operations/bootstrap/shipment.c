@@ -207,7 +207,8 @@ int shipments_split(json_object *spec, memories_error **error)
         json_object *files = json_get_array(json_get_object(node, "bootstrap"), "files");
         if (json_find_having(files, "source") || json_find_having(files, "program"))
             return error_set(error, MEMORIES_INTERNAL,
-                             "topology %s: a file of node %s has a source, which needs a shipment",
+                             "topology %s: a file of node %s has a `source`, which requires `shipment` in the node's "
+                             "spec",
                              json_get_string(spec, "topology"), json_get_string(node, "name"));
     }
     return 0;

@@ -142,8 +142,9 @@ int bootstrap_settle_users(json_object *spec, json_object *choices, json_object 
     }
     return FIRST_FAILURE(
         failed,
-        add_notes(notes, staying, "goes on running as root",
-                  ", as an earlier version has deployed it; user: own in its configuration gives it an "
-                  "account of its own, and restarts it"),
-        add_notes(notes, ignoring, "its user is recorded, not honoured", ": all services run under one account there"));
+        add_notes(notes, staying, "keeps running as root",
+                  ", because an earlier version deployed it that way; setting user: own in its configuration gives "
+                  "it a dedicated account, and restarts it"),
+        add_notes(notes, ignoring, "its key `user` is stored but has no effect",
+                  ": on this provider, all services run under one account"));
 }

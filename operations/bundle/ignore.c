@@ -176,7 +176,7 @@ struct ignore *ignore_parse(const char *more, const char *bytes, size_t count, m
     AUTO_FREE char *own = encoding_read_lines(bytes, &count);
     if (own && (strlen(own) != count || !utf8_is_valid(own, count))) {
         error_set(error, MEMORIES_INVALID, IGNORE_FILE " is not text in UTF-8 or UTF-16");
-        error_hint(error, "save it as UTF-8");
+        error_hint(error, "save the file as UTF-8");
         return NULL;
     }
     AUTO_FREE char *text = own ? text_format(DEFAULT_RULES "%s%s", more ? more : "", own) : NULL;

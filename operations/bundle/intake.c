@@ -39,10 +39,10 @@ struct intake {
 static int fail(const struct intake *intake, memories_error **error)
 {
     int number = errno;
-    error_set(error, MEMORIES_FAILED, "can't keep files in %s", intake->directory);
+    error_set(error, MEMORIES_FAILED, "can't store files in %s", intake->directory);
     error_cause(error, "%s", strerror(number));
     if (number == ENOSPC || number == EDQUOT)
-        error_hint(error, "free some disk space there: the state directory holds a copy of what is deployed");
+        error_hint(error, "free some disk space there: the state directory holds a copy of the deployed files");
     return MEMORIES_FAILED;
 }
 

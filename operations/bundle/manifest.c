@@ -92,13 +92,12 @@ static int check_limits(const struct manifest *manifest, const struct entry *ent
 {
     if (strlen(entry->path) > MANIFEST_PATH_BYTES_MAX ||
         (entry->target && strlen(entry->target) > MANIFEST_PATH_BYTES_MAX))
-        return error_set(error, MEMORIES_INVALID, "a path has more than %d bytes", MANIFEST_PATH_BYTES_MAX);
+        return error_set(error, MEMORIES_INVALID, "a path is longer than %d bytes", MANIFEST_PATH_BYTES_MAX);
     if (manifest->count == MANIFEST_ENTRIES_MAX)
         return error_set(error, MEMORIES_INVALID, "there are more than %d files, directories and links",
                          MANIFEST_ENTRIES_MAX);
     if (manifest_text_bytes(manifest) + line_bytes > MANIFEST_BYTES_MAX)
-        return error_set(error, MEMORIES_INVALID, "the list of the files has more than %u MiB",
-                         MANIFEST_BYTES_MAX >> 20);
+        return error_set(error, MEMORIES_INVALID, "the list of files is larger than %u MiB", MANIFEST_BYTES_MAX >> 20);
     if (entry->bytes > MANIFEST_CONTENT_BYTES_MAX - manifest->content_bytes)
         return error_set(error, MEMORIES_INVALID, "there are more than %" PRIu64 " GiB",
                          MANIFEST_CONTENT_BYTES_MAX >> 30);
@@ -191,7 +190,7 @@ static int read_entry(const char *line, struct manifest *manifest, memories_erro
     struct entry entry;
     AUTO_FREE char *written = take_entry(array, &entry) ? line_of(&entry) : NULL;
     if (!written || strcmp(written, line) || !may_follow(manifest, &entry))
-        return error_set(error, MEMORIES_INVALID, "line %zu of its manifest is wrong", manifest->count + 2);
+        return error_set(error, MEMORIES_INVALID, "line %zu of its manifest is invalid", manifest->count + 2);
     return manifest_add(manifest, &entry, error);
 }
 
@@ -213,7 +212,7 @@ static int read_lines(FILE *file, const char *digest, struct manifest *manifest,
         return error_set(error, MEMORIES_FAILED, "its manifest can't be read");
     if (bundle_hash_end(hash, found))
         return error_no_memory(error);
-    return strcmp(found, digest) ? error_set(error, MEMORIES_INVALID, "its manifest has another digest") : 0;
+    return strcmp(found, digest) ? error_set(error, MEMORIES_INVALID, "its manifest does not match its checksum") : 0;
 }
 
 int manifest_read(FILE *file, const char *digest, struct manifest *manifest, memories_error **error)

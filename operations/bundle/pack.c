@@ -16,9 +16,9 @@ struct source {
 
 static int fail_changed(const char *path, memories_error **error)
 {
-    error_set(error, MEMORIES_CONFLICT, "%s has changed while it was packed", path);
+    error_set(error, MEMORIES_CONFLICT, "%s changed while it was being packed", path);
     error_hint(error,
-               "try again when nothing writes to it; a directory's " IGNORE_FILE " can leave out logs and caches");
+               "try again when nothing is writing to it; a directory's " IGNORE_FILE " can exclude logs and caches");
     return MEMORIES_CONFLICT;
 }
 

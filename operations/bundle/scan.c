@@ -43,7 +43,7 @@ char *scan_path(const struct tree *tree, const char *entry_path)
 
 static void hint_to_ignore(const struct tree *tree, const char *advice, memories_error **error)
 {
-    error_hint(error, "%s, or leave it out by a line in %s/" IGNORE_FILE, advice, tree->path);
+    error_hint(error, "%s, or exclude it with a line in %s/" IGNORE_FILE, advice, tree->path);
 }
 
 int scan_fail(const struct tree *tree, const char *path, int number, memories_error **error)
@@ -110,10 +110,10 @@ static int add_entry(struct scan *scan, const struct entry *entry)
     int failed = manifest_add(scan->manifest, entry, &problem);
     if (failed != MEMORIES_INVALID)
         return failed ? error_move(scan->error, STEAL(problem)) : 0;
-    error_set(scan->error, failed, "%s is too large to be kept", scan->tree->path);
+    error_set(scan->error, failed, "%s is too large to deploy", scan->tree->path);
     error_cause(scan->error, "%s", memories_error_message(problem));
     if (scan->ignore)
-        error_hint(scan->error, "name what the nodes don't need in %s/" IGNORE_FILE, scan->tree->path);
+        error_hint(scan->error, "list the files that the nodes don't need in %s/" IGNORE_FILE, scan->tree->path);
     return failed;
 }
 
@@ -123,7 +123,7 @@ static int refuse_name(struct scan *scan, const char *what, const char *place)
     if (!shown)
         return error_no_memory(scan->error);
     error_set(scan->error, MEMORIES_INVALID, "the %s of %s is not UTF-8", what, shown);
-    hint_to_ignore(scan->tree, "give it another one", scan->error);
+    hint_to_ignore(scan->tree, "rename it", scan->error);
     return MEMORIES_INVALID;
 }
 
@@ -177,7 +177,7 @@ static int add_child(struct scan *scan, const char *directory, const struct dire
     const struct entry entry = file_entry(path, &info);
     if (S_ISREG(info.st_mode))
         return add_entry(scan, &entry);
-    error_set(scan->error, MEMORIES_INVALID, "%s is %s, which can't be brought to a node", place,
+    error_set(scan->error, MEMORIES_INVALID, "%s is %s, which can't be shipped to a node", place,
               kind_of(info.st_mode));
     hint_to_ignore(scan->tree, "remove it", scan->error);
     return MEMORIES_INVALID;
@@ -247,7 +247,8 @@ int scan_tree(const struct tree *tree, struct manifest *manifest, memories_error
     if (stat(tree->path, &info)) {
         int number = errno;
         return path_is_content(tree->path)
-                   ? error_set(error, MEMORIES_INVALID, "a path is wanted, but this looks like the content of a file")
+                   ? error_set(error, MEMORIES_INVALID,
+                               "expected a path, but this value looks like the content of a file")
                    : scan_fail(tree, tree->path, number, error);
     }
     if (S_ISREG(info.st_mode)) {
@@ -259,6 +260,6 @@ int scan_tree(const struct tree *tree, struct manifest *manifest, memories_error
                          tree->may_be_directory ? " or a directory" : "");
     if (is_state_dir(&scan, &info))
         return error_with_hint(error, MEMORIES_INVALID, "keep the application and the state in different directories",
-                               "%s is the state directory, which has the keys of all deployments", tree->path);
+                               "%s is the state directory, which contains the keys of all deployments", tree->path);
     return add_directory(&scan);
 }

@@ -46,9 +46,11 @@ static int check_step(json_object *container, json_object *step, memories_error 
     if (key_of(step) && json_object_is_type(container, json_type_object))
         return 0;
     if (key_of(step))
-        return error_set(error, MEMORIES_INVALID, "there can't be a key `%s` in what is not a mapping", key_of(step));
+        return error_set(error, MEMORIES_INVALID, "can't set the key `%s`: the parent value is not a mapping",
+                         key_of(step));
     if (!json_object_is_type(container, json_type_array))
-        return error_set(error, MEMORIES_INVALID, "there can't be an item [%zu] in what is not a list", index_of(step));
+        return error_set(error, MEMORIES_INVALID, "can't set the item [%zu]: the parent value is not a list",
+                         index_of(step));
     if (index_of(step) > json_count(container))
         return error_set(error, MEMORIES_INVALID, "there is no item [%zu]: the list has %zu", index_of(step),
                          json_count(container));

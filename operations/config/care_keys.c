@@ -89,18 +89,18 @@ static int make_absolute(const memories_config *config, json_object *value, cons
 {
     const char *path = json_object_is_type(value, json_type_string) ? json_object_get_string(value) : "";
     if (path_is_address(path))
-        return refuse_path(config, where, "a path on this machine is wanted, but this is an address",
-                           "backup.to also takes a URL, such as ssh://HOST/PATH or s3://BUCKET/PATH; if it is a path, "
-                           "write ./ before it",
+        return refuse_path(config, where, "expected a path on this machine, but this value looks like a URL",
+                           "backup.to also accepts a URL, such as ssh://HOST/PATH or s3://BUCKET/PATH; if you mean a "
+                           "local path, put ./ before it",
                            error);
     if (!*path || *path == '/')
         return 0;
     if (*path == '~')
-        return refuse_path(config, where, "the path begins with ~, which only a shell understands",
-                           "write the whole path, such as /home/NAME/backups", error);
+        return refuse_path(config, where, "the path begins with ~, which only a shell expands",
+                           "write the absolute path, such as /home/NAME/backups", error);
     AUTO_FREE char *base = config->directory && config_line(value) ? strdup(config->directory) : realpath(".", NULL);
     if (!base)
-        return error_set_errno(error, errno, "can't find the directory at which %s begins", where);
+        return error_set_errno(error, errno, "can't find the directory that %s is relative to", where);
     AUTO_FREE char *whole = join(base, path);
     return whole && json_object_set_string(value, whole) ? 0 : error_no_memory(error);
 }

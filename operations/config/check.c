@@ -56,13 +56,13 @@ static char *better_hint(const memories_config *config, const struct schema_prob
     static const char *const site_keys[] = { SITE_HTTP_KEYS, "certificate", "hsts_s", "path", "to", NULL };
     const char *name = misplaced_key(problem), *dot = strchr(problem->path, '.');
     if (name)
-        return text_format("it stands beside `config` in a file; or give it with --%s", name);
+        return text_format("put this key at the top level of the file, next to `config`; or set it with --%s", name);
     if ((name = text_after(problem->path, "config.network.")) && text_is_listed(name, site_keys))
-        return text_format("it is a key of a site: in place of `domain`, write sites: [{names: [%s], %s: …}]",
+        return text_format("this key belongs to a site: instead of `domain`, write sites: [{names: [%s], %s: …}]",
                            json_get_string_or(json_get(config->config, "network"), "domain", "example.org"), name);
     if (!config->backup || !problem->is_unknown_key || !problem->hint || !dot)
         return NULL;
-    return text_format("if it is a key of the backup's provider, leave it out with --set %s=null; %s", dot + 1,
+    return text_format("if this key belongs to the backup's provider, remove it with --set %s=null; %s", dot + 1,
                        problem->hint);
 }
 
@@ -92,7 +92,7 @@ static void check_subnet_inside(struct findings *findings, json_object *network,
         return;
     AUTO_FREE char *path = text_format("config.network.subnets.%s.cidr", name);
     AUTO_FREE char *message = text_format("\"%s\" is not inside the network's \"%s\"", inner_text, outer_text);
-    add_finding(findings, path, message, "choose a CIDR inside config.network.cidr, or make that one larger");
+    add_finding(findings, path, message, "choose a CIDR inside config.network.cidr, or enlarge config.network.cidr");
 }
 
 static void check_subnets_apart(struct findings *findings, json_object *first, json_object *second)
@@ -102,7 +102,7 @@ static void check_subnets_apart(struct findings *findings, json_object *first, j
     if (!get_block(first, &a, &a_text) || !get_block(second, &b, &b_text) || !address_overlaps(&a, &b))
         return;
     AUTO_FREE char *message = text_format("\"%s\" overlaps the public subnet's \"%s\"", b_text, a_text);
-    add_finding(findings, "config.network.subnets.private.cidr", message, "give each subnet a CIDR of its own");
+    add_finding(findings, "config.network.subnets.private.cidr", message, "give each subnet a separate CIDR");
 }
 
 static void check_subnets(struct findings *findings, json_object *network)
@@ -125,7 +125,7 @@ static void check_rule_ports(struct findings *findings, json_object *rule, size_
         return;
     AUTO_FREE char *path = text_format("config.network.security.rules[%zu].ports", index);
     AUTO_FREE char *message = text_format("the protocol \"%s\" has no ports", protocol);
-    add_finding(findings, path, message, "leave `ports` out or empty, or name tcp or udp");
+    add_finding(findings, path, message, "omit `ports` or leave it empty, or use the protocol tcp or udp");
 }
 
 static void check_rule_name(struct findings *findings, json_object *seen, json_object *rule, size_t index)
@@ -138,8 +138,8 @@ static void check_rule_name(struct findings *findings, json_object *seen, json_o
     }
     AUTO_FREE char *path = text_format("config.network.security.rules[%zu].name", index);
     AUTO_FREE char *message =
-        text_format("the rule \"%s\" is in the list already, at [%s]", name, json_object_to_json_string(first));
-    add_finding(findings, path, message, "give each rule a name of its own");
+        text_format("the rule \"%s\" is already in the list, at [%s]", name, json_object_to_json_string(first));
+    add_finding(findings, path, message, "give each rule a unique name");
 }
 
 static void check_rules(struct findings *findings, json_object *rules)

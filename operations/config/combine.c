@@ -31,7 +31,7 @@ static int add_definitions(const char *who, json_object *into, json_object *from
     json_each_member(from, key, schema) {
         json_object *known = json_get(into, key);
         if (known && !json_equal(known, schema))
-            return error_set(error, MEMORIES_INTERNAL, "%s defines #/$defs/%s, which is defined already", who, key);
+            return error_set(error, MEMORIES_INTERNAL, "%s defines #/$defs/%s, which is already defined", who, key);
         if (!known && json_set(into, key, json_ref(schema)))
             return error_no_memory(error);
     }

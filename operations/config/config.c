@@ -62,8 +62,8 @@ static int set_plugin_name(char **slot, const char *what, const char *value, mem
 {
     if (plugin_name_is_valid(value))
         return replace(slot, value, error);
-    error_set(error, MEMORIES_INVALID, "\"%s\" can't be the name of a %s", value, what);
-    error_hint(error, "such a name has at most 31 lower-case letters, digits and underscores, a letter first");
+    error_set(error, MEMORIES_INVALID, "\"%s\" is not a valid name for a %s", value, what);
+    error_hint(error, "use at most 31 lower-case letters, digits and underscores, and start with a letter");
     return MEMORIES_INVALID;
 }
 
@@ -93,9 +93,10 @@ int memories_config_set_name(memories_config *config, const char *name, memories
         return MEMORIES_INVALID;
     if (is_deployment_name(name))
         return replace(&config->name, name, error);
-    error_set(error, MEMORIES_INVALID, "\"%s\" can't be the name of a deployment", name);
+    error_set(error, MEMORIES_INVALID, "\"%s\" is not a valid name for a deployment", name);
     error_hint(error,
-               "such a name has at most 63 lower-case letters, digits and hyphens, a letter first, no hyphen last");
+               "use at most 63 lower-case letters, digits and hyphens; start with a letter, and do not end with a "
+               "hyphen");
     return MEMORIES_INVALID;
 }
 
@@ -126,7 +127,7 @@ static int fail_unknown_key(const memories_config *config, const char *key, json
     if (meant)
         error_hint(error, "did you mean `%s`?", meant);
     else
-        error_hint(error, "beside topology, provider and name, everything belongs under `config`");
+        error_hint(error, "except for topology, provider and name, all keys belong under `config`");
     return MEMORIES_INVALID;
 }
 
@@ -195,7 +196,8 @@ static int check_environment(const memories_config *config, const char *name, js
     if (!is_named || json_get(overlay, "topology") || json_get(overlay, "environments")) {
         error_set(error, MEMORIES_INVALID,
                   is_named ? "an environment can have only provider, name and config"
-                           : "an environment's name has lower-case letters, digits and hyphens, and is not `base`");
+                           : "an environment's name may contain only lower-case letters, digits and hyphens, and "
+                             "must not be `base`");
         add_place(config, overlay, name, error);
         return MEMORIES_INVALID;
     }
@@ -333,7 +335,7 @@ memories_config *config_copy_to_deploy(const memories_config *config, memories_e
 {
     if (config && config->assignments) {
         error_set(error, MEMORIES_INVALID,
-                  "changes of a configuration that is on record say nothing of a new deployment");
+                  "changes to a stored configuration can't be used to create a new deployment");
         return NULL;
     }
     AUTO_CONFIG memories_config *copy = config_copy(config, error);
@@ -404,7 +406,7 @@ int config_settle_pair(memories_config *config, memories_error **error)
 {
     if (config->topology)
         return config->provider ? 0 : replace(&config->provider, DEFAULT_PROVIDER, error);
-    error_set(error, MEMORIES_INVALID, "the topology is not known");
+    error_set(error, MEMORIES_INVALID, "no topology is specified");
     config_name_file(config, error);
     error_hint(error, "add `topology: consensus` (or standalone, swarmed) to the file, or give --topology");
     if (config->is_bare)

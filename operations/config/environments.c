@@ -36,9 +36,9 @@ static int advise_choice(const memories_config *config, memories_error **error)
         buffer_printf(&names, "%s, ", name);
     config_name_file(config, error);
     if (names.data)
-        error_hint(error, "choose with --env NAME: %sor " MEMORIES_ENVIRONMENT_BASE " for none of them", names.data);
+        error_hint(error, "choose with --env NAME: %sor " MEMORIES_ENVIRONMENT_BASE " for no environment", names.data);
     else
-        error_hint(error, "give a file that has it under `environments`, beside `config`");
+        error_hint(error, "use a file that defines the environment under `environments`, next to `config`");
     return MEMORIES_INVALID;
 }
 
@@ -79,10 +79,10 @@ int environment_require_same(const memories_config *config, json_object *other, 
     const char *given = environment_of(config->config), *needed = environment_of(other);
     if (text_equals(given, needed))
         return 0;
-    error_set(error, MEMORIES_INVALID, "%s belongs to the environment %s, and this configuration to %s", owner, needed,
-              given);
+    error_set(error, MEMORIES_INVALID, "%s belongs to the environment %s, but this configuration belongs to %s", owner,
+              needed, given);
     config_name_file(config, error);
-    error_hint(error, "if it is the one that you mean, use --env %s; %s", needed, way_out);
+    error_hint(error, "if you mean that deployment, use --env %s; %s", needed, way_out);
     return MEMORIES_INVALID;
 }
 
@@ -90,6 +90,8 @@ int environment_require_chosen(const memories_config *config, memories_error **e
 {
     if (!json_first_entry(config->environments))
         return 0;
-    error_set(error, MEMORIES_INVALID, "the file has environments, and the nodes don't tell which one is theirs");
+    error_set(error, MEMORIES_INVALID,
+              "the file defines environments, but the nodes don't record which environment "
+              "they belong to");
     return advise_choice(config, error);
 }

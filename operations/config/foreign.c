@@ -24,8 +24,8 @@ void config_explain_foreign(json_object *root, const char *file, memories_error 
         return;
     memories_error_free(*error);
     *error = NULL;
-    error_set(error, MEMORIES_INVALID, "this is a Compose file, and not a configuration of memories");
+    error_set(error, MEMORIES_INVALID, "this is a Compose file, not a memories configuration");
     error_where(error, "%s", file);
-    error_hint(error, "memories import makes the configuration for it, and names what it can't carry over; for one "
-                      "server: memories import FILE --topology standalone");
+    error_hint(error, "memories import generates a configuration from it, and lists the settings that it can't "
+                      "convert; for one server: memories import FILE --topology standalone");
 }

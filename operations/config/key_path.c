@@ -84,7 +84,7 @@ int key_path_parse(const char *text, json_object **steps, memories_error **error
             return error_with_hint(error, MEMORIES_INVALID,
                                    "write network.cidr=10.0.0.0/16, node_specs[0].zone=us-west1-a or "
                                    "workload.environment[log.level]=info",
-                                   "\"%s\" is not a path of keys", text);
+                                   "\"%s\" is not a valid key path", text);
         if (!step || json_add(read, STEAL(step)))
             return error_no_memory(error);
         at += length;

@@ -97,9 +97,10 @@ static bool fail_at_odd_colon(struct reader *reader, size_t line)
         size_t length = number + 1 >= line ? key_before_odd_colon(key, (size_t)(end - key)) : 0;
         if (length) {
             fail(reader, (yaml_mark_t){ .line = number, .column = (size_t)(key - at) }, NULL,
-                 "the colon or the space behind \"%.*s\" is not a plain one, so that YAML takes it for text",
+                 "the colon or the space after \"%.*s\" is not a plain ASCII character, so YAML reads the line as text",
                  (int)length, key);
-            error_hint(reader->error, "type \"%.*s: \" again; text that shall be so needs quotes", (int)length, key);
+            error_hint(reader->error, "retype \"%.*s: \"; if you mean this as text, put it in quotes", (int)length,
+                       key);
             return true;
         }
         at = newline ? newline + 1 : end;
@@ -113,13 +114,14 @@ static const char *advise_syntax(const char *problem)
     static const struct advice {
         const char *problem, *hint;
     } hints[] = {
-        { "mapping values are not allowed in this context", "text with a colon and a space in it needs quotes" },
-        { "could not find expected ':'", "a mapping has \"key: value\" on each line" },
-        { "did not find expected key", "all keys of a mapping begin in the same column" },
+        { "mapping values are not allowed in this context",
+          "text that contains a colon followed by a space needs quotes" },
+        { "could not find expected ':'", "each line of a mapping must have the form \"key: value\"" },
+        { "did not find expected key", "all keys of a mapping must have the same indentation" },
         { "found character that cannot start any token", "text that begins with @, ` or % needs quotes" },
         { "did not find expected alphabetic or numeric character", "text that begins with * or & needs quotes" },
         { "found unexpected end of stream", "a quotation mark is not closed" },
-        { "found unknown escape character", "text in single quotes has no escapes" },
+        { "found unknown escape character", "use single quotes: they treat a backslash as plain text" },
     };
     const struct advice *advice = ARRAY_FIND(hints, ARRAY_COUNT(hints), problem, problem);
     return advice ? advice->hint : NULL;
@@ -130,15 +132,14 @@ static int fail_bytes(struct reader *reader)
     yaml_mark_t mark = mark_of_byte(reader, reader->yaml.problem_offset);
     if (strcmp(reader->yaml.problem, "control characters are not allowed") != 0)
         return fail(reader, mark,
-                    "save it as UTF-8; older programs of Windows write another encoding, which "
-                    "`iconv -f WINDOWS-1252 -t UTF-8` reads",
+                    "save the file as UTF-8; older Windows programs write another encoding, which `iconv -f "
+                    "WINDOWS-1252 -t UTF-8` converts",
                     "this is not UTF-8 text");
     unsigned character = (unsigned)reader->yaml.problem_value;
     if (character)
         return fail(reader, mark, SHORT_TEXT(64, "write it as \"\\u%04x\", in double quotes", character),
-                    "a control character stands here");
-    return fail(reader, mark, "if this is UTF-16 without a byte order mark, save it as UTF-8",
-                "a NUL character stands here");
+                    "found a control character");
+    return fail(reader, mark, "if this is UTF-16 without a byte order mark, save it as UTF-8", "found a NUL character");
 }
 
 static int fail_syntax(struct reader *reader)
@@ -149,7 +150,7 @@ static int fail_syntax(struct reader *reader)
     if (yaml->error == YAML_READER_ERROR)
         return fail_bytes(reader);
     if (yaml->error == YAML_SCANNER_ERROR && tab_indents(reader, yaml->problem_mark.line))
-        return fail(reader, yaml->problem_mark, "YAML is indented with spaces", "a tab indents this line");
+        return fail(reader, yaml->problem_mark, "indent YAML with spaces", "this line is indented with a tab");
     if (fail_at_odd_colon(reader, yaml->problem_mark.line))
         return MEMORIES_INVALID;
     const char *hint = advise_syntax(yaml->problem);
@@ -185,7 +186,7 @@ static int read_plain(struct reader *reader, const yaml_event_t *event, const ch
     case SCALAR_TOO_LARGE:
         return fail(reader, event->start_mark, NULL, "%s is too large a number: it does not fit into 64 bits", text);
     case SCALAR_NOT_FINITE:
-        return fail(reader, event->start_mark, "put it into quotes if it is text",
+        return fail(reader, event->start_mark, "put the value in quotes if it is text",
                     "%s is not a number that a configuration can hold", text);
     default:
         return error_no_memory(reader->error);
@@ -199,8 +200,8 @@ static int check_tag(struct reader *reader, const yaml_event_t *event, const yam
     if (!tag || reader->is_foreign)
         return 0;
     bool is_standard = !strncmp(name, standard, strlen(standard));
-    return fail(reader, event->start_mark, "leave the tag out; put text that looks like a number into quotes",
-                "tags (%s%s) have no meaning in a configuration", is_standard ? "!!" : "",
+    return fail(reader, event->start_mark, "remove the tag; put text that looks like a number in quotes",
+                "YAML tags (%s%s) are not supported in a configuration", is_standard ? "!!" : "",
                 is_standard ? name + strlen(standard) : name);
 }
 
@@ -208,7 +209,7 @@ static int check_tag(struct reader *reader, const yaml_event_t *event, const yam
 static int check_text(struct reader *reader, const yaml_event_t *event)
 {
     if (memchr(event->data.scalar.value, '\0', event->data.scalar.length))
-        return fail(reader, event->start_mark, NULL, "text can't hold a NUL character");
+        return fail(reader, event->start_mark, NULL, "text can't contain a NUL character");
     return 0;
 }
 
@@ -336,8 +337,7 @@ static int spend_one(struct reader *reader, yaml_mark_t mark, unsigned depth)
     if (depth > JSON_DEPTH_MAX)
         return fail(reader, mark, NULL, "values are nested more than %d deep", JSON_DEPTH_MAX);
     if (!reader->values_left)
-        return fail(reader, mark, NULL, "there are more than %d values (aliases count with all that they stand for)",
-                    CONFIG_VALUES_MAX);
+        return fail(reader, mark, NULL, "there are more than %d values (with all aliases expanded)", CONFIG_VALUES_MAX);
     reader->values_left--;
     return 0;
 }
@@ -345,8 +345,7 @@ static int spend_one(struct reader *reader, yaml_mark_t mark, unsigned depth)
 static int spend_text(struct reader *reader, yaml_mark_t mark, size_t bytes)
 {
     if (bytes > reader->bytes_left)
-        return fail(reader, mark, NULL,
-                    "there are more than %u bytes of text (aliases count with all that they stand for)",
+        return fail(reader, mark, NULL, "there are more than %u bytes of text (with all aliases expanded)",
                     CONFIG_TEXT_BYTES_MAX);
     reader->bytes_left -= bytes;
     return 0;
@@ -390,7 +389,7 @@ static int read_alias(struct reader *reader, const yaml_event_t *event, unsigned
     json_object *source;
     if (!json_object_object_get_ex(reader->anchors, anchor, &source))
         return fail(reader, event->start_mark, "text that begins with * needs quotes",
-                    "*%s stands for nothing: no value before it carries the anchor &%s", anchor, anchor);
+                    "the alias *%s is undefined: no earlier value has the anchor &%s", anchor, anchor);
     int failed = spend_tree(reader, event->start_mark, source, depth);
     if (failed || !source)
         return failed;
@@ -429,7 +428,7 @@ static int read_value(struct reader *reader, const yaml_event_t *event, unsigned
 
 static int fail_empty(struct reader *reader)
 {
-    error_set(reader->error, MEMORIES_INVALID, "there is no configuration in it");
+    error_set(reader->error, MEMORIES_INVALID, "the configuration is empty");
     error_where(reader->error, "%s", reader->name);
     return MEMORIES_INVALID;
 }
@@ -440,7 +439,8 @@ static int expect_end(struct reader *reader)
     AUTO_EVENT yaml_event_t event = { 0 };
     int failed = FIRST_FAILURE(next_event(reader, &document_end), next_event(reader, &event));
     if (!failed && event.type != YAML_STREAM_END_EVENT)
-        failed = fail(reader, event.start_mark, NULL, "a second document begins here; a configuration is one document");
+        failed = fail(reader, event.start_mark, NULL,
+                      "a second YAML document begins here; a configuration must be a single document");
     return failed;
 }
 
@@ -474,7 +474,7 @@ static int read_text(const char *text, size_t bytes, const char *name, enum orig
                      memories_error **error)
 {
     if (bytes > CONFIG_BYTES_MAX) {
-        error_set(error, MEMORIES_INVALID, "it has %zu bytes; a configuration has at most %u", bytes, CONFIG_BYTES_MAX);
+        error_set(error, MEMORIES_INVALID, "the configuration has %zu bytes; the limit is %u", bytes, CONFIG_BYTES_MAX);
         error_where(error, "%s", name);
         return MEMORIES_INVALID;
     }

@@ -16,16 +16,17 @@ static int check_name(const memories_config *config, const char *name, memories_
         return MEMORIES_INVALID;
     if (secret_is_name(name))
         return 0;
-    error_set(error, MEMORIES_INVALID, "what is given as the name of a secret can't be one");
+    error_set(error, MEMORIES_INVALID, "the name of the secret is invalid");
     error_hint(error,
-               "such a name has at most 63 letters, digits, hyphens, underscores and dots, a letter or digit first");
+               "use at most 63 letters, digits, hyphens, underscores and dots, and start with a letter or digit");
     return MEMORIES_INVALID;
 }
 
 static int check_text(const char *name, const char *text, size_t length, memories_error **error)
 {
     if (strlen(text) != length) {
-        error_set(error, MEMORIES_INVALID, "the secret %s has NUL characters in it, which can't be passed on", name);
+        error_set(error, MEMORIES_INVALID, "the secret %s contains NUL characters, which can't be passed to programs",
+                  name);
         error_hint(error, "if it is UTF-16 without a byte order mark, save it as UTF-8; encode binary data as base64");
         return MEMORIES_INVALID;
     }
@@ -58,7 +59,7 @@ int memories_config_set_secret_bytes(memories_config *config, const char *name, 
     if (check_name(config, name, error) || argument_given(bytes, "bytes", error))
         return MEMORIES_INVALID;
     if (count > CONFIG_BYTES_MAX)
-        return error_set(error, MEMORIES_INVALID, "the secret %s has more than %u bytes", name, CONFIG_BYTES_MAX);
+        return error_set(error, MEMORIES_INVALID, "the secret %s is larger than %u bytes", name, CONFIG_BYTES_MAX);
     size_t length = count;
     AUTO_FREE char *text = encoding_read_lines(bytes, &length);
     int failed = text ? check_text(name, text, length, error) : error_no_memory(error);

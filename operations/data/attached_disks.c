@@ -7,7 +7,7 @@
 #include "core/base/json.h"
 #include "core/store/resource.h"
 
-#define ADOPTION_HINT "to go on with that disk, adopt it: memories heal %s --node %s --disk %s"
+#define ADOPTION_HINT "to keep using that disk, adopt it: memories heal %s --node %s --disk %s"
 #define KEEPING_HINT "in the cloud's console, set the disk to be kept when its machine is deleted"
 
 /* NULL: the machine is not meant to have a data disk. After a recovery the input may be null. */
@@ -53,8 +53,8 @@ static int refuse_foreign(const struct session *session, json_object *machine, m
         return MEMORIES_CONFLICT;
     }
 
-    error_cause(error, "the recorded disk, %s, lacks what was written since the disks were exchanged", given);
-    error_hint(error, ADOPTION_HINT "; to go back to the recorded disk, give its id instead", session->id, node,
+    error_cause(error, "the recorded disk, %s, lacks the data that was written since the disks were swapped", given);
+    error_hint(error, ADOPTION_HINT "; to return to the recorded disk, specify its id instead", session->id, node,
                foreign);
     return MEMORIES_CONFLICT;
 }

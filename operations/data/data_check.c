@@ -219,7 +219,7 @@ static int blame_members(json_object *status, json_object *set)
 {
     const char *damage = json_get_string(set, "damage");
     AUTO_FREE char *why =
-        damage ? text_format("its data have %s", damage) : strdup("its data differ from those of other members");
+        damage ? text_format("its data has %s", damage) : strdup("its data differs from the data of other members");
     int failed = 0;
     json_each_string(json_get(set, "damaged"), node) {
         json_object *member = json_find(json_get_array(status, "members"), "name", node);
@@ -233,16 +233,17 @@ static char *describe_emptied(const char *id, json_object *set)
 {
     AUTO_FREE char *paths = json_join(json_get(set, "lost_paths"), NULL, ", ", PATHS_NAMED);
     if (paths && *paths)
-        return text_format("the files of workload.keep are gone from %%d/" MARKER_KEPT " (%s); bring them back with "
-                           "`memories restore %s FILE`, or accept that with `memories exec %s -- rm " MARKER_KEPT_LIST
-                           "`",
+        return text_format("the files of workload.keep are gone from %%d/" MARKER_KEPT
+                           " (%s); restore them with `memories restore %s FILE`, or accept the loss with "
+                           "`memories exec %s -- rm " MARKER_KEPT_LIST "`",
                            paths, id, id);
     if (marker_lacks_kept(set))
-        return text_format("the files of workload.keep are gone from %%d/" MARKER_KEPT "; bring them back with "
-                           "`memories restore %s FILE`, or accept that by creating the kept paths there again",
+        return text_format("the files of workload.keep are gone from %%d/" MARKER_KEPT
+                           "; restore them with `memories restore %s FILE`, or accept the loss by "
+                           "recreating the kept paths there",
                            id);
-    return text_format("all files in the data directory are gone, except hidden ones; bring them back with "
-                       "`memories restore %s FILE`, or accept that with `memories exec %s -- touch empty`",
+    return text_format("all files in the data directory are gone, except hidden files; restore them with `memories "
+                       "restore %s FILE`, or accept the loss with `memories exec %s -- touch empty`",
                        id, id);
 }
 

@@ -31,7 +31,7 @@ static int judge_attachment(const struct session *session, json_object *machine,
 {
     if (json_get_bool(resource_outputs(machine), "data_disk_attached", true))
         return 0;
-    AUTO_FREE char *why = text_format("the data disk of %s is not attached to it, which `memories update %s` does",
+    AUTO_FREE char *why = text_format("the data disk of %s is not attached; `memories update %s` attaches it",
                                       resource_node(machine), session->id);
     return verdict_report(status, PART_NODE, CONDITION_DEGRADED, why);
 }
@@ -56,7 +56,7 @@ int data_disks_judge_status(const struct session *session, json_object *recorded
     if (failed || !json_count(nodes))
         return failed;
     AUTO_FREE char *names = json_join(nodes, NULL, ", ", 3);
-    AUTO_FREE char *why = names ? text_format("the data of %s are kept on %s, and `memories heal %s` brings %s", names,
+    AUTO_FREE char *why = names ? text_format("the data of %s is kept on %s, and `memories heal %s` creates %s", names,
                                               json_count(nodes) > 1 ? "their disks" : "its disk", session->id,
                                               json_count(nodes) > 1 ? "new machines" : "a new machine")
                                 : NULL;
@@ -84,7 +84,7 @@ int data_disks_note_plan(struct session *session, const struct plan *plan, memor
 static int note_kept_size(struct blueprint *blueprint, const char *node, int64_t present, int64_t wanted)
 {
     AUTO_FREE char *where = text_format("node %s", node);
-    AUTO_FREE char *text = text_format("its disk keeps its %lld GB in place of %lld: a disk can't shrink",
+    AUTO_FREE char *text = text_format("its disk stays at %lld GB instead of %lld: a disk can't shrink",
                                        (long long)present, (long long)wanted);
     json_object *note = where && text ? json_add_new_object(blueprint->notes) : NULL;
     return json_set_string(note, "where", where) | json_set_string(note, "text", text);

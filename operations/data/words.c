@@ -45,7 +45,9 @@ static void add_silent(struct buffer *text, const char *id, json_object *set)
             silent = copy;
     }
     if (silent && unknown < json_count(copies))
-        buffer_printf(text, "; %s may still have them, so first try `memories backup %s FILE`, and restore that",
+        buffer_printf(text,
+                      "; %s may still have the data, so first try `memories backup %s FILE`, and restore that "
+                      "backup",
                       json_get_string(silent, "node"), id);
 }
 
@@ -87,9 +89,9 @@ static void add_restore(struct buffer *text, const char *id, json_object *set, b
     json_object *backup = json_get_object(set, "backup");
     int64_t revision = json_get_int(set, "revision", -1), saved = json_get_int(backup, "revision", revision);
     if (backup)
-        buffer_printf(text, "the backup of %s has them", json_get_string(backup, "at"));
+        buffer_printf(text, "the backup from %s has the data", json_get_string(backup, "at"));
     else
-        buffer_add(text, "no backup of them is on record; if you have one");
+        buffer_add(text, "no backup of the data is recorded; if you have a backup");
     if (saved < revision)
         buffer_printf(text, ", at revision %" PRId64 " of %" PRId64, saved, revision);
     buffer_add(text, ": ");
@@ -101,17 +103,17 @@ static void add_loss(struct buffer *text, const char *id, const char *name, json
 {
     json_object *best = lineage_best(set, json_get_array(set, "copies")), *backup = json_get_object(set, "backup");
     int64_t revision = json_get_int(set, "revision", -1), left = json_get_int(best, "revision", -1);
-    buffer_printf(text, "data are lost (%s)", name);
+    buffer_printf(text, "data is lost (%s)", name);
     if (json_get(set, "went_back_to"))
-        buffer_printf(text, ", they went back from revision %" PRId64 " to %" PRId64, revision,
+        buffer_printf(text, ", it reverted from revision %" PRId64 " to %" PRId64, revision,
                       json_get_int(set, "went_back_to", 0));
     add_lacking(text, set, COPY_NONE, "none");
-    add_lacking(text, set, COPY_OTHER, "others");
+    add_lacking(text, set, COPY_OTHER, "different data");
     if (best && left >= json_get_int(backup, "revision", -1)) {
         buffer_printf(text, "; the best copy is on %s", json_get_string(best, "node"));
         if (left >= 0 && left < revision)
             buffer_printf(text, ", at revision %" PRId64 " of %" PRId64, left, revision);
-        buffer_printf(text, ": save it with `memories backup %s FILE`%s, and bring it back with ", id,
+        buffer_printf(text, ": save it with `memories backup %s FILE`%s, and restore it with ", id,
                       json_get(best, "backup_only") ? " before anything restarts" : "");
         add_commands(text, id, set, NULL);
         return;
@@ -119,7 +121,7 @@ static void add_loss(struct buffer *text, const char *id, const char *name, json
     add_silent(text, id, set);
     buffer_add(text, "; ");
     add_restore(text, id, set, has_archive);
-    buffer_printf(text, "; or go on without them: `memories heal %s --allow-data-loss`", id);
+    buffer_printf(text, "; or continue without the data: `memories heal %s --allow-data-loss`", id);
 }
 
 static void add_damage(struct buffer *text, const char *id, const char *name, json_object *set, bool has_archive)
@@ -130,12 +132,12 @@ static void add_damage(struct buffer *text, const char *id, const char *name, js
     const char *damage = json_get_string(set, "damage");
     bool has_others = json_count(damaged) < json_count(copies) || json_count(damaged) == 1;
     if (damage)
-        buffer_printf(text, " have %s", damage);
+        buffer_printf(text, " has %s", damage);
     else
-        buffer_add(text,
-                   has_others ? " differ from those of the others" : " differ, and no majority tells which are right");
+        buffer_add(text, has_others ? " differs from the data on the other nodes"
+                                    : " differs, and there is no majority to determine which copy is correct");
     if (has_others) {
-        buffer_printf(text, ": replace it with `memories heal %s --node %s`", id, json_string_at(damaged, 0));
+        buffer_printf(text, ": replace the node with `memories heal %s --node %s`", id, json_string_at(damaged, 0));
         return;
     }
     buffer_add(text, "; ");

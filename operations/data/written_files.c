@@ -47,7 +47,7 @@ static int add_node(json_object *found, struct session *session, json_object *re
     if (!answer && memories_error_code(problem) == MEMORIES_FAILED)
         message = "the node can't list them before `memories update` ships new files";
     else if (!answer)
-        message = "the node could not be asked whether there are any";
+        message = "the node could not be checked for such files";
     if (!message)
         return 0;
 

@@ -42,8 +42,8 @@ int key_of_passphrase(const char *passphrase, const void *salt, size_t salt_byte
     if (EVP_PBE_scrypt(passphrase, strlen(passphrase), salt, salt_bytes, SCRYPT_N, SCRYPT_R, passes, SCRYPT_BYTES_MAX,
                        key->bytes, KEY_BYTES) == 1)
         return 0;
-    error_set(error, MEMORIES_FAILED, "can't make a key of the passphrase");
-    error_cause(error, "that needs OpenSSL's scrypt, and 64 MiB of memory");
+    error_set(error, MEMORIES_FAILED, "can't derive a key from the passphrase");
+    error_cause(error, "key derivation requires OpenSSL's scrypt, and 64 MiB of memory");
     return MEMORIES_FAILED;
 }
 

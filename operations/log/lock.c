@@ -42,10 +42,13 @@ int lock_test(struct place *place, struct place_limits limits, memories_error **
         if (code || lock_has_passed(&test))
             return code;
     }
-    error_set(error, MEMORIES_UNSUPPORTED, "%s does not honour \"create if absent\" any more, so nothing is changed",
+    error_set(error, MEMORIES_UNSUPPORTED,
+              "%s no longer honours conditional writes (\"create if absent\"), so nothing is "
+              "changed",
               place_address(place));
     error_cause(error, "it has replaced " LAYOUT_LOCK_TEST ", and would let two commands overwrite each other's work");
-    error_hint(error, "some services lose this with versioning; copy all objects to a bucket that honours it, and use "
-                      "that address. team/places.md of the documentation lists the services");
+    error_hint(error, "some storage services lose this feature when versioning is enabled; copy all objects to a "
+                      "bucket that supports it, and use that address. docs/operating/team/places.md lists the "
+                      "services");
     return MEMORIES_UNSUPPORTED;
 }

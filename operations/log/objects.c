@@ -93,9 +93,9 @@ void objects_discard_log(struct place *place, const struct log *log, struct plac
 int object_damaged(struct place *place, const char *name, const char *fault, memories_error **error)
 {
     error_set(error, MEMORIES_FAILED, "the shared state at %s is damaged: %s %s", place_address(place), name, fault);
-    error_hint(error, "bring the object back from the bucket's versions, or run `memories state push --from-cache` on "
-                      "the machine that used the state last; let no lifecycle rule and no other program change objects "
-                      "there");
+    error_hint(error, "restore the object from the bucket's versions, or run `memories state push --from-cache` on "
+                      "the machine that last used the state; make sure that no lifecycle rule or other program "
+                      "changes objects there");
     return MEMORIES_FAILED;
 }
 
@@ -109,7 +109,8 @@ int object_unreadable(struct place *place, const char *name, const void *bytes, 
     uint32_t format = envelope_format(bytes, count);
     if (format <= ENVELOPE_FORMAT)
         return object_damaged(place, name, "was changed, or swapped for another object", error);
-    error_set(error, MEMORIES_UNSUPPORTED, "a newer memories has written the shared state at %s", place_address(place));
+    error_set(error, MEMORIES_UNSUPPORTED, "a newer version of memories wrote the shared state at %s",
+              place_address(place));
     error_cause(error, "%s has format %" PRIu32 ", and this version reads format %d", name, format, ENVELOPE_FORMAT);
     error_hint(error, "upgrade memories on this machine");
     return MEMORIES_UNSUPPORTED;
@@ -117,11 +118,11 @@ int object_unreadable(struct place *place, const char *name, const void *bytes, 
 
 int object_set_back(struct place *place, const char *name, const char *fault, memories_error **error)
 {
-    error_set(error, MEMORIES_FAILED, "the shared state at %s is not what this machine has seen there: %s %s",
+    error_set(error, MEMORIES_FAILED, "the shared state at %s differs from what this machine last read there: %s %s",
               place_address(place), name, fault);
-    error_hint(error, "it was set back or has lost objects, and this machine's cache may be the last copy: put that "
-                      "back with `memories state push --from-cache`; if the older state is wanted, `memories state "
-                      "reset` sets the cache aside");
+    error_hint(error, "the shared state was reverted or has lost objects, and this machine's cache may be the last "
+                      "copy: upload the cache with `memories state push --from-cache`; to accept the older state "
+                      "instead, run `memories state reset`, which sets the cache aside");
     return MEMORIES_FAILED;
 }
 
@@ -129,8 +130,8 @@ int object_foreign(struct place *place, const char *name, memories_error **error
 {
     return error_with_hint(
         error, MEMORIES_FAILED,
-        "this machine's cache may be the last copy of the former one: take each deployment out with "
-        "`memories state pull ID --from-cache`, then run `memories state leave`, join again, and push it",
-        "the shared state at %s is not what this machine has seen there: %s belongs to another shared state",
+        "this machine's cache may be the last copy of the previous shared state: extract each deployment with "
+        "`memories state pull ID --from-cache`, then run `memories state leave`, join again, and push the deployments",
+        "the shared state at %s differs from what this machine last read there: %s belongs to another shared state",
         place_address(place), name);
 }

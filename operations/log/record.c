@@ -57,7 +57,7 @@ int log_record_prepare(const struct log *log, int64_t number, const char *suffix
                        struct place_limits limits, memories_error **error)
 {
     if (payload.count > LOG_PAYLOAD_MAX)
-        return error_set(error, MEMORIES_UNSUPPORTED, "the records of %s exceed the %zu MiB that shared state takes",
+        return error_set(error, MEMORIES_UNSUPPORTED, "the records of %s exceed the shared state's limit of %zu MiB",
                          log->id, LOG_PAYLOAD_MAX >> 20);
     struct log_trailer trailer = { .end = (unsigned char)end };
     memcpy(trailer.follows, follows, LOG_HASH_BYTES);

@@ -28,7 +28,7 @@ static int load(struct team *team, const char *saved, memories_error **error)
         return 0;
     }
     error_set(error, MEMORIES_FAILED, "this machine's keys for the shared state at %s are damaged", address);
-    error_hint(error, "get them again with `memories state join %s`", address);
+    error_hint(error, "get the keys again with `memories state join %s`", address);
     return MEMORIES_FAILED;
 }
 
@@ -206,8 +206,8 @@ static int refuse_passphrase(struct team *team, bool has_new_lock, memories_erro
     else
         error_set(error, MEMORIES_DENIED, "the shared state at %s needs its passphrase", address);
     if (has_new_lock)
-        error_cause(error, "it has got a new key since this machine last read it");
-    error_hint(error, "give the current passphrase to `memories state join %s`, or in MEMORIES_STATE_PASSPHRASE",
+        error_cause(error, "the shared state has a new key since this machine last read it");
+    error_hint(error, "provide the current passphrase to `memories state join %s`, or in MEMORIES_STATE_PASSPHRASE",
                address);
     return MEMORIES_DENIED;
 }

@@ -18,7 +18,8 @@
 static int too_busy(struct team *team, memories_error **error)
 {
     return error_with_hint(error, MEMORIES_BUSY, "try again",
-                           "others keep changing the catalog of the shared state at %s", place_address(team->place));
+                           "other processes keep changing the catalog of the shared state at %s",
+                           place_address(team->place));
 }
 
 /* ---- Reading ---- */
@@ -78,7 +79,8 @@ static int no_state(struct team *team, struct place_limits limits, memories_erro
     if (code)
         return code;
     error_set(error, MEMORIES_NOT_FOUND, "there is no shared state at %s", place_address(team->place));
-    error_hint(error, "check the address, or begin one with `memories state init %s`", place_address(team->place));
+    error_hint(error, "check the address, or create a shared state with `memories state init %s`",
+               place_address(team->place));
     return MEMORIES_NOT_FOUND;
 }
 
@@ -188,7 +190,7 @@ int team_create(struct team *team, struct place_limits limits, memories_error **
         team_adopt(team, &catalog, false);
     if (code != OVERTAKEN)
         return code;
-    error_set(error, MEMORIES_CONFLICT, "there is a shared state at %s already", place_address(team->place));
+    error_set(error, MEMORIES_CONFLICT, "a shared state already exists at %s", place_address(team->place));
     error_hint(error, "use it with `memories state join %s`", place_address(team->place));
     return MEMORIES_CONFLICT;
 }
@@ -262,8 +264,8 @@ static int require_all_logs(struct team *team, const struct catalog *catalog, st
             continue;
         code = error_set(error, MEMORIES_CONFLICT, "%s has a deployment that this machine does not know: %.*s",
                          place_address(team->place), (int)(strrchr(name, '/') - name), name);
-        error_hint(error, "run the same command on the machine that used the state last; to give up all such "
-                          "deployments, whose records are then deleted, add --allow-data-loss");
+        error_hint(error, "run the same command on the machine that last used the state; to abandon all such "
+                          "deployments and delete their records, add --allow-data-loss");
     }
     return code;
 }

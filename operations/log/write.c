@@ -75,7 +75,7 @@ static int confirm(const struct log *log, struct log_position *position, struct 
 static int check_position(const struct log *log, const struct log_position *position, memories_error **error)
 {
     if (position->number < 1 || memcmp(position->mark, log->mark, sizeof position->mark) != 0)
-        return error_set(error, MEMORIES_INTERNAL, "the log of %s is written before it was read", log->id);
+        return error_set(error, MEMORIES_INTERNAL, "the log of %s was written before it was read", log->id);
     return 0;
 }
 
@@ -212,7 +212,8 @@ int log_new(struct team *team, const char *id, const char *name, struct log *log
 {
     const char *checked = name && layout_is_word(id) ? name : id;
     if (!layout_is_word(checked))
-        return error_set(error, MEMORIES_INVALID, "\"%s\" is not a name for a deployment in shared state", checked);
+        return error_set(error, MEMORIES_INVALID, "\"%s\" is not a valid name for a deployment in shared state",
+                         checked);
     AUTO_CATALOG struct catalog catalog = { 0 };
     int code = team_catalog(team, &catalog, error);
     *log = (struct log){ .team = team, .epoch = catalog.epoch };
@@ -230,18 +231,18 @@ static int enter(struct catalog *catalog, const void *wish, memories_error **err
     struct log *same_id = catalog_find(catalog, log->id), *same_name = catalog_find(catalog, log->name);
     bool is_name_taken = same_name && same_name->end == LOG_LIVE;
     if (is_name_taken || (same_id && same_id->end == LOG_LIVE)) {
-        error_set(error, MEMORIES_CONFLICT, "the shared state at %s has a deployment \"%s\" already", address,
+        error_set(error, MEMORIES_CONFLICT, "the shared state at %s already has a deployment \"%s\"", address,
                   is_name_taken ? log->name : log->id);
         if (is_name_taken)
             error_hint(error,
-                       "update that one, or give this one another --name; only if `memories status %s` shows that its "
-                       "machines are gone for good, delete it with --forget",
+                       "update the existing deployment, or choose another --name; only if `memories status %s` shows "
+                       "that its machines are permanently gone, delete it with --forget",
                        log->name);
         return MEMORIES_CONFLICT;
     }
     if (catalog->epoch != log->epoch)
         return error_with_hint(error, MEMORIES_BUSY, "nothing was changed: run the command again",
-                               "the shared state at %s got a new key or was cleaned up meanwhile", address);
+                               "the shared state at %s got a new key or was cleaned up in the meantime", address);
     if (same_id)
         catalog_remove_log(catalog, same_id);
     return catalog_add_log(catalog, log) ? 0 : error_no_memory(error);

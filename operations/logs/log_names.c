@@ -86,7 +86,7 @@ static int refuse(const struct session *session, const char *service, json_objec
     AUTO_FREE char *list = names_list(names);
     error_set(error, MEMORIES_NOT_FOUND, "%s has no logs of a service \"%s\"", session->id, service);
     if (list && *list)
-        error_hint(error, "it has those of: %s", list);
+        error_hint(error, "logs are available for: %s", list);
     return MEMORIES_NOT_FOUND;
 }
 

@@ -11,10 +11,10 @@ int logs_of_nodes(struct session *session, const struct call_environment *enviro
 {
     const struct plugin *provider = session->provider;
     if (!provider->ops.provider.logs)
-        return error_set(error, MEMORIES_UNSUPPORTED, "provider %s has no logs", provider->name);
+        return error_set(error, MEMORIES_UNSUPPORTED, "provider %s does not provide logs", provider->name);
     if (wanted->console && !json_get_bool(provider->description, "console", false)) {
         error_set(error, MEMORIES_UNSUPPORTED, "provider %s can't read the consoles of its nodes", provider->name);
-        error_hint(error, "`memories logs %s` prints their logs", session->id);
+        error_hint(error, "`memories logs %s` prints the nodes' logs", session->id);
         return MEMORIES_UNSUPPORTED;
     }
     if (wanted->node && !json_find(record_nodes(session->record), "name", wanted->node)) {
@@ -35,6 +35,6 @@ int logs_of_nodes(struct session *session, const struct call_environment *enviro
 
 void logs_warn_missing(struct session *session, const memories_error *problem)
 {
-    session_printf(session, MEMORIES_EVENT_WARNING, "logs", "without the nodes' own logs: %s",
+    session_printf(session, MEMORIES_EVENT_WARNING, "logs", "the nodes' own logs are omitted: %s",
                    memories_error_message(problem));
 }

@@ -89,7 +89,7 @@ static char *read_last_lines(struct session *session, const char *service)
 static char *print_lines(const char *lines)
 {
     struct buffer text = { 0 };
-    buffer_add(&text, "its last lines:");
+    buffer_add(&text, "its last log lines:");
     while (*lines) {
         size_t length = strcspn(lines, "\n");
         buffer_printf(&text, "\n  %.*s", (int)length, lines);

@@ -91,7 +91,7 @@ static int save_writes(struct migration *migration, memories_error **error)
         return error_move(error, STEAL(problem));
     if (failed) {
         session_printf(target, MEMORIES_EVENT_WARNING, "loss",
-                       "no backup has the writes that %s has taken; they are only on its disks: %s", target->id,
+                       "no backup contains the writes that %s has accepted; they are only on its disks: %s", target->id,
                        memories_error_message(problem));
         return 0;
     }
@@ -117,7 +117,7 @@ static int renew_passwords(struct migration *migration, memories_error **error)
         if (!used || uses_has_passwords(source->record, used))
             continue;
 
-        session_printf(source, MEMORIES_EVENT_PHASE, "migrate", "handing %s its new passwords", source->id);
+        session_printf(source, MEMORIES_EVENT_PHASE, "migrate", "sending the new passwords to %s", source->id);
         return FIRST_FAILURE(user_update_locked(source, error), handover_lock(migration, error));
     }
     return 0;
@@ -130,8 +130,8 @@ int backward_return(struct migration *migration, memories_error **error)
         return failed;
 
     session_printf(migration->source, MEMORIES_EVENT_WARNING, "migrate",
-                   "%s has the tokens, secrets and certificate authority of the time before the migration; replace "
-                   "again those that you have replaced since",
+                   "%s has the tokens, secrets and certificate authority from before the migration; if you have "
+                   "replaced any of them since then, replace them again",
                    migration->source->id);
     const char *backup = json_get_string(migration->journal, "backup");
     if (backup)

@@ -80,7 +80,7 @@ int endpoints_compare(json_object *record, const struct blueprint *design, bool 
     if (!gone || !offered)
         return MEMORIES_NO_MEMORY;
 
-    AUTO_FREE char *text = text_format("clients of %s have to change: the new deployment serves at %s", gone,
+    AUTO_FREE char *text = text_format("clients of %s must be reconfigured: the new deployment serves at %s", gone,
                                        json_count(present) ? offered : "no port");
     return notes_warn(design->notes, NULL, text);
 }

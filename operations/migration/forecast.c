@@ -38,9 +38,9 @@ static int refuse_shared(const struct session *source, memories_error **error)
     if (!store_is_shared(source->store) && !shared_is_configured(source->context))
         return 0;
     return error_with_hint(error, MEMORIES_UNSUPPORTED,
-                           "take it to a state directory that shares nothing by `memories state pull`, migrate it "
-                           "there, and share the new deployment by `memories state push`",
-                           "%s can't be migrated with shared state", source->id);
+                           "move the deployment to an unshared state directory with `memories state pull`, migrate "
+                           "it there, and share the new deployment with `memories state push`",
+                           "%s can't be migrated while it is in the shared state", source->id);
 }
 
 static int check_authority(struct session *source, memories_error **error)
@@ -48,7 +48,7 @@ static int check_authority(struct session *source, memories_error **error)
     if (secrets_rotation(source->secrets) == ROTATION_NONE && secrets_have_authority(source->secrets))
         return 0;
     error_set(error, MEMORIES_CONFLICT, "the certificate authority of %s is lost, or is being rotated", source->id);
-    error_hint(error, "run first: memories rotate %s%s", source->id,
+    error_hint(error, "first run: memories rotate %s%s", source->id,
                secrets_have_authority(source->secrets) ? "" : " --ca");
     return MEMORIES_CONFLICT;
 }
@@ -58,21 +58,25 @@ static int check_users(struct session *source, memories_error **error)
     AUTO_JSON json_object *users = uses_find_users(source);
     json_each(users, user)
         if (json_has_string(json_get(uses_get(record_spec(user), "used"), "names"), source->id))
-            return error_with_hint(error, MEMORIES_CONFLICT, "write the deployment's name in its `uses`, and update it",
-                                   "%s uses %s by its id, which the new deployment does not get", uses_name_of(user),
-                                   source->id);
+            return error_with_hint(error, MEMORIES_CONFLICT,
+                                   "refer to the deployment by name in the key `uses`, and update the deployment "
+                                   "that has this key",
+                                   "%s refers to %s by its id, but the new deployment gets a different id",
+                                   uses_name_of(user), source->id);
     return users ? 0 : error_no_memory(error);
 }
 
 int migration_check_source(struct session *source, const char *topology, memories_error **error)
 {
     if (text_equals(topology, source->topology->name))
-        return error_with_hint(error, MEMORIES_INVALID, "change it with: memories update ID FILE",
-                               "%s has the topology %s already", source->id, topology);
+        return error_with_hint(error, MEMORIES_INVALID, "change the deployment with: memories update ID FILE",
+                               "%s already has the topology %s", source->id, topology);
     if (!restore_has_files(source->topology))
-        return error_with_hint(
-            error, MEMORIES_UNSUPPORTED, "back it up, and deploy the backup: memories deploy FILE --from BACKUP",
-            "only a standalone can be migrated, and the topology of %s is %s", source->id, source->topology->name);
+        return error_with_hint(error, MEMORIES_UNSUPPORTED,
+                               "back up the deployment, and deploy the backup: memories deploy FILE --from "
+                               "BACKUP",
+                               "only a standalone deployment can be migrated, but the topology of %s is %s", source->id,
+                               source->topology->name);
 
     return FIRST_FAILURE(refuse_shared(source, error), session_refuse_deleted(source, error),
                          session_require_running(source, error), uses_require_rest(source, error),
@@ -154,8 +158,9 @@ static int check_target(const struct session *source, const struct session *targ
     const struct transfer_side to = transfer_side_of_spec(target->topology->name, design->config, design->spec);
     if (transfer_content_of(from, to) == TRANSFER_NOTHING)
         return error_with_hint(error, MEMORIES_INVALID,
-                               "give the new configuration the `server` or the `workload` that the old one runs",
-                               "this configuration can't take the data of %s", source->id);
+                               "give the new configuration the same `server` or `workload` that the old deployment "
+                               "runs",
+                               "the data of %s can't be transferred to this configuration", source->id);
 
     if (transfer_note_changes(from, to, true, design->notes))
         return error_no_memory(error);

@@ -62,7 +62,7 @@ static int await_nodes(struct session *target, json_object *later, memories_erro
 /* later: {node: true} of those that have to wait for the source's addresses or ports. */
 static int build_beside(struct session *target, json_object *later, memories_error **error)
 {
-    session_say(target, MEMORIES_EVENT_PHASE, "migrate", "building the new deployment beside the old one");
+    session_say(target, MEMORIES_EVENT_PHASE, "migrate", "creating the new deployment alongside the old deployment");
     return FIRST_FAILURE(ship_foresee(target, error), session_prepare_secrets(target, error),
                          reservation_make(target, error), create_all_except(target, later, error),
                          uses_enter(target, error), await_nodes(target, later, error), ship_all(target, error));
@@ -110,7 +110,7 @@ static int halt_source(struct migration *migration, memories_error **error)
     if (failed)
         return failed;
 
-    session_printf(source, MEMORIES_EVENT_PHASE, "migrate", "stopping %s: writes pause from now on",
+    session_printf(source, MEMORIES_EVENT_PHASE, "migrate", "stopping %s: writes are paused from now on",
                    uses_name_of(source->record));
     if (node_data_are_here(source->provider))
         return session_run_engine(source, record_resources(source->record), true, error);
@@ -248,7 +248,7 @@ static void say_address_changes(const struct migration *migration)
 
     AUTO_FREE char *previous = json_join(json_get(before, "endpoints"), NULL, ", ", SIZE_MAX);
     session_printf(target, MEMORIES_EVENT_WARNING, "migrate",
-                   "the address has changed: point the clients of %s, or their DNS record, to the one that "
+                   "the address has changed: point the clients of %s, or their DNS record, to the address that "
                    "`memories env %s` prints",
                    previous ? previous : migration->source->id, uses_name_of(target->record));
 }
@@ -259,7 +259,7 @@ static void say_pause(const struct migration *migration, const char *status)
     const char *name = uses_name_of(target->record);
     double pause_s = (double)json_get_int(migration->journal, "pause_ms", 0) / 1000;
     if (text_equals(status, "running"))
-        session_printf(target, MEMORIES_EVENT_WARNING, "migrate", "%s serves again; writes paused for %.1f s", name,
+        session_printf(target, MEMORIES_EVENT_WARNING, "migrate", "%s is serving again; writes paused for %.1f s", name,
                        pause_s);
     else
         session_printf(target, MEMORIES_EVENT_WARNING, "migrate",

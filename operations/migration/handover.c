@@ -152,7 +152,7 @@ int handover_vacate(const struct migration *migration, struct session *session, 
     if (failed || !handover_shares_place(migration))
         return failed;
 
-    session_printf(session, MEMORIES_EVENT_PHASE, "migrate", "%s gives up its addresses and ports",
+    session_printf(session, MEMORIES_EVENT_PHASE, "migrate", "%s is releasing its addresses and ports",
                    uses_name_of(session->record));
     return FIRST_FAILURE(set_yielded(session, true, error), switch_off_all(session, error));
 }
@@ -175,8 +175,9 @@ void handover_settle_stopped(struct session *session)
     session_set_reason(session, FOR_STOP);
     if (session_realize(session, true, &problem))
         session_printf(session, MEMORIES_EVENT_WARNING, "migrate",
-                       "%s serves nothing, but its machines may still run: %s; run: memories stop %s", session->id,
-                       memories_error_message(problem), session->id);
+                       "%s no longer serves requests, but its machines may still be running: %s; run: memories stop "
+                       "%s",
+                       session->id, memories_error_message(problem), session->id);
 }
 
 /* ---- The users ---- */
@@ -191,11 +192,12 @@ void handover_update_users(struct session *serving, const char *previous)
             continue;
 
         const char *name = uses_name_of(user);
-        session_printf(serving, MEMORIES_EVENT_PHASE, "migrate", "updating %s, which uses it", name);
+        session_printf(serving, MEMORIES_EVENT_PHASE, "migrate", "updating %s, which uses the migrated deployment",
+                       name);
         AUTO_ERROR memories_error *problem = NULL;
         if (user_update(serving->context, user, &problem))
             session_printf(serving, MEMORIES_EVENT_WARNING, "migrate",
-                           "%s has not followed to %s: %s; run: memories update %s", name, serving->id,
+                           "%s was not switched over to %s: %s; run: memories update %s", name, serving->id,
                            memories_error_message(problem), name);
     }
 }

@@ -76,10 +76,11 @@ static void roll_back(struct migration *migration, int code, memories_error **er
 
     memories_error *outcome = NULL;
     if (failed) {
-        error_set(&outcome, code, "going back to %s has failed too", source->id);
+        error_set(&outcome, code, "rolling back to %s also failed", source->id);
         error_hint(&outcome, "remove the cause, and run: memories resume %s", source->id);
     } else {
-        error_set(&outcome, code, "the migration was rolled back; %s serves as before", uses_name_of(source->record));
+        error_set(&outcome, code, "the migration was rolled back; %s is serving as before",
+                  uses_name_of(source->record));
     }
     error_chain(error, outcome);
     error_chain(error, STEAL(problem));
@@ -101,10 +102,10 @@ static void leave_to_user(struct migration *migration, int code, memories_error 
     bool takes_update = !pending_get(target->record, PENDING_RESTORING);
     AUTO_FREE char *update = takes_update ? text_format(", if necessary with `memories update %s FILE`", id) : NULL;
     memories_error *outcome = NULL;
-    error_set(&outcome, code, "the migration is not rolled back, since %s may have taken writes",
+    error_set(&outcome, code, "the migration is not rolled back, because %s may have accepted writes",
               uses_name_of(target->record));
     error_hint(&outcome,
-               "go back with: memories migrate %s %s; or remove the cause%s, and finish with: memories resume %s", id,
+               "roll back with: memories migrate %s %s; or remove the cause%s, and finish with: memories resume %s", id,
                has_writes ? "--undo --allow-data-loss" : "--undo", update ? update : "", id);
     error_chain(error, outcome);
 }
@@ -253,7 +254,8 @@ static int choose_direction(struct migration *migration, memories_error **error)
         return 0;
 
     session_printf(migration->source, MEMORIES_EVENT_WARNING, "migrate",
-                   "the migration is rolled back, since its new deployment does not exist; begin it again");
+                   "the migration is rolled back, because its new deployment does not exist; start the migration "
+                   "again");
     return handover_enter(migration, MIGRATION_ABORT, error);
 }
 
@@ -282,7 +284,7 @@ int migration_report_failure(struct session *session, memories_error **error)
     if (failed || !migration_failure(session->record))
         return failed;
 
-    error_set(error, MEMORIES_FAILED, "the interrupted migration was rolled back; %s serves as before",
+    error_set(error, MEMORIES_FAILED, "the interrupted migration was rolled back; %s is serving as before",
               uses_name_of(session->record));
     error_cause(error, "%s", migration_failure(session->record));
     error_hint(error, "fix the cause, and run again: memories migrate %s FILE", session->id);
@@ -298,14 +300,17 @@ static int turn_back(struct migration *migration, uint32_t flags, memories_error
     if (phase > MIGRATION_DONE)
         return 0;
     if (migration->target && store_is_shared(migration->target->store))
-        return error_with_hint(error, MEMORIES_UNSUPPORTED, "take it back first with `memories state pull`",
-                               "%s is shared now, so it can't give its name back", migration->target->id);
+        return error_with_hint(error, MEMORIES_UNSUPPORTED,
+                               "first move the deployment out of the shared state with `memories state pull`",
+                               "%s is now in the shared state, so its name can't be returned to the old deployment",
+                               migration->target->id);
 
     bool loses_writes = forward_may_have_writes(migration);
     if (loses_writes && !(flags & MEMORIES_ALLOW_DATA_LOSS))
         return error_with_hint(error, MEMORIES_CONFLICT,
-                               "add --allow-data-loss; if that deployment runs, they are saved in a backup first",
-                               "%s lacks the writes that %s has taken since the migration", migration->source->id,
+                               "add --allow-data-loss; if the new deployment is running, those writes are saved in a "
+                               "backup first",
+                               "%s lacks the writes that %s has accepted since the migration", migration->source->id,
                                migration->target->id);
 
     if (loses_writes && json_set_bool(migration->journal, "has_writes", true))

@@ -111,7 +111,7 @@ static int find_surroundings(struct session *source, json_object *surroundings, 
         bool is_loss = json_get(json_get(surroundings, "omitted"), json_get_string(item, "name"));
         AUTO_FREE char *text = is_loss || json_get(item, "deployment_id") ? NULL : inventory_describe(item);
         if (text)
-            session_printf(source, MEMORIES_EVENT_WARNING, "migrate", "this %s behind: %s",
+            session_printf(source, MEMORIES_EVENT_WARNING, "migrate", "this data %s behind on the old deployment: %s",
                            json_get(item, "unchecked") ? "may stay" : "stays", text);
     }
     backup_lineage_clear(&lineage);
@@ -125,7 +125,7 @@ static int require_disk_space(const struct survey *survey, json_object *found, m
 {
     size_t nodes = restore_is_live(survey->target->topology) ? 0 : json_count(json_get(survey->wanted->spec, "nodes"));
     int64_t bytes = json_get_int(found, "bytes", 0) + json_get_int(found, "taken_bytes", 0) * (COPIES + (int64_t)nodes);
-    return backup_room_require(survey->source->context, "the data, which pass through it; nothing was stopped", bytes,
+    return backup_room_require(survey->source->context, "a temporary copy of the data; nothing was stopped", bytes,
                                "move that directory to a larger disk", error);
 }
 
@@ -163,7 +163,8 @@ static int try_quota(const struct survey *survey, json_object *found, memories_e
     if (!path || !kinds)
         return error_no_memory(error);
 
-    session_say(survey->source, MEMORIES_EVENT_PHASE, "migrate", "converting a copy of the notes, to see if they fit");
+    session_say(survey->source, MEMORIES_EVENT_PHASE, "migrate",
+                "converting a copy of the notes, to check that they fit in the new deployment");
     int failed = back_up_online(survey->source, path, error);
     if (failed)
         return failed;

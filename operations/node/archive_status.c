@@ -24,12 +24,13 @@ json_object *archive_status_ask(struct session *session, json_object *resources,
     static const char line[] = "sed \"s/^{/{\\\"now\\\": $(date +%s),/\" \"$MEMORIES_ARCHIVE/status.json\" || :";
     AUTO_BUFFER struct buffer output = { 0 };
     AUTO_ERROR memories_error *problem = NULL;
-    const struct node_command command = { json_get_string(status, "leader"), resources, .doing = "tell of it",
-                                          .output = &output };
+    const struct node_command command = { json_get_string(status, "leader"), resources,
+                                          .doing = "report the archive's status", .output = &output };
     const char *text =
         archive_service_run(session, command, line, &problem) || !output.data ? NULL : strstr(output.data, "{\"now\"");
     json_object *told = text ? json_parse(text, "status.json", NULL) : NULL;
-    const char *why = problem ? memories_error_message(problem) : "the node lacks its settings: run `memories update`";
+    const char *why =
+        problem ? memories_error_message(problem) : "the node lacks the archive's settings: run `memories update`";
     return told ? told : json_build(JSON_TEXT("problem", why));
 }
 

@@ -75,9 +75,9 @@ static int no_container(struct execution *execution, json_object *service, memor
     if (!service)
         error_set(error, MEMORIES_NOT_FOUND, "%s has no service \"%s\"", id, name);
     else
-        error_set(error, MEMORIES_CONFLICT, "no container of service %s runs%s%s", name, node ? " on " : "",
+        error_set(error, MEMORIES_CONFLICT, "no container of service %s is running%s%s", name, node ? " on " : "",
                   node ? node : "");
-    error_hint(error, "`memories services %s` lists what runs", id);
+    error_hint(error, "`memories services %s` lists the running services", id);
     return service ? MEMORIES_CONFLICT : MEMORIES_NOT_FOUND;
 }
 
@@ -146,7 +146,7 @@ static int choose_host(struct execution *execution, memories_error **error)
         return 0;
     error_set(error, MEMORIES_NOT_FOUND, "%s has no service \"%s\"%s%s", session->id, service, named ? " on " : "",
               named ? named : "");
-    error_hint(error, "`memories show %s --json` names its services and nodes", session->id);
+    error_hint(error, "`memories show %s --json` lists its services and nodes", session->id);
     return MEMORIES_NOT_FOUND;
 }
 
@@ -170,9 +170,9 @@ static json_object *choose_node(struct execution *execution, memories_error **er
         error_hint(error, "`memories show %s` lists its nodes", id);
         return NULL;
     }
-    error_set(error, MEMORIES_CONFLICT, "%s%s%s does not run", name ? name : "", name ? " of " : "", id);
+    error_set(error, MEMORIES_CONFLICT, "%s%s%s is not running", name ? name : "", name ? " of " : "", id);
     error_hint(error, "%s with `memories %s %s`",
-               record_is_interrupted(execution->session->record) ? "finish what was interrupted" : "start it",
+               record_is_interrupted(execution->session->record) ? "finish the interrupted operation" : "start it",
                record_is_interrupted(execution->session->record) ? "resume" : "start", id);
     return NULL;
 }
@@ -243,7 +243,8 @@ int login_open(struct login *login, struct session *session, const struct node_c
 
 static int refuse_without(const char *program, memories_error **error)
 {
-    error_set(error, MEMORIES_UNSUPPORTED, "nobody can log in to the nodes from here: there is no program %s", program);
+    error_set(error, MEMORIES_UNSUPPORTED,
+              "can't log in to the nodes from this machine: the program %s is not installed", program);
     error_hint(error, "install %s, or add its directory to PATH", program);
     return MEMORIES_UNSUPPORTED;
 }

@@ -38,7 +38,7 @@ int node_command_explain(struct session *session, const struct node_command *com
     error_output(error, "%s", filter_text(session, result->words));
     if (has_come || !error || !*error)
         return code;
-    error_hint(error, "%s%stry it with: memories exec %s --node %s -- true", login->hint ? login->hint : "",
+    error_hint(error, "%s%stest the login with: memories exec %s --node %s -- true", login->hint ? login->hint : "",
                login->hint ? ": " : "", session->id, name);
     (*error)->is_login_denied = login->denied && strstr(result->words, login->denied);
     (*error)->is_node_untrusted = login->untrusted && strstr(result->words, login->untrusted);

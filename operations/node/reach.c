@@ -35,6 +35,7 @@ json_object *reach_ask(struct session *session, json_object *resources, const ch
         json_each(ports, port)
             buffer_printf(&targets, "%s/%d ", address, json_object_get_int(port));
     const char *const words[] = { "sh", "-c", script, "sh", targets.data, NULL };
-    return units_query(session, resources, node, words, "connect to the others", &output, NULL) ? NULL
-                                                                                                : parse(output.data);
+    return units_query(session, resources, node, words, "connect to the other nodes", &output, NULL)
+               ? NULL
+               : parse(output.data);
 }

@@ -36,12 +36,13 @@ static int refuse(const struct receiver *receiver, int status, json_object *answ
     if (message)
         error_set(error, MEMORIES_FAILED, "%s: %s", receiver->node, message);
     else
-        error_set(error, MEMORIES_FAILED, "the receiver of %s answers with HTTP status %d", receiver->node, status);
+        error_set(error, MEMORIES_FAILED, "the file receiver on %s responded with HTTP status %d", receiver->node,
+                  status);
     if (output && *output)
         error_output(error, "%s", output);
     if (status == 507)
         error_hint(error,
-                   "free some disk space on the node, give it a larger disk, or leave files out with .memoriesignore");
+                   "free some disk space on the node, give it a larger disk, or exclude files with .memoriesignore");
     return MEMORIES_FAILED;
 }
 
@@ -112,14 +113,15 @@ static int ask(const struct receiver *receiver, const char *path, struct memorie
         return failed;
     const struct memories_http_response *response = responses.items;
     if (!response->status && text_is_listed(TCP_REFUSED_HEADER, response->headers))
-        return error_set(error, MEMORIES_TRANSIENT, "waiting for the receiver of %s to start", receiver->node);
+        return error_set(error, MEMORIES_TRANSIENT, "waiting for the file receiver on %s to start", receiver->node);
     if (!response->status)
-        return error_set(error, MEMORIES_TRANSIENT, "waiting for the receiver of %s at %s: %s", receiver->node, place,
-                         response->error);
+        return error_set(error, MEMORIES_TRANSIENT, "waiting for the file receiver on %s at %s: %s", receiver->node,
+                         place, response->error);
     if (flags & MAY_BE_UNKNOWN && (response->status == 404 || response->status == 503))
         return 0;
     bool is_answer = response->status == 200 || (flags & MAY_LACK_BUNDLES && response->status == 409);
-    AUTO_JSON json_object *body = json_parse(response->body ? response->body : "", "the receiver's answer", NULL);
+    AUTO_JSON json_object *body =
+        json_parse(response->body ? response->body : "", "the file receiver's response", NULL);
     failed = register_passwords(session, json_get_object(body, "passwords"), error);
     if (failed)
         return failed;
@@ -164,9 +166,9 @@ static int upload_open(struct upload *upload, char *path)
     }
     if (!path)
         return error_no_memory(&upload->problem);
-    int failed = error_set_errno(&upload->problem, errno, "can't read %s, a copy of what %s is to get", path,
+    int failed = error_set_errno(&upload->problem, errno, "can't read %s, the stored copy of a file for %s", path,
                                  upload->receiver->node);
-    error_hint(&upload->problem, "have it made again from your files: memories update %s FILE",
+    error_hint(&upload->problem, "recreate the copy from your files: memories update %s FILE",
                upload->receiver->session->id);
     return failed;
 }
@@ -177,7 +179,7 @@ static int64_t begin_object(struct upload *upload, char *bytes, size_t room)
     const char *digest = json_string_at(upload->objects, upload->next++);
     /* It comes from the node, and becomes a path here. */
     if (!digest || strlen(digest) != 64 || digest[strspn(digest, "0123456789abcdef")]) {
-        error_set(&upload->problem, MEMORIES_FAILED, "the receiver of %s asks for something that is not an object",
+        error_set(&upload->problem, MEMORIES_FAILED, "the file receiver on %s requested an invalid object",
                   upload->receiver->node);
         return -1;
     }
@@ -208,7 +210,7 @@ static int64_t next_piece(void *user_data, char *bytes, size_t room)
         int64_t count =
             is_heading ? begin_object(upload, bytes + used, room - used) : read(upload->file, bytes + used, wanted);
         if (count <= 0) {
-            error_set_errno(&upload->problem, count ? errno : EIO, "can't read what %s is to get",
+            error_set_errno(&upload->problem, count ? errno : EIO, "can't read the files to send to %s",
                             upload->receiver->node);
             return -1;
         }
@@ -268,8 +270,8 @@ static int put_text(const struct receiver *receiver, const char *path, const cha
 /* Another updater stays while it is at work. A build gives up soon, since it can follow the node's restart. */
 static int await_other_updater(const struct receiver *receiver, json_object **answer, memories_error **error)
 {
-    static const char message[] = "waiting for an earlier update, whose output is in the log of memories-receiver; "
-                                  "if its command hangs, kill that with `memories exec`";
+    static const char message[] = "waiting for an earlier update to finish; its output is in the log of "
+                                  "memories-receiver; if its command hangs, kill the command with `memories exec`";
     if (receiver->only_builds)
         return error_set(error, MEMORIES_TRANSIENT, "%s", message);
 

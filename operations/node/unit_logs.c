@@ -138,7 +138,7 @@ static int read_node(struct reading *reading, const char *node, memories_error *
     const struct node_command command = { .node = node,
                                           .resources = reading->resources,
                                           .words = arguments,
-                                          .doing = "tell its logs",
+                                          .doing = "read its logs",
                                           .on_output = unit_logs_parse,
                                           .user_data = &parser,
                                           .timeout_ms = TIMEOUT_MS };
@@ -155,7 +155,7 @@ static int read_node(struct reading *reading, const char *node, memories_error *
 
 static void warn_once(struct reading *reading, const char *node, const memories_error *problem)
 {
-    AUTO_FREE char *text = text_format("without the logs of %s: %s", node, memories_error_message(problem));
+    AUTO_FREE char *text = text_format("the logs of %s are omitted: %s", node, memories_error_message(problem));
     if (text && !json_get(reading->warned, node) && !json_set_bool(reading->warned, node, true))
         session_say(reading->session, MEMORIES_EVENT_WARNING, "logs", text);
 }
@@ -232,9 +232,10 @@ int unit_logs_read(struct session *session, const struct log_request *wanted, me
         return error_no_memory(error);
     if (count_nodes(&reading) > NODES_MAX)
         return error_with_hint(error, MEMORIES_UNSUPPORTED,
-                               "name one with --node, or let the cloud collect the logs: see config.logging",
-                               "the logs of %s are only on its %zu nodes, and at most %d are read at once", session->id,
-                               count_nodes(&reading), NODES_MAX);
+                               "select a node with --node, or let the cloud collect the logs: see config.logging",
+                               "the logs of %s are stored only on its %zu nodes, and at most %d nodes can be read at "
+                               "once",
+                               session->id, count_nodes(&reading), NODES_MAX);
     int failed = read_round(&reading, error);
     return failed || !wanted->follow ? failed : follow(&reading, error);
 }

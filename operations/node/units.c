@@ -182,7 +182,7 @@ int units_ask_node(struct session *session, json_object *resources, const char *
     AUTO_FREE char *script = script_with(extra);
     const char *const words[] = { "sh", "-c", script, "sh", logs, units_prefix(session), count, NULL };
     struct buffer text = { 0 };
-    int failed = script ? units_query(session, resources, node, words, "tell the state of its programs", &text, error)
+    int failed = script ? units_query(session, resources, node, words, "report the state of its programs", &text, error)
                         : error_no_memory(error);
     AUTO_FREE char *output = buffer_take(&text);
     if (extra)
@@ -201,8 +201,8 @@ static void warn(struct session *session, const char *node, bool is_healthy, con
         return;
 
     const char *hint = memories_error_hint(problem);
-    const char *unknown = is_healthy ? "kills for lack of memory and other changes of the machine"
-                                     : "the exit codes and last lines of the programs";
+    const char *unknown = is_healthy ? "out-of-memory kills and other changes to the machine"
+                                     : "the exit codes and last log lines of the programs";
     session_printf(session, MEMORIES_EVENT_WARNING, "note", "%s on %s are unknown: %s%s%s", unknown, node,
                    memories_error_message(problem), hint ? "; " : "", hint ? hint : "");
 }

@@ -137,7 +137,7 @@ static struct way_back *way_new(struct session *session, memories_error **error)
     if (!way)
         return error_null(error);
     if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends)) {
-        error_set_errno(error, errno, "can't prepare the way back for %s", session->id);
+        error_set_errno(error, errno, "can't prepare the automatic restart of %s", session->id);
         free(way);
         return NULL;
     }
@@ -182,7 +182,8 @@ static int begin(struct session *session, const struct node_command *command, co
     if (way->result.start_error)
         return error_set_errno(error, way->result.start_error, "can't run %s", way->child.arguments[0]);
     return FIRST_FAILURE(command ? node_command_explain(session, command, &way->login, &way->result, error) : 0,
-                         error_set(error, MEMORIES_FAILED, "%s does not pass input on to what it runs for %s (%s)",
+                         error_set(error, MEMORIES_FAILED,
+                                   "%s does not forward standard input to the command that it runs for %s (%s)",
                                    way->child.arguments[0], session->id, way->result.how));
 }
 
@@ -202,8 +203,9 @@ int way_back_confirm(struct way_back *way, memories_error **error)
     enum wait_end end = way ? await(way, FOR_ANSWER, SILENCE_MS) : WAIT_ANSWERED;
     if (end == WAIT_ANSWERED || end == WAIT_CANCELLED)
         return end == WAIT_CANCELLED ? session_cancelled(way->session, error) : 0;
-    error_set(error, MEMORIES_TRANSIENT, "%s may have gone on before all of its data were read", way->session->id);
-    error_cause(error, "it does so when it has not heard from this machine for %d s", SILENCE_MS / 1000);
+    error_set(error, MEMORIES_TRANSIENT, "%s may have resumed before all of its data was read", way->session->id);
+    error_cause(error, "the workload resumes automatically when the node has not heard from this machine for %d s",
+                SILENCE_MS / 1000);
     error_hint(error, "try again, from a machine that stays awake and connected");
     return MEMORIES_TRANSIENT;
 }

@@ -37,11 +37,11 @@ static int check_file(const memories_context *context, json_object *model, const
     AUTO_FREE char *path = packing_file(context, digest);
     if (path && !is_gguf(path))
         return error_with_hint(error, MEMORIES_INVALID,
-                               "download the .gguf file itself, not a web page or the pointer of Git LFS",
-                               "the model's file is not in the format GGUF");
+                               "download the .gguf file itself, not a web page or a Git LFS pointer",
+                               "the model's file is not in GGUF format");
     if (!manifest || !expected || !strcmp(expected, manifest->entries[0].sha256))
         return 0;
-    return error_with_hint(error, MEMORIES_INVALID, "download it again, or correct sha256",
+    return error_with_hint(error, MEMORIES_INVALID, "download the file again, or correct the key sha256",
                            "the model's file has the SHA-256 %s, not %s", manifest->entries[0].sha256, expected);
 }
 
@@ -58,12 +58,12 @@ static int check_program(const memories_context *context, json_object *model, co
         return 0;
     if (program && program->kind == ENTRY_FILE) {
         error_set(error, MEMORIES_INVALID, "%s in this directory is not executable", program->path);
-        error_hint(error, "allow it with chmod +x");
+        error_hint(error, "make the file executable with chmod +x");
     } else {
         error_set(error, MEMORIES_INVALID,
                   "expected a directory with " MODEL_PROGRAM " or bin/" MODEL_PROGRAM ", found %s",
-                  manifest_is_single_file(manifest) ? "a file" : "neither in it");
-        error_hint(error, "name the directory of a release of llama.cpp, or its environment from conda-forge");
+                  manifest_is_single_file(manifest) ? "a file" : "a directory with neither");
+        error_hint(error, "specify the directory of a llama.cpp release, or of its conda-forge environment");
     }
     return MEMORIES_INVALID;
 }

@@ -24,7 +24,7 @@ static int link_make(const char *path, const char *target, memories_error **erro
     unlink(temporary); /* left by a process that was killed */
     if (!symlink(target, temporary) && !rename(temporary, path))
         return 0;
-    error_set_errno(error, errno, "can't make the link %s", path);
+    error_set_errno(error, errno, "can't create the link %s", path);
     unlink(temporary);
     return MEMORIES_FAILED;
 }

@@ -86,13 +86,13 @@ const char *gateway_site_fault(const char *pem)
     AUTO_X509 X509 *certificate = first ? PEM_read_bio_X509(first, NULL, NULL, no_passphrase) : NULL;
     AUTO_PKEY EVP_PKEY *key = second ? PEM_read_bio_PrivateKey(second, NULL, NULL, no_passphrase) : NULL;
     if (strstr(pem, "----------BEGIN"))
-        return "a line end is missing between two of its parts";
+        return "a line break is missing between two of its PEM blocks";
     if (!certificate)
-        return "it has no certificate in PEM";
+        return "it contains no certificate in PEM format";
     if (!key)
-        return "it has no key, or one with a passphrase";
+        return "it contains no private key, or the key is protected by a passphrase";
     if (X509_check_private_key(certificate, key) != 1)
-        return "its key does not belong to its first certificate";
+        return "its private key does not match its first certificate";
     return NULL;
 }
 

@@ -32,7 +32,7 @@ static int write_key(const struct secrets *secrets, const char *name, EVP_PKEY *
     AUTO_FREE char *path = secrets_path(secrets, name);
     AUTO_STREAM BIO *memory = BIO_new(BIO_s_mem());
     if (!key || !memory || !PEM_write_bio_PrivateKey(memory, key, NULL, NULL, 0, NULL, NULL))
-        return error_set(error, MEMORIES_FAILED, "can't make the login key of %s", secrets->deployment);
+        return error_set(error, MEMORIES_FAILED, "can't generate the login key of %s", secrets->deployment);
     return secrets_write_stream(path, memory, error);
 }
 
@@ -57,8 +57,8 @@ static int write_public(struct secrets *secrets, EVP_PKEY *key, memories_error *
 {
     AUTO_FREE char *line = key ? public_line(key) : NULL, *path = secrets_path(secrets, LOGIN_PUBLIC_FILE);
     if (!line) {
-        error_set(error, MEMORIES_FAILED, "%s/" KEY_FILE " is not a key that memories has made", secrets->directory);
-        error_hint(error, "remove the file; then `memories update %s` makes another", secrets->deployment);
+        error_set(error, MEMORIES_FAILED, "%s/" KEY_FILE " is not a key that memories generated", secrets->directory);
+        error_hint(error, "remove the file; then `memories update %s` generates a new key", secrets->deployment);
         return MEMORIES_FAILED;
     }
     if (text_equals(secrets_get(secrets, SECRET_LOGIN, NULL, NULL), line))

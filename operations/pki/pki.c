@@ -112,11 +112,11 @@ static int write_certificate(const struct secrets *secrets, const char *name, X5
 static int no_authority(const struct secrets *secrets, const char *name, memories_error **error)
 {
     error_set(error, MEMORIES_UNSUPPORTED,
-              "%s has no certificate that fits, and the key to sign one is not on this machine", name);
+              "%s has no matching certificate, and the key to sign a new certificate is not on this machine", name);
     error_where(error, "%s", secrets->directory);
     error_hint(error,
-               "copy ca.key to that directory from the machine that deployed %s, or replace the authority, with a pause: "
-               "memories rotate %s --ca",
+               "copy ca.key to that directory from the machine that created %s, or replace the certificate "
+               "authority, with downtime: memories rotate %s --ca",
                secrets->deployment, secrets->deployment);
     return MEMORIES_UNSUPPORTED;
 }
@@ -155,12 +155,12 @@ static int make_pair(const struct secrets *secrets, const char *name, const stru
 {
     bool is_new_key = !pair->key;
     if (is_new_key && !(pair->key = EVP_EC_gen("P-256")))
-        return openssl_error("make the key", name, error);
+        return openssl_error("generate the key", name, error);
     AUTO_X509 X509 *replaced = pair->certificate;
     pair->certificate =
         certificate_make(pair->key, profile, issuer, replaced, first_until_ms(secrets, profile, replaced));
     if (!pair->certificate)
-        return openssl_error("make the certificate", name, error);
+        return openssl_error("create the certificate", name, error);
     int failed = is_new_key ? write_key(secrets, name, pair->key, error) : 0;
     return failed ? failed : write_certificate(secrets, name, pair->certificate, error);
 }
@@ -217,7 +217,7 @@ static int obtain_holder(const struct secrets *secrets, const char *holder, cons
     const struct holder_kind *kind = holder_kind_of(holder);
     const char *name = kind ? holder + strlen(kind->prefix) : holder;
     if (!kind || !holder_is_name(name))
-        return error_set(error, MEMORIES_INVALID, "\"%s\" can't be the name of a node", name);
+        return error_set(error, MEMORIES_INVALID, "\"%s\" is not a valid name for a node", name);
     AUTO_FREE char *names = alternative_names(name, addresses);
     AUTO_FREE char *file = text_format("%s/%s", kind->directory, name);
     if (!names || !file)
@@ -340,8 +340,9 @@ int secrets_make_shipper(struct secrets *secrets, struct shipper *shipper, memor
     KEEP_OPENSSL_ERRORS;
     AUTO_PAIR struct pair ca = read_pair(secrets, "ca");
     if (!ca.key || !ca.certificate)
-        return no_authority(secrets, "the shipper", error);
-    return shipper_make(shipper, ca.key, ca.certificate) ? 0 : openssl_error("make the certificate", "shipper", error);
+        return no_authority(secrets, "the client that ships files", error);
+    return shipper_make(shipper, ca.key, ca.certificate) ? 0
+                                                         : openssl_error("create the certificate", "shipper", error);
 }
 
 /* ---- Revocation ---- */

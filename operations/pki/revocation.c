@@ -44,7 +44,8 @@ static int read_list(const char *directory, X509_CRL **list, memories_error **er
     error_where(error, "%s", path);
     error_hint(
         error,
-        "copy it back from a backup or a node; or remove it, and end all old keys with: memories rotate ID --ca");
+        "restore the list from a backup or a node; or remove it, and invalidate all old keys with: memories rotate "
+        "ID --ca");
     return MEMORIES_FAILED;
 }
 

@@ -211,13 +211,13 @@ static struct secret *load(const struct secrets *secrets, const char *reference,
         if (secret->text && !(label && tokens_derive(secret->text, label + 1)))
             return secret;
         if (secret->text)
-            error_set(error, MEMORIES_FAILED, "%s does not hold a token", path);
+            error_set(error, MEMORIES_FAILED, "%s does not contain a token", path);
         free(secret->text);
         free(secret->reference);
         free(secret);
     }
     error_no_memory(error); /* does nothing when there is an error already */
-    error_deployment_hint(error, "`memories resume %s` makes missing certificates again", secrets->deployment);
+    error_deployment_hint(error, "`memories resume %s` recreates missing certificates", secrets->deployment);
     return NULL;
 }
 

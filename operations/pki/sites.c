@@ -102,7 +102,7 @@ static int prepare_key(const struct secrets *secrets, const char *key_reference,
                    (names ? write_request(derived, key, names) : write_thumbprint(derived, key));
     EVP_PKEY_free(key);
     int failed = is_made ? secrets_write_stream(derived_path, derived, error)
-                         : error_set(error, MEMORIES_FAILED, "OpenSSL can't make %s", derived_path);
+                         : error_set(error, MEMORIES_FAILED, "OpenSSL can't create %s", derived_path);
     return failed ? failed : secrets_write_stream(key_path, pem, error);
 }
 

@@ -112,7 +112,7 @@ int tokens_adopt(struct secrets *secrets, const char *name, const char *value, c
     bool is_digest = strlen(digest) == DIGEST_DIGITS && strspn(digest, "0123456789abcdef") == DIGEST_DIGITS;
     bool fits = !value || (sha256_hex(value, strlen(value), digits, sizeof digits) && !strcmp(digits, digest));
     if (!is_digest || !fits)
-        return error_set(error, MEMORIES_INVALID, "the token %s that is to be taken over is damaged", name);
+        return error_set(error, MEMORIES_INVALID, "the token %s can't be carried over, because it is damaged", name);
 
     AUTO_FREE char *path = text_format("%s/" DIGESTS_FILE, secrets_directory(secrets));
     AUTO_JSON json_object *digests = read_digests(path, error);
@@ -161,7 +161,7 @@ int tokens_keep_only(const char *directory, json_object *names, memories_error *
         if (!file || (stays && json_set(kept, name, json_ref(digest))))
             return error_no_memory(error);
         if (!stays && unlink(file) && errno != ENOENT)
-            return error_set_errno(error, errno, "can't remove %s, a token that is revoked", file);
+            return error_set_errno(error, errno, "can't remove the revoked token %s", file);
         is_changed |= !stays;
     }
     return is_changed ? write_digests(path, kept, error) : 0;

@@ -62,7 +62,7 @@ static int add_directory(struct buffer *normal, const char *path, memories_error
         add_path(normal, here, strchr(here, '\0'));
     }
     add_path(normal, path, strchr(path, '\0'));
-    return normal->length || normal->failed ? 0 : refuse("is the root directory", "name a directory below it", error);
+    return normal->length || normal->failed ? 0 : refuse("is the root directory", "specify a subdirectory", error);
 }
 
 /* A password before the host, which may have slashes of its own, or before that of an endpoint; or a parameter
@@ -87,15 +87,15 @@ static int add_url(struct buffer *normal, const char *url, memories_error **erro
         return refuse("is neither a URL nor an absolute path", FORMS_HINT, error);
     const char *path = authority + strcspn(authority, "/?"), *query = strchrnul(path, '?');
     if (holds_secret(authority, query))
-        return refuse("has a password or a token in it",
-                      "leave that out, because addresses are stored and shown; the provider finds its credentials as "
-                      "it does for a deployment",
+        return refuse("contains a password or a token",
+                      "remove the credentials, because addresses are stored and displayed; the provider finds its "
+                      "credentials in the same way as for a deployment",
                       error);
     if (path == authority)
-        return refuse("names no bucket or host", FORMS_HINT, error);
+        return refuse("has no bucket or host", FORMS_HINT, error);
     buffer_add_bytes(normal, url, (size_t)(path - url));
     if (add_path(normal, path, query))
-        return refuse("has \"..\" in its path", "write the path without it", error);
+        return refuse("has \"..\" in its path", "write the path without \"..\"", error);
     buffer_add(normal, query);
     return 0;
 }
@@ -106,7 +106,7 @@ static int add_address(struct buffer *normal, const char *address, memories_erro
         return refuse("is too long", FORMS_HINT, error);
     for (const char *at = address; *at; at++)
         if ((unsigned char)*at < ' ' || *at == '\x7f')
-            return refuse("has a line end or another control character in it", FORMS_HINT, error);
+            return refuse("contains a line break or another control character", FORMS_HINT, error);
     if (text_begins_with(address, "file:///"))
         return add_directory(normal, text_after(address, "file://"), error);
     if (*address == '/' || text_begins_with(address, "./") || text_begins_with(address, "../"))

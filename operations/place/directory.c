@@ -49,7 +49,8 @@ static int fail(const char *action, const char *path, memories_error **error)
         return error_set(error, MEMORIES_TRANSIENT, "can't %s %s: %s", action, path, strerror(number));
     int code = error_set_errno(error, number, "can't %s %s", action, path);
     if (number == EACCES)
-        error_hint(error, "all who share the directory need to write in it: give it their group, and the mode 2770");
+        error_hint(error, "all users who share the directory need write access: give the directory their common "
+                          "group, and the mode 2770");
     return code;
 }
 
@@ -296,7 +297,7 @@ static int find_root(const struct place *place, mode_t *mode, memories_error **e
         return error_no_memory(error);
     if (!was_seen && !stat(parent, &info))
         return 0;
-    int code = was_seen ? error_set(error, MEMORIES_TRANSIENT, "the directory is gone")
+    int code = was_seen ? error_set(error, MEMORIES_TRANSIENT, "the directory no longer exists")
                         : error_set(error, MEMORIES_FAILED, "there is no directory %s", parent);
     error_hint(error, "check that its disk is mounted%s", was_seen ? "" : ", or create it");
     return code;

@@ -57,7 +57,7 @@ const char *place_address(const struct place *place)
 int place_check_cancel(const struct place *place, struct place_limits limits, memories_error **error)
 {
     if (limits.cancel && atomic_load(limits.cancel))
-        return error_set(error, MEMORIES_CANCELLED, "the work at %s was stopped on request", place->address);
+        return error_set(error, MEMORIES_CANCELLED, "the operation on %s was stopped on request", place->address);
     return 0;
 }
 
@@ -91,7 +91,7 @@ int place_add_object(struct place_request *listing, const char *name, int64_t by
 {
     size_t count = listing->object_count;
     if (count == PLACE_OBJECTS_MAX)
-        return error_with_hint(error, MEMORIES_FAILED, "give memories a path of its own",
+        return error_with_hint(error, MEMORIES_FAILED, "use a path that only memories writes to",
                                "there are more than %zu objects below \"%s\"", count, listing->name);
     if (!(count & (count - 1))) { /* the array is full at each power of two */
         struct place_object *grown = reallocarray(listing->objects, count ? 2 * count : 1, sizeof *grown);
@@ -210,7 +210,7 @@ static int give_up(const struct place *place, const memories_error *last, memori
     AUTO_FREE char *reason = last ? error_reason(last) : NULL;
     const char *hint = memories_error_hint(last);
     error_set(error, MEMORIES_TRANSIENT, "can't reach %s", place->address);
-    error_cause(error, "%s", reason ? reason : "no answer in time");
+    error_cause(error, "%s", reason ? reason : "the request timed out");
     error_hint(error, "%s", hint ? hint : "check the address and this machine's network, and try again");
     return MEMORIES_TRANSIENT;
 }
@@ -259,7 +259,7 @@ int place_send(struct place *place, struct place_request *requests, size_t count
     for (size_t i = 0; i < count; i++) {
         requests[i] = unanswered(&requests[i]);
         if (!is_valid(&requests[i]))
-            failed = error_set(error, MEMORIES_INVALID, "%s can't hold \"%.200s\": its name or size is not allowed",
+            failed = error_set(error, MEMORIES_INVALID, "%s can't store \"%.200s\": its name or size is not allowed",
                                place->address, requests[i].name);
     }
     if (!limits.timeout_ms)

@@ -112,7 +112,7 @@ static int read_outcome(const struct exchange *exchange, const struct place_requ
 {
     const char *word = json_get_string(result, "outcome"), *cause = json_get_string(result, "cause");
     if (text_equals(word, "unknown"))
-        return error_set(error, MEMORIES_TRANSIENT, "%.1000s", cause ? cause : "no answer");
+        return error_set(error, MEMORIES_TRANSIENT, "%.1000s", cause ? cause : "no response");
     if (text_equals(word, "done"))
         *outcome = PLACE_DONE;
     else if (text_equals(word, "exists") && request->verb == PLACE_CREATE)
@@ -130,7 +130,7 @@ static int take_content(const struct exchange *exchange, struct place_request *r
     const char *text = json_get_string(result, "content");
     size_t length = text ? strlen(text) : 0;
     if (length > BASE64_LENGTH(PLACE_CONTENT_MAX))
-        return error_set(error, MEMORIES_FAILED, "%s has more than %zu bytes", request->name, PLACE_CONTENT_MAX);
+        return error_set(error, MEMORIES_FAILED, "%s is larger than %zu bytes", request->name, PLACE_CONTENT_MAX);
     if (!(request->found = malloc(BASE64_COUNT_MAX(length) + 1)))
         return error_no_memory(error);
     if (!text || !base64_decode(request->found, &request->found_bytes, text, length, 0))

@@ -53,9 +53,9 @@ static void try_file(struct search *search, const char *path)
 static void refuse(struct search *search, const char *url, memories_error **error)
 {
     const char *others = buffer_text(&search->others);
-    error_set(error, MEMORIES_UNSUPPORTED, "no installed provider serves addresses with %s://", search->scheme);
+    error_set(error, MEMORIES_UNSUPPORTED, "no installed provider supports addresses with %s://", search->scheme);
     error_where(error, "%s", url);
-    error_hint(error, "install its provider, or use what there is: %sa directory", others ? others : "");
+    error_hint(error, "install the provider for this scheme, or use one of these: %sa directory", others ? others : "");
     if (search->refusal)
         error_chain(error, STEAL(search->refusal));
 }

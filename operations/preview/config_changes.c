@@ -111,7 +111,7 @@ static int warn_of_expiry(const struct session *session, json_object *config, js
     const char *previous = care_archive_keep(before);
     const char *keep = care_archive_keep(after);
     AUTO_FREE char *text = text_format(
-        "shortened from %s to %s%s: the archive at %s will delete all moments older than %s, which then can't be "
+        "shortened from %s to %s%s: the archive at %s will delete all history older than %s, which then can't be "
         "restored. The node waits 24 hours first. To undo this before then, run: memories update %s --set "
         "backup.archive.keep=%s",
         previous, keep, json_get(after, "keep") ? "" : " (the default)", json_get_string(after, "to"), keep,
@@ -126,8 +126,8 @@ static int warn_of_reused_role(const struct session *session, json_object *confi
     if (!key || !role || !json_says(record_config(session->record), key, role))
         return 0;
 
-    AUTO_FREE char *text = text_format("the services have had this identity as %s. Their tokens stay valid for hours, "
-                                       "and can delete the archive; give the archive an identity of its own",
+    AUTO_FREE char *text = text_format("the services previously had this identity as %s. Their tokens stay valid for "
+                                       "hours, and can delete the archive; give the archive a separate identity",
                                        key);
     return notes_warn(notes, ARCHIVE_ROLE_WHERE, text);
 }

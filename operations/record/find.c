@@ -21,8 +21,8 @@ struct store *find_store_of_deleted(memories_context *context, const char *id_or
 
 static json_object *refuse_several(const char *word, const char *one, const char *other, memories_error **error)
 {
-    error_set(error, MEMORIES_INVALID, "\"%s\" is the beginning of several deployments", word);
-    error_hint(error, "say more of it, such as %s or %s", one, other);
+    error_set(error, MEMORIES_INVALID, "\"%s\" is a prefix of several deployment ids", word);
+    error_hint(error, "specify more of the id, such as %s or %s", one, other);
     return NULL;
 }
 
@@ -33,7 +33,8 @@ static void point_to_team(struct store *store, const char *id, memories_error *n
     if (store_audit_knows_deleted(store, id, &is_gone, NULL) || is_gone)
         return;
     free(STEAL(not_found->hint));
-    error_hint(&not_found, "`memories list` shows those of this machine; for a team's, set MEMORIES_STATE");
+    error_hint(&not_found, "`memories list` shows this machine's deployments; for a team's deployments, set "
+                           "MEMORIES_STATE");
 }
 
 json_object *find_record(memories_context *context, const char *id, memories_error **error)
@@ -61,7 +62,7 @@ json_object *find_record(memories_context *context, const char *id, memories_err
         return NULL;
     if (is_exact && !shared) {
         error_set(error, MEMORIES_NOT_FOUND, "there is no deployment \"%s\" any more", id);
-        error_hint(error, "`memories list` shows those that are there");
+        error_hint(error, "`memories list` shows the existing deployments");
         return NULL;
     }
     if (!shared || is_gone || (!is_exact && code == MEMORIES_INVALID)) {

@@ -192,9 +192,10 @@ static void store_or_warn(memories_context *context, const struct secret_forms *
         return;
 
     AUTO_FREE char *reason = error_reason(*problem);
-    AUTO_FREE char *text = text_format("later commands may not recognize the files of these secrets, so keep them "
-                                       "outside of shipped directories: %s",
-                                       reason ? reason : "no memory");
+    AUTO_FREE char *text =
+        text_format("later commands may not recognize files that contain these secrets, so keep such "
+                    "files outside of shipped directories: %s",
+                    reason ? reason : "out of memory");
     context_say(context, MEMORIES_EVENT_WARNING, NULL, "pack", text);
 }
 

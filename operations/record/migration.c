@@ -64,10 +64,10 @@ static int refuse_retired(json_object *record, memories_error **error)
 {
     json_object *journal = pending_get(record, PENDING_MIGRATION);
     const char *id = record_id(record), *backup = json_get_string(journal, "backup");
-    error_set(error, MEMORIES_CONFLICT, "%s has to stay stopped: %s has taken its place", id,
+    error_set(error, MEMORIES_CONFLICT, "%s must stay stopped: %s has replaced it", id,
               json_get_string(journal, is_source(record) ? "target" : "source"));
     if (is_source(record))
-        error_hint(error, "to go back to it, run: memories migrate %s --undo", id);
+        error_hint(error, "to return to this deployment, run: memories migrate %s --undo", id);
     else if (backup)
         error_hint(error, "to read its data, run: memories deploy --from %s --name NEW", backup);
     else
@@ -87,6 +87,6 @@ int migration_refuse_work(json_object *record, memories_error **error)
 
     const char *id = record_id(record);
     error_set(error, MEMORIES_CONFLICT, "the migration of %s is not finished", id);
-    error_hint(error, "finish it with: memories resume %s; or go back with: memories migrate %s --undo", id, id);
+    error_hint(error, "finish it with: memories resume %s; or roll back with: memories migrate %s --undo", id, id);
     return MEMORIES_CONFLICT;
 }

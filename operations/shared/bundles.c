@@ -60,7 +60,7 @@ static void drop_those_here(const memories_context *context, json_object *digest
 static void warn(const struct replica *replica, const char *what, const memories_error *problem)
 {
     AUTO_FREE char *reason = error_reason(problem);
-    state_warn(replica->state, replica->log.id, "%s: %s", what, reason ? reason : "no memory");
+    state_warn(replica->state, replica->log.id, "%s: %s", what, reason ? reason : "out of memory");
 }
 
 /* ---- Files on their way ---- */
@@ -127,8 +127,9 @@ static int write_archive(memories_context *context, const struct log_file *file,
     backup_writer_free(writer);
     if (failed || !is_damaged)
         return failed;
-    error_set(error, MEMORIES_FAILED, "a file of the bundle %.12s does not match its digest", file->name);
-    error_hint(error, "move %s/bundles away, and run an update that names the files", context->state_dir);
+    error_set(error, MEMORIES_FAILED, "a file of the bundle %.12s does not match its checksum", file->name);
+    error_hint(error, "move %s/bundles away, and run an update with the configuration file that refers to the files",
+               context->state_dir);
     return MEMORIES_FAILED;
 }
 
@@ -229,7 +230,7 @@ int bundles_put_back(struct replica *replica, memories_error **error)
     if (lost && count_of(lost))
         state_warn(replica->state, replica->log.id,
                    "%s still lacks the shipped files of %zu of its releases: run the same command on a machine that "
-                   "has shipped them",
+                   "shipped those files",
                    replica->log.id, count_of(lost));
     return lost ? upload(replica, digests, error) : MEMORIES_FAILED;
 }
@@ -244,7 +245,8 @@ static int read_archive(memories_context *context, const struct log_file *file, 
     int failed = FIRST_FAILURE(backup_file_open(&archive, file->path, "a bundle of the shared state", error),
                                backup_bundles_read(&archive, file->name, intake, &context->cancel, &manifest, error));
     return failed == MEMORIES_NOT_FOUND
-               ? error_set(error, MEMORIES_FAILED, "the shared state has another bundle in place of %.12s", file->name)
+               ? error_set(error, MEMORIES_FAILED, "the shared state contains a different bundle instead of %.12s",
+                           file->name)
                : failed;
 }
 
@@ -279,7 +281,7 @@ static int fetch_or_warn(struct replica *replica, json_object *digests, memories
     int failed = fetch(replica, digests, &problem);
     if (!failed || failed == MEMORIES_CANCELLED || (failed != MEMORIES_FAILED && !replica->trouble))
         return error_move(error, STEAL(problem));
-    warn(replica, "files that the configuration names can't be downloaded", problem);
+    warn(replica, "files that the configuration refers to can't be downloaded", problem);
     return 0;
 }
 
@@ -350,7 +352,7 @@ void shared_sweep_bundles(struct store *store)
     if (kept && !store_refresh(store, NULL)) /* the lease was still ours at that entry */
         log_files_sweep(&replica->log, at, kept, count_of(digests), state_limits(replica->state), &problem);
     if (problem)
-        warn(replica, "files of earlier versions are left in the shared state", problem);
+        warn(replica, "files of earlier versions could not be removed from the shared state", problem);
 }
 
 int bundles_rekey(struct replica *replica, memories_error **error)

@@ -182,7 +182,7 @@ int cache_set_aside(const struct state *state, const struct log *log, memories_e
     if (!former || move_aside(state, CACHE_DRAFTS, log, former, error) ||
         move_aside(state, CACHE_ROWS, log, former, error))
         return MEMORIES_FAILED;
-    state_warn(state, log ? log->id : NULL, "what this machine had in its cache is kept in %s", former);
+    state_warn(state, log ? log->id : NULL, "this machine's previous cache is saved in %s", former);
     return 0;
 }
 
@@ -192,7 +192,7 @@ int cache_keep_rows(const struct state *state, const struct log *log, struct sto
     AUTO_FREE char *former = make_former(state, error);
     if (!former || write_rows(former, log, store, position, true, error))
         return MEMORIES_FAILED;
-    state_warn(state, log->id, "the records that %s had of %s are kept in %s", place_address(state->place), log->id,
+    state_warn(state, log->id, "the records in %s for %s are saved in %s", place_address(state->place), log->id,
                former);
     return 0;
 }
@@ -232,7 +232,7 @@ static int sweep_file(const struct cache_file *file, void *data)
     } else if (*id ? team_has_ended(state->team, file->log.mark) : is_old(file->path)) {
         unlink(file->path);
     } else if (*id && !is_same && is_old(file->path)) {
-        state_warn(state, id, "the log of %s is no longer in %s, though no deletion is known", id,
+        state_warn(state, id, "the log of %s is no longer in %s, although no deletion was recorded", id,
                    place_address(state->place));
         cache_set_aside(state, &file->log, NULL);
     }

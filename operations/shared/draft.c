@@ -57,8 +57,8 @@ static int read_file(const struct replica *replica, struct buffer *file, memorie
         return error_no_memory(error);
     if (parse(file, &(struct draft){ 0 }))
         return 0;
-    return error_with_hint(error, MEMORIES_CONFLICT, "go on without that work: memories state reset",
-                           "%s, which has work that was done from the cache, is damaged", path);
+    return error_with_hint(error, MEMORIES_CONFLICT, "continue without those changes: memories state reset",
+                           "%s, which contains changes that were made from the cache, is damaged", path);
 }
 
 bool draft_exists(const struct replica *replica)
@@ -173,22 +173,24 @@ int draft_commit(struct replica *replica, memories_error **error)
 
 static int refuse_busy(const struct replica *replica, const char *who, memories_error **error)
 {
-    error_set(error, MEMORIES_BUSY, "what this machine did to %s from its cache can't be sent to %s yet",
+    error_set(error, MEMORIES_BUSY,
+              "the changes that this machine made to %s from its cache can't be uploaded to %s "
+              "yet",
               replica->log.id, place_address(replica->state->place));
-    error_cause(error, "%s still works on it", who);
-    error_hint(error, "try again when that work is done");
+    error_cause(error, "%s is still working on the deployment", who);
+    error_hint(error, "try again when that operation has finished");
     return MEMORIES_BUSY;
 }
 
 static int refuse_conflict(const struct replica *replica, const struct summary *theirs, memories_error **error)
 {
     const char *id = replica->log.id;
-    error_set(error, MEMORIES_CONFLICT, "%s was changed from this machine's cache, and differently in %s", id,
+    error_set(error, MEMORIES_CONFLICT, "%s has conflicting changes in this machine's cache and in %s", id,
               place_address(replica->state->place));
     summary_blame(theirs, error);
     error_hint(error,
-               "agree on one version: `memories state reset` takes the team's, and `memories state push %s "
-               "--from-cache` this machine's; the nodes may run the other one until an update",
+               "choose one version: `memories state reset` keeps the team's version, and `memories state push %s "
+               "--from-cache` keeps this machine's; the nodes may run the discarded version until the next update",
                id);
     return MEMORIES_CONFLICT;
 }
@@ -203,7 +205,7 @@ static int merge(struct replica *replica, const struct draft *draft, memories_er
         summary_of_payloads(replica, payloads, 2, &ours, error) || summary_of_replica(replica, &theirs, error))
         return MEMORIES_FAILED;
     if (record_is_leased(ours.record))
-        return refuse_busy(replica, "a command of this machine", error);
+        return refuse_busy(replica, "a command on this machine", error);
     if (summary_includes(&theirs, &ours)) /* it was sent before; or it has no event, and so no work */
         return 0;
     if (record_is_leased(theirs.record))
@@ -234,7 +236,8 @@ int draft_send(struct replica *replica, memories_error **error)
     } while (failed == COMMIT_OVERTAKEN && !(failed = replica_catch_up(replica, state_limits(replica->state), error)));
     if (failed)
         return failed;
-    state_warn(replica->state, replica->log.id, "what this machine did to %s from its cache is in %s now",
-               replica->log.id, place_address(replica->state->place));
+    state_warn(replica->state, replica->log.id,
+               "the changes that this machine made to %s from its cache are now uploaded to %s", replica->log.id,
+               place_address(replica->state->place));
     return unlink(path) ? error_set_errno(error, errno, "can't remove %s", path) : 0;
 }

@@ -61,7 +61,10 @@ int shared_match(memories_context *context, const char *word, json_object *ids, 
     if (!exact || exact->end != LOG_MOVED_OUT)
         return 0;
     error_set(error, MEMORIES_NOT_FOUND, "there is no deployment \"%s\" in the shared state any more", word);
-    error_hint(error, "it was taken out with `memories state pull`: see by whom with: memories events %s", exact->id);
+    error_hint(error,
+               "the deployment was removed with `memories state pull`; see who removed it with: memories "
+               "events %s",
+               exact->id);
     return MEMORIES_NOT_FOUND;
 }
 
@@ -110,13 +113,14 @@ static int add_record(json_object *records, struct replica *replica, const memor
         if (memories_error_code(problem) == MEMORIES_NOT_FOUND)
             return 0;
         state_warn(replica->state, log->id, "the state of %s can't be read: %s", log->id,
-                   reason ? reason : "no memory");
+                   reason ? reason : "out of memory");
     }
     if (json_find(records, "id", log->id)) /* it is being moved in or out */
         return 0;
     if (*log->name && json_find(records, "name", log->name))
         state_warn(replica->state, log->id,
-                   "here the name %s means a deployment of this machine: call the shared one %s", log->name, log->id);
+                   "on this machine, the name %s refers to a local deployment: refer to the shared deployment as %s",
+                   log->name, log->id);
     AUTO_JSON json_object *found = store_deployment_list(replica->store, true, error);
     return !found ? MEMORIES_FAILED : json_add_all(records, found) ? error_no_memory(error) : 0;
 }
@@ -153,8 +157,8 @@ int shared_list(memories_context *context, json_object *records, memories_error 
 
 static int refuse_name(const char *name, memories_error **error)
 {
-    error_set(error, MEMORIES_CONFLICT, "a deployment named %s is there already", name);
-    error_hint(error, "choose another --name, or change that one: memories update %s FILE", name);
+    error_set(error, MEMORIES_CONFLICT, "a deployment named %s already exists", name);
+    error_hint(error, "choose another --name, or update the existing deployment: memories update %s FILE", name);
     return MEMORIES_CONFLICT;
 }
 
@@ -172,9 +176,9 @@ static int check_unshared(const memories_context *context, memories_error **erro
 {
     if (context->is_trying || context->state_address || !state_passphrase(context))
         return 0;
-    error_set(error, MEMORIES_INVALID, "there is a passphrase of shared state, but no address");
-    error_hint(error,
-               "set MEMORIES_STATE; or, for a deployment of this machine alone, unset MEMORIES_STATE_PASSPHRASE");
+    error_set(error, MEMORIES_INVALID, "a passphrase for shared state is set, but no address of a shared state");
+    error_hint(error, "set MEMORIES_STATE; or, for a deployment that only this machine manages, unset "
+                      "MEMORIES_STATE_PASSPHRASE");
     return MEMORIES_INVALID;
 }
 
@@ -188,8 +192,8 @@ static int check_not_pulled(struct state *state, json_object *record, memories_e
     const struct log *former = failed || !name ? NULL : find_exact(logs, count, name);
     if (!former || former->end != LOG_MOVED_OUT || text_equals(former->id, record_id(record)))
         return failed;
-    error_set(error, MEMORIES_CONFLICT, "%s was pulled out of the shared state, and may still run", name);
-    error_hint(error, "have it pushed again, choose another --name, or free this one: memories state forget %s",
+    error_set(error, MEMORIES_CONFLICT, "%s was pulled out of the shared state, and may still be running", name);
+    error_hint(error, "push that deployment again, choose another --name, or free the name: memories state forget %s",
                former->id);
     return MEMORIES_CONFLICT;
 }
@@ -225,7 +229,7 @@ void shared_offer_cache(struct store *store, memories_error **error)
         replica->state->context->from_cache || replica->state->context->purpose.remark)
         return;
     memories_error *more = NULL;
-    error_set(&more, code, "nothing was done to %s", replica->log.id);
+    error_set(&more, code, "no change was made to %s", replica->log.id);
     error_hint(&more, "for a rollback, restart, backup, start, stop or resume that can't wait, add --from-cache");
     error_chain(error, more);
 }
@@ -238,8 +242,8 @@ int shared_note_offline(struct store *store, memories_error **error)
     const char *id = replica->log.id;
     replica_tell_trouble(replica);
     state_warn(replica->state, id,
-               "working from the cache: no lease keeps other machines away from %s, and they learn of this work "
-               "only when a command of this machine can use %s again",
+               "working from the cache: no lock prevents other machines from changing %s, and they only see these "
+               "changes after a command on this machine can use %s again",
                id, place_address(replica->state->place));
     return store_audit_add(store, id, "from cache", NULL, error);
 }

@@ -121,10 +121,12 @@ int replica_rows_of(const struct replica *replica, const struct log_entry *entry
         *rows = (struct log_payload){ (const char *)entry->payload.bytes + 1, entry->payload.count - 1 };
         return 0;
     }
-    error_set(error, MEMORIES_UNSUPPORTED, "entry %lld of %s has format %d; this memories knows formats up to %d",
+    error_set(error, MEMORIES_UNSUPPORTED,
+              "entry %lld of %s has format %d; this version of memories supports formats up to "
+              "%d",
               (long long)entry->position.number, replica->log.id, format, REPLICA_FORMAT);
     error_where(error, "%s", place_address(replica->state->place));
-    error_hint(error, "a newer memories wrote it: use that one");
+    error_hint(error, "a newer version of memories wrote this entry: use that version");
     return MEMORIES_UNSUPPORTED;
 }
 
@@ -138,7 +140,7 @@ static int check_snapshot(struct replica *replica, struct log_payload rows, int6
     if (!found.record || summary_follows(&found, &seen))
         return 0;
     return object_set_back(replica->state->place, layout_record(&replica->log, number, LAYOUT_SNAPSHOT).text,
-                           "lacks work that was done", error);
+                           "lacks changes that were made", error);
 }
 
 static int apply_entry(struct replica *replica, const struct log_entry *entry, memories_error **error)
@@ -242,16 +244,16 @@ void replica_tell_trouble(struct replica *replica)
         return;
     replica->told_call = state->context->calls + 1;
     int64_t seen_ms = cache_time_ms(state, &replica->log);
-    char seen[CLOCK_TEXT_BYTES] = "the last look";
+    char seen[CLOCK_TEXT_BYTES] = "the last read";
     if (seen_ms)
         clock_format(seen_ms, false, seen);
     bool is_silent = memories_error_code(replica->trouble) == MEMORIES_TRANSIENT;
     AUTO_FREE char *reason = is_silent ? NULL : error_reason(replica->trouble);
     if (reason)
         state_warn(state, id, "%s%s%s", reason, hint ? "; " : "", hint ? hint : "");
-    state_warn(state, id, "%s can't be %s: the state of %s is that of %s, from this machine's cache%s",
+    state_warn(state, id, "%s can't be %s: using the state of %s as of %s, from this machine's cache%s",
                place_address(state->place), is_silent ? "reached" : "used", id, seen,
-               replica->draft.length ? ", with work that the team has not got yet" : "");
+               replica->draft.length ? ", with changes that are not uploaded yet" : "");
 }
 
 int replica_fall_back(struct replica *replica, const memories_error *problem, memories_error **error)

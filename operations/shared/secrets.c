@@ -75,7 +75,7 @@ json_object *shared_secrets_read(const memories_context *context, const char *id
 static int write_file(const char *directory, const char *name, const char *text, memories_error **error)
 {
     if (!place_is_name(name))
-        return error_set(error, MEMORIES_FAILED, "the shared state names a file outside of %s", directory);
+        return error_set(error, MEMORIES_FAILED, "the shared state refers to a file outside of %s", directory);
     AUTO_FREE char *path = text_format("%s/%s", directory, name + strlen(PREFIX));
     return file_put(path, text, false, error);
 }
@@ -227,9 +227,9 @@ int shared_save_secrets(struct store *store, memories_error **error)
     if (!changes || !json_object_object_length(changes))
         return changes ? 0 : MEMORIES_FAILED;
     if (json_object_object_length(rows) && !has_stamp(context, id)) {
-        error_set(error, MEMORIES_FAILED, "the keys of %s were removed from %s during the work", id,
+        error_set(error, MEMORIES_FAILED, "the keys of %s were removed from %s during the operation", id,
                   context->state_dir);
-        error_deployment_hint(error, "the shared state has them; continue with: memories resume %s", id);
+        error_deployment_hint(error, "the shared state still has the keys; continue with: memories resume %s", id);
         return MEMORIES_FAILED;
     }
     int failed = store_file_change(store, id, replica->fence, changes, error);

@@ -110,7 +110,7 @@ static int read_lease_length(int64_t *lease_ms, memories_error **error)
     error_set(error, MEMORIES_INVALID, "\"%s\" is not a number of seconds from %d to %d", text, LEASE_S_MIN,
               LEASE_S_MAX);
     error_where(error, LEASE_VARIABLE);
-    error_hint(error, "unset it for a lease of %d s", LEASE_S);
+    error_hint(error, "unset the variable to use the default lease of %d s", LEASE_S);
     return MEMORIES_INVALID;
 }
 
@@ -177,7 +177,7 @@ struct state *state_open_directory(memories_context *context, const char *direct
     if (state && team_version(state->team) && text_equals(state->directory, directory))
         return state;
     state_close(state);
-    error_set(error, MEMORIES_FAILED, "%s has no keys that tell its address", directory);
+    error_set(error, MEMORIES_FAILED, "%s contains no keys that record the address of the shared state", directory);
     return NULL;
 }
 

@@ -148,9 +148,11 @@ static void come_to_rest(struct replica *replica)
 static void lose(struct replica *replica, const memories_error *problem)
 {
     AUTO_FREE char *reason = problem ? error_reason(problem) : NULL;
-    error_set(&replica->loss, MEMORIES_BUSY, "the work on %s has stopped, because its lease is lost", replica->log.id);
+    error_set(&replica->loss, MEMORIES_BUSY,
+              "the operation on %s has stopped, because this process lost the deployment's lock", replica->log.id);
     error_where(&replica->loss, "%s", place_address(replica->state->place));
-    error_cause(&replica->loss, "%s", reason ? reason : "it was not renewed in time, as when a machine sleeps");
+    error_cause(&replica->loss, "%s",
+                reason ? reason : "the lock was not renewed in time, for example because this machine was suspended");
     error_hint(&replica->loss, "unless somebody else has taken over, continue with: memories resume %s",
                replica->log.id);
     replica->trusted_until_ms = clock_boot_ms();
@@ -284,8 +286,8 @@ static int give_way(struct replica *replica, memories_error **error)
     replica->writes_notes = false;
     if (++replica->overtaken % OVERTAKEN_MAX)
         return COMMIT_OVERTAKEN;
-    return error_with_hint(error, MEMORIES_BUSY, "try again when their work is done",
-                           "others keep writing to the state of %s", replica->log.id);
+    return error_with_hint(error, MEMORIES_BUSY, "try again when the other operations have finished",
+                           "other processes keep writing to the state of %s", replica->log.id);
 }
 
 /* Before the entry, which could otherwise replace that of another writer. As a rule the last read has done it. A holder

@@ -66,7 +66,7 @@ static int claim_shared(const memories_context *context, struct store *store, co
         claim = read_claim(store, id);
     }
     if (claim && !json_says(claim, "machine", own))
-        return error_set(error, MEMORIES_CONFLICT, "%s looks after it", json_get_string(claim, "machine"));
+        return error_set(error, MEMORIES_CONFLICT, "%s manages it", json_get_string(claim, "machine"));
     if (left_ms(store, claim) > CLAIM_RENEWED_AT * store_lease_ms(store) &&
         json_object_equal(warnings, json_get(claim, "warnings")))
         return 0;

@@ -31,11 +31,15 @@ static int refuse_unfit(const struct backup_file *file, struct transfer_side to,
 
     error_set(error, MEMORIES_INVALID, "%s is a backup of topology %s, not %s", file->name, from.topology, to.topology);
     if (is_possible) {
-        error_cause(error, "it is a moment of an archive, which only a %s can fetch", from.topology);
-        error_hint(error, "deploy it as that, and use a backup of that deployment");
+        error_cause(error, "the backup is a point in time in an archive, which only a %s deployment can restore",
+                    from.topology);
+        error_hint(error, "restore it with its original topology, and use a backup of that deployment");
     } else {
-        error_cause(error, "another topology takes only the notes of a Memories Server, or the files of a workload");
-        error_hint(error, "give the configuration what the backup has, `server` or `workload`; or use topology %s",
+        error_cause(error, "only the notes of a Memories Server, or the files of a workload, can be transferred to "
+                           "another topology");
+        error_hint(error,
+                   "give the configuration the same key as the backup, `server` or `workload`; or use "
+                   "topology %s",
                    from.topology);
     }
     return MEMORIES_INVALID;
@@ -76,10 +80,10 @@ static int judge_losses(const struct conversion *conversion, json_object *report
         return 0;
     }
 
-    error_set(error, MEMORIES_CONFLICT, "this %s deployment can't take all that is in %s", conversion->to.topology,
+    error_set(error, MEMORIES_CONFLICT, "this %s deployment can't hold all of the data in %s", conversion->to.topology,
               conversion->file->name);
-    error_cause(error, "it would lack %s", names);
-    error_hint(error, "give them a place in the configuration, or go on without them: --allow-data-loss");
+    error_cause(error, "the deployment would lack %s", names);
+    error_hint(error, "add a location for that data to the configuration, or continue without it: --allow-data-loss");
     return MEMORIES_CONFLICT;
 }
 
@@ -178,13 +182,14 @@ static int compare_counts(const struct conversion *conversion, json_object *befo
         return error_no_memory(error);
 
     if (json_says(after, "digest", json_get_string_or(before, "digest", ""))) {
-        session_printf(conversion->session, MEMORIES_EVENT_PHASE, "restore", "converted and counted again: %s", has);
+        session_printf(conversion->session, MEMORIES_EVENT_PHASE, "restore", "converted, and verified by counting: %s",
+                       has);
         return 0;
     }
 
-    error_set(error, MEMORIES_INTERNAL, "the conversion of %s has changed its data; nothing was restored",
+    error_set(error, MEMORIES_INTERNAL, "the conversion of %s altered its data; nothing was restored",
               conversion->file->name);
-    error_cause(error, "it has %s; the result has %s", had, has);
+    error_cause(error, "the backup has %s; the result has %s", had, has);
     error_hint(error, "report this as a bug, and keep the backup");
     return MEMORIES_INTERNAL;
 }

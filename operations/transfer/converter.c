@@ -112,7 +112,7 @@ static int run_program(struct session *session, const struct run *run, memories_
     int number = child_run(&child, &result);
     if (number == ENOENT)
         return error_with_hint(error, MEMORIES_UNSUPPORTED, MISSING_HELPER_HINT("memories-server"),
-                               "%s is missing, which converts backups for other topologies", arguments[0]);
+                               "the program %s, which converts backups for other topologies, is missing", arguments[0]);
     if (number)
         return error_set_errno(error, number, "can't run %s", arguments[0]);
 
@@ -124,7 +124,9 @@ static int run_program(struct session *session, const struct run *run, memories_
 
     error_set(error, MEMORIES_FAILED, "can't convert %s for topology %s", run->name, session->topology->name);
     error_cause(error, "%s", *result.words ? child_first_line(&result) : result.how);
-    error_hint(error, "nothing was changed. Use a sound backup; %s needs free space for three times its size",
+    error_hint(error,
+               "nothing was changed. Use an undamaged backup; %s needs free space for three times the "
+               "backup's size",
                run->parent);
     return MEMORIES_FAILED;
 }

@@ -49,8 +49,8 @@ static char *describe_grant(json_object *token)
     const char *right = json_get_string_or(token, "right", SERVER_DEFAULT_RIGHT);
     const char *space = json_get_string_or(token, "space", SERVER_DEFAULT_SPACE);
     if (text_equals(space, "*"))
-        return text_format("the right %s in all spaces", right);
-    return text_format("the right %s in the space %s", right, space);
+        return text_format("the permission %s in all spaces", right);
+    return text_format("the permission %s in the space %s", right, space);
 }
 
 static int note_changed_token(const char *title, json_object *before, json_object *after, json_object *notes)
@@ -94,7 +94,7 @@ static int add_lost_use(struct transfer_side from, struct transfer_side to, json
         return MEMORIES_NO_MEMORY;
 
     if (!new_id)
-        return json_set_format(losses, kind, "%s, whose data stay there: add it to `uses`", kind);
+        return json_set_format(losses, kind, "%s, whose data stays there: add it to `uses`", kind);
     if (!had || text_equals(had, gets))
         return 0;
     return json_set_format(losses, kind,
@@ -110,7 +110,7 @@ static int add_stores(json_object *workload, json_object *losses)
 {
     if (json_get(workload, "database") &&
         json_set_string(losses, TRANSFER_LOSS_DATABASE,
-                        "the data of workload.database (first move them into a cluster, by `uses`)"))
+                        "the data of workload.database (first move it into a cluster, with `uses`)"))
         return MEMORIES_NO_MEMORY;
     return json_get(workload, "cache") ? json_set_string(losses, TRANSFER_LOSS_CACHE, "the keys of workload.cache") : 0;
 }
@@ -157,9 +157,11 @@ int transfer_refuse_unannounced(json_object *losses, json_object *announced, mem
         if (json_has_string(announced, kind))
             continue;
 
-        error_set(error, MEMORIES_CONFLICT, "the new deployment can't take data that were written since the check");
-        error_cause(error, "it would lack %s", json_object_get_string(text));
-        error_hint(error, "give them a place in the configuration, or run the command again, which names them first");
+        error_set(error, MEMORIES_CONFLICT,
+                  "data that was written since the check can't be transferred to the new deployment");
+        error_cause(error, "the new deployment would lack %s", json_object_get_string(text));
+        error_hint(error, "add a location for that data to the configuration, or run the command again, which lists "
+                          "the data first");
         return MEMORIES_CONFLICT;
     }
     return 0;

@@ -61,8 +61,8 @@ static json_object *fetch_page(struct session *session, const char *url, const c
     if (response->status == 200)
         return json_parse(response->body, "the list of spaces", error);
     if (response->status)
-        error_set(error, response->status == 503 ? MEMORIES_TRANSIENT : MEMORIES_FAILED, "it answers with status %d",
-                  (int)response->status);
+        error_set(error, response->status == 503 ? MEMORIES_TRANSIENT : MEMORIES_FAILED,
+                  "the server responded with status %d", (int)response->status);
     else
         error_set(error, MEMORIES_FAILED, "%s", response->error);
     return NULL;
@@ -102,8 +102,7 @@ static int pass_uncounted(struct session *session, const char *why)
 static int refuse_count(const struct session *session, json_object *wanted, const struct census *found,
                         memories_error **error)
 {
-    error_set(error, MEMORIES_FAILED, "the spaces of %s have other numbers of notes than those of the backup",
-              session->id);
+    error_set(error, MEMORIES_FAILED, "the number of notes in the spaces of %s differs from the backup", session->id);
     error_cause(error, "expected %" PRId64 " notes in %" PRId64 " spaces, found %" PRId64 " in %" PRId64,
                 json_get_int(wanted, "notes", 0), json_get_int(wanted, "spaces", 0), found->total, found->names);
     error_deployment_hint(error, "keep the backup, and see: memories logs %s", session->id);
@@ -131,7 +130,7 @@ static int compare(struct session *session, const char *server, const char *toke
             return 0;
         }
         if (!failed && count.revision > json_get_int(wanted, "revision", 0))
-            return pass_uncounted(session, "clients have written since");
+            return pass_uncounted(session, "clients have written notes since the restore");
         if (!failed && wait_is_over(&wait))
             return refuse_count(session, wanted, &count.census, error);
 
@@ -154,7 +153,8 @@ int transfer_recount(struct session *session, memories_error **error)
     const char *server = json_get_string(json_get(environment, "variables"), "MEMORIES_SERVER_URL");
     const char *token = find_token_of_all_spaces(session);
     if (!server || !token)
-        return pass_uncounted(session, server ? "this machine has no token for all spaces" : "it has no address");
+        return pass_uncounted(session,
+                              server ? "this machine has no token for all spaces" : "the server has no address");
     return compare(session, server, token, wanted, error);
 }
 

@@ -52,7 +52,7 @@ static int listen_at(int listener, struct in_addr host, struct forwarder *forwar
     socklen_t size = sizeof address;
     setsockopt(listener, SOL_SOCKET, SO_REUSEADDR, &(int){ 1 }, sizeof(int));
     if (bind(listener, (struct sockaddr *)&address, size) || listen(listener, SOMAXCONN))
-        return error_set(error, MEMORIES_CONFLICT, "can't listen at %s:%d: %s", forwarder->local_address,
+        return error_set(error, MEMORIES_CONFLICT, "can't listen on %s:%d: %s", forwarder->local_address,
                          forwarder->fixed_port, strerrordesc_np(errno));
 
     if (getsockname(listener, (struct sockaddr *)&address, &size))

@@ -123,8 +123,8 @@ static void fail_to_start(struct link *link)
     while (messages->length && isspace((unsigned char)messages->data[messages->length - 1]))
         buffer_truncate(messages, messages->length - 1);
     const char *line = messages->length ? memrchr(messages->data, '\n', messages->length) : NULL;
-    line = line ? line + 1 : messages->length ? messages->data : "the connection was cut";
-    AUTO_FREE char *problem = text_format("the login has failed: %s", line);
+    line = line ? line + 1 : messages->length ? messages->data : "the connection was lost";
+    AUTO_FREE char *problem = text_format("the login failed: %s", line);
     link_stop(link, problem ? text_make_printable(problem) : "out of memory");
 }
 
@@ -175,9 +175,9 @@ void link_receive(struct link *link, bool (*on_frame)(const struct frame *frame,
         look_for_relay(link);
     }
     if (link->state == LINK_UP && !take_frames(link, on_frame, user_data))
-        link_stop(link, "the login carries other output than the relay's");
+        link_stop(link, "the login session printed output that did not come from the relay");
     else if (!goes_on && link->state == LINK_UP)
-        link_stop(link, "the login was cut");
+        link_stop(link, "the login session was disconnected");
     else if (!goes_on)
         fail_to_start(link);
 }

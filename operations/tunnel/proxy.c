@@ -281,7 +281,8 @@ int proxy_start(struct tunnels *tunnels, memories_error **error)
     if (listener < 0 || waker < 0 || bind(listener, (struct sockaddr *)&address, size) || listen(listener, SOMAXCONN) ||
         getsockname(listener, (struct sockaddr *)&address, &size) ||
         (errno = pthread_create(&tunnels->thread, NULL, serve, tunnels)))
-        return error_set_errno(error, errno, "can't listen at 127.0.0.1 for the requests that go through logins");
+        return error_set_errno(error, errno,
+                               "can't listen on 127.0.0.1 for the requests that are tunnelled through ssh");
     tunnels->listener = listener;
     tunnels->waker = waker;
     tunnels->port = ntohs(address.sin_port);

@@ -18,8 +18,8 @@ int uses_tell_topology(struct session *used, json_object *spec, const char *user
         return error_no_memory(error);
     const struct session_steps steps = { .slot_name = "converge",
                                          .request = request,
-                                         .doing = "changing the accounts of its users",
-                                         .too_late = "did not change its accounts" };
+                                         .doing = "updating the accounts of the deployments that use it",
+                                         .too_late = "did not update its accounts" };
     return session_repeat(used, &steps, &answer, error);
 }
 
@@ -54,7 +54,7 @@ int uses_refuse_deletion(struct session *used, memories_error **error)
         return 0;
     }
     error_set(error, MEMORIES_CONFLICT, "%s uses %s, and would lose its data", name, uses_name_of(used->record));
-    error_hint(error, "delete its users first, or take it out of their `uses`; or add --allow-data-loss "
-                      "(with defaults: \"1.0\" this is only a warning)");
+    error_hint(error, "first delete the deployments that use it, or remove it from their `uses`; or add "
+                      "--allow-data-loss (with defaults: \"1.0\" this is only a warning)");
     return MEMORIES_CONFLICT;
 }

@@ -101,7 +101,8 @@ int uses_require_rest(const struct session *session, memories_error **error)
 {
     if (record_is_at_rest(session->record))
         return 0;
-    return error_set(error, MEMORIES_CONFLICT, "there is work to finish with `memories resume %s`", session->id);
+    return error_set(error, MEMORIES_CONFLICT, "an operation is unfinished: finish it with `memories resume %s`",
+                     session->id);
 }
 
 /* The other's spec with this entry of the user in one of its lists. New reference; NULL without memory. */
@@ -120,7 +121,8 @@ static int change_rule(struct session *other, const struct pass *pass, memories_
 {
     json_object *blocks = json_count(pass->blocks) ? pass->blocks : NULL;
     AUTO_JSON json_object *spec = spec_with(other, "users", pass->user, blocks), *detail = json_object_new_object();
-    AUTO_FREE char *message = text_format("the firewall %s %s in", blocks ? "lets" : "no longer lets", pass->user);
+    AUTO_FREE char *message =
+        text_format("the firewall %s access from %s", blocks ? "allows" : "no longer allows", pass->user);
     if (!spec || !message || json_set_string(detail, "message", message))
         return error_no_memory(error);
     int failed = session_change_firewall(other, spec, record_has_goal(other->record, "running"), error);
@@ -153,7 +155,7 @@ static int change_account(struct session *other, const struct pass *pass, memori
     if (record_has_goal(other->record, "running") && uses_tell_topology(other, spec, pass->user, error))
         return MEMORIES_FAILED;
     if (!pass->account && !is_shared(spec, previous))
-        session_printf(other, MEMORIES_EVENT_WARNING, "note", "the data of %s stay in %s, see: memories action %s",
+        session_printf(other, MEMORIES_EVENT_WARNING, "note", "the data of %s stays in %s, see: memories action %s",
                        pass->user, uses_name_of(other->record), uses_name_of(other->record));
     return session_update(other, STEAL(changes), error);
 }
@@ -208,8 +210,8 @@ static memories_error *admit(struct session *session, const char *id, json_objec
                                .is_deleted = record_has_goal(session->record, "deleted") };
     if (!record && json_count(blocks) && store_is_shared(session->store))
         session_printf(session, MEMORIES_EVENT_WARNING, "admit",
-                       "%s is not on record here, so its firewall stays as it is; if another machine has it, run "
-                       "there: memories state push %s",
+                       "%s is not recorded on this machine, so its firewall is not changed; if another machine has "
+                       "that deployment, run there: memories state push %s",
                        id, id);
     if (!text_equals(record_id(record), id) || !needs_change(record, &pass))
         return NULL;
@@ -231,10 +233,10 @@ static memories_error *admit(struct session *session, const char *id, json_objec
 /* The other's code and id must not pass for this deployment's: MEMORIES_BUSY would say that it has lost its lease. */
 static int refuse(const char *id, const memories_error *problem, memories_error **error)
 {
-    error_set(error, MEMORIES_FAILED, "%s can't let this deployment in", id);
+    error_set(error, MEMORIES_FAILED, "can't allow this deployment to access %s", id);
     error_where(error, "config.uses");
     error_cause(error, "%s", memories_error_message(problem));
-    error_hint(error, "try again when `memories status %s` says that it runs", id);
+    error_hint(error, "try again when `memories status %s` reports that it is running", id);
     return MEMORIES_FAILED;
 }
 
@@ -253,8 +255,8 @@ int uses_enter(struct session *session, memories_error **error)
             return refuse(id, problem, error);
         if (problem)
             session_printf(session, MEMORIES_EVENT_WARNING, "admit",
-                           "the firewall of %s, or its account there, has not followed the nodes: %s; try again with: "
-                           "memories resume %s",
+                           "the firewall of %s, or this deployment's account there, was not updated for the current "
+                           "nodes: %s; try again with: memories resume %s",
                            id, memories_error_message(problem), session->id);
     }
     return blocks ? 0 : MEMORIES_FAILED;
@@ -271,8 +273,9 @@ int uses_leave(struct session *session, memories_error **error)
             return session_cancelled(session, error);
         if (problem)
             session_printf(session, MEMORIES_EVENT_WARNING, "admit",
-                           "%s still lets this deployment in: %s; end that with: memories update %s", id,
-                           memories_error_message(problem), is_deleted ? id : session->id);
+                           "%s still allows access from this deployment: %s; revoke the access with: memories update "
+                           "%s",
+                           id, memories_error_message(problem), is_deleted ? id : session->id);
     }
     return 0;
 }
@@ -301,7 +304,8 @@ void uses_revoke_ended(struct session *used)
         AUTO_ERROR memories_error *problem = NULL;
         if (revoke_user(used, user, &problem))
             session_printf(used, MEMORIES_EVENT_WARNING, "admit",
-                           "the deleted deployment %s still has access: %s; end that with: memories update %s", user,
-                           memories_error_message(problem), used->id);
+                           "the deleted deployment %s still has access: %s; revoke the access with: memories update "
+                           "%s",
+                           user, memories_error_message(problem), used->id);
     }
 }

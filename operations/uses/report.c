@@ -108,7 +108,7 @@ static const char *find_lockout(struct session *other, json_object *user, size_t
     const char *authority = secrets_get(other->secrets, "secret:ca/certificate", NULL, NULL);
     if (authority && !json_says(json_at(json_get(used, "files"), index), "content", authority))
         return "has a new certificate authority";
-    return has_revoked(other, user, index) ? "has other passwords or tokens now" : NULL;
+    return has_revoked(other, user, index) ? "has new passwords or tokens" : NULL;
 }
 
 /* Compares only the records. NULL: the user's variables are good. */
@@ -120,14 +120,14 @@ static const char *find_change(struct session *other, json_object *user, size_t 
 
     AUTO_JSON json_object *resources = session_recorded(other, NULL);
     AUTO_JSON json_object *unannounced = find_unannounced(other, resources, user);
-    return json_first_entry(unannounced) ? "has other addresses now" : NULL;
+    return json_first_entry(unannounced) ? "has new addresses" : NULL;
 }
 
 /* ---- In the user's status ---- */
 
 static char *describe(const char *name, const char *trouble, const char *verb, const char *id)
 {
-    return text_format("the deployment that it uses as %s %s; run: memories %s %s", name, trouble, verb, id);
+    return text_format("the deployment %s in `uses` %s; run: memories %s %s", name, trouble, verb, id);
 }
 
 static int warn(json_object *entry, const char *trouble, const char *verb, const char *id)
@@ -145,12 +145,12 @@ static int judge(struct session *session, size_t index, json_object *entry)
     if (!record && memories_error_code(problem) != MEMORIES_NOT_FOUND)
         return warn(entry, "has a record that can't be read", "show", id);
     if (!text_equals(record_id(record), id) || record_has_goal(record, "deleted"))
-        return warn(entry, "is not on record any more, so deploy or recover it first", "update", session->id);
+        return warn(entry, "is no longer recorded, so deploy or recover it first", "update", session->id);
     if (migration_has_retired(record))
         return warn(entry, "has been replaced by a migration", "update", session->id);
     bool runs = record_has_goal(session->record, "running");
     if (runs && migration_is_unfinished(record) && record_has_goal(record, "stopped"))
-        return warn(entry, "is in a migration that is not finished", "resume", id);
+        return warn(entry, "has an unfinished migration", "resume", id);
     if (record_has_goal(record, "stopped"))
         return runs && warn(entry, "is stopped", "start", id);
     AUTO_SESSION struct session *other = session_for_record(session->context, record, NULL);
@@ -159,7 +159,7 @@ static int judge(struct session *session, size_t index, json_object *entry)
         return warn(entry, change, "update", session->id);
     return runs && !record_is_leased(session->record) && uses_is_shut_out(session, record) &&
            (json_set_bool(entry, "shut_out", true) ||
-            warn(entry, "has no firewall rule on record for some of the nodes, or no account", "resume", session->id));
+            warn(entry, "has no recorded firewall rule for some of the nodes, or no account", "resume", session->id));
 }
 
 static int add_entries(struct session *session, json_object *status, memories_error **error)
@@ -177,7 +177,7 @@ static int add_entries(struct session *session, json_object *status, memories_er
     json_object *spec = record_spec(session->record);
     if (json_get(spec, SPEC_ROTATION) && json_get(uses_get(spec, "passwords"), "stand_ins") &&
         json_add_string(json_ensure_array(status, "warnings"),
-                        "a rotation of passwords is not finished; run `memories rotate --passwords` again"))
+                        "a password rotation is unfinished; run `memories rotate --passwords` again"))
         return error_no_memory(error);
     return 0;
 }
@@ -233,7 +233,7 @@ static int report_health(struct session *session, struct session *other, const c
         return verdict_note(status, PART_USES, CONDITION_OK, NULL);
 
     bool is_down = is_reached(other, answer);
-    AUTO_FREE char *message = describe(name, is_down ? "does not work" : "does not answer", "status", other->id);
+    AUTO_FREE char *message = describe(name, is_down ? "is not healthy" : "does not respond", "status", other->id);
     if (is_down)
         return report_outage(session, other->record, message, status);
     return verdict_report(status, PART_USES, verdict_suspicion(session->record), message);

@@ -34,8 +34,8 @@ static struct session *open_used(memories_context *context, const char *name, me
     if (problem && code != MEMORIES_NOT_FOUND && code != MEMORIES_INVALID)
         error_move(error, STEAL(problem));
     else
-        refuse(MEMORIES_NOT_FOUND, name, "there is no deployment of this name or id",
-               "deploy or recover it first, or name one that `memories list` shows", error);
+        refuse(MEMORIES_NOT_FOUND, name, "there is no deployment with this name or id",
+               "deploy or recover it first, or specify a deployment that `memories list` shows", error);
     return NULL;
 }
 
@@ -52,28 +52,31 @@ static int check_usable(const struct reading *reading, const struct session *oth
                         memories_error **error)
 {
     if (json_says(reading->blueprint->request, "deployment", other->id))
-        return refuse(MEMORIES_INVALID, name, "it is this deployment", "leave it out", error);
+        return refuse(MEMORIES_INVALID, name, "a deployment can't use itself", "remove it from `uses`", error);
     if (is_namesake(reading->blueprint, other, name))
-        return refuse(MEMORIES_CONFLICT, name, "here that is the name of another deployment, which is not shared",
-                      "if you mean that one, share it by `memories state push`, or name its id", error);
+        return refuse(
+            MEMORIES_CONFLICT, name, "on this machine, that name refers to another deployment, which is not shared",
+            "if you mean the unshared deployment, share it with `memories state push`, or specify its id", error);
     if (blueprint_is_on_this_machine(other->provider) && !blueprint_is_on_this_machine(reading->provider))
-        return refuse(MEMORIES_INVALID, name, "only this machine reaches its nodes",
-                      "deploy both with the same provider", error);
+        return refuse(MEMORIES_INVALID, name, "its nodes are only reachable from this machine",
+                      "deploy both deployments with the same provider", error);
     if (!record_has_goal(other->record, "running"))
-        return refuse(MEMORIES_CONFLICT, name, "it does not run", "`memories start` starts a stopped one", error);
+        return refuse(MEMORIES_CONFLICT, name, "it is not running", "start a stopped deployment with `memories start`",
+                      error);
     return 0;
 }
 
 static int add_variables(json_object *all, json_object *variables, const char *name, memories_error **error)
 {
     if (!json_first_entry(variables))
-        return refuse(MEMORIES_INVALID, name, "it has no variables for clients",
+        return refuse(MEMORIES_INVALID, name, "it provides no environment variables for clients",
                       "connect to the addresses that `memories status` prints; on local, with network.join", error);
     json_each_member(variables, variable, value) {
         if (value && json_get(all, variable))
             return error_with_hint(error, MEMORIES_INVALID,
-                                   "use one of them, and pass what `memories env` prints for the other as secrets",
-                                   "can't use %s: one before it gives %s too", name, variable);
+                                   "use only one of the two deployments, and pass the variables that `memories env` "
+                                   "prints for the other deployment as secrets",
+                                   "can't use %s: an earlier entry of `uses` also sets %s", name, variable);
         if (value && json_set(all, variable, json_ref(value)))
             return error_no_memory(error);
     }
@@ -161,7 +164,7 @@ static int read_one(const struct reading *reading, json_object *entry, memories_
     if (!variables || add_variables(json_ensure_object(reading->used, "environment"), variables, name, error))
         return MEMORIES_FAILED;
     if (json_get(entry, "database") && !json_get(document, "account"))
-        return refuse(MEMORIES_INVALID, name, "it has no databases", "leave `database` out", error);
+        return refuse(MEMORIES_INVALID, name, "it has no databases", "remove the key `database`", error);
     const char *authority = secrets_get(other->secrets, "secret:ca/certificate", NULL, error);
     if (!authority)
         return MEMORIES_FAILED;
@@ -184,7 +187,8 @@ static int go_on_as_recorded(struct blueprint *blueprint, json_object *entries, 
         error_where(&problem, WHERE);
         return error_move(error, problem);
     }
-    AUTO_FREE char *text = text_format("%s; the variables stay as they are", memories_error_message(problem));
+    AUTO_FREE char *text =
+        text_format("%s; the environment variables are left unchanged", memories_error_message(problem));
     memories_error_free(problem);
     return notes_warn(blueprint->notes, WHERE, text) ? error_no_memory(error) : 0;
 }
@@ -256,8 +260,8 @@ int uses_postpone_route(struct session *session, struct blueprint *blueprint, me
     if (!node)
         return 0;
 
-    AUTO_FREE char *text = text_format("the database has other addresses, which can't be applied while %s is down; "
-                                       "when that node is back or replaced, run: memories update %s",
+    AUTO_FREE char *text = text_format("the database has new addresses, which can't be applied while %s is down; when "
+                                       "that node is back or replaced, run: memories update %s",
                                        node, session->id);
     if (json_set(json_get(blueprint->request, "used"), "route", json_copy(json_get(before, "route"))) ||
         notes_warn(blueprint->notes, WHERE, text))

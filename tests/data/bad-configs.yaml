@@ -359,7 +359,7 @@ cases:
       - 'x.yaml:7: config.network.security.rules[3].protocol: "http" is not a protocol'
       - '  did you mean "tcp"?'
       - 'x.yaml:8: config.network.security.rules[4].ports: the protocol "esp" has no ports'
-      - '  leave `ports` out or empty, or name tcp or udp'
+      - '  omit `ports` or leave it empty, or use the protocol tcp or udp'
   - name: 'choice: metric'
     topology: standalone
     text: |
@@ -580,7 +580,7 @@ cases:
             - {name: ssh, protocol: tcp, ports: ['22'], source_ranges: [0.0.0.0/0]}
     expect:
       - 'x.yaml:5: config.network.security.rules[1].name: the rule "ssh" is in the list already, at [0]'
-      - '  give each rule a name of its own'
+      - '  give each rule a unique name'
   - name: 'repeated: key'
     topology: standalone
     text: |
@@ -610,7 +610,7 @@ cases:
             cidr: 10.1.1.0/24
     expect:
       - 'x.yaml:5: config.network.subnets.public.cidr: "10.1.1.0/24" is not inside the network''s "10.0.0.0/16"'
-      - '  choose a CIDR inside config.network.cidr, or make that one larger'
+      - '  choose a CIDR inside config.network.cidr, or enlarge config.network.cidr'
   - name: 'subnet wider than its network'
     topology: standalone
     text: |
@@ -621,7 +621,7 @@ cases:
             cidr: 10.0.0.0/8
     expect:
       - 'x.yaml:5: config.network.subnets.private.cidr: "10.0.0.0/8" is not inside the network''s "10.0.0.0/16"'
-      - '  choose a CIDR inside config.network.cidr, or make that one larger'
+      - '  choose a CIDR inside config.network.cidr, or enlarge config.network.cidr'
   - name: 'subnet of another family'
     topology: standalone
     text: |
@@ -632,7 +632,7 @@ cases:
             cidr: fd00::/64
     expect:
       - 'x.yaml:5: config.network.subnets.private.cidr: "fd00::/64" is not inside the network''s "10.0.0.0/16"'
-      - '  choose a CIDR inside config.network.cidr, or make that one larger'
+      - '  choose a CIDR inside config.network.cidr, or enlarge config.network.cidr'
   - name: 'subnets overlap'
     topology: standalone
     text: |
@@ -645,7 +645,7 @@ cases:
             cidr: 10.0.64.0/24
     expect:
       - 'x.yaml:7: config.network.subnets.private.cidr: "10.0.64.0/24" overlaps the public subnet''s "10.0.0.0/17"'
-      - '  give each subnet a CIDR of its own'
+      - '  give each subnet a separate CIDR'
   - name: 'subnets overlap, one is not enabled'
     topology: standalone
     text: |
@@ -666,7 +666,7 @@ cases:
               source_ranges: [0.0.0.0/0]
     expect:
       - 'x.yaml:6: config.network.security.rules[0].ports: the protocol "icmp" has no ports'
-      - '  leave `ports` out or empty, or name tcp or udp'
+      - '  omit `ports` or leave it empty, or use the protocol tcp or udp'
   - name: 'quorum is no majority'
     topology: consensus
     text: |
@@ -729,7 +729,7 @@ cases:
       region: us-west-2
     expect:
       - 'x.yaml:3: region: `region` is not a known key'
-      - '  beside topology, provider and name, everything belongs under `config`'
+      - '  except for topology, provider and name, all keys belong under `config`'
   - name: 'file: a name with capitals'
     topology: standalone
     text: |
@@ -738,7 +738,7 @@ cases:
       config: {}
     expect:
       - 'x.yaml:2: name: "Web" can''t be the name of a deployment'
-      - '  such a name has at most 63 lower-case letters, digits and hyphens, a letter first, no hyphen last'
+      - '  use at most 63 lower-case letters, digits and hyphens; start with a letter, and do not end with a hyphen'
   - name: 'file: config is a list'
     topology: standalone
     text: |
@@ -751,8 +751,8 @@ cases:
     topology: standalone
     text: "network:\n\tcidr: 10.0.0.0/16\n"
     expect:
-      - 'x.yaml:2:1: a tab indents this line'
-      - '  YAML is indented with spaces'
+      - 'x.yaml:2:1: this line is indented with a tab'
+      - '  indent YAML with spaces'
   - name: 'file: JSON that ends too early'
     topology: standalone
     text: |
@@ -833,7 +833,7 @@ cases:
       - '  did you mean `private`?'
       - 'x.yaml:12: config.logging.level: expected "debug", "info", "warning" or "error", found "loud"'
       - 'x.yaml:9: config.network.subnets.public.cidr: "10.9.0.0/24" is not inside the network''s "10.0.0.0/16"'
-      - '  choose a CIDR inside config.network.cidr, or make that one larger'
+      - '  choose a CIDR inside config.network.cidr, or enlarge config.network.cidr'
   - name: 'agent: times'
     topology: standalone
     text: |

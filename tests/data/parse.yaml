@@ -184,13 +184,13 @@ cases:
   - name: 'a tab'
     text: "a:\n\tb: 1\n"
     expect:
-      - 'file:2:1: a tab indents this line'
-      - '  YAML is indented with spaces'
+      - 'file:2:1: this line is indented with a tab'
+      - '  indent YAML with spaces'
   - name: 'a tab, after spaces'
     text: "a:\n  b: 1\n  \tc: 2\n"
     expect:
-      - 'file:3:3: a tab indents this line'
-      - '  YAML is indented with spaces'
+      - 'file:3:3: this line is indented with a tab'
+      - '  indent YAML with spaces'
   - name: 'wrong indentation'
     text: |
       a:
@@ -198,7 +198,7 @@ cases:
         c: 2
     expect:
       - 'file:3:3: did not find expected key (while parsing a block mapping that began on line 1)'
-      - '  all keys of a mapping begin in the same column'
+      - '  all keys of a mapping must have the same indentation'
   - name: 'a missing colon'
     text: |
       a: 1
@@ -206,7 +206,7 @@ cases:
       c: 2
     expect:
       - 'file:3:1: could not find expected '':'' (while scanning a simple key that began on line 2)'
-      - '  a mapping has "key: value" on each line'
+      - '  each line of a mapping must have the form "key: value"'
   - name: 'a missing space'
     text: |
       a:1
@@ -216,18 +216,18 @@ cases:
   - name: 'a no-break space behind every colon'
     text: "a:\u00a01\nb:\u00a02\n"
     expect:
-      - 'file:1:1: the colon or the space behind "a" is not a plain one, so that YAML takes it for text'
-      - '  type "a: " again; text that shall be so needs quotes'
+      - 'file:1:1: the colon or the space after "a" is not a plain ASCII character, so YAML reads the line as text'
+      - '  retype "a: "; if you mean this as text, put it in quotes'
   - name: 'a no-break space behind one colon'
     text: "a:\n  - b:\u00a02\n    c: 3\n"
     expect:
-      - 'file:2:5: the colon or the space behind "b" is not a plain one, so that YAML takes it for text'
-      - '  type "b: " again; text that shall be so needs quotes'
+      - 'file:2:5: the colon or the space after "b" is not a plain ASCII character, so YAML reads the line as text'
+      - '  retype "b: "; if you mean this as text, put it in quotes'
   - name: 'a colon too many'
     text: "a: b: c\n"
     expect:
       - 'file:1:5: mapping values are not allowed in this context'
-      - '  text with a colon and a space in it needs quotes'
+      - '  text that contains a colon followed by a space needs quotes'
   - name: 'an open bracket'
     text: |
       a: [1, 2
@@ -262,11 +262,11 @@ cases:
   - name: 'nothing'
     text: ""
     expect:
-      - 'file: there is no configuration in it'
+      - 'file: the configuration is empty'
   - name: 'only a comment'
     text: "# nothing\n"
     expect:
-      - 'file: there is no configuration in it'
+      - 'file: the configuration is empty'
   - name: 'only null'
     text: "null\n"
     expect:
@@ -277,7 +277,7 @@ cases:
       ---
       b: 2
     expect:
-      - 'file:2:1: a second document begins here; a configuration is one document'
+      - 'file:2:1: a second YAML document begins here; a configuration must be a single document'
   - name: 'a merge key'
     text: |
       base: &base {a: 1}
@@ -294,27 +294,27 @@ cases:
   - name: 'a tag'
     text: "a: !!binary aGk=\n"
     expect:
-      - 'file:1:4: tags (!!binary) have no meaning in a configuration'
-      - '  leave the tag out; put text that looks like a number into quotes'
+      - 'file:1:4: tags (!!binary) are not supported in a configuration'
+      - '  remove the tag; put text that looks like a number in quotes'
   - name: 'a tag on a mapping'
     text: "a: !thing {b: 1}\n"
     expect:
-      - 'file:1:4: tags (!thing) have no meaning in a configuration'
-      - '  leave the tag out; put text that looks like a number into quotes'
+      - 'file:1:4: tags (!thing) are not supported in a configuration'
+      - '  remove the tag; put text that looks like a number in quotes'
   - name: 'a tag on a list'
     text: "a: !!set [b]\n"
     expect:
-      - 'file:1:4: tags (!!set) have no meaning in a configuration'
-      - '  leave the tag out; put text that looks like a number into quotes'
+      - 'file:1:4: tags (!!set) are not supported in a configuration'
+      - '  remove the tag; put text that looks like a number in quotes'
   - name: 'a tag on a key'
     text: "!!str a: 1\n"
     expect:
-      - 'file:1:1: tags (!!str) have no meaning in a configuration'
-      - '  leave the tag out; put text that looks like a number into quotes'
+      - 'file:1:1: tags (!!str) are not supported in a configuration'
+      - '  remove the tag; put text that looks like a number in quotes'
   - name: 'an unknown alias'
     text: "a: *nothing\n"
     expect:
-      - 'file:1:4: *nothing stands for nothing: no value before it carries the anchor &nothing'
+      - 'file:1:4: *nothing is undefined: no earlier value has the anchor &nothing'
       - '  text that begins with * needs quotes'
   - name: 'a star that is text'
     text: "a: *.example.org\n"
@@ -324,7 +324,7 @@ cases:
   - name: 'an alias of itself'
     text: "a: &x [1, *x]\n"
     expect:
-      - 'file:1:11: *x stands for nothing: no value before it carries the anchor &x'
+      - 'file:1:11: *x is undefined: no earlier value has the anchor &x'
       - '  text that begins with * needs quotes'
   - name: 'a list as key'
     text: "[a, b]: 1\n"
@@ -352,24 +352,24 @@ cases:
     text: "a: .inf\n"
     expect:
       - 'file:1:4: .inf is not a number that a configuration can hold'
-      - '  put it into quotes if it is text'
+      - '  put the value in quotes if it is text'
   - name: 'not a number'
     text: "a: -.NaN\n"
     expect:
       - 'file:1:4: -.NaN is not a number that a configuration can hold'
-      - '  put it into quotes if it is text'
+      - '  put the value in quotes if it is text'
   - name: 'a NUL in text'
     text: "a: \"x\\0y\"\n"
     expect:
-      - 'file:1:4: text can''t hold a NUL character'
+      - 'file:1:4: text can''t contain a NUL character'
   - name: 'a NUL in a key'
     text: "\"x\\0y\": 1\n"
     expect:
-      - 'file:1:1: text can''t hold a NUL character'
+      - 'file:1:1: text can''t contain a NUL character'
   - name: 'a control character'
     text: "a: 1\nb: x\x07y\n"
     expect:
-      - 'file:2:5: a control character stands here'
+      - 'file:2:5: found a control character'
       - '  write it as "\u0007", in double quotes'
   - name: 'JSON: half of two escapes'
     text: "{\"a\": \"\\ud83d\"}"
@@ -379,7 +379,7 @@ cases:
     text: "a: \"\\q\"\n"
     expect:
       - 'file:1:5: found unknown escape character'
-      - '  text in single quotes has no escapes'
+      - '  use single quotes: they treat a backslash as plain text'
   - name: 'an @ at the beginning'
     text: |
       a: 1

@@ -20,7 +20,7 @@ broken metadata 'carries another description than describe gives' $p \
 broken describe 'another description the second time' $p \
     's/^    return memories_kit_plugin_host->result(call, description);/    static int n; char text[90]; snprintf(text, 90, "{\\"version\\": 1, \\"summary\\": \\"%d\\", \\"resource_types\\": {\\"a.b\\": {}}}", n++); return memories_kit_plugin_host->result(call, text);/'
 broken describe 'a regular expression\|pattern' $p 's/\\"minimum\\": 1, /\\"minimum\\": 1, \\"pattern\\": \\"(\\", /'
-broken describe 'defines #/$defs/cidr, which is defined already' $p 's/\\"schema\\": {/\\"schema\\": {\\"$defs\\": {\\"cidr\\": {}}, /'
+broken describe 'defines #/$defs/cidr, which is already defined' $p 's/\\"schema\\": {/\\"schema\\": {\\"$defs\\": {\\"cidr\\": {}}, /'
 broken describe 'the configuration key network is the core.s, of type "object"' $p 's/\\"properties\\": {/&\\"network\\": {\\"type\\": \\"string\\"}, /'
 extra_ldflags="-L$builddir/core/.libs -Wl,--no-as-needed -lmemories-core -Wl,-rpath,$builddir/core/.libs"
 broken linking 'linked with libmemories-core' $p 's/^#include "cloud.h"/&\n/'

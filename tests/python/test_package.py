@@ -708,7 +708,7 @@ except MemoriesError as error:
 
         with self.assertRaisesRegex(MemoriesError, "is encrypted with a passphrase"):
             there.deploy_backup(sealed, config=config)
-        with self.assertRaisesRegex(MemoriesError, "can't be read here: key"):
+        with self.assertRaisesRegex(MemoriesError, "can't be decrypted with this state directory's key: key"):
             there.deploy_backup(plain, config=config)
         for file, options in ((sealed, {"passphrase": "open"}), (plain, {"config": config, "secrets": {"key": key}})):
             made = there.deploy_backup(file, **options)["id"]

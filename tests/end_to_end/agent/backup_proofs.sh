@@ -48,7 +48,7 @@ echo "a damaged file is told"
 printf X | dd of="$(file_of 3)" bs=1 seek=$(($(stat -c %s "$(file_of 3)") - 1)) conv=notrunc 2>/dev/null
 expect 0 memories update one --set backup.every=9d
 on_day 3
-wait_until 30 agent_has_logged "is damaged: it does not match its digest"
+wait_until 30 agent_has_logged "is damaged: it does not match its checksum"
 agent_stop
 
 echo "a directory that is gone is one incident, and a file that is gone is none"

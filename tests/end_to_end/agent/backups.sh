@@ -18,7 +18,7 @@ await_event "made the backup $(file_of 1)"
 contains "$(memories status "$id")" "Last Backup: 2"
 await_event "keep a copy of $MEMORIES_STATE_DIR/memories.key too"
 expect 2 memories backup one vault:one.backup
-contains "$err" "this is an address"
+contains "$err" "this value looks like a URL"
 
 echo "a restart makes none, and a long downtime makes one"
 on_day 0
@@ -47,7 +47,7 @@ wait_until 30 has_numbers "4 5"
 echo "backups without data push out none that has some"
 rm "$data/colour"
 on_day 2
-await_event "bring them back with: memories restore $id $(file_of 5)"
+await_event "restore it with: memories restore $id $(file_of 5)"
 contains "$(file_of 6)" .empty.backup
 on_day 3
 wait_until 30 has_numbers "4 5 7"

@@ -59,7 +59,7 @@ server_lasts 800 || fail "the server has its old certificate"
 recalls maize hail
 
 echo "without the authority's key a person is told, and with it all is well"
-wait_until 30 events_have orphan "a renewal is overdue: certificates end at"
+wait_until 30 events_have orphan "a renewal is overdue: certificates expire at"
 equal "$(count_events orphan "renewing the certificates")" 1
 mv ca.key "$authority"
 expect 0 memories start orphan
@@ -68,7 +68,7 @@ wait_until 30 events_say_over orphan "a renewal is overdue"
 echo "a certificate of the user's is told of"
 write_site notes.example ec -pkeyopt ec_paramgen_curve:P-256
 expect 0 memories update notes --set 'server={gateway: {certificate: "secret:site"}}' --secret site=site.pem
-wait_until 30 events_have notes "config.server.gateway.certificate ends at"
+wait_until 30 events_have notes "config.server.gateway.certificate expires at"
 
 echo "those that have ended are renewed"
 wait_until 60 events_have ended "renewing the certificates, which have ended at"

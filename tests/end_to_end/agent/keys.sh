@@ -41,22 +41,22 @@ case $err in *"mail[0]"*) fail "a good address is refused: $err" ;; esac
 # ---- Secrets have to be given ----
 
 expect 0 memories validate project/web.yaml
-contains "$err" "warning: config.backup.passphrase: the secret seal is not given; give it with --secret seal=FILE"
-case $out$err in *"no argument has"*) fail "a command with %f gets a note" ;; esac
+contains "$err" "warning: config.backup.passphrase: the secret seal has no value; provide it with --secret seal=FILE"
+case $out$err in *"no argument contains"*) fail "a command with %f gets a note" ;; esac
 expect 0 memories validate project/web.yaml --set 'backup.copy=[rclone, copy, "100%%f"]'
-contains "$err" "note: config.backup.copy: no argument has %f"
+contains "$err" "note: config.backup.copy: no argument contains %f"
 expect 3 memories deploy project/web.yaml --secret hook=hook --secret seal=seal
 contains "$err" "config.backup.copy: the secret target is not given"
 set -- --secret hook=hook --secret target=target
 expect 3 memories deploy project/web.yaml "$@" --secret seal
-contains "$err" "web.yaml:11: config.backup.passphrase: the secret seal can't be a random one"
+contains "$err" "web.yaml:11: config.backup.passphrase: the secret seal can't be generated randomly"
 expect 3 memories deploy project/web.yaml "$@" --secret seal=lines
-contains "$err" "a passphrase is one line"
+contains "$err" "a passphrase must be a single line"
 set -- "$@" --secret seal=seal
 expect 3 memories deploy project/web.yaml "$@" --set 'backup.to=~/backups'
 contains "$err" "config.backup.to: the path begins with ~"
 expect 3 memories deploy project/web.yaml "$@" --set backup.to=vault:backups
-contains "$err" "config.backup.to: a path on this machine is wanted, but this is an address"
+contains "$err" "config.backup.to: expected a path on this machine, but this value looks like a URL"
 expect 1 memories list --state-dir s3://bucket/state
 contains "$err" "its name looks like a URL"
 expect 2 memories list --trace-file vault:trace
@@ -94,7 +94,7 @@ done
 expect 0 memories update web project/web.yaml
 expect 0 memories backup web web.backup
 expect 3 memories deploy --from web.backup --name second --provider ssh --set 'hosts=[unused.invalid]'
-contains "$err" "leave it out with --set isolation=null"
+contains "$err" "remove it with --set isolation=null"
 expect 0 memories deploy --from web.backup --name second --set workload.environment.TARGET=secret:target
 equal "$(memories show second --reveal seal)" hidden-passphrase
 expect 0 memories stop second

@@ -34,7 +34,7 @@ events_have one "data found"
 echo "a loss is named, with the way back; backups of what came after it replace and push out nothing"
 lose_files red
 on_day 1
-await_event "data are lost (files), node1 has "
+await_event "data is lost (files), node1 has "
 way_back=$(status_of .message | sed 's/.*`memories restore \([^`]*\)`.*/\1/')
 equal "$(eval "printf '%s\n' $way_back")" "$id
 $good"
@@ -44,18 +44,18 @@ on_day 2
 wait_until 30 has_numbers "1 3"
 contains "$(newest 3)" .after-loss-1.backup
 expect 1 memories backup one "$test_dir/by hand.backup"
-contains "$err" "has lost data, so its backup does not replace the one in"
+contains "$err" "has lost data, so its backup does not overwrite the existing backup"
 equal "$(colour_in "$test_dir/by hand.backup")" green
 expect 0 memories start one
 contains "$out" degraded
-contains "$err" "data are lost (files)"
+contains "$err" "data is lost (files)"
 
 echo "a restore ends it"
 expect 0 memories restore one "$good"
 equal "$(cat "$data/colour") $(status_of .status)" "green running"
 different "$(status_of .data.files.lineage)" "$lineage" "restored data have the former lineage"
 equal "$(status_of .data.files.backup.file)" "$good"
-wait_until 30 events_say_over one "data are lost"
+wait_until 30 events_say_over one "data is lost"
 on_day 3
 wait_until 30 has_numbers 4
 
@@ -92,7 +92,7 @@ echo "the way back from a lost disk works as it is printed"
 expect 0 memories stop one
 rm -r "$data"
 equal "$(status_of .data.files.lost)" true
-commands=$(status_of .data.files.message | sed 's/; or go on.*//' | grep -o '`[^`]*`' | tr -d '`')
+commands=$(status_of .data.files.message | sed 's/; or continue.*//' | grep -o '`[^`]*`' | tr -d '`')
 contains "$commands" "memories heal $id --node node1 --allow-data-loss"
 expect 1 memories start one
 eval "$commands" </dev/null

@@ -13,7 +13,7 @@ deploy() {
 
 echo "{topology: consensus, config: {backup: {archive: {to: /srv/archive}}}}" >etcd.yaml
 expect 3 memories validate etcd.yaml
-contains "$err" 'topology consensus writes no archive'
+contains "$err" 'topology consensus does not support a continuous archive'
 
 # Each transaction changes all pages, so a copy of the files would mix two.
 cat >ledger.py <<'END'
@@ -66,7 +66,7 @@ await_archive held
 among_data held 'rm file .memories-lineage'
 is_paused() { status_of held .archive.problem | finds 'was emptied'; }
 wait_until 30 is_paused
-status_of held .message | finds 'data are lost (files).*memories restore .* --at TIME'
+status_of held .message | finds 'data is lost (files).*memories restore .* --at TIME'
 expect 0 memories delete held copy --yes
 
 prepare_cheap_archive notes

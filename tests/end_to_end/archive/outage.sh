@@ -21,7 +21,7 @@ has_beaten() { [ "$(beats)" -gt "$1" ]; }
 write_shop 1 'to: "s3://bucket/shop", every: 2s, heartbeat: "http://127.0.0.1:8000/?ping"'
 
 expect 3 env MEMORIES_STATE=s3://bucket/team memories validate shop.yaml $secrets
-contains "$err" 'the keys of the shared state'
+contains "$err" 'the access keys of the shared state'
 expect 0 memories deploy shop.yaml $secrets
 sed 's/simulated secret/wrong secret/' keys >wrong
 expect 1 memories update shop --secret archive-keys=wrong
@@ -32,7 +32,7 @@ before=$(now)
 await_archive shop
 
 bucket_hangs
-wait_until 60 status_says shop 'degraded: the archive lags'
+wait_until 60 status_says shop 'degraded: the archive is behind'
 equal "$(status_of shop .degraded_by)" archive_lag
 silent=$(beats)
 # More log than the disk has space for.

@@ -43,18 +43,18 @@ says() {
     contains "$out$err" "$text"
 }
 says 3 "$key opens the metadata service" --set "$key=$role"
-says 3 'reaches only an archive at' --set backup.archive.to=/srv/archive
-says 3 'both a role and keys' --set backup.archive.keys=other
+says 3 'can only access an archive at' --set backup.archive.to=/srv/archive
+says 3 'both a role and access keys' --set backup.archive.keys=other
 says 3 'backup.archive.role' --set 'backup.archive.role=a b'
 says 3 "can't give its nodes a role" --provider local --set region=null
 says 0 'runs as root, so it can use this role' --set workload.user=root
 says 0 'set workload.backup.service' --set 'workload.backup.before=[sync]'
 echo 'aws_session_token = IQoJ' >session
-says 0 'belong to a session' --set backup.archive.role=null --secret archive-keys=session
+says 0 'are temporary' --set backup.archive.role=null --secret archive-keys=session
 
 printf '%s\n' AWS_SESSION_TOKEN= AWS_ACCESS_KEY_ID=A >lasting
 expect 0 memories plan node.yaml $phrase --set backup.archive.role=null --secret archive-keys=lasting
-equal "$(echo "$out$err" | matching 'belong to a session')" ''
+equal "$(echo "$out$err" | matching 'are temporary')" ''
 expect 0 memories plan node.yaml $phrase
 equal "$(echo "$out$err" | matching 'as root')" ''
 expect 3 memories deploy node.yaml $phrase --set backup.archive.role=null
@@ -95,7 +95,7 @@ cloud_shows $opening
 mark_as_working
 
 expect 0 "$cloud_program" update --no-wait node --set "backup.archive.role=$role" --set "$key=null"
-contains "$err" "the services have had this identity"
+contains "$err" "the services previously had this identity"
 has_role True
 cloud_hides $opening
 [ "$cloud" != aws ] || cloud_is 'state["instance"][0]["metadata"]["HttpPutResponseHopLimit"]' 1

@@ -20,7 +20,7 @@ expect 0 memories restore shop --at "$migrated" --yes
 equal "$(sql_of shop 'SELECT article FROM orders')" coffee
 expect 0 memories run shop -- psql other -c 'SELECT 1'
 expect 1 memories restore shop --at "$poisoned" --yes
-contains "$err" 'runs with the data that it had before'
+contains "$err" 'is running with its previous data'
 equal "$(sql_of shop 'SELECT article FROM orders') $(among_data shop 'tail -n 1 started')" 'coffee 2'
 
 # Neither another deployment nor a copy writes there.

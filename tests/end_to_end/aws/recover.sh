@@ -153,7 +153,7 @@ if command -v etcd >/dev/null; then
     sed 's/min_nodes: 3/min_nodes: 5/' "$test_dir/consensus.yaml" >"$test_dir/larger.yaml"
     aws_forget
     expect 1 memories update "$id" "$test_dir/larger.yaml"
-    contains "$err" "the key to sign one is not on this machine"
+    contains "$err" "the key to sign a new certificate is not on this machine"
     expect 0 memories status "$id"
     unchanged "$id" "$test_dir/consensus.yaml"
     aws_is "$changes" "[]"

@@ -96,8 +96,8 @@ echo "when one node fails, all have their former data"
 put colour blue
 in_machine node3 touch /cannot-put
 expect 1 memories restore group "$backup"
-contains "$err" "runs with the data that it had before"
-contains "$err" "node3 of $id can't put the restored data in place"
+contains "$err" "is running with its previous data"
+contains "$err" "node3 of $id can't move the restored data into place"
 in_machine node3 rm /cannot-put
 equal "$(value_of colour)" blue
 well

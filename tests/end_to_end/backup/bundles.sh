@@ -30,7 +30,7 @@ echo "files of the configuration are no data"
 mv "$(memories exec one -- pwd)/started" "$test_dir"
 expect 0 memories stop one
 expect 1 memories backup one "$test_dir/plain"
-contains "$err" "has no data, so its backup does not replace"
+contains "$err" "has no data, so its backup does not overwrite"
 expect 0 memories start one
 
 echo "a plan names the files"

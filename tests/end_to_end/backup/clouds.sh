@@ -107,7 +107,7 @@ with open(sys.argv[2] + "/broken.backup", "wb") as file:
 END
 echo blue >"$FAR/colour"
 expect 1 "$cloud_program" restore far "$test_dir/broken.backup"
-contains "$err" "runs with the data that it had before"
+contains "$err" "is running with its previous data"
 contains "$err" "can't keep its services running"
 contains "$err" "memories-workload.service (active, exit status 0, restarts: 2)"
 log stopped "started with green" stopped "started with blue"
@@ -193,13 +193,13 @@ log "started with $(cat "$FAR/colour")"
 echo "where no further login gets through, the services start all the same"
 printf '1\n2\n' >"$FAR.closes"
 expect 1 "$cloud_program" backup far "$test_dir/lost"
-contains "$err" "the connection to the node broke while its data were read"
+contains "$err" "the connection to the node was lost while its data was being read"
 log stopped "started with $(cat "$FAR/colour")"
 rm -f "$FAR.closed"
 echo 1 >"$FAR.closes"
 touch "$FAR.stuck"
 expect 1 "$cloud_program" backup far "$test_dir/lost"
-contains "$err" "the connection to the node broke while its data were read"
+contains "$err" "the connection to the node was lost while its data was being read"
 contains "$err" "the workload that was stopped for the backup of"
 contains "$err" "can't start its services"
 rm "$FAR.stuck"
@@ -224,7 +224,7 @@ echo "neither is anything without ssh; what can't be reached is given up in time
 cloud_config new 'key_name: operator'
 mkdir "$test_dir/nothing"
 expect 1 env PATH="$test_dir/nothing" "$cloud_program" deploy --from "$backup" "$test_dir/new.yaml" --name new
-contains "$err" "there is no program ssh"
+contains "$err" "the program ssh is not installed"
 cloud_is state '{}'
 printf '%s\n' 1 2 3 4 >"$FAR.closed"
 expect 0 env MEMORIES_OPERATION_TIMEOUT_S=5 "$cloud_program" deploy --from "$backup" "$test_dir/new.yaml" --name new --timeout 10m

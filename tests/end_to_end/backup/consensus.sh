@@ -59,7 +59,7 @@ sed '1s/backup 1/backup 5/' "$backup" >"$test_dir/later"
 sed '2s/"topology":"consensus"/"topology":"standalone"/' "$backup" >"$test_dir/other"
 memories restore one "$test_dir/other" >"$test_dir/out" 2>&1 && fail "a backup of another topology was restored"
 contains "$(cat "$test_dir/out")" "is a backup of topology standalone, not consensus"
-for case in "cut:is not whole" "damaged:does not match its digest" "later:has format 5" \
+for case in "cut:is incomplete" "damaged:does not match its checksum" "later:has format 5" \
     "large:is not a backup" "missing:can't open"; do
     for command in "restore one $test_dir/${case%%:*}" "deploy --from $test_dir/${case%%:*} --name two"; do
         # shellcheck disable=SC2086 # words
@@ -98,7 +98,7 @@ echo nonsense >"$last/member/snap/db"
 END
 chmod +x "$test_dir/stand-in/etcdutl"
 PATH=$test_dir/stand-in:$PATH memories restore one "$backup" >"$test_dir/out" 2>&1 && fail "nonsense was restored"
-contains "$(cat "$test_dir/out")" "do not work; $id runs with the data that it had before"
+contains "$(cat "$test_dir/out")" "does not work; $id is running with its previous data"
 equal "$(value_of colour)" blue
 well
 

@@ -71,7 +71,7 @@ expect 0 memories stop server
 : >"$notes/notes.db-wal"
 printf spoilt | dd of="$notes/notes.db" conv=notrunc status=none
 expect 0 memories start server
-contains "$err" "data are lost (notes)"
+contains "$err" "data is lost (notes)"
 expect 0 memories heal server --allow-data-loss
 contains "$(memories status server)" "Status: running"
 equal "$(head -c 6 "$notes".aside-*/notes.db)" spoilt
@@ -141,7 +141,7 @@ equal "$(find "$directory" -type f | wc -l)" 2
 mkdir "$directory/nothing"
 digest=$(sha256sum "$backup")
 expect 1 memories backup one "$backup"
-contains "$err" "has no data, so its backup does not replace the one in $backup"
+contains "$err" "has no data, so its backup does not overwrite the existing backup $backup"
 equal "$(sha256sum "$backup")" "$digest"
 expect 0 memories backup one "$backup" --allow-data-loss
 contains "$err" "was a backup of another deployment"

@@ -34,7 +34,7 @@ echo "where nothing may be deleted or replaced, each new name works"
 bucket_set '{"no_deleting": true, "no_replacing": true}'
 expect 0 memories backup one gs://bucket/backups/monday.backup
 expect 0 memories backup one s3://bucket/backups/tuesday.backup
-refuses gs://bucket/backups/monday.backup "this place lets no object be replaced"
+refuses gs://bucket/backups/monday.backup "this storage backend does not allow overwriting objects"
 bucket_faults '{"action": "put", "kind": "refuse", "count": 0}'
 refuses s3://bucket/backups/wednesday.backup AccessDenied
 bucket_faults
@@ -56,7 +56,7 @@ leave_room 11
 expect 0 memories backup one s3://bucket/backups/monday.backup
 refuses_restore() {
     expect 1 memories restore one s3://bucket/backups/monday.backup
-    contains "$err" "the state directory $MEMORIES_STATE_DIR has no room for a decrypted copy"
+    contains "$err" "the state directory $MEMORIES_STATE_DIR does not have enough disk space for a decrypted copy"
 }
 refuses_restore
 bucket_faults '{"action": "list", "kind": "refuse", "count": 0}' # then the download tells the size
@@ -67,7 +67,7 @@ echo "without that room nothing stops"
 leave_room 3
 (cd "$objects" && seq -f earlier-%g 1000 | xargs touch) # the backup is not on the first page of its folder
 refuses_restore
-refuses s3://bucket/backups/thursday.backup "the state directory $MEMORIES_STATE_DIR has no room for the backup"
+refuses s3://bucket/backups/thursday.backup "the state directory $MEMORIES_STATE_DIR does not have enough disk space for the backup"
 wait_until 20 has_started 5
 expect 0 memories stop one
 expect 1 memories backup one s3://bucket/backups/thursday.backup

@@ -37,7 +37,7 @@ wait_until 60 has_started
 kill -KILL $!
 wait $! || :
 expect 1 memories backup early "$backup"
-contains "$err" "its deploy was interrupted"
+contains "$err" "its deployment was interrupted"
 contains "$err" "command before a backup failed: exit 1"
 expect 0 memories delete early
 
@@ -50,7 +50,7 @@ expect 0 memories backup one "$backup"
 calls before after
 contains "$(tail -n +3 "$backup" | tar -tf -)" ./held
 
-case $err in *"did not hold"*) fail "a warning, though nothing has changed: $err" ;; esac
+case $err in *"files still changed"*) fail "a warning, though nothing has changed: $err" ;; esac
 
 echo "the command of another state directory's deployment with the same id is left alone"
 id=$(memories show one --json | jq -er .deployment_id)
@@ -70,7 +70,7 @@ exec $(command -v tar) --checkpoint=1 --checkpoint-action='exec=echo row >>$data
 END
 chmod +x "$test_dir/writing/tar"
 expect 0 env PATH="$test_dir/writing:$PATH" memories backup one "$backup" --json
-contains "$out" "did not hold all files still, so their copies may be useless: ./table.db"
+contains "$out" "some files still changed after workload.backup.before had run, so their copies may be unusable: ./table.db"
 contains "$err" ./table.db
 calls before after
 
@@ -104,7 +104,7 @@ calls before after
 configuration "touch held; echo before >>calls; exec sleep 1000" 10 >"$test_dir/one.yaml"
 expect 0 memories update one "$test_dir/one.yaml"
 memories backup one "$test_dir/failed" >"$test_dir/out" 2>&1 && fail "it did not hang"
-contains "$(cat "$test_dir/out")" "command before a backup did not end within 10 s"
+contains "$(cat "$test_dir/out")" "command before a backup did not finish within 10 s"
 calls before after
 [ ! -e "$test_dir/failed" ] || fail "there is a backup"
 
@@ -112,7 +112,7 @@ echo "what ignores its end is killed, which is not at the expense of the command
 configuration "trap : TERM; touch held; echo before >>calls; while :; do sleep 0.1; done" 10 >"$test_dir/one.yaml"
 expect 0 memories update one "$test_dir/one.yaml"
 expect 1 memories backup one "$test_dir/failed"
-contains "$err" "command before a backup did not end within 10 s"
+contains "$err" "command before a backup did not finish within 10 s"
 calls before after
 
 echo "a supervisor that does not answer is not the fault of the workload's command"
@@ -172,7 +172,7 @@ echo "a workload that takes no further login goes on all the same"
 sed "s|before: .touch, held.|before: [touch, held, $FAR.closed]|" "$test_dir/far.yaml" >"$test_dir/closing.yaml"
 expect 0 "$cloud_program" update far "$test_dir/closing.yaml"
 expect 1 "$cloud_program" backup far "$test_dir/far.backup"
-contains "$err" "the connection to the node broke"
+contains "$err" "the connection to the node was lost"
 [ ! -e "$FAR/held" ] || fail "the data are still held"
 rm "$FAR.closed"
 expect 0 "$cloud_program" resume far

@@ -66,14 +66,14 @@ mv "$directory/.kept" kept
 expect 1 memories status a --exit-code
 contains "$out" "the files of workload.keep are gone"
 expect 1 memories backup a third.backup
-contains "$err" "was emptied, so its backup does not replace"
+contains "$err" "was emptied, so its backup does not overwrite"
 mv kept "$directory/.kept"
 status_says .status running
 
 echo "the backup of an emptied directory does not replace one from before"
 rm "$directory/table"
 expect 1 memories backup a third.backup
-contains "$err" "was emptied, so its backup does not replace"
+contains "$err" "was emptied, so its backup does not overwrite"
 
 echo "heal and delete name what they remove; a new node's data have no backup"
 memories run a -- touch report.pdf

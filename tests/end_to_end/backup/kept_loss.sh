@@ -5,7 +5,7 @@
 
 refuses_to_replace() {
     expect 1 memories backup a "$1"
-    contains "$err" "was emptied, so its backup does not replace"
+    contains "$err" "was emptied, so its backup does not overwrite"
 }
 reports_loss() {
     expect 1 memories status a --exit-code

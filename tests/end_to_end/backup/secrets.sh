@@ -42,7 +42,7 @@ cp "$sealed" "$test_dir/nightly.backup"
 expect 0 env MEMORIES_PASSPHRASE="correct house" memories backup db "$test_dir/nightly.backup"
 contains "$err" "nightly.backup was encrypted with another passphrase"
 expect 0 memories backup db "$test_dir/nightly.backup"
-contains "$err" "nightly.backup was encrypted before, and is in clear now"
+contains "$err" "nightly.backup was encrypted before, and is now unencrypted"
 
 echo "a configuration file gets the backup's secrets"
 memories backup db - 2>/dev/null | memories deploy "$config" --from - --name second --quiet >/dev/null
@@ -53,7 +53,7 @@ expect 0 memories update second --secret db-password
 expect 0 memories restore second "$plain"
 contains "$err" "$plain is a backup of another deployment"
 contains "$err" "is replaced by the backup of db of 20"
-contains "$err" "the secret db-password had another value when the backup was made"
+contains "$err" "the secret db-password had a different value when the backup was created"
 contains "$err" "memories deploy --from BACKUP --name NEW; memories show NEW --reveal db-password"
 expect 0 memories delete db second
 

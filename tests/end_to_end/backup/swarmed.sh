@@ -201,7 +201,7 @@ equal "$(tree "$data")" "$before"
 echo "data that do not work make room for the former ones"
 others=$(ls -i "$(volume worker-1 cache)/name")
 expect 1 memories restore one "$test_dir/broken.backup"
-contains "$err" "the restored data do not work"
+contains "$err" "the restored data does not work"
 well
 equal "$(tree "$data")" "$before"
 equal "$(labels data)" "{'team': 'green'}"

@@ -30,7 +30,7 @@ open("earlier.backup", "wb").write(line[:-64] + hashlib.sha256(rest).hexdigest()
 END
 expect 0 memories deploy consensus.yaml --from earlier.backup --name early \
     --set 'server.gateway.tokens=[{name: ann, right: write, space: "*"}]'
-contains "$err" "ann keeps its value, but gets the right write in all spaces; it had the right write in the space ann"
+contains "$err" "ann keeps its value, but gets the permission write in all spaces; it had the permission write in the space ann"
 equal "$(cat "$MEMORIES_STATE_DIR"/secrets/consensus-*/tokens/ann)" "$of_ann"
 expect 0 memories delete early
 expect 0 memories delete small
@@ -103,7 +103,7 @@ for word; do case \$word in --scratch=*) sed -i 's/"digest":"/&0/' "\${word#*=}/
 END
 chmod +x wrong/memories-transfer
 expect 1 env MEMORIES_LIBEXEC_DIR="$test_dir/wrong" memories restore large small.backup --yes
-contains "$err" "other numbers of notes"
+contains "$err" "differs from the backup"
 connect large
 equal "$(all_notes)" "$notes"
 expect 0 memories restore large small.backup --yes

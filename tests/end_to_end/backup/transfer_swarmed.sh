@@ -116,8 +116,8 @@ remember hail 'Hail on the maize'
 expect 0 memories backup chain both.backup
 expect 0 memories delete chain
 expect 1 memories deploy standalone.yaml --from both.backup --set workload=null
-contains "$err" "it would lack the files in %d and the kept paths (3)"
+contains "$err" "deployment would lack the files in %d and the kept paths (3)"
 expect 1 memories deploy standalone.yaml --from both.backup
-contains "$err" "it would lack the files with the notes of the Memories Server"
+contains "$err" "deployment would lack the files with the notes of the Memories Server"
 expect 0 memories deploy standalone.yaml --from both.backup --name stall --allow-data-loss
 equal "$(visit stall c)" "abc abc a long secret"

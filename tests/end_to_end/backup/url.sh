@@ -21,7 +21,7 @@ END
 
 echo "a schedule that could not work is refused"
 expect 3 memories deploy one.yaml --set 'backup={every: 1h, to: "s3://bucket/backups"}'
-contains "$err" "config.backup.to: a backup at a URL is always encrypted"
+contains "$err" "config.backup.to: a backup to a URL must be encrypted"
 expect 0 memories deploy one.yaml
 expect 3 memories update one --set 'backup={every: 1h, to: "sftp://me:hunter2@vault/x", passphrase: word}'
 echo "$err" | lacks hunter2
@@ -29,7 +29,7 @@ paint evergreen
 
 echo "so is such a backup, before anything stops"
 expect 2 memories backup one $url
-contains "$err" "there is no passphrase"
+contains "$err" "but no passphrase was provided"
 expect 2 memories backup one s3://bucket/backups/ --passphrase-file own
 contains "$err" "does not end in the name of a backup"
 bucket_faults '{"action": "put", "kind": "error", "status": 403, "code": "AccessDenied"}'
@@ -39,7 +39,7 @@ bucket_faults
 mkdir -p "$objects"
 echo precious >"$objects/notes"
 expect 1 memories backup one s3://bucket/backups/notes --passphrase-file own
-contains "$err" "s3://bucket/backups/notes is there already, and is not a backup"
+contains "$err" "s3://bucket/backups/notes already exists, and is not a backup"
 equal "$(wc -l <starts)" 1
 
 echo "there and back, in spite of a lost answer"
@@ -63,7 +63,7 @@ expect 2 memories deploy --from ""
 contains "$err" "--from is empty"
 truncate -s -1 "$objects/one.backup"
 expect 2 memories restore one $url --passphrase-file own
-contains "$err" "$url is damaged or cut off"
+contains "$err" "$url is damaged or truncated"
 expect 0 memories backup one "$objects/plain.backup"
 expect 2 memories restore one s3://bucket/backups/plain.backup
 contains "$err" "is not encrypted"

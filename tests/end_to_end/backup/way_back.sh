@@ -76,7 +76,7 @@ has_come 1 || fail "the events do not tell of the watchdog"
 echo "data that may have changed are no backup"
 touch ends_way
 expect 1 disturbed_backup
-contains "$err" "may have gone on before all of its data were read"
+contains "$err" "may have resumed before all of its data was read"
 [ ! -e one.backup ] || fail "there is a backup"
 has_starts 3 || fail "it has not started again"
 rm ends_way

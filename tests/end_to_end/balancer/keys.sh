@@ -70,20 +70,20 @@ for block in 0.0.0.0/0 128.0.0.0/1 ::/0 2000::/3 ::ffff:0:0/96; do
 done
 refused 'true, trusted_proxies: [203.0.113.7/24]' 203.0.113.0/24
 refused 'true, trusted_proxies: [cloudflare]' 'config.network.trusted_proxies[0]'
-refused 'false, request_log: short' 'no gateway for HTTP that would honour `request_log`'
+refused 'false, request_log: short' 'no HTTP gateway, so `request_log`'
 refused '{ports: [{port: 6379, protocol: tcp}]}, trusted_proxies: [10.0.0.1]' 'add network.domain'
 refused 'false, domain: shop.example, max_body_mb: 5' 'sites: [{names: [shop.example], max_body_mb:'
 
 # A certificate that was forgotten, or lacks its key, is refused before anything is made.
 with '{ports: [{port: 443, to: 8080, certificate: "secret:site"}]}'
 expect 0 memories validate "$file"
-contains "$err" 'the secret site is not given; give it with --secret site=FILE'
+contains "$err" 'the secret site has no value; provide it with --secret site=FILE'
 expect 3 memories deploy "$file"
-contains "$err" "config.network.load_balancer.ports[0].certificate: the site's certificate can't be used: its secret was not given"
+contains "$err" "config.network.load_balancer.ports[0].certificate: the site's certificate can't be used: its secret has no value"
 openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=shop -days 3 \
     -keyout "$test_dir/key.pem" -out "$test_dir/chain.pem" 2>/dev/null
 expect 3 memories deploy "$file" --secret site="$test_dir/chain.pem"
-contains "$err" 'it has no key'
+contains "$err" 'it contains no private key'
 equal "$(memories list --json)" '[]'
 
 # The fake provider has no balancer. Its nodes run nothing, so nothing may wait for them, also not in the background.
@@ -91,4 +91,4 @@ cat "$test_dir/chain.pem" "$test_dir/key.pem" >"$test_dir/site.pem"
 expect 0 "$builddir/tests/end_to_end/memories-crash" deploy "$file" --secret site="$test_dir/site.pem" --name shop --no-wait
 contains "$err" 'this provider has no load balancer'
 expect 0 memories status shop
-contains "$out" 'config.network.load_balancer.ports[0].certificate ends at'
+contains "$out" 'config.network.load_balancer.ports[0].certificate expires at'

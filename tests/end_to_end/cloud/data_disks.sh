@@ -27,8 +27,8 @@ contains "$disks" disk/node3=
 
 cloud_lose node1 node2 node3
 expect 0 memories status group
-contains "$out" "the data of node1, node2, node3 are kept on their disks"
-case $out in *"data are lost"*) fail "$out" ;; esac
+contains "$out" "the data of node1, node2, node3 is kept on their disks"
+case $out in *"data is lost"*) fail "$out" ;; esac
 expect 0 memories heal group
 contains "$err" "removed machine's key"
 equal "$(client get colour --print-value-only)" green

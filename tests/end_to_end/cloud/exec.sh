@@ -90,7 +90,7 @@ $address") ;; *) fail "$1: ssh was told $told" ;; esac
     asked='workload={command: [shop], ports: [8000], health: {path: /}}'
     expect 0 "$cloud_program" deploy --no-wait --name closed "$test_dir/closed.yaml" --set "$asked"
     expect 0 memories status closed
-    contains "$err" "last lines of the programs on node1 are unknown: can't log in to the nodes"
+    contains "$err" "last log lines of the programs on node1 are unknown: can't log in to the nodes"
     cloud_gone closed
     expect 1 memories deploy "$test_dir/open.yaml" --set "$asked" --fault standalone:converge:1:failed
     contains "$err" "workload on node1 keeps exiting (exit 3, started 7 times)"

@@ -129,7 +129,7 @@ follows=$!
 has_followed() { [ "$(cat "$test_dir/followed")" = "$(printf '%s\n' '==> workload <==' "$@")" ]; }
 wait_until 30 has_followed old
 node_is booting
-wait_until 30 grep -q "without the logs of node1" "$test_dir/warned"
+wait_until 30 grep -q "the logs of node1 are omitted" "$test_dir/warned"
 echo meanwhile >>"$FAR/workload.log"
 node_is running
 wait_until 30 has_followed old meanwhile

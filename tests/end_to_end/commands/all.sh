@@ -81,7 +81,7 @@ expect 2 memories show consensus
 contains "$err" "say more of it: $id, $second"
 expect 4 memories show nothing
 contains "$err" 'there is no deployment "nothing"'
-contains "$err" "for a team's, set MEMORIES_STATE"
+contains "$err" "for a team's deployments, set MEMORIES_STATE"
 expect 0 memories delete "$second" --json
 equal "$(json 'd["deployment_id"], d["status"]')" "('$second', 'deleted')"
 expect 4 memories show "$second"
@@ -192,7 +192,7 @@ contains "$out" 'finishes what was begun, "memories delete standalone-local-'
 expect 0 memories status slow
 contains "$out" 'Interrupted: "memories resume standalone-local-'
 expect 1 memories exec slow -- true
-contains "$err" 'finish what was interrupted with `memories resume standalone-local-'
+contains "$err" 'finish the interrupted operation with `memories resume standalone-local-'
 expect 1 memories deploy "$test_dir/slow.yaml" --name slow
 contains "$err" "a deployment named slow is there already
   the operation was interrupted: finish it with memories resume slow"

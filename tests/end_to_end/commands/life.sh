@@ -179,7 +179,7 @@ expect 0 env MEMORIES_PROVIDER=fake memories update cloud "$test_dir/cloud.yaml"
 expect 0 env MEMORIES_PROVIDER=local memories update cloud "$three"
 expect 0 env MEMORIES_PROVIDER=local memories delete cloud
 expect 3 env MEMORIES_PROVIDER=../x memories plan "$three"
-contains "$err" "MEMORIES_PROVIDER: \"../x\" can't be the name of a provider"
+contains "$err" "MEMORIES_PROVIDER: \"../x\" is not a valid name for a provider"
 
 # A topology that neither scales nor has services says so.
 expect 2 memories scale box --worker-nodes 2

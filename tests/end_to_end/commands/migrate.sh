@@ -18,7 +18,7 @@ fill_spaces
 app_reaches_notes() {
     # shellcheck disable=SC2016 # for the node's shell
     memories run app -- sh -c 'curl -ksSf -m 20 -H "Authorization: Bearer $MEMORIES_SERVER_TOKEN" "$MEMORIES_SERVER_URL/v1/memories/hail"'
-    memories status app 2>&1 | lacks "uses as"
+    memories status app 2>&1 | lacks 'in `uses`'
 }
 
 echo "a dry run and a refusal change nothing"
@@ -28,13 +28,13 @@ expect 0 memories migrate notes three.yaml --dry-run --json
 equal "$(echo "$out" | jq -c '[.expected_pause_s > 0, .keeps_address, .previous_name, .users, .losses]')" \
     '[true,true,"notes-previous",["app"],[]]'
 expect 3 memories migrate notes one.yaml
-contains "$err" "has the topology standalone already"
+contains "$err" "already has the topology standalone"
 expect 3 memories migrate notes three.yaml --set server=null
-contains "$err" "can't take the data"
+contains "$err" "can't be transferred to this configuration"
 expect 1 memories migrate notes three.yaml --set server.gateway.tokens=null
 contains "$err" ann
 expect 0 memories migrate notes three.yaml --dry-run --set 'server.gateway.tokens=[{name: ann, right: write, space: ann}, {name: bob}]'
-contains "$out" "bob keeps its value, but gets the right read in the space default; it had the right write in the space bob"
+contains "$out" "bob keeps its value, but gets the permission read in the space default; it had the permission write in the space bob"
 echo "$out" | lacks "ann keeps"
 memories exec notes -- touch export.jsonl
 expect 0 memories migrate notes three.yaml --dry-run
@@ -49,7 +49,7 @@ deployments_are "app standalone running" "notes standalone running"
 echo "a failure during the pause leaves the old one serving"
 begin_notes
 expect 1 memories migrate notes three.yaml --fault provider-local:create:2:denied
-contains "$err" "writes pause from now on"
+contains "$err" "writes are paused from now on"
 contains "$err" "the migration was rolled back"
 spaces_are_served
 end_notes "a migration that fails"
@@ -77,7 +77,7 @@ echo "nothing starts the old one beside it"
 for verb in start heal restart resume 'update --set update.watch_s=1'; do
     # shellcheck disable=SC2086 # words
     expect 1 memories $verb notes-previous
-    contains "$err" "has to stay stopped"
+    contains "$err" "must stay stopped"
 done
 expect 0 memories backup notes-previous previous.backup
 

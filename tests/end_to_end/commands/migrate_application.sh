@@ -46,7 +46,7 @@ echo "an application that keeps nothing is rolled back also if its new version f
 expect 0 memories deploy one.yaml --name plain --set workload.keep=null --set isolation=process
 expect 1 memories migrate plain swarm.yaml --set workload.keep=null --set 'workload.release=["false"]'
 contains "$err" "the address will change"
-contains "$err" "building the new deployment beside the old one"
+contains "$err" "creating the new deployment alongside the old deployment"
 contains "$err" "the release command"
 contains "$err" "the migration was rolled back"
 expect 0 memories status plain --exit-code
@@ -62,7 +62,7 @@ expect 0 memories delete plain-previous
 echo "another port is a change of the address"
 expect 0 memories migrate shop swarm.yaml --set 'workload.ports=[81]' --dry-run
 contains "$out" "Address: changes"
-contains "$out" "clients of port ${url##*:} have to change: the new deployment serves at port 81"
+contains "$out" "clients of port ${url##*:} must be reconfigured: the new deployment serves at port 81"
 
 echo "files without a place, and a lack of disk space, are found while the old one serves"
 curl -sSf --noproxy '*' -m 20 -d first "$url/"
@@ -71,7 +71,7 @@ contains "$out" "Leaves Behind: the files in %d and the kept paths (1)"
 contains "$out" "it lacks uploads"
 memories exec shop -- truncate -s 8T sparse
 expect 1 memories migrate shop swarm.yaml
-contains "$err" "has no room for the data, which pass through it; nothing was stopped"
+contains "$err" "does not have enough disk space for a temporary copy of the data; nothing was stopped"
 memories exec shop -- rm sparse
 
 echo "the swarm has the address, the secret and each acknowledged file"
@@ -88,7 +88,7 @@ curl -sSf --noproxy '*' -m 20 -d later "$url/"
 echo "the way back"
 expect 1 memories migrate shop --undo
 expect 0 memories migrate shop --undo --allow-data-loss
-contains "$err" "of the time before the migration"
+contains "$err" "from before the migration"
 get /uploads | lacks later
 equal "$(get /)" "$key"
 expect 0 memories deploy --from "$MEMORIES_STATE_DIR"/undone/*.backup --name saved --json

@@ -41,7 +41,7 @@ echo "--allow-data-loss does not cover files that were written after the command
 kill_in prepare migrate notes cluster.yaml --allow-data-loss
 memories exec notes -- touch export.jsonl
 expect 1 memories resume notes
-contains "$err" "it would lack the other files in the server's data directory (1)"
+contains "$err" "deployment would lack the other files in the server's data directory (1)"
 deployments_are "notes standalone running"
 memories exec notes -- rm export.jsonl
 
@@ -63,7 +63,7 @@ expect 0 memories status notes
 contains "$out" "an interrupted migration was rolled back"
 expect 1 memories resume notes
 contains "$err" "the interrupted migration was rolled back"
-contains "$err" "it would lack the other files"
+contains "$err" "deployment would lack the other files"
 expect 0 memories resume notes
 memories exec notes -- rm export.jsonl
 

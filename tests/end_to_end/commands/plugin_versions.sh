@@ -60,10 +60,10 @@ wait_until 20 has_settings node3 "format=2.0.0 name=node3 peers=node1,node2,node
 echo "a version that can't keep the design refuses"
 install_topology 'VERSION = "3.0.0"' 'PEERS = "others"'
 changes_nothing 1 scale idle --worker-nodes 4
-contains "$err" "nodes[node1].bootstrap.files[%c/settings].content has to change"
+contains "$err" "nodes[node1].bootstrap.files[%c/settings].content must change"
 install_topology 'VERSION = "3.0.0"' 'PREFIX = "box"'
 changes_nothing 1 heal idle
-contains "$err" "plans other nodes"
+contains "$err" "plans different nodes"
 
 echo "new nodes get the recorded design"
 install_topology 'VERSION = "3.0.0"' 'COUNT = 1'
@@ -75,7 +75,7 @@ equal "$(recorded version)" 2.0.0
 
 install_topology 'VERSION = "3.0.0"' 'KEY = "size"'
 changes_nothing 1 heal idle
-contains "$err" "install the version that designed it (2.0.0)"
+contains "$err" "install the version that set up the deployment (2.0.0)"
 
 echo "update moves in both directions"
 install_topology 'VERSION = "3.0.0"'

@@ -59,7 +59,7 @@ equal "$(pgrep -f "etcd --name node1 .*$test_dir.*$id")" "$started"
 
 # A clock that is behind is named, rather than the members.
 expect 0 in_days -30 memories status "$id"
-contains "$out" "this machine's clock says "
+contains "$out" "this machine's clock shows "
 
 # All have ended: the members refuse each other and everybody else.
 expect 0 memories stop "$id"
@@ -70,7 +70,7 @@ wait_until 30 grep -q 'certificate has expired' "$MEMORIES_STATE_DIR/local/$id/n
 kill $starting
 wait $starting || true
 expect 0 memories status "$id"
-contains "$out" "nodes are refused: \`memories start $id\` renews them, and keeps all data"
+contains "$out" "nodes are rejected: \`memories start $id\` renews them, and keeps all data"
 expect 0 memories start "$id"
 equal "$(of "s['status']")" running
 contains "$(ask /v3/kv/range '{"key":"Y29sb3Vy"}')" '"value":"Z3JlZW4="'

@@ -31,7 +31,7 @@ client put colour green >/dev/null
 echo "beside two without data, the third is not given up"
 empty node1 node2
 expect 1 memories start one
-wait_until 20 says "node1 and node2 have none; node3 may still have them, so first try"
+wait_until 20 says "node1 and node2 have none; node3 may still have the data, so first try"
 expect 1 memories heal one --allow-data-loss
 contains "$err" "memories restore"
 save_and_restore first.backup
@@ -68,7 +68,7 @@ save_and_restore third.backup
 echo "without any data, a person lets it begin again"
 empty node1 node2 node3
 expect 1 memories start one
-wait_until 20 says "data are lost"
+wait_until 20 says "data is lost"
 expect 0 memories heal one --allow-data-loss
 wait_until 20 says "Status: running"
 prints_nothing client get colour
@@ -78,7 +78,7 @@ empty node1 node2 node3
 permit node1 node2 node3
 expect 0 memories start one
 for i in 1 2 3 4 5; do client put heartbeat $i >/dev/null; done
-says "data are lost"
+says "data is lost"
 expect 0 memories heal one --allow-data-loss
 wait_until 20 says "Status: running"
 equal "$(client get --print-value-only heartbeat)" 5
@@ -91,4 +91,4 @@ client put heartbeat 6 >/dev/null
 empty node1 node2 node3
 for node in node1 node2 node3; do mv $node.older "$nodes/$node/data/etcd"; done
 expect 0 memories start one
-wait_until 20 says "they went back from revision"
+wait_until 20 says "it reverted from revision"

@@ -76,7 +76,7 @@ contains "$out" "can't be applied while manager-2 is down"
 finish_guide
 end_load "the replacement"
 has_orders tea milk sugar lemon
-memories status shop 2>&1 | lacks 'uses as'
+memories status shop 2>&1 | lacks 'in `uses`'
 
 echo "a firewall that shuts out the containers is reported"
 on_host "$(primary_host)" 'nft add table inet shut; nft "add chain inet shut input { type filter hook input priority 0; iifname docker_gwbridge tcp dport 8008 drop; }"'

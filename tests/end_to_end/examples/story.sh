@@ -159,7 +159,7 @@ has_order() { finds -xF "$1" returned; }
 replace_host() {
     laptop_on bob
     { on_laptop bob 'memories status shop' || :; } >status 2>&1
-    finds 'after a loss, use `memories deploy --from`' status
+    finds 'after data loss, use `memories deploy --from`' status
     for name in archive-keys archive-passphrase; do bob "memories show shop --reveal $name >~/$name"; done
     bob "memories backups s3://bucket/shop $secrets"
     contains "$out" Restorable:

@@ -38,7 +38,7 @@ swarm_lives() {
     # The cloud collects no logs, and nobody can log in. The containers' output comes from the engines.
     expect 0 memories logs swarm
     contains "$out" "==> memories-api.1 <=="
-    contains "$err" "without the nodes' own logs"
+    contains "$err" "the nodes' own logs are omitted"
     members >"$test_dir/before"
     for step; do "swarm_$step"; done
     expect 0 memories delete swarm

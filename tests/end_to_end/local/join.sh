@@ -5,7 +5,7 @@
 
 # A cloud can't: said before anybody is asked.
 expect 3 memories validate "$srcdir/examples/standalone.yaml" --set network.join='[cache]'
-contains "$err" "the provider aws can't join the networks of deployments"
+contains "$err" "the provider aws can't connect the networks of different deployments"
 contains "$err" config.network.join
 
 command -v curl >/dev/null || skip "curl is not installed (apt-get install curl)"

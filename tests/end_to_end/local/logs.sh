@@ -59,7 +59,7 @@ expect 0 memories logs talk --since now --service asks
 equal "$out" ""
 expect 4 memories logs talk --service nobody
 contains "$err" 'has no logs of a service "nobody"
-  it has those of: asks, answers, supervisor'
+  logs are available for: asks, answers, supervisor'
 expect 0 memories logs talk --since now --service supervisor
 expect 2 memories logs talk --since yesterday
 contains "$err" '--since: "yesterday" is not a time'

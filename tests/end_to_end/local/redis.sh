@@ -55,7 +55,7 @@ wait_until 120 has_swapped
 kill -9 $rotation
 wait $rotation || :
 wait_until 60 memories resume cache
-memories status cache 2>&1 | finds "a rotation of passwords is not finished"
+memories status cache 2>&1 | finds "a password rotation is unfinished"
 wait_until 30 app_writes third
 expect 0 memories rotate cache --passwords
 new=$(redis_password)
@@ -66,7 +66,7 @@ done
 wait_until 30 app_writes fourth
 wait_until 30 balancer_writes 3
 memories status cache 2>&1 | lacks "not finished"
-memories status app 2>&1 | lacks "other passwords"
+memories status app 2>&1 | lacks "new passwords"
 plan_is_empty
 
 echo "no password is shown or stored"

@@ -66,4 +66,4 @@ contains "$err" "both this key and config.uses"
 expect 1 memories rollback shop 1
 contains "$err" "lacks the data that was written to the cluster"
 
-memories status shop 2>&1 | lacks "uses as"
+memories status shop 2>&1 | lacks 'in `uses`'

@@ -24,7 +24,7 @@ expect 0 memories delete shop
 expect 0 memories deploy app.yaml --name shop
 equal "$(sql_of shop 'TABLE orders')" 1
 is_refused shop "$deleted"
-memories status shop --json | lacks 'other passwords'
+memories status shop --json | lacks 'new passwords'
 
 echo "a status ends the account of an application that was deleted while the cluster was busy"
 set_status() {
@@ -59,7 +59,7 @@ expect 0 memories deploy shop.yaml
 equal "$(sql_of shop 'TABLE orders')" 1
 is_refused shop "$deleted"
 is_refused shop "$second"
-memories status shop --json | lacks 'other passwords'
+memories status shop --json | lacks 'new passwords'
 
 echo "a restore after a recovery does not bring rotated passwords back, even if the nodes are off"
 first=$(memories env db --json | jq -er .variables.PGPASSWORD)

@@ -26,5 +26,5 @@ query "CREATE FUNCTION client() RETURNS inet IMMUTABLE RETURN inet_client_addr()
 expect 0 memories backup one "$backup"
 query "UPDATE colour SET name = 'blue'"
 expect 1 memories restore one "$backup"
-contains "$err" "runs with the data that it had before"
+contains "$err" "is running with its previous data"
 has_colour blue

@@ -98,4 +98,4 @@ expect 0 memories restore db db.backup --yes
 contains "$err" 'this includes the data that shop stores in this deployment'
 expect 0 memories rollback shop 1
 all_are_refused
-memories status shop 2>&1 | lacks "uses as"
+memories status shop 2>&1 | lacks 'in `uses`'

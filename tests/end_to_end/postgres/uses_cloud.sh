@@ -40,7 +40,7 @@ second=$(public_ip_of shop)
 lets_in "$second" True
 [ "$first" = "$second" ] || lets_in "$first" False
 wait_until 40 has_visits 2
-memories status shop 2>&1 | lacks "uses as"
+memories status shop 2>&1 | lacks 'in `uses`'
 
 echo "and goes with it"
 expect 0 memories delete shop

@@ -21,7 +21,7 @@ write_shop ssh 'hosts: [host4]'
 expect 0 memories deploy shop.yaml
 wait_until 20 has_visits 1
 equal "$(sql_of shop 'SELECT DISTINCT address FROM visits')" "$(host_address 4)"
-memories events db | finds 'the firewall lets standalone-'
+memories events db | finds 'the firewall allows access from standalone-'
 
 echo "an update of the database keeps the way open"
 expect 0 memories update db db.yaml
@@ -52,10 +52,10 @@ cp -a "former-state/secrets/$db" "$MEMORIES_STATE_DIR/secrets"
 expect 0 memories recover "$db" db.yaml
 expect 0 memories update db db.yaml
 expect 124 knock
-memories status shop 2>&1 | finds "has no firewall rule on record"
+memories status shop 2>&1 | finds "has no recorded firewall rule"
 agent_clock 10
 agent_start
-wait_until 90 events_say_over shop "has no firewall rule on record"
+wait_until 90 events_say_over shop "has no recorded firewall rule"
 agent_stop
 knock
 

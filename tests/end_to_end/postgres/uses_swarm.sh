@@ -54,7 +54,7 @@ contains "$out" "Status: running"
 visit
 equal "$task" "$before"
 equal "$(sql_in_task 'SELECT count(DISTINCT server) FROM visits')" 3
-memories status shop 2>&1 | lacks "uses as"
+memories status shop 2>&1 | lacks 'in `uses`'
 
 echo "a route that hangs is a fault"
 id=$(memories status shop --json | jq -r .deployment_id)

@@ -105,4 +105,4 @@ equal "$(printf %s "$out" | jq .unchecked)" true
 expect 0 memories stop db
 equal "$(state_of shop uses)" degraded
 expect 0 memories wait shop --timeout 10
-contains "$err" "uses as db is stopped"
+contains "$err" 'db in `uses` is stopped'

@@ -72,7 +72,7 @@ close_receiver() {
 close_receiver
 expect 0 memories start one
 contains "$err" "could not be sent to node1, which keeps running with its current files"
-expect_timeout "waiting for the receiver of node1" memories update one --set 'server.gateway.tokens=[]' --no-rollback
+expect_timeout "waiting for the file receiver on node1" memories update one --set 'server.gateway.tokens=[]' --no-rollback
 nft delete table ip closed
 expect 0 memories resume one
 equal "$(token=$MEMORIES_SERVER_TOKEN_AGENT call GET /v1/memories/hail)" 401

@@ -27,4 +27,4 @@ done
 echo "a topology that knows no sites is refused"
 echo '{topology: fixed, provider: local, config: {network: {domain: shop.test}}}' >"$test_dir/fixed.yaml"
 MEMORIES_PLUGIN_PATH=$MEMORIES_PLUGIN_PATH:$builddir/tests/plugins/.libs expect 3 memories validate "$test_dir/fixed.yaml"
-contains "$err" "the topology fixed serves no sites"
+contains "$err" "the topology fixed does not support sites"

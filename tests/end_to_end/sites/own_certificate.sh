@@ -35,9 +35,9 @@ printf '\357\273\277' | cat - own.crt >root.pem
 expect 0 validate_root root.pem
 
 cat own.crt other.key >site.pem
-is_refused a.own.test "its key does not belong"
+is_refused a.own.test "its private key does not match"
 printf %s%s "$(cat own.crt)" "$(cat own.key)" >site.pem
-is_refused a.own.test "a line end is missing"
+is_refused a.own.test "a line break is missing"
 
 echo "as an editor of Windows saves it, with the key first"
 { printf '\357\273\277' && cat own.key own.crt; } | sed 's/$/\r/' >site.pem
@@ -46,4 +46,4 @@ is_refused "a.own.test, own.test" "does not cover own.test"
 is_refused a.b.own.test "does not cover a.b.own.test"
 is_refused "'*.one.test'" "does not cover *.one.test"
 export MEMORIES_CLOCK_OFFSET_S=200000
-is_refused a.own.test "has expired at"
+is_refused a.own.test "expired at"

@@ -89,7 +89,7 @@ tells "it has started with debian 99, Python 3.11, and now has debian 100, Pytho
 
 echo "a host that answers too slowly is not taken for unchanged"
 on_host 1 'sed -i "1a sleep 30" /usr/local/lib/memories_*/changes'
-tells "other changes of the machine on node1 are unknown"
+tells "other changes to the machine on node1 are unknown"
 on_host 1 'sed -i 2d /usr/local/lib/memories_*/changes'
 
 echo "the database's version"

@@ -23,7 +23,7 @@ echo "the old host's ports and name are handed over, with the certificate"
 begin_notes
 expect 0 memories migrate notes three.yaml
 echo "$err"
-contains "$err" "building the new deployment beside the old one"
+contains "$err" "creating the new deployment alongside the old deployment"
 contains "$err" "create the DNS record: notes.test A $(host_address 2)"
 echo "$err" | lacks "remove the DNS record"
 spaces_are_served

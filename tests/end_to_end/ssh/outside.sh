@@ -49,7 +49,7 @@ memories exec greeted -- cmp /bin/sh kept
 memories exec greeted -- find . -mindepth 1 -delete # a loss just after a restore is noticed too
 memories exec greeted -- touch new
 expect 1 memories backup greeted backup
-contains "$err" "data are lost (files)"
+contains "$err" "data is lost (files)"
 expect 0 memories delete greeted --yes
 
 echo "the user's jump host and shared connections count, and a session's settings don't"

@@ -52,7 +52,7 @@ with_url "" | lacks "overrides the URL"
 
 echo "neither a backup nor a new version restarts it"
 expect 0 memories backup shop shop.backup
-printf '%s\n' "$err" | lacks "hold all files"
+printf '%s\n' "$err" | lacks "files still changed"
 equal "$(memories exec shop -- sh -c 'ls . .database' | tr -d '\n')" .:.database:live
 echo new >app/page
 expect 0 memories update shop shop.yaml --set workload.environment.A=b --set 'workload.commands=[["true"]]'

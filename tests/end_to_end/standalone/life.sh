@@ -142,7 +142,7 @@ expect 1 memories deploy "$test_dir/crash.yaml" --name crash --trace-plugin loca
 contains "$err" "memories: workload on node1 keeps exiting (exit 3, started "
 contains "$err" "its last log lines:
     the word is Xy3-7"
-kept=$(printf '%s\n' "$err" | sed -n 's/.*its logs are kept in \(.*\); to look.*/\1/p')
+kept=$(printf '%s\n' "$err" | sed -n 's/.*its logs are kept in \(.*\); to investigate.*/\1/p')
 equal "$(stat -c %a "$kept")" 600
 contains "$(cat "$kept")" "=== node1 ===
 ==> supervisor <=="

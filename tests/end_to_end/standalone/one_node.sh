@@ -8,7 +8,7 @@ on_hosts() {
 }
 
 on_hosts "one.invalid, two.invalid"
-contains "$err" "the others are only spares for \`heal\`; to run it on all of them, deploy it with topology: swarmed"
+contains "$err" "the other hosts are only spares for \`heal\`; to run the workload on all hosts, deploy it with topology: swarmed"
 on_hosts one.invalid
 echo "$err" | lacks spares
 

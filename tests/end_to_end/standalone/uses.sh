@@ -55,24 +55,24 @@ refused() {
     expect 3 memories plan "$@"
     contains "$err" "$reason"
 }
-refused "it is this deployment" app --set 'uses=[app]'
-refused "it has no variables" app.yaml --name other --set 'uses=[app]'
+refused "a deployment can't use itself" app --set 'uses=[app]'
+refused "it provides no environment variables" app.yaml --name other --set 'uses=[app]'
 refused "can't use another deployment" notes.yaml --name other --set 'uses=[notes]'
-refused "only this machine reaches" app.yaml --name other --provider ssh --set 'hosts=[nowhere.invalid]'
+refused "its nodes are only reachable from this machine" app.yaml --name other --provider ssh --set 'hosts=[nowhere.invalid]'
 id=$(eval "$(memories env notes)" && echo "$MEMORIES_DEPLOYMENT")
 refused "gives MEMORIES_SERVER_URL too" app --set "uses=[notes, $id]"
 
 echo "the application can change while the other is away"
 expect 0 memories delete notes
 expect 0 memories update app --set workload.environment.A=b
-contains "$err" "the variables stay as they are"
+contains "$err" "the environment variables are left unchanged"
 equal "$(token_of app)" "$first"
 
 echo "an update follows the name, and so does a copy from an older backup"
 expect 0 memories deploy notes.yaml
-memories status app 2>&1 | finds "uses as notes is not on record any more"
+memories status app 2>&1 | finds "uses as notes is no longer recorded"
 expect 0 memories update app
-memories status app 2>&1 | lacks "uses as"
+memories status app 2>&1 | lacks 'in `uses`'
 reaches app
 expect 0 memories deploy --from app.backup --name copy
 reaches copy
@@ -85,9 +85,9 @@ reaches app
 
 echo "so is a revoked token"
 expect 0 memories update notes --set server.gateway.tokens=null
-memories status app 2>&1 | finds "has other passwords or tokens now"
+memories status app 2>&1 | finds "has new passwords or tokens"
 expect 0 memories update app
-memories status app 2>&1 | lacks "uses as"
+memories status app 2>&1 | lacks 'in `uses`'
 
 echo "its own variables go first; without the key nothing is left; a rollback brings all back"
 expect 0 memories update copy --set workload.environment.MEMORIES_SERVER_TOKEN=own
@@ -98,7 +98,7 @@ expect 0 memories update app --rollback
 reaches app
 
 expect 0 memories stop notes
-memories status app 2>&1 | finds "uses as notes is stopped"
+memories status app 2>&1 | finds 'notes in `uses` is stopped'
 expect 0 memories status app --exit-code
 expect 0 memories update app --set defaults=1.2 --json
 equal "$(echo "$out" | jq -r .status)" degraded

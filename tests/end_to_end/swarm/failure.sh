@@ -167,7 +167,7 @@ expect 1 memories heal swarm
 contains "$err" "1 of 3 managers respond and 2 are needed: no node can be removed from the swarm"
 contains "$err" "memories heal $id --force-new-cluster MANAGER"
 expect 1 memories scale swarm --worker-nodes 2
-contains "$err" "replace it with: memories heal $id"
+contains "$err" "node with: memories heal $id"
 # What runs on the other nodes goes on running. (Three tasks on six nodes: one at least is not on the two that are lost.)
 [ -n "$elsewhere" ] || fail "all of $api are on managers that are lost"
 # shellcheck disable=SC2086 # a list

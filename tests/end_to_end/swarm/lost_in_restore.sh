@@ -40,7 +40,7 @@ echo "the restore is killed, and the node is lost"
 mkfifo progress
 memories restore "$id" one.backup >progress 2>&1 &
 restore=$!
-(grep -q 'putting the data into the nodes' && kill -KILL $restore) <progress
+(grep -q 'loading the data into the nodes' && kill -KILL $restore) <progress
 expect 137 wait $restore
 lose worker-1
 

@@ -44,7 +44,7 @@ end_holder() { [ -z "$holder" ] || kill -KILL "$holder"; }
 holder_has_lost() {
     expect 5 wait "$holder"
     holder=
-    contains "$(cat "$test_dir/holder")" "its lease is lost"
+    contains "$(cat "$test_dir/holder")" "this process lost the deployment's lock"
 }
 
 # Of two at once, the second names the first. A dead process of this machine frees its lease at once.
@@ -86,7 +86,7 @@ holder_has_lost
 contains "$(cat "$test_dir/holder")" "memories resume"
 aws_steer faults '[]'
 expect 0 env MEMORIES_STATE_LEASE_S=4 memories show shop
-contains "$err" "s3://bucket/team can't be reached: the state of"
+contains "$err" "s3://bucket/team can't be reached: using the state of"
 expect 1 env MEMORIES_STATE_LEASE_S=4 memories delete shop
 aws_is 'len(state["instance"])' 1
 wait_until 60 grep -q "can't be reached" "$test_dir/events"
@@ -100,7 +100,7 @@ rm "$bucket_objects/team/probe/lock"
 bucket_set '{"versioning_loses_conditions": true, "versioning": true}'
 bucket_forget
 expect 1 job delete shop
-contains "$err" 'does not honour "create if absent" any more'
+contains "$err" 'no longer honours conditional writes ("create if absent")'
 expect 0 job show shop
 bucket_set '{"versioning": false, "lacks_conditions": true}'
 expect 1 bob stop shop

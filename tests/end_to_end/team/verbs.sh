@@ -137,7 +137,7 @@ equal "$(shared memories)-$(shared bob)" -false
 
 echo "the name of what was pulled stays reserved"
 expect 1 "$cloud_program" deploy --no-wait --name shop shop.yaml
-contains "$err" "may still run"
+contains "$err" "may still be running"
 aws_is 'len(state["instance"])' 1
 expect 0 memories state forget "$(bob state --json | jq -r '.deployments[].id')"
 

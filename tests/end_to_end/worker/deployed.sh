@@ -34,7 +34,7 @@ refuses '{sources: [{name: a, kind: stac, url: "https://a.example"}]}' "the key 
 refuses '{sources: [{name: memories, kind: vector, path: parcels.geojson}]}' "reserved for the collection of notes"
 refuses '{models: [{name: a, url: "http://a.example"}, {name: a, url: "http://b.example"}]}' "has the same name"
 refuses '{models: [{name: a, url: "https://me:key@a.example"}]}' "without a user or a password"
-refuses '{models: [{name: a, file: parcels.geojson}]}' "not in the format GGUF"
+refuses '{models: [{name: a, file: parcels.geojson}]}' "not in GGUF format"
 refuses "{models: [{name: a, file: small.gguf, sha256: '$(printf '%064d' 0)'}]}" "has the SHA-256 $(sha256sum <small.gguf | cut -c 1-64)"
 refuses '{models: [{name: a, file: small.gguf, program: llama}]}' "with llama-server or bin/llama-server, found neither"
 command -v llama-server >/dev/null || refuses '{models: [{name: a, file: small.gguf}]}' "put llama-server into the PATH" 1
@@ -50,7 +50,7 @@ remember hail 'Hail on the maize'
 remember well 'The well is dry'
 pid_of memories-worker && fail "a worker that nobody has asked for"
 expect 0 memories update one full.yaml
-contains "$err" "the secret key is not given, so the model gets a random key"
+contains "$err" "the secret key has no value, so the model gets a random key"
 expect 0 memories update one full.yaml --secret key=key --trace-plugin standalone --trace-file trace
 case $err in *'random key'*) fail "$err" ;; esac
 owner_is Ann

@@ -297,9 +297,9 @@ static const struct {
     const char *text, *message, *where;
     int code;
 } wrong[] = {
-    { "{provider: fake, config: {}}", "the topology is not known", "test.yaml", MEMORIES_INVALID },
-    { "{topology: fake, provider: fake, config: {fake_node: 3}}", "`fake_node` is not a known key", "test.yaml:1: config.fake_node",
-      MEMORIES_INVALID },
+    { "{provider: fake, config: {}}", "no topology is specified", "test.yaml", MEMORIES_INVALID },
+    { "{topology: fake, provider: fake, config: {fake_node: 3}}", "`fake_node` is not a known key",
+      "test.yaml:1: config.fake_node", MEMORIES_INVALID },
 };
 
 START_TEST(wrong_configurations_create_nothing)

@@ -144,10 +144,10 @@ static const struct login {
     const char *hint; /* its beginning; NULL: the program has failed, not the login */
     bool is_denied, is_untrusted;
 } logins[] = {
-    { ENDS("a bad token", 7) ", " OWN_FAILURES, "open the gate: try it with", .is_denied = true },
-    { ENDS("a bad server", 7) ", " OWN_FAILURES, "open the gate: try it with", .is_untrusted = true },
+    { ENDS("a bad token", 7) ", " OWN_FAILURES, "open the gate: test the login with", .is_denied = true },
+    { ENDS("a bad server", 7) ", " OWN_FAILURES, "open the gate: test the login with", .is_untrusted = true },
     { ENDS("a bad token", 255) ", " OWN_FAILURES, .hint = NULL },
-    { ENDS("Permission denied (publickey)", 7) ", failures: {exit_code: 7}", .hint = "try it with" },
+    { ENDS("Permission denied (publickey)", 7) ", failures: {exit_code: 7}", .hint = "test the login with" },
     { ENDS("Permission denied (publickey)", 255) ", failures: {}", .hint = NULL },
     { ENDS("Permission denied (publickey)", 255), "port 22 must be open", .is_denied = true },
     { ENDS("Host key verification failed.", 255), "port 22 must be open", .is_untrusted = true },

@@ -170,7 +170,8 @@ START_TEST(a_file_gets_the_bytes_and_a_variable_the_text)
 
     AUTO_ERROR memories_error *error = NULL;
     ck_assert_int_eq(memories_config_set_secret_bytes(config, "pw", BYTES("p\0w"), &error), MEMORIES_INVALID);
-    ck_assert_str_eq(memories_error_message(error), "the secret pw has NUL characters in it, which can't be passed on");
+    ck_assert_str_eq(memories_error_message(error),
+                     "the secret pw contains NUL characters, which can't be passed to programs");
     ck_assert_int_eq(memories_config_set_secret(config, "pw", "caf\xE9", NULL), MEMORIES_INVALID);
     ck_assert_int_eq(memories_config_set_secret(config, "pw", "\r\n", NULL), MEMORIES_INVALID);
 }

@@ -198,10 +198,10 @@ START_TEST(a_sealed_file_opens_only_whole_and_with_its_passphrase)
         expect_refusal(content, bytes, PASSPHRASE, MEMORIES_INVALID, "damaged at its beginning");
         content[at] ^= 1;
     }
-    expect_refusal(content, bytes - SEALING_TAG_BYTES, PASSPHRASE, MEMORIES_INVALID, "damaged or cut off");
-    expect_refusal(content, bytes + 1, PASSPHRASE, MEMORIES_INVALID, "damaged or cut off");
+    expect_refusal(content, bytes - SEALING_TAG_BYTES, PASSPHRASE, MEMORIES_INVALID, "damaged or truncated");
+    expect_refusal(content, bytes + 1, PASSPHRASE, MEMORIES_INVALID, "damaged or truncated");
     memcpy(content + line + SEALED_CHUNK_BYTES, content + line, SEALED_CHUNK_BYTES);
-    expect_refusal(content, bytes, PASSPHRASE, MEMORIES_INVALID, "damaged or cut off");
+    expect_refusal(content, bytes, PASSPHRASE, MEMORIES_INVALID, "damaged or truncated");
 }
 END_TEST
 
@@ -238,7 +238,7 @@ START_TEST(only_a_backup_or_an_empty_file_is_replaced)
     expect_no_target("", "can't write");
     AUTO_FD int own = open(path, O_RDWR | O_CLOEXEC);
     AUTO_FREE char *own_name = text_format("/dev/fd/%d", own);
-    expect_no_target(own_name, "was not handed to this program");
+    expect_no_target(own_name, "was not opened for writing when this program");
     ck_assert_int_eq(truncate(path, 0), 0);
     write_backup(path);
     write_backup(path);

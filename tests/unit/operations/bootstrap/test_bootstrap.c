@@ -238,7 +238,7 @@ static const struct {
     const char *on_old, *on_new, *b; /* its user on the old node and on a new one; that of b, which has changed */
     const char *note;                /* how the note about a begins; NULL: there is none */
 } users[] = {
-    { "\"default_user\": \"own\"", true, NULL, "own", "own", "goes on running as root on old, " },
+    { "\"default_user\": \"own\"", true, NULL, "own", "own", "keeps running as root on old, " },
     { "\"user\": \"own\"", true, "own", "own", "own", NULL },
     { "\"user\": \"root\"", true, NULL, "root", "own", NULL },
     { "\"user\": \"www-data\"", true, "www-data", "www-data", "own", NULL },
@@ -246,7 +246,7 @@ static const struct {
     { "\"default_user\": \"own\"", false, NULL, NULL, NULL, NULL },
     { "\"user\": \"root\"", false, NULL, NULL, NULL, NULL },
     { "\"user\": \"www-data\"", false, NULL, NULL, NULL,
-      "its user is recorded, not honoured on old and 1 more node: " },
+      "its key `user` is stored but has no effect on old and 1 more node: " },
 };
 
 static const char *user_of(json_object *spec, size_t node, size_t service)

@@ -172,10 +172,10 @@ START_TEST(what_can_not_be_packed_is_named)
 {
     expect_refusal("none", MEMORIES_INVALID, "can't read none", "No such file or directory");
     expect_refusal("/dev/null", MEMORIES_INVALID, "/dev/null is a device, not a file or a directory", NULL);
-    expect_refusal("state", MEMORIES_INVALID, "state is the state directory, which has the keys of all deployments",
-                   NULL);
+    expect_refusal("state", MEMORIES_INVALID,
+                   "state is the state directory, which contains the keys of all deployments", NULL);
     ck_assert_int_eq(mkfifo("app/x", 0600), 0);
-    expect_refusal("app", MEMORIES_INVALID, "app/x is a pipe, which can't be brought to a node", NULL);
+    expect_refusal("app", MEMORIES_INVALID, "app/x is a pipe, which can't be shipped to a node", NULL);
     ck_assert_int_eq(rename("app/x", "app/" IGNORE_FILE), 0);
     expect_refusal("app", MEMORIES_INVALID, "app/" IGNORE_FILE " is a pipe, not a file", NULL);
     put("app/" IGNORE_FILE, "caf\xE9");
@@ -188,7 +188,7 @@ START_TEST(what_can_not_be_packed_is_named)
 
     put("app/x", "");
     ck_assert_int_eq(truncate("app/x", (off_t)MANIFEST_CONTENT_BYTES_MAX + 1), 0);
-    expect_refusal("app", MEMORIES_INVALID, "app is too large to be kept", "there are more than 64 GiB");
+    expect_refusal("app", MEMORIES_INVALID, "app is too large to deploy", "there are more than 64 GiB");
     bool is_root = !geteuid();
     ck_assert(!truncate("app/x", 1) && !chmod("app/x", 0) && !(is_root && seteuid(NOBODY)));
     expect_refusal("app", MEMORIES_INVALID, "can't read app/x", "Permission denied");
@@ -231,7 +231,7 @@ START_TEST(a_file_that_changes_meanwhile_is_noticed)
     signal(SIGIO, append_to_first);
     if (skip_part_if(fcntl(watched, F_NOTIFY, DN_ACCESS | DN_MULTISHOT), "this kernel has no dnotify"))
         return;
-    expect_refusal("app", MEMORIES_CONFLICT, "app/a has changed while it was packed", NULL);
+    expect_refusal("app", MEMORIES_CONFLICT, "app/a changed while it was being packed", NULL);
 }
 END_TEST
 
@@ -264,7 +264,7 @@ START_TEST(a_large_file_is_written_only_if_it_is_new)
     /* Where it has to be written, this is like a full disk. */
     AUTO_ERROR memories_error *error = NULL;
     ck_assert_int_eq(pack_into("other", "app", true, &error), MEMORIES_FAILED);
-    ck_assert_str_eq(memories_error_message(error), "can't keep files in other/bundles");
+    ck_assert_str_eq(memories_error_message(error), "can't store files in other/bundles");
     ck_assert(!rmdir("other/bundles/objects") && !rmdir("other/bundles/manifests") && !rmdir("other/bundles/incoming"));
     ck_assert_int_eq(setrlimit(RLIMIT_FSIZE, &former), 0);
 }

@@ -145,7 +145,7 @@ static const struct {
     { "{notify: {webhook: 'secret:not/a/name'}}", NULL, "the webhook is not a URL" },
     { "{healing: false}", "https://example.com", "the configuration does not refer to the secret hook" },
     { "{healing: {after: 2min}}", NULL, "\"2min\" can't be the time before a node is healed" },
-    { "{backup: {every: 1h, to: /var/backups}}", NULL, "topology fake can't make backups" },
+    { "{backup: {every: 1h, to: /var/backups}}", NULL, "topology fake does not support backups" },
 };
 
 START_TEST(a_wrong_one_changes_nothing)

@@ -185,7 +185,7 @@ START_TEST(a_wrong_schema_is_a_defect_of_the_plugin)
         { TOPOLOGY("\"properties\": {\"a\": {\"typ\": \"string\"}}"), PROVIDER(""),
           "#/properties/a: the schema of this configuration is wrong: unknown keyword `typ`\n  did you mean `type`?" },
         { TOPOLOGY("\"$defs\": {\"cidr\": {\"type\": \"string\"}}"), PROVIDER(""),
-          "the topology defines #/$defs/cidr, which is defined already" },
+          "the topology defines #/$defs/cidr, which is already defined" },
     };
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
         AUTO_FREE char *found = combine(cases[i].topology, cases[i].provider, "{}");

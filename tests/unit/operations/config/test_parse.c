@@ -36,9 +36,9 @@ END_TEST
 
 /* ---- Bytes that a text file can't hold --------------------------------------------------------------------------- */
 
-#define SAVE_AS_UTF8                                                                 \
-    "\n  save it as UTF-8; older programs of Windows write another encoding, which " \
-    "`iconv -f WINDOWS-1252 -t UTF-8` reads"
+#define SAVE_AS_UTF8                                                                    \
+    "\n  save the file as UTF-8; older Windows programs write another encoding, which " \
+    "`iconv -f WINDOWS-1252 -t UTF-8` converts"
 
 START_TEST(not_utf8)
 {
@@ -62,8 +62,8 @@ END_TEST
 START_TEST(a_nul_byte)
 {
     AUTO_FREE char *found = parse("a: 1\0b: 2\n", 10);
-    ck_assert_str_eq(found, "file:1:5: a NUL character stands here\n"
-                            "  if this is UTF-16 without a byte order mark, save it as UTF-8");
+    ck_assert_str_eq(found, "file:1:5: found a NUL character\n  if this is UTF-16 without a byte order mark, save it "
+                            "as UTF-8");
 }
 END_TEST
 
@@ -133,8 +133,7 @@ START_TEST(billion_laughs)
     }
     AUTO_FREE char *bytes = buffer_take(&text);
     AUTO_FREE char *found = parse(bytes, strlen(bytes));
-    ck_assert_str_eq(found,
-                     "file:6:45: there are more than 100000 values (aliases count with all that they stand for)");
+    ck_assert_str_eq(found, "file:6:45: there are more than 100000 values (with all aliases expanded)");
 }
 END_TEST
 
@@ -157,11 +156,8 @@ START_TEST(aliases_of_a_long_text)
     AUTO_FREE char *with_keys = repeat(keys, "  - *a\n", 5000, "");
     AUTO_FREE char *found = parse(text, strlen(text));
     AUTO_FREE char *found_keys = parse(with_keys, strlen(with_keys));
-    ck_assert_str_eq(
-        found, "file:44:5: there are more than 4194304 bytes of text (aliases count with all that they stand for)");
-    ck_assert_str_eq(
-        found_keys,
-        "file:4197:5: there are more than 4194304 bytes of text (aliases count with all that they stand for)");
+    ck_assert_str_eq(found, "file:44:5: there are more than 4194304 bytes of text (with all aliases expanded)");
+    ck_assert_str_eq(found_keys, "file:4197:5: there are more than 4194304 bytes of text (with all aliases expanded)");
 }
 END_TEST
 
@@ -172,8 +168,7 @@ START_TEST(too_many_values)
     AUTO_FREE char *tree = parse(most, strlen(most));
     AUTO_FREE char *found = parse(more, strlen(more));
     ck_assert_int_eq(tree[0], '{');
-    ck_assert_str_eq(found,
-                     "file:1:299999: there are more than 100000 values (aliases count with all that they stand for)");
+    ck_assert_str_eq(found, "file:1:299999: there are more than 100000 values (with all aliases expanded)");
 }
 END_TEST
 
@@ -211,7 +206,7 @@ START_TEST(too_large)
     AUTO_FREE char *tree = parse(most, strlen(most));
     AUTO_FREE char *found = parse(more, strlen(more));
     ck_assert_str_eq(tree, "{\"a\":1}");
-    ck_assert_str_eq(found, "file: it has 1048577 bytes; a configuration has at most 1048576");
+    ck_assert_str_eq(found, "file: it has 1048577 bytes; the limit is 1048576");
 }
 END_TEST
 
@@ -309,18 +304,18 @@ START_TEST(whole_and_bare_files)
         { "topology: standalone\nprovidr: aws\n",
           "file.yaml:2: providr: `providr` is not a known key\n  did you mean `provider`?" },
         { "topology: standalone\nregion: x\n",
-          "file.yaml:2: region: `region` is not a known key\n"
-          "  beside topology, provider and name, everything belongs under `config`" },
+          "file.yaml:2: region: `region` is not a known key\n  except for topology, provider and name, all keys "
+          "belong under `config`" },
         { "topology: 5\n", "file.yaml:1: topology: expected a string, found 5" },
         { "topology: Standalone\n",
-          "file.yaml:1: topology: \"Standalone\" can't be the name of a topology\n"
-          "  such a name has at most 31 lower-case letters, digits and underscores, a letter first" },
+          "file.yaml:1: topology: \"Standalone\" is not a valid name for a topology\n  use at most 31 lower-case "
+          "letters, digits and underscores, and start with a letter" },
         { "provider: ../aws\n",
-          "file.yaml:1: provider: \"../aws\" can't be the name of a provider\n"
-          "  such a name has at most 31 lower-case letters, digits and underscores, a letter first" },
+          "file.yaml:1: provider: \"../aws\" is not a valid name for a provider\n  use at most 31 lower-case "
+          "letters, digits and underscores, and start with a letter" },
         { "name: web-\n",
-          "file.yaml:1: name: \"web-\" can't be the name of a deployment\n"
-          "  such a name has at most 63 lower-case letters, digits and hyphens, a letter first, no hyphen last" },
+          "file.yaml:1: name: \"web-\" is not a valid name for a deployment\n  use at most 63 lower-case letters, "
+          "digits and hyphens; start with a letter, and do not end with a hyphen" },
         { "config: [1]\n", "file.yaml:1: config: expected a mapping, found a list" },
     };
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
@@ -341,8 +336,8 @@ END_TEST
 
 /* ---- path=value -------------------------------------------------------------------------------------------------- */
 
-#define NO_PATH                                                                                   \
-    " is not a path of keys\n  write network.cidr=10.0.0.0/16, node_specs[0].zone=us-west1-a or " \
+#define NO_PATH                                                                                     \
+    " is not a valid key path\n  write network.cidr=10.0.0.0/16, node_specs[0].zone=us-west1-a or " \
     "workload.environment[log.level]=info"
 
 START_TEST(assignments)
@@ -365,9 +360,9 @@ START_TEST(assignments)
         { "new[0][0].a=1", "{\"list\":[{\"id\":\"a\"}],\"n\":5,\"new\":[[{\"a\":1}]]}" },
         { "list[2].id=b", "list[2].id: there is no item [2]: the list has 1" },
         { "new[1]=b", "new[1]: there is no item [1]: the list has 0" },
-        { "n.x=1", "n.x: there can't be a key `x` in what is not a mapping" },
-        { "list[x]=1", "list[x]: there can't be a key `x` in what is not a mapping" },
-        { "n[0]=1", "n[0]: there can't be an item [0] in what is not a list" },
+        { "n.x=1", "n.x: can't set the key `x`: the parent value is not a mapping" },
+        { "list[x]=1", "list[x]: can't set the key `x`: the parent value is not a mapping" },
+        { "n[0]=1", "n[0]: can't set the item [0]: the parent value is not a list" },
         { "n", "n: the value is missing\n  write n=VALUE" },
         { "n:hunter2", "n: the value is missing\n  write n=VALUE" },
         { "=1", "\"\"" NO_PATH },
@@ -375,7 +370,7 @@ START_TEST(assignments)
         { "a.=1", "a.: \"a.\"" NO_PATH },
         { "list[0=1", "list[0: \"list[0\"" NO_PATH },
         { "list[0]id=1", "list[0]id: \"list[0]id\"" NO_PATH },
-        { "n=\"\\q\"", "n: found unknown escape character\n  text in single quotes has no escapes" },
+        { "n=\"\\q\"", "n: found unknown escape character\n  use single quotes: they treat a backslash as plain text" },
     };
     static const char text[] = "list: [{id: a}]\nn: 5\n";
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {

@@ -219,7 +219,7 @@ START_TEST(each_changed_swapped_or_missing_object_is_named)
         object->bytes[i] ^= 1;
     }
     object->bytes[strlen(ENVELOPE_MAGIC)] = '2';
-    REFUSED(look_at_all(PASSPHRASE), MEMORIES_UNSUPPORTED, "a newer memories");
+    REFUSED(look_at_all(PASSPHRASE), MEMORIES_UNSUPPORTED, "a newer version of memories");
     for (size_t i = 0; i < fake.count; i++) {
         fake_put(name, bytes, count * i / fake.count);
         REFUSED(look_at_all(PASSPHRASE), MEMORIES_FAILED, name);
@@ -302,7 +302,7 @@ START_TEST(ids_and_names_are_free_again_after_the_end)
     struct log first = shop;
     REFUSED(begin("id-2", "shop"), MEMORIES_CONFLICT, "\"shop\" already");
     REFUSED(begin("id-1", "blog"), MEMORIES_CONFLICT, "\"id-1\" already");
-    REFUSED(begin("id-2", "../x"), MEMORIES_INVALID, "not a name");
+    REFUSED(begin("id-2", "../x"), MEMORIES_INVALID, "not a valid name");
     shop = first;
     fill();
     OK(end(LOG_MOVED_OUT) || look("id-1", NULL));
@@ -375,9 +375,9 @@ START_TEST(a_rekey_lets_a_holder_finish_and_then_locks_it_out)
     OK(team_rekey_begin(team, "new", limits, &error));
     OK(log_append(&held, &position, text("b"), LEASED, limits, &error));
     REFUSED(log_begin(&fresh, &position, text("a"), limits, &error), MEMORIES_DENIED, "needs its passphrase");
-    REFUSED(team_rekey_end(team, limits, &error), MEMORIES_BUSY, "id-1 is still encrypted with a former key");
+    REFUSED(team_rekey_end(team, limits, &error), MEMORIES_BUSY, "id-1 is still encrypted with a previous key");
     OK(append("") || compact("ab"));
-    REFUSED(team_rekey_end(team, limits, &error), MEMORIES_BUSY, "former key");
+    REFUSED(team_rekey_end(team, limits, &error), MEMORIES_BUSY, "previous key");
     OK(rekey_log());
     ck_assert_uint_eq(fake.count, 4);
 

@@ -438,7 +438,8 @@ START_TEST(without_the_authority_s_key_nothing_is_made)
     ck_assert_str_eq(secrets_get(recovered, references[1], NULL, NULL), secrets_get(original, references[1], NULL, NULL));
     ck_assert_int_eq(secrets_renew(recovered, names, addresses, 2, RENEW_NOTHING, &error), MEMORIES_UNSUPPORTED);
     ck_assert_str_eq(memories_error_message(error),
-                     "nodes/node2 has no certificate that fits, and the key to sign one is not on this machine");
+                     "nodes/node2 has no matching certificate, and the key to sign a new certificate is not on this "
+                     "machine");
     memories_error_free(error);
     error = NULL;
     ck_assert_int_eq(secrets_put(recovered, "secret:../x", "text", &error), MEMORIES_INVALID);

@@ -490,11 +490,9 @@ START_TEST(a_probe_refuses_unfit_places)
 {
     static const char *const habits[][2] = {
         { "jar://keeps-all", "was deleted" }, /* the only one in which objects are left */
-        { "jar://overwrites", "\"create if absent\"" },
-        { "jar://lists-nothing", "not listed at once" },
-        { "jar://lists-backwards", "order" },
-        { "jar://counts-seconds", "clock" },
-        { "jar://races", "come at once" },
+        { "jar://overwrites", "\"create if absent\"" }, { "jar://lists-nothing", "not listed immediately" },
+        { "jar://lists-backwards", "order" },           { "jar://counts-seconds", "clock" },
+        { "jar://races", "for concurrent requests" },
     };
     for (size_t i = 0; i < ARRAY_COUNT(habits); i++) {
         open_at(habits[i][0]);

@@ -9,7 +9,7 @@ START_TEST(a_note_says_that_it_has_no_effect)
     api_deploy("{fake_static_ips: true}");
     api_expect_status("running");
     ck_assert_ptr_nonnull(strstr(api_recorded("notes"), "config.network.static_ips"));
-    ck_assert_ptr_nonnull(strstr(api_recorded("notes"), "recorded, not honoured"));
+    ck_assert_ptr_nonnull(strstr(api_recorded("notes"), "stored but has no effect"));
 }
 END_TEST
 

@@ -402,7 +402,7 @@ START_TEST(a_holder_that_sleeps_in_a_write_changes_nothing)
     ok(intend("early", &error));
     before_create = meanwhile[_i];
     intend("late", &error);
-    failed_with(MEMORIES_BUSY, "its lease is lost");
+    failed_with(MEMORIES_BUSY, "this process lost the deployment's lock");
     ck_assert_int_eq(store_audit_add(held, ID, "failed", NULL, NULL), MEMORIES_BUSY);
     store_lease_release(held, lease);
     expect_resources(look(bob), "early ");
@@ -447,7 +447,7 @@ START_TEST(work_that_wakes_before_its_renewer_begins_nothing)
         struct plugin topology = *session->topology;
         topology.ops.topology.converge = _i ? sleep_then_run : sleep_then_request;
         call_document(&topology, &session->environment, "converge", session->record, NULL, &error);
-        failed_with(MEMORIES_CANCELLED, "its lease is lost");
+        failed_with(MEMORIES_CANCELLED, "this process lost the deployment's lock");
     }
     ck_assert_int_eq(slots_called, 1);
     session_cancelled(session, &error);
@@ -568,7 +568,7 @@ START_TEST(the_cache_serves_while_the_place_is_away)
     is_away = true;
     store_lease_take(look(bob), ID, LEASE_MS, &lease, &error);
     failed_with(MEMORIES_TRANSIENT, "no answer");
-    ck_assert_ptr_nonnull(strstr(buffer_text(&warnings), "can't be reached: the state of " ID " is that of 2"));
+    ck_assert_ptr_nonnull(strstr(buffer_text(&warnings), "can't be reached: using the state of " ID " as of 2"));
     ck_assert_ptr_null(find(bob, "other"));
     failed_with(MEMORIES_TRANSIENT, "no answer");
     add(bob, "fake", "fake-fake-2", NULL);
@@ -680,7 +680,7 @@ START_TEST(a_word_means_one_deployment)
     ok(add(ann, "fake", "fake-fake-3", "mine"));
     expect_records(ann, ID " fake-fake-3 ");
     expect_records(bob, ID " fake-fake-3 fake-local-1 ");
-    ck_assert_ptr_nonnull(strstr(buffer_text(&warnings), "call the shared one fake-fake-3"));
+    ck_assert_ptr_nonnull(strstr(buffer_text(&warnings), "refer to the shared deployment as fake-fake-3"));
     shared_close(bob);
     bob->state_address = strdup("");
     expect_records(bob, "fake-local-1 ");
@@ -720,7 +720,7 @@ START_TEST(what_was_moved_out_is_not_deleted)
     ok(store_audit_add(held, ID, "pull", NULL, &error) || replica_move_out(store_replica(held), lease->fence, &error));
     store_lease_release(held, lease);
     ck_assert_ptr_null(find(bob, "shop"));
-    failed_with(MEMORIES_NOT_FOUND, "it was taken out");
+    failed_with(MEMORIES_NOT_FOUND, "the deployment was removed");
     ck_assert_ptr_null(memories_wait(bob, ID, "deleted", &error));
     failed_with(MEMORIES_NOT_FOUND, "may still exist");
 }
@@ -733,7 +733,7 @@ START_TEST(one_machine_looks_after_it_until_it_is_silent)
         ok(memories_care_claim(ann, ID, &error));
         passed_ms += 4 * LEASE_MS;
         memories_care_claim(bob, ID, &error);
-        failed_with(MEMORIES_CONFLICT, "looks after it");
+        failed_with(MEMORIES_CONFLICT, "manages it");
     }
     passed_ms += 2 * LEASE_MS;
     ok(memories_care_claim(bob, ID, &error));
@@ -969,7 +969,7 @@ START_TEST(keys_stay_in_their_directory)
     AUTO_JSON json_object *files = json_tokener_parse("{'secrets/../outside':'x'}");
     ok(add(ann, "fake", ID, "shop") || store_file_change(look(ann), ID, STORE_WITHOUT_LEASE, files, &error));
     shared_load_secrets(look(bob), &error);
-    failed_with(MEMORIES_FAILED, "names a file outside");
+    failed_with(MEMORIES_FAILED, "refers to a file outside");
 }
 END_TEST
 
@@ -1169,7 +1169,7 @@ START_TEST(after_any_failure_the_cache_serves_and_goes_back_to_the_place)
     change(ann, memories_stop, MEMORIES_FROM_CACHE, "stopped");
     restart_machines();
     expect_status(ann, "stopped");
-    was_warned("work that the team has not got yet");
+    was_warned("changes that are not uploaded yet");
     memories_state_leave(ann, 0, &error);
     failed_with(MEMORIES_CONFLICT, "the last copy");
 
@@ -1230,7 +1230,7 @@ START_TEST(a_draft_and_other_work_both_count_if_one_has_changed_nothing)
     AUTO_JSON json_object *before = find(bob, "one");
     in_test_directory("cp -a ann/shared/*/drafts .");
     expect_status(ann, "stopped");
-    was_warned("from its cache is in");
+    was_warned("from its cache are now uploaded to");
     in_test_directory("cp -a drafts ann/shared/*/"); /* as after a kill before the draft is removed */
     expect_status(ann, "stopped");
     expect_status(bob, "stopped");
@@ -1248,7 +1248,7 @@ START_TEST(a_draft_never_undoes_the_work_of_others_unasked)
     update_to(bob, "{fake_nodes: 3}");
     for (uint32_t flags = 0; flags <= MEMORIES_FROM_CACHE; flags += MEMORIES_FROM_CACHE) {
         ck_assert_ptr_null(memories_start(ann, "one", flags, &error));
-        failed_with(MEMORIES_CONFLICT, "and differently in");
+        failed_with(MEMORIES_CONFLICT, "has conflicting changes");
     }
     memories_state_push(ann, "one", MEMORIES_FROM_CACHE, &error);
     failed_with(MEMORIES_CONFLICT, "that this machine's copy lacks");
@@ -1256,7 +1256,7 @@ START_TEST(a_draft_never_undoes_the_work_of_others_unasked)
     if (_i) {
         ok(memories_state_push(ann, "one", MEMORIES_FROM_CACHE | MEMORIES_ALLOW_DATA_LOSS, &error));
         ck_assert_ptr_null(memories_start(bob, "one", 0, &error));
-        failed_with(MEMORIES_FAILED, "is not what this machine has seen");
+        failed_with(MEMORIES_FAILED, "differs from what this machine last read");
     }
     ok(memories_state_reset(_i ? bob : ann, 0, &error));
     in_test_directory(_i ? "test -s ann/shared/*/former/*/cache/*" : "test -s ann/shared/*/former/*/drafts/*");
@@ -1283,7 +1283,7 @@ START_TEST(the_lease_of_a_draft_keeps_this_machines_processes_apart)
     ok(store_audit_add(stores[1], ID, "second", NULL, &error) || intend("a", &error));
     refusal = 0;
     store_lease_take(look(second), ID, LEASE_MS, &(struct lease *){ NULL }, &error);
-    failed_with(MEMORIES_BUSY, "a command of this machine");
+    failed_with(MEMORIES_BUSY, "a command on this machine");
     store_lease_release(held, lease);
     look(second);
     expect_list(store_audit_list(look(bob), ID, STORE_ALL, &error), "event", "first second ");
@@ -1314,7 +1314,7 @@ START_TEST(a_log_that_was_set_back_is_noticed_after_it_has_grown_again)
         ok(memories_remark(bob, "shop", "test", "a job", &error));
     expect_list(store_audit_list(look(ann), ID, STORE_ALL, &error), "event", "remark ");
     memories_remark(ann, "shop", "test", "text", &error);
-    failed_with(MEMORIES_FAILED, "lacks work that was done");
+    failed_with(MEMORIES_FAILED, "lacks changes that were made");
 }
 END_TEST
 
@@ -1343,7 +1343,7 @@ START_TEST(a_running_program_goes_by_what_its_machine_has_seen)
     ok(memories_remark(ann, "shop", "test", "today", &error));
     in_test_directory(SET_BACK);
     memories_remark(agent, "shop", "test", "text", &error);
-    failed_with(MEMORIES_FAILED, "is not what this machine has seen");
+    failed_with(MEMORIES_FAILED, "differs from what this machine last read");
     memories_context_free(agent);
 }
 END_TEST
@@ -1459,7 +1459,7 @@ START_TEST(a_copy_that_the_catalog_lacks_is_kept_until_the_deployment_is_deleted
     passed_ms += DAY_MS;
     expect_records(ann, "");
     in_test_directory("test -s ann/shared/*/former/*/cache/*");
-    was_warned("no deletion is known");
+    was_warned("no deletion was recorded");
     ok(add(bob, "fake", ID, "shop")); /* as by recover */
     delete_as(bob, ID);
     passed_ms += STATE_FRESH_MS;

@@ -368,13 +368,13 @@ static const struct {
     const char *login, *problem;
 } broken[] = {
     { "echo Welcome >&2; printf 'Permission denied \\033(publickey).\\r\\n' >&2; exit 255",
-      "the login has failed: Permission denied ?(publickey)." },
-    { "exit 0", "the login has failed: the connection was cut" },
-    { READY "head -c 9 >/dev/null; yes", "the login carries other output than the relay's" },
+      "the login failed: Permission denied ?(publickey)." },
+    { "exit 0", "the login failed: the connection was lost" },
+    { READY "head -c 9 >/dev/null; yes", "the login session printed output that did not come from the relay" },
     /* data for a channel that it has not opened */
     { READY "head -c 9 >/dev/null; printf 'D\\0\\0\\0\\1\\0\\0\\0\\1x'; cat >/dev/null",
-      "the login carries other output than the relay's" },
-    { READY "head -c 9 >/dev/null", "the login was cut" },
+      "the login session printed output that did not come from the relay" },
+    { READY "head -c 9 >/dev/null", "the login session was disconnected" },
 };
 
 START_TEST(a_failed_login_is_named)

@@ -44,7 +44,7 @@
       "config.workload.services[1].name", "\"a\" is already the name of config.workload.services[0] too",
       "give each service a unique name" },
     { "standalone", "workload: {command: [x, '%%p'], commands: [['%p/x']]}", "config.workload.commands[0][0]",
-      "%p stands for a directory that is brought to the node, and there is none",
+      "%p stands for the directory that is shipped to the node, but the configuration has no such directory",
       "name one with workload.directory, or write %% for a per cent sign" },
     { "standalone", "workload: {services: {web: 'date +%%d%Y'}}", "config.workload.services.web",
       "the specifier %Y is not known",
