@@ -1,6 +1,8 @@
 """The manual's index is whole, its links resolve, and it has the field's words and the product's real messages."""
 import os
 import re
+import subprocess
+import sys
 import unittest
 from pathlib import Path
 
@@ -102,6 +104,15 @@ class Manual(unittest.TestCase):
     def test_the_fields_words_are_in_headings_or_first_sentences(self):
         self.assertEqual([f"{page}: {word}" for word, page in WORDS.items()
                           if not any(word.lower() in text.lower() for text in openings(DOCS / page))], [])
+
+    def test_the_reference_of_keys_is_current_and_describes_every_key(self):
+        check = subprocess.run([sys.executable, "-B", TOP / "scripts/key_reference.py", "--check"],
+                               capture_output=True, text=True)
+        self.assertEqual((check.stderr.splitlines(), check.returncode), ([], 0))
+
+    def test_the_page_of_each_plugin_is_installed(self):
+        listed = set(re.findall(r"docs/man/(\S+\.5)\b", (DOCS / "docs.mk").read_text()))
+        self.assertEqual(listed, {page.name for page in DOCS.glob("man/*.5")})
 
     def test_the_versions_of_programs_are_those_that_plan_checks(self):
         checked = re.findall(r'{ "(\w+)", "[^"]+", "[^"]+", "([\d.]*)", "([\d.]*)",',

@@ -86,7 +86,7 @@ cases:
         name: us-west-2
     expect:
       - 'x.yaml:1: config.region: expected a string, found a mapping'
-      - '  Where it stands (AWS, GCP); for example "us-west-2"'
+      - '  The cloud region in which the nodes are created. A deployment cannot move to another region; for example "us-west-2"'
   - name: 'key: subnet of another name'
     topology: standalone
     text: |
@@ -117,7 +117,7 @@ cases:
         size: large
     expect:
       - 'x.yaml:2: config.storage.size: expected a whole number, found "large"'
-      - '  Size in GB (10^9 bytes); for example 100'
+      - '  The size of the disk in GB (10^9 bytes). The default for a boot disk is 20 GB (30 GB on Azure), and a boot disk must be at least as large as its image; for example 100'
   - name: 'type: number in quotes'
     topology: standalone
     text: |
@@ -133,7 +133,7 @@ cases:
         size: 100GB
     expect:
       - 'x.yaml:2: config.storage.size: expected a whole number, found "100GB"'
-      - '  Size in GB (10^9 bytes); for example 100'
+      - '  The size of the disk in GB (10^9 bytes). The default for a boot disk is 20 GB (30 GB on Azure), and a boot disk must be at least as large as its image; for example 100'
   - name: 'type: fraction of a whole'
     topology: standalone
     text: |
@@ -142,7 +142,7 @@ cases:
           vcpus: 1.5
     expect:
       - 'x.yaml:3: config.hardware.cpu.vcpus: expected a whole number, found 1.5'
-      - '  Number of vCPUs; for example 4'
+      - '  The number of vCPUs. When root uses the provider local, this key limits the node''s CPU time; for example 4'
   - name: 'type: yes for true'
     topology: standalone
     text: |
@@ -172,14 +172,14 @@ cases:
       storage: [100]
     expect:
       - 'x.yaml:1: config.storage: expected a mapping, found a list'
-      - '  A disk of a machine'
+      - '  The boot disk of each node. With the defaults "1.2", this key describes the data disk of a new cloud node instead, unless `hardware.storage.data_volume` has a size'
   - name: 'type: text for a mapping'
     topology: standalone
     text: |
       network: consensus-vpc
     expect:
       - 'x.yaml:1: config.network: expected a mapping, found "consensus-vpc"'
-      - '  The network that the nodes stand in'
+      - '  Configures the network, the firewall, the domains and the load balancer of the deployment'
   - name: 'type: mapping for a list'
     topology: consensus
     text: |
@@ -195,21 +195,21 @@ cases:
         metrics: cpu_utilization
     expect:
       - 'x.yaml:2: config.monitoring.metrics: expected a list, found "cpu_utilization"'
-      - '  What is measured; all when not given'
+      - '  The metrics to collect. By default all metrics are collected'
   - name: 'type: nothing where something is needed'
     topology: standalone
     text: |
       region:
     expect:
       - 'x.yaml:1: config.region: expected a string, found nothing (null)'
-      - '  Where it stands (AWS, GCP); for example "us-west-2"'
+      - '  The cloud region in which the nodes are created. A deployment cannot move to another region; for example "us-west-2"'
   - name: 'type: nothing for a mapping'
     topology: standalone
     text: |
       network:
     expect:
       - 'x.yaml:1: config.network: expected a mapping, found nothing (null)'
-      - '  The network that the nodes stand in'
+      - '  Configures the network, the firewall, the domains and the load balancer of the deployment'
   - name: 'type: port as a number'
     topology: standalone
     text: |
@@ -227,70 +227,70 @@ cases:
         - node1
     expect:
       - 'x.yaml:2: config.node_specs[0]: expected a mapping, found "node1"'
-      - '  Size and place of a node''s machine, in the words of each cloud: a provider uses its own cloud''s keys and records the others'
+      - '  Sets the size and location of a node''s machine. Each provider uses the keys of its own cloud, and only records the keys of other clouds'
   - name: 'range: no disk'
     topology: standalone
     text: |
       storage: {size: 0}
     expect:
       - 'x.yaml:1: config.storage.size: must be at least 1, found 0'
-      - '  Size in GB (10^9 bytes); for example 100'
+      - '  The size of the disk in GB (10^9 bytes). The default for a boot disk is 20 GB (30 GB on Azure), and a boot disk must be at least as large as its image; for example 100'
   - name: 'range: negative'
     topology: standalone
     text: |
       storage: {size: -100}
     expect:
       - 'x.yaml:1: config.storage.size: must be at least 1, found -100'
-      - '  Size in GB (10^9 bytes); for example 100'
+      - '  The size of the disk in GB (10^9 bytes). The default for a boot disk is 20 GB (30 GB on Azure), and a boot disk must be at least as large as its image; for example 100'
   - name: 'range: too large a disk'
     topology: standalone
     text: |
       storage: {size: 1000000}
     expect:
       - 'x.yaml:1: config.storage.size: must be at most 65536, found 1000000'
-      - '  Size in GB (10^9 bytes); for example 100'
+      - '  The size of the disk in GB (10^9 bytes). The default for a boot disk is 20 GB (30 GB on Azure), and a boot disk must be at least as large as its image; for example 100'
   - name: 'range: no processor'
     topology: standalone
     text: |
       hardware: {cpu: {vcpus: 0}}
     expect:
       - 'x.yaml:1: config.hardware.cpu.vcpus: must be at least 1, found 0'
-      - '  Number of vCPUs; for example 4'
+      - '  The number of vCPUs. When root uses the provider local, this key limits the node''s CPU time; for example 4'
   - name: 'range: no memory'
     topology: standalone
     text: |
       hardware: {memory: {ram: 0}}
     expect:
       - 'x.yaml:1: config.hardware.memory.ram: must be greater than 0, found 0'
-      - '  Main memory in GB; for example 16'
+      - '  The amount of main memory in GB; for example 16'
   - name: 'range: negative swap space'
     topology: standalone
     text: |
       hardware: {memory: {swap: -1}}
     expect:
       - 'x.yaml:1: config.hardware.memory.swap: must be at least 0, found -1'
-      - '  Swap space in GB, 0 for none; for example 4'
+      - '  The amount of swap space in GB, or 0 for no swap. A cloud node gets a swap file on its boot disk; for example 4'
   - name: 'range: utilization above 100'
     topology: standalone
     text: |
       scaling: {target_cpu_utilization: 170}
     expect:
       - 'x.yaml:1: config.scaling.target_cpu_utilization: must be at most 100, found 170'
-      - '  The mean load of the nodes'' CPUs to aim at, in per cent; for example 70'
+      - '  The target for the average CPU utilization of the nodes, in percent; for example 70'
   - name: 'range: negative cooldown'
     topology: standalone
     text: |
       scaling: {scale_up_cooldown: -1}
     expect:
       - 'x.yaml:1: config.scaling.scale_up_cooldown: must be at least 0, found -1'
-      - '  Seconds to wait after nodes were added; for example 300'
+      - '  How long autoscaling waits after it has added nodes, in seconds; for example 300'
   - name: 'range: retention of no days'
     topology: standalone
     text: |
       logging: {retention_days: 0}
     expect:
       - 'x.yaml:1: config.logging.retention_days: must be at least 1, found 0'
-      - '  For how many days log text is kept; for example 30'
+      - '  The number of days for which logs are kept. AWS rounds the value up to a period that CloudWatch supports (1, 3, 5, 7, 14, 30, 60, 90 and so on). Google Cloud keeps logs for 30 days by default. Azure supports 30 to 730 days; for example 30'
   - name: 'range: threshold above 100 per cent'
     topology: standalone
     text: |
@@ -299,7 +299,7 @@ cases:
           - {type: memory, threshold: 120, duration: 300}
     expect:
       - 'x.yaml:3: config.monitoring.alerts[0].threshold: must be at most 100, found 120'
-      - '  A share in per cent'
+      - '  The threshold of this alert type is a percentage'
   - name: 'range: more than 7 members'
     topology: consensus
     text: |
@@ -351,9 +351,9 @@ cases:
             - {name: e, protocol: esp, ports: ['22'], source_ranges: [10.0.0.0/8]}
     expect:
       - 'x.yaml:4: config.network.security.rules[0].protocol: must be at most 255, found 256'
-      - '  tcp, udp, icmp or all; any other by its name or its number; for example "tcp"'
+      - '  The protocol: tcp, udp, icmp or all. Any other protocol can be given by name or number, such as esp or 50, and has no ports; for example "tcp"'
       - 'x.yaml:5: config.network.security.rules[1].protocol: must be at least 0, found -1'
-      - '  tcp, udp, icmp or all; any other by its name or its number; for example "tcp"'
+      - '  The protocol: tcp, udp, icmp or all. Any other protocol can be given by name or number, such as esp or 50, and has no ports; for example "tcp"'
       - 'x.yaml:6: config.network.security.rules[2].protocol: "-1" is not a protocol'
       - '  did you mean "all"?'
       - 'x.yaml:7: config.network.security.rules[3].protocol: "http" is not a protocol'
@@ -465,35 +465,35 @@ cases:
       network: {vpc_name: 1st}
     expect:
       - 'x.yaml:1: config.network.vpc_name: "1st" can''t be the network''s name'
-      - '  Name of the network (AWS, GCP): letters, digits, hyphens, underscores and dots; a letter first; for example "consensus-vpc"'
+      - '  The name of the network on AWS and Google Cloud. The name starts with a letter and consists of letters, digits, hyphens, underscores and dots; for example "consensus-vpc"'
   - name: 'pattern: region'
     topology: standalone
     text: |
       region: us_west
     expect:
       - 'x.yaml:1: config.region: "us_west" can''t be the region'
-      - '  Where it stands (AWS, GCP); for example "us-west-2"'
+      - '  The cloud region in which the nodes are created. A deployment cannot move to another region; for example "us-west-2"'
   - name: 'pattern: machine'
     topology: standalone
     text: |
       instance_type: t3 xlarge
     expect:
       - 'x.yaml:1: config.instance_type: "t3 xlarge" can''t be the instance type'
-      - '  The machine''s size in AWS''s words; for example "t3.xlarge"'
+      - '  The EC2 instance type of the nodes on AWS. The default is t3.medium, or a current-generation type that satisfies `hardware`; for example "t3.xlarge"'
   - name: 'pattern: project'
     topology: standalone
     text: |
       project_id: My Project
     expect:
       - 'x.yaml:1: config.project_id: "My Project" can''t be the project'
-      - '  The project that pays for and holds everything (GCP): its id of lower-case letters, digits and hyphens, after DOMAIN: if it has one; for example "my-project"'
+      - '  The id of the Google Cloud project that contains the resources and is billed for them. An id consists of lowercase letters, digits and hyphens, with the prefix DOMAIN: for a domain-scoped project; for example "my-project"'
   - name: 'pattern: log group'
     topology: standalone
     text: |
       logging: {cloudwatch: {log_group: 'a b'}}
     expect:
       - 'x.yaml:1: config.logging.cloudwatch.log_group: "a b" can''t be the log group'
-      - '  Letters, digits and . - _ / #; for example "/aws/standalone/instance"'
+      - '  The name of the log group, which consists of letters, digits and the characters . - _ / #. The default is /memories/ID; for example "/aws/standalone/instance"'
   - name: 'missing: id of a node'
     topology: consensus
     text: |
@@ -512,9 +512,9 @@ cases:
             - name: ssh
     expect:
       - 'x.yaml:4: config.network.security.rules[0]: the key `protocol` is missing'
-      - '  tcp, udp, icmp or all; any other by its name or its number; for example "tcp"'
+      - '  The protocol: tcp, udp, icmp or all. Any other protocol can be given by name or number, such as esp or 50, and has no ports; for example "tcp"'
       - 'x.yaml:4: config.network.security.rules[0]: the key `source_ranges` is missing'
-      - '  Blocks of addresses that the traffic may come from; for example ["0.0.0.0/0"]'
+      - '  The CIDR blocks from which the rule allows traffic; for example ["0.0.0.0/0"]'
   - name: 'format: names of environment variables'
     topology: standalone
     text: |
@@ -539,7 +539,7 @@ cases:
       monitoring: {alerts: [{type: cpu}]}
     expect:
       - 'x.yaml:1: config.monitoring.alerts[0]: the key `threshold` is missing'
-      - '  The value above which the alert is raised: per cent for cpu, memory and space, bytes a second for disk and network; for example 80'
+      - '  The value above which the alert is raised: a percentage for cpu, memory and space, or bytes per second for disk and network; for example 80'
   - name: 'missing: command of a service'
     topology: standalone
     text: |
@@ -790,7 +790,7 @@ cases:
           size: none
     expect:
       - 'x.yaml:4: config.storage.size: expected a whole number, found "none"'
-      - '  Size in GB (10^9 bytes); for example 100'
+      - '  The size of the disk in GB (10^9 bytes). The default for a boot disk is 20 GB (30 GB on Azure), and a boot disk must be at least as large as its image; for example 100'
   - name: 'notations of docker-compose'
     topology: swarmed
     text: |
@@ -826,7 +826,7 @@ cases:
       - 'x.yaml:1: config.region: expected a string, found 5'
       - '  put it into quotes: "5"'
       - 'x.yaml:4: config.node_specs[0].zone: expected a string, found a list'
-      - '  The availability zone within the region; for example "us-west-2a"'
+      - '  The availability zone within the region. On Azure, the zones are "1", "2" and "3". By default, the nodes of each role are spread over three zones that offer the machine type; for example "us-west-2a"'
       - 'x.yaml:5: config.node_specs[1]: the key `id` is missing'
       - '  A DNS label; for example "node1"'
       - 'x.yaml:10: config.network.subnets.privat: `privat` is not a known key'
@@ -843,9 +843,9 @@ cases:
         to: /var/backups
     expect:
       - 'x.yaml:1: config.healing.after: "2min" can''t be the time before a node is healed'
-      - '  For how long a node must have failed: a whole number with s, m, h or d behind it; for example "90m"'
+      - '  How long a node must have been failing before the agent heals it. Write a whole number followed by s, m, h or d, or a number of seconds; for example "90m"'
       - 'x.yaml:3: config.backup.every: must be at least 1, found 0'
-      - '  A whole number with s, m, h or d behind it, or a number of seconds; for example "90m"'
+      - '  Write a whole number followed by s, m, h or d, or a number of seconds; for example "90m"'
   - name: 'agent: a webhook is not repeated, and an address can''t be an option of sendmail'
     topology: standalone
     text: |
@@ -854,6 +854,6 @@ cases:
         mail: [-operator@example.com]
     expect:
       - 'x.yaml:2: config.notify.webhook: the value can''t be the URL that gets each notification'
-      - '  A URL with https:// or http://, or secret:NAME; for example "secret:webhook"'
+      - '  A URL that receives each notification as JSON. Give a URL that starts with https:// or http://, or secret:NAME; for example "secret:webhook"'
       - 'x.yaml:3: config.notify.mail[0]: "-operator@example.com" can''t be the e-mail address'
       - '  for example "operator@example.com"'

@@ -61,7 +61,7 @@ expect 1 memories list --state-dir s3://bucket/state
 contains "$err" "its name looks like a URL"
 expect 2 memories list --trace-file vault:trace
 expect 3 memories deploy project/web.yaml "$@" --set backup.every=1.5h
-contains "$err" "A whole number with s, m, h or d behind it"
+contains "$err" "Write a whole number followed by s, m, h or d"
 equal "$(memories list --json)" '[]'
 
 # ---- Without an agent ----

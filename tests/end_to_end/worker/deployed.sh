@@ -33,7 +33,7 @@ refuses '{sources: [{name: a, kind: vector}]}' "expected either path or url, fou
 refuses '{sources: [{name: a, kind: stac, url: "https://a.example"}]}' "the key collection is missing"
 refuses '{sources: [{name: memories, kind: vector, path: parcels.geojson}]}' "reserved for the collection of notes"
 refuses '{models: [{name: a, url: "http://a.example"}, {name: a, url: "http://b.example"}]}' "has the same name"
-refuses '{models: [{name: a, url: "https://me:key@a.example"}]}' "without a user or a password"
+refuses '{models: [{name: a, url: "https://me:key@a.example"}]}' "must not contain a user name or password"
 refuses '{models: [{name: a, file: parcels.geojson}]}' "not in GGUF format"
 refuses "{models: [{name: a, file: small.gguf, sha256: '$(printf '%064d' 0)'}]}" "has the SHA-256 $(sha256sum <small.gguf | cut -c 1-64)"
 refuses '{models: [{name: a, file: small.gguf, program: llama}]}' "with llama-server or bin/llama-server, found neither"

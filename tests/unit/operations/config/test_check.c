@@ -164,7 +164,8 @@ START_TEST(plugins_add_keys_and_narrow_those_of_the_core)
           "  put it into quotes: \"5\"" },
         { TOPOLOGY("\"properties\": {\"a\": {}}, \"required\": [\"a\"]"), PROVIDER("\"required\": [\"region\"]"), "{}",
           "x.yaml:1: config: the key `a` is missing\nx.yaml:1: config: the key `region` is missing\n"
-          "  Where it stands (AWS, GCP); for example \"us-west-2\"" },
+          "  The cloud region in which the nodes are created. A deployment cannot move to another region; "
+          "for example \"us-west-2\"" },
         { TOPOLOGY("\"dependentRequired\": {\"zone\": [\"region\"]}"), PROVIDER(""), "zone: z",
           "x.yaml:1: config: the key `region` is missing, which `zone` needs" },
         { TOPOLOGY("\"$defs\": {\"p\": {\"type\": \"string\"}}, \"properties\": {\"a\": {\"$ref\": \"#/$defs/p\"}}"),
