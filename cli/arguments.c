@@ -27,7 +27,7 @@ static int report_bad_option(const struct program *program, int result, struct o
     if (result == OPTIONS_NO_VALUE)
         return report_usage(program, "option -%c needs a value", optopt);
     bool takes_command = program->command && strstr(program->command->arguments, "-- COMMAND");
-    const char *advice = takes_command ? "; if it is the command's, put -- before the command" : "";
+    const char *advice = takes_command ? "; to pass it to the program, put -- before COMMAND" : "";
     if (optopt)
         return report_usage(program, "unknown option -%c%s", optopt, advice);
     const char *name = text + 2, *first = NULL;
@@ -37,7 +37,8 @@ static int report_bad_option(const struct program *program, int result, struct o
         if (!options.has[id] || strncmp(whole, name, count) != 0)
             continue;
         if (first)
-            return report_usage(program, "option %.*s may mean --%s or --%s", (int)count + 2, text, first, whole);
+            return report_usage(program, "option %.*s is ambiguous: it may mean --%s or --%s", (int)count + 2, text,
+                                first, whole);
         first = whole;
     }
     return report_usage(program, "unknown option %.*s%s", (int)count + 2, text, advice);
@@ -87,7 +88,7 @@ static int set_lines(struct program *program, const char *value)
     if (strcmp(value, "all") == 0)
         return GO_ON;
     if (!read_count(value, &program->settings.lines) || program->settings.lines == 0)
-        return report_usage(program, "--lines: \"%s\" is neither a number from 1 on nor \"all\"", value);
+        return report_usage(program, "--lines: \"%s\" is neither a positive number nor \"all\"", value);
     return GO_ON;
 }
 
@@ -95,7 +96,7 @@ static int set_seconds(const struct program *program, uint32_t *seconds, const c
 {
     *seconds = duration_parse(value);
     if (!*seconds)
-        return report_usage(program, "--%s: \"%s\" is not a number of seconds from 1 on", name, value);
+        return report_usage(program, "--%s: \"%s\" is not a positive number of seconds", name, value);
     return GO_ON;
 }
 
@@ -129,7 +130,7 @@ static int set_group(struct program *program, const char *value)
     const char *equals = strchr(value, '=');
     uint32_t count;
     if (!equals || equals == value || !read_count(equals + 1, &count))
-        return report_usage(program, "--group: \"%s\" is not like worker=8", value);
+        return report_usage(program, "--group: \"%s\" must have the form NAME=COUNT, such as worker=8", value);
     return set_size(program, value, (size_t)(equals - value), count);
 }
 
@@ -163,8 +164,8 @@ static int set_option(struct program *program, enum option_id id, const char *va
     case OPTION_TRACE_FILE:
         if (path_is_address(value))
             return report_usage(program,
-                                "--%s takes a file on this machine, but this is an address; if it is a path, "
-                                "write ./ before it",
+                                "--%s takes a local file, not a remote address; if the value is a path, prefix it "
+                                "with ./",
                                 name);
         break;
     case OPTION_AT: {
@@ -199,13 +200,14 @@ static int set_option(struct program *program, enum option_id id, const char *va
         return set_group(program, value);
     case OPTION_FOR:
         if (!text_begins_with(value, "status="))
-            return report_usage(program, "--for: \"%s\" is not like status=running", value);
+            return report_usage(program, "--for: \"%s\" must have the form status=STATUS, such as status=running",
+                                value);
         break;
     case OPTION_LINES:
         return set_lines(program, value);
     case OPTION_LAST:
         if (!read_count(value, &settings->last) || !settings->last)
-            return report_usage(program, "--last: \"%s\" is not a number from 1 on", value);
+            return report_usage(program, "--last: \"%s\" is not a positive number", value);
         settings->given.has[OPTION_AUDIT] = true;
         break;
     case OPTION_WAIT: /* if both are given, the last one is used */
@@ -271,7 +273,8 @@ static int check_combinations(const struct program *program)
     }
     for (size_t i = 0; i < ARRAY_COUNT(exclusive); i++)
         if (program_has(program, exclusive[i].one) && program_has(program, exclusive[i].other))
-            return report_usage(program, "--%s and --%s exclude each other", option_descriptions[exclusive[i].one].name,
+            return report_usage(program, "--%s and --%s can't be used together",
+                                option_descriptions[exclusive[i].one].name,
                                 option_descriptions[exclusive[i].other].name);
     return GO_ON;
 }

@@ -91,15 +91,17 @@ int background_resume(struct program *program, const char *id)
     pid_t pid;
     size_t resumes_before = count_resumes(program, id);
     int failed = start_resume(program, id, &pid);
-    const char *hint = SHORT_TEXT(256, "what is left to do is on record; go on with: memories resume %s", id);
+    const char *hint = SHORT_TEXT(256, "the remaining work is recorded; continue with: memories resume %s", id);
     if (failed)
-        return report_problem(program, EXIT_RESUMABLE, hint, "cannot go on in the background: %s", strerror(failed));
+        return report_problem(program, EXIT_RESUMABLE, hint, "cannot continue in the background: %s", strerror(failed));
     int ended = await(program, id, resumes_before, pid);
     if (ended > EXIT_OK && ended != EXIT_BUSY)
         return report_problem(program, EXIT_RESUMABLE, hint,
-                              "the work in the background ended at once, with exit code %d", ended);
+                              "the background process exited immediately, with exit code %d", ended);
     if (ended < 0)
-        report_advice(program, "Process %ld goes on in the background. How far it is: memories events %s --follow",
+        report_advice(program,
+                      "Process %ld continues in the background. Follow its progress with: memories events "
+                      "%s --follow",
                       (long)pid, id);
     return EXIT_OK;
 }

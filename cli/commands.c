@@ -10,9 +10,9 @@ const struct command commands[] = {
     {
         .name = "deploy",
         .arguments = "[FILE]",
-        .summary = "Deploy what a configuration file describes",
-        .details =
-            "FILE is YAML or JSON, - for standard input. When a deployment fails, what was made is removed again.",
+        .summary = "Create a deployment from a configuration file",
+        .details = "FILE is YAML or JSON, or - for standard input. Without FILE, the deployment of memories.yaml is "
+                   "created, or updated if it already exists. If a new deployment fails, its resources are deleted.",
         .words = { WORDS_FILE },
         .reads_config = true,
         .run = run_deploy,
@@ -20,9 +20,9 @@ const struct command commands[] = {
     {
         .name = "plan",
         .arguments = "[ID] [FILE]",
-        .summary = "Show what deploy or update would do, and change nothing",
-        .details = "FILE alone plans a new deployment, ID FILE an update. With ID alone, or --deployment ID, "
-                   "the configuration on record counts, with what --set changes.",
+        .summary = "Preview the changes that deploy or update would make",
+        .details = "With FILE, it plans a new deployment. With ID and FILE, it plans an update. With only ID, or "
+                   "--deployment ID, it plans an update of the stored configuration with the changes of --set.",
         .words = { WORDS_DEPLOYMENT_OR_FILE, WORDS_FILE },
         .reads_config = true,
         .run = run_plan,
@@ -30,8 +30,8 @@ const struct command commands[] = {
     {
         .name = "validate",
         .arguments = "FILE",
-        .summary = "Check a configuration file, and touch nothing else",
-        .details = "Everything wrong with it is told at once.",
+        .summary = "Check a configuration file without deploying it",
+        .details = "All errors in the file are reported at once.",
         .words = { WORDS_FILE },
         .reads_config = true,
         .run = run_validate,
@@ -39,7 +39,7 @@ const struct command commands[] = {
     {
         .name = "init",
         .arguments = "[DIR]",
-        .summary = "Write a first configuration for the application in a directory",
+        .summary = "Generate a configuration file for an application",
         .details = "It reads a Dockerfile for production, a Compose file and a Procfile first. It also recognizes "
                    "Python, Node.js, Deno, Ruby, Go, Rust, Java, .NET, Elixir, Gleam, CMake and Meson projects, and "
                    "static sites. It runs none of the application's code, and overwrites no file.",
@@ -50,8 +50,9 @@ const struct command commands[] = {
     {
         .name = "import",
         .arguments = "FILE",
-        .summary = "Print the configuration for a Compose file",
-        .details = "What can't be carried over is named on standard error.",
+        .summary = "Convert a Docker Compose file to a configuration file",
+        .details = "The configuration is printed on standard output. Settings that can't be converted are listed on "
+                   "standard error.",
         .words = { WORDS_FILE },
         .reads_config = true,
         .run = run_import,
@@ -73,62 +74,65 @@ const struct command commands[] = {
     {
         .name = "show",
         .arguments = "ID",
-        .summary = "Show one deployment and its resources",
+        .summary = "Show a deployment and its resources",
         .words = { WORDS_DEPLOYMENT },
         .run = run_show,
     },
     {
         .name = "events",
         .arguments = "ID",
-        .summary = "Print what was done to a deployment, and with --follow what is being done",
-        .details = "A line an event, with --json as JSON. It follows work of any process, such as that of --no-wait.",
+        .summary = "Print or follow the event history of a deployment",
+        .details = "Each event is one line of text, or of JSON with --json. --follow shows the work of any process, "
+                   "including a command that was started with --no-wait.",
         .words = { WORDS_DEPLOYMENT },
         .run = run_events,
     },
     {
         .name = "export",
         .arguments = "ID",
-        .summary = "Print the configuration that a deployment has, as a file for update and deploy",
+        .summary = "Print the stored configuration of a deployment",
         .details =
-            "YAML, or with --json JSON. Values that may be secrets are left out; update, plan and deploy know them.",
+            "The output is YAML, or JSON with --json. Values that may be secret are replaced by references, which "
+            "update, plan and deploy resolve.",
         .words = { WORDS_DEPLOYMENT },
         .run = run_export,
     },
     {
         .name = "status",
         .arguments = "ID",
-        .summary = "Show the state of a deployment and its members",
+        .summary = "Show the status of a deployment and its nodes",
         .words = { WORDS_DEPLOYMENT },
         .run = run_status,
     },
     {
         .name = "services",
         .arguments = "ID",
-        .summary = "List the services that run on a deployment's nodes",
+        .summary = "List the services of a deployment",
         .words = { WORDS_DEPLOYMENT },
         .run = run_services,
     },
     {
         .name = "env",
         .arguments = "ID",
-        .summary = "Print what a shell needs to talk to a deployment",
-        .details = "For eval \"$(memories env ID)\": etcdctl, docker and others then find it.",
+        .summary = "Print the environment variables for connecting to a deployment",
+        .details = "After eval \"$(memories env ID)\", clients such as etcdctl and docker connect to the deployment.",
         .words = { WORDS_DEPLOYMENT },
         .run = run_env,
     },
     {
         .name = "exec",
         .arguments = "ID [-- COMMAND...]",
-        .summary = "Run a program on a node, or in a container of a service",
-        .details = "Without COMMAND it is a shell. The exit code is the program's.",
+        .summary = "Run a program on a node or in a service's container",
+        .details = "Without COMMAND, it opens a shell. It exits with the program's exit code.",
         .words = { WORDS_DEPLOYMENT },
         .run = run_exec,
     },
     {
         .name = "run",
         .arguments = "ID [-- COMMAND...]",
-        .summary = "Run a command or a job of an application",
-        .details = "It gets the release's directory, account and variables. Without COMMAND it is a shell.",
+        .summary = "Run a one-off command or a job of an application",
+        .details = "The command runs with the directory, user account and environment variables of the current "
+                   "release. Without COMMAND, it opens a shell.",
         .words = { WORDS_DEPLOYMENT },
         .run = run_run,
     },
@@ -143,20 +147,20 @@ const struct command commands[] = {
         .name = "logs",
         .arguments = "ID",
         .summary = "Print the logs of a deployment's nodes",
-        .details = "With --service, --since, --until, --timestamps or --json-lines the lines of all logs come in the "
-                   "order of their "
-                   "times, and --json prints one object a line. Otherwise they come log by log.",
+        .details = "On a terminal, or with --service, --since, --until, --timestamps or --json-lines, lines are "
+                   "ordered by time, and --json prints one object per line. Otherwise the logs are printed one after "
+                   "another.",
         .words = { WORDS_DEPLOYMENT },
         .run = run_logs,
     },
     {
         .name = "update",
         .arguments = "ID [FILE]",
-        .summary = "Change a deployment to what a configuration file describes",
+        .summary = "Apply a new configuration or new code to a deployment",
         .details =
-            "Without FILE, --set and --secret change the configuration on record. Nodes that the change does not "
-            "concern go on undisturbed. A deployment that does not become healthy goes back to its former "
-            "configuration.",
+            "With ID but no FILE, the stored configuration and files are used, and --set and --secret change them. "
+            "Nodes that the change does not affect keep running. If the deployment does not become healthy, it is "
+            "rolled back to the previous configuration.",
         .words = { WORDS_DEPLOYMENT, WORDS_FILE },
         .reads_config = true,
         .run = run_update,
@@ -164,25 +168,27 @@ const struct command commands[] = {
     {
         .name = "releases",
         .arguments = "ID",
-        .summary = "List the last configurations with which a deployment has worked",
-        .details = "Each has its number, when and by whom it was made, and what it has changed.",
+        .summary = "List the recent releases of a deployment",
+        .details = "A release is a configuration that was deployed successfully. The list shows each release's "
+                   "number, time, author and changes.",
         .words = { WORDS_DEPLOYMENT },
         .run = run_releases,
     },
     {
         .name = "rollback",
         .arguments = "ID [N]",
-        .summary = "Go back to an earlier release",
-        .details = "Without N it is the one before the present one; after a failed update, the last that worked.",
+        .summary = "Roll back to an earlier release",
+        .details = "N is a release number. The default is the previous release or, after a failed update, the last "
+                   "release that worked.",
         .words = { WORDS_DEPLOYMENT, WORDS_RELEASE },
         .run = run_rollback,
     },
     {
         .name = "migrate",
         .arguments = "ID [FILE]",
-        .summary = "Hand a standalone over to a new deployment of another topology",
-        .details = "The new one gets its name, data, tokens, certificate authority, domain and database role. Writes "
-                   "pause meanwhile. The old one stays, stopped, with its data.",
+        .summary = "Move a standalone deployment to another topology",
+        .details = "The new deployment takes over the name, data, tokens, certificate authority, domain and database "
+                   "role. Writes pause during the move. The original deployment is stopped, and keeps its data.",
         .words = { WORDS_DEPLOYMENT, WORDS_FILE },
         .reads_config = true,
         .run = run_migrate,
@@ -190,8 +196,8 @@ const struct command commands[] = {
     {
         .name = "scale",
         .arguments = "ID",
-        .summary = "Change how many nodes a deployment has",
-        .details = "Nodes that go are emptied first, while others take over what runs on them.",
+        .summary = "Change the number of nodes in a deployment",
+        .details = "A node is drained before it is removed, so that the other nodes take over its work.",
         .unlisted_arguments = 1, /* run_scale tells what a number without its option lacks */
         .words = { WORDS_DEPLOYMENT },
         .run = run_scale,
@@ -199,8 +205,9 @@ const struct command commands[] = {
     {
         .name = "autoscale",
         .arguments = "ID",
-        .summary = "Let a deployment's load decide how many nodes it has",
-        .details = "Goes on until Ctrl-C. Target and bounds are those of its configuration.",
+        .summary = "Scale a deployment automatically according to its load",
+        .details = "It runs until you press Ctrl-C. The deployment's configuration sets the target load and the "
+                   "minimum and maximum number of nodes.",
         .words = { WORDS_DEPLOYMENT },
         .reads_config = true,
         .run = run_autoscale,
@@ -208,114 +215,118 @@ const struct command commands[] = {
     {
         .name = "heal",
         .arguments = "ID",
-        .summary = "Replace a deployment's lost nodes, and switch on those that are off",
+        .summary = "Replace lost nodes and start stopped nodes",
         .words = { WORDS_DEPLOYMENT },
         .run = run_heal,
     },
     {
         .name = "rotate",
         .arguments = "ID",
-        .summary = "Give a deployment's nodes and clients new keys and certificates, one node after the other",
+        .summary = "Replace the keys and certificates of a deployment",
         .words = { WORDS_DEPLOYMENT },
         .run = run_rotate,
     },
     {
         .name = "defragment",
         .arguments = "ID",
-        .summary = "Reclaim free space in a cluster's databases, one member at a time",
-        .details = "A cluster that is full loses its old revisions first, and then takes writes again.",
+        .summary = "Reclaim free space in the databases of a cluster",
+        .details = "The members are defragmented one at a time. If the cluster is full, its old revisions are "
+                   "deleted first, so that it accepts writes again.",
         .words = { WORDS_DEPLOYMENT },
         .run = run_defragment,
     },
     {
         .name = "action",
         .arguments = "ID [NAME [KEY=VALUE...]]",
-        .summary = "List the actions of a deployment's topology, or run one",
-        .details = "If one that changes something is interrupted, memories resume finishes it.",
+        .summary = "List or run the actions that a deployment's topology offers",
+        .details = "If an action that changes the deployment is interrupted, memories resume finishes it.",
         .words = { WORDS_DEPLOYMENT, WORDS_ACTION },
         .run = run_action,
     },
     {
         .name = "stop",
         .arguments = "ID...",
-        .summary = "Switch a deployment off, keeping its data and identity",
+        .summary = "Stop a deployment, keeping its data",
         .words = { WORDS_DEPLOYMENT, WORDS_DEPLOYMENT },
         .run = run_stop,
     },
     {
         .name = "start",
         .arguments = "ID...",
-        .summary = "Switch a stopped deployment on again",
+        .summary = "Start a stopped deployment",
         .words = { WORDS_DEPLOYMENT, WORDS_DEPLOYMENT },
         .run = run_start,
     },
     {
         .name = "restart",
         .arguments = "ID...",
-        .summary = "Switch a deployment's nodes off and on again; a rolling restart in a cluster",
-        .details = "With --service one service is restarted instead, on one node after the other.",
+        .summary = "Restart the nodes or one service of a deployment",
+        .details = "The nodes of a cluster restart one at a time (a rolling restart). With --service, only that "
+                   "service is restarted on each node.",
         .words = { WORDS_DEPLOYMENT, WORDS_DEPLOYMENT },
         .run = run_restart,
     },
     {
         .name = "wait",
         .arguments = "ID...",
-        .summary = "Return when a deployment has a status, whoever works on it",
-        .details = "Without --timeout it waits for as long as it takes.",
+        .summary = "Wait until a deployment reaches a status",
+        .details = "Without --timeout, it waits indefinitely.",
         .words = { WORDS_DEPLOYMENT, WORDS_DEPLOYMENT },
         .run = run_wait,
     },
     {
         .name = "resume",
         .arguments = "ID",
-        .summary = "Finish what an interrupted command began",
-        .details = "The deployment ends in the state that was last asked for.",
+        .summary = "Finish the work of an interrupted command",
+        .details = "The deployment is brought to the state that was last requested.",
         .words = { WORDS_DEPLOYMENT },
         .run = run_resume,
     },
     {
         .name = "delete",
         .arguments = "ID...",
-        .summary = "Delete a deployment with everything that belongs to it, also its data",
-        .details = "Typed at a shell's prompt, it asks first. In a script it does not.",
+        .summary = "Delete a deployment, including all of its data",
+        .details = "In an interactive shell, it asks for confirmation. In a script, it does not ask, and ID is "
+                   "required.",
         .words = { WORDS_DEPLOYMENT, WORDS_DEPLOYMENT },
         .run = run_delete,
     },
     {
         .name = "backup",
         .arguments = "ID FILE",
-        .summary = "Write a deployment's data and configuration to a file",
+        .summary = "Back up the data and configuration of a deployment",
         .details =
-            "A consensus cluster goes on working; services whose files are read are off for that time. FILE may "
-            "be a URL such as s3://BUCKET/NAME, or - for standard output. "
-            "An encrypted backup needs only its passphrase on another machine. With "
-            "--allow-data-loss a backup without data may replace one that has some. On a terminal it asks before "
-            "it replaces a file.",
+            "A consensus cluster keeps running; other services are stopped while their files are read. FILE may be a "
+            "URL such as s3://BUCKET/NAME, or - for standard output. To restore an encrypted backup on another "
+            "machine, you need only its passphrase. With --allow-data-loss, a backup without data may replace a "
+            "backup that has data. On a terminal, the command asks before it replaces a file.",
         .words = { WORDS_DEPLOYMENT, WORDS_FILE },
         .run = run_backup,
     },
     {
         .name = "backups",
         .arguments = "ID|ADDRESS",
-        .summary = "List the backups and the moments that can be restored",
-        .details = "ADDRESS is the URL or the directory of an archive, or of backups.",
+        .summary = "List the backups and points in time that can be restored",
+        .details = "ADDRESS is the URL or directory of an archive or of a folder of backups.",
         .words = { WORDS_DEPLOYMENT_OR_FILE },
         .run = run_backups,
     },
     {
         .name = "restore",
         .arguments = "ID [FILE|ADDRESS]",
-        .summary = "Replace a deployment's data by those of a backup, or of a moment",
-        .details = "--at chooses from the archive or the backups at ADDRESS, or else from its own. If it does not work "
-                   "with the data, its own come back. `deploy --from FILE` makes a new deployment.",
+        .summary = "Restore data from a backup or to a point in time",
+        .details = "--at selects a point in time from the archive or backups at ADDRESS, or from those of the "
+                   "deployment. If the deployment does not work with the restored data, its previous data is put "
+                   "back. To create a new deployment from a backup, use `deploy --from FILE`.",
         .words = { WORDS_DEPLOYMENT, WORDS_FILE },
         .run = run_restore,
     },
     {
         .name = "agent",
         .arguments = "",
-        .summary = "Look after all deployments: heal, scale, back up and send notifications",
-        .details = "It runs in the foreground until Ctrl-C, and does what each deployment's configuration asks for.",
+        .summary = "Monitor, heal, scale and back up all deployments",
+        .details = "The agent runs in the foreground until you press Ctrl-C. Each deployment's configuration selects "
+                   "its tasks and notifications.",
         .is_own_program = true,
         .needs_no_context = true,
         .run = run_agent,
@@ -323,21 +334,23 @@ const struct command commands[] = {
     {
         .name = "state",
         .arguments = "[VERB [ADDRESS|ID]]",
-        .summary = "Share deployments with a team, encrypted in a bucket",
-        .details = "`init ADDRESS` creates shared state, `join ADDRESS` lets another machine use it, and `leave` ends "
-                   "that. `push ID` moves a deployment there, and `pull ID` back. `rekey` replaces key and passphrase. "
-                   "`forget ID` gives up records that are damaged. If the bucket is lost or was set back, "
-                   "`push --from-cache` puts this machine's copies back; `reset` takes it as it is. "
-                   "Without a verb it shows what is shared. ADDRESS is s3://BUCKET/PATH, gs://BUCKET/PATH, "
-                   "azblob://CONTAINER/PATH, ssh://HOST/PATH or a directory.",
+        .summary = "Share deployments with a team through an encrypted bucket",
+        .details = "`init ADDRESS` creates the shared state, `join ADDRESS` connects this machine to it, and `leave` "
+                   "disconnects this machine. `push ID` moves a deployment to the shared state, and `pull ID` moves "
+                   "it back. `rekey` replaces the key and the passphrase. `forget ID` removes damaged records. If "
+                   "the bucket was lost or reverted, `push --from-cache` uploads this machine's cached copy, and "
+                   "`reset` accepts the bucket's current content. Without VERB, the command lists the shared "
+                   "deployments. ADDRESS is s3://BUCKET/PATH, gs://BUCKET/PATH, azblob://CONTAINER/PATH, "
+                   "ssh://HOST/PATH or a directory.",
         .words = { WORDS_STATE, WORDS_STATE },
         .run = run_state,
     },
     {
         .name = "recover",
         .arguments = "[ID FILE]",
-        .summary = "Find deployments that are not on record here, and put one on record",
-        .details = "Without arguments it lists what is there; FILE is the configuration that ID was deployed with.",
+        .summary = "Find and adopt deployments that are missing from the state",
+        .details = "Without arguments, it lists the deployments that exist at the provider. FILE is the "
+                   "configuration that ID was deployed with.",
         .words = { WORDS_NONE, WORDS_FILE },
         .reads_config = true,
         .run = run_recover,
@@ -345,28 +358,29 @@ const struct command commands[] = {
     {
         .name = "doctor",
         .arguments = "PROVIDER",
-        .summary = "Check whether a provider can work from this machine",
-        .details = "With --trial it also deploys one node. First it says what it would create, and what that costs.",
+        .summary = "Check whether this machine can use a provider",
+        .details = "With --trial, it also deploys one test node, after showing what it will create and what that "
+                   "costs.",
         .words = { WORDS_PROVIDER },
         .run = run_doctor,
     },
     {
         .name = "plugins",
         .arguments = "",
-        .summary = "List the plugins that are found, and why others are refused",
+        .summary = "List the plugins, and why any of them can't be loaded",
         .run = run_plugins,
     },
     {
         .name = "version",
         .arguments = "",
-        .summary = "Print the versions of program, library and plugin ABI",
+        .summary = "Print the versions of the program, library and plugin ABI",
         .needs_no_context = true,
         .run = run_version,
     },
     {
         .name = "help",
         .arguments = "[COMMAND]",
-        .summary = "Explain the commands, or one of them",
+        .summary = "Show help for all commands or for one command",
         .words = { WORDS_COMMAND },
         .needs_no_context = true,
         .run = run_help,

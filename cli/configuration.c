@@ -54,7 +54,7 @@ static int fail_secret_file(struct program *program, const char *name, const cha
                               strcmp(path, "-") ? path : "standard input", problem);
     return report_problem(program, EXIT_FAILED,
                           "write --secret NAME=FILE, or --secret NAME=- and give the value on standard input",
-                          "--secret wants the path of a file behind %s=, and there is no such file", name);
+                          "--secret %s= must be followed by the path of a file, but that file does not exist", name);
 }
 
 int configuration_read_secret(struct program *program, const char *name, const char *path, char **bytes, size_t *count)

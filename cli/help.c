@@ -92,7 +92,7 @@ int run_help(struct program *program)
     const char *name = program->settings.argument_count ? program->settings.arguments[0] : NULL;
     const struct command *command = name ? command_find(name) : NULL;
     if (name && !command)
-        return help_refuse_command(program, "there is no command", name);
+        return help_refuse_command(program, "unknown command", name);
     if (program_has(program, OPTION_JSON))
         return print_help_json(program, command);
     if (command)

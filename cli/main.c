@@ -78,7 +78,7 @@ static const char *why_idle(const struct program *program, enum option_id option
         { NULL, "without --trace-plugin", !has[OPTION_TRACE_PLUGIN], { OPTION(TRACE_FILE) } },
         { "action", "without an action", count == 1, { OPTION(TIMEOUT) } },
         { "backups",
-          "on one backup",
+          "on a single backup",
           has[OPTION_DOWNLOAD] || has[OPTION_REMOVE],
           { OPTION(ARCHIVE_SECRET), OPTION(PASSPHRASE_FILE) } },
         { "deploy", "without --from", !has[OPTION_FROM], { OPTION(PASSPHRASE_FILE) } },

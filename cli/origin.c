@@ -140,14 +140,15 @@ int origin_open(struct program *program, const char *path, struct origin *origin
     memories_error *error = NULL;
     int code = EXIT_OK;
     if (text_equals(path, "-") && is_input_taken(program, path))
-        return report_usage(program, "standard input is the backup, and nothing else can be read from it");
+        return report_usage(program, "the backup is read from standard input, so no other argument can use -");
     if (!path || !names_file(path)) {
         code = begin(program, path ? path : program->settings.arguments[0], path != NULL, origin);
         code = code == EXIT_OK ? open_source(program, origin) : code;
     } else if (program_has(program, OPTION_AT)) {
-        return report_usage(program, "--at chooses from an archive or a folder of backups, and this is neither");
+        return report_usage(program, "--at needs an archive or a folder of backups, but the source is a single backup "
+                                     "file");
     } else if (program_has(program, OPTION_PARTIAL)) {
-        return report_usage(program, "--partial needs an archive, and this is a backup's file");
+        return report_usage(program, "--partial needs an archive, but the source is a backup file");
     } else if (!(origin->file = memories_backup_file_open(program->context, path, &error))) {
         return report_error(program, error);
     }

@@ -20,9 +20,9 @@
 #include "common/product/names.h"
 
 #define VARIABLE "MEMORIES_PASSPHRASE"
-#define GIVE_FILE "give it with --passphrase-file FILE"
+#define GIVE_FILE "provide the passphrase with --passphrase-file FILE"
 #define HOW_TO_GIVE GIVE_FILE ", or in " VARIABLE
-#define TEAMS_TOO "; a backup that got none of its own has that of the shared state at its time"
+#define TEAMS_TOO "; a backup without its own passphrase uses the passphrase that the shared state had at that time"
 #define PEM_BEGIN "-----BEGIN "
 
 enum { PASSPHRASE_BYTES_MAX = 1024, TRIES = 3 };
@@ -97,7 +97,7 @@ static const char *read_line(int fd, char **passphrase)
     line[length] = '\0';
     size_t mark = strncmp(line, ENCODING_MARK, strlen(ENCODING_MARK)) ? 0 : strlen(ENCODING_MARK);
     const char *problem = got < 0                         ? strerror(errno)
-                          : strlen(line) != length        ? "there are NUL characters in it; save it as UTF-8"
+                          : strlen(line) != length        ? "the file contains NUL characters; save it as UTF-8"
                           : length > PASSPHRASE_BYTES_MAX ? "it is longer than 1024 bytes"
                           : length == mark                ? "it is empty"
                                                           : NULL;
@@ -148,7 +148,7 @@ static int ask_twice(struct program *program, const struct use *use, char **pass
     char *again = NULL;
     int code = ask(program, use->prompt, passphrase);
     if (code == EXIT_OK)
-        code = ask(program, "the same again", &again);
+        code = ask(program, "repeat the passphrase", &again);
     if (again && strcmp(*passphrase, again) != 0)
         code = report_problem(program, EXIT_FAILED, NULL, "the two passphrases differ; %s", use->consequence);
     text_wipe(&again);
@@ -181,12 +181,12 @@ static int read_file(struct program *program, const struct use *use, const char 
         close(fd);
     if (is_partial)
         return report_problem(program, EXIT_FAILED,
-                              "give a file of one line, such as the output of: openssl rand -base64 32",
+                              "use a file with a single line, such as the output of: openssl rand -base64 32",
                               "%s has several lines, and only the first would be the passphrase; %s",
                               is_input ? "standard input" : path, use->consequence);
     if (fd < 0 && !path_may_be_shown(path))
         return report_problem(program, EXIT_FAILED, use->how_to_give,
-                              "--passphrase-file wants the path of a file, and there is no such file");
+                              "--passphrase-file must be followed by the path of a file, but that file does not exist");
     return problem ? report_problem(program, EXIT_FAILED, NULL, "can't read a passphrase from %s: %s",
                                     is_input ? "standard input" : path, problem)
                    : EXIT_OK;
@@ -202,7 +202,7 @@ static int take_given(struct program *program, const struct use *use, bool is_ne
     if (!inherited(use))
         return EXIT_OK;
     if (!*inherited(use))
-        return report_problem(program, EXIT_FAILED, "give it the passphrase, or unset it", "%s is empty",
+        return report_problem(program, EXIT_FAILED, "set the variable to the passphrase, or unset it", "%s is empty",
                               use->variable);
     *passphrase = strdup(inherited(use));
     return *passphrase ? EXIT_OK : report_no_memory(program);
@@ -240,7 +240,7 @@ int passphrase_for_writing(struct program *program, char **passphrase)
         return code;
     if (!has_terminal())
         return report_problem(program, EXIT_USAGE, HOW_TO_GIVE,
-                              "--seal needs a passphrase, and there is no terminal to ask on");
+                              "--seal needs a passphrase, and there is no terminal to ask for it");
     return ask_twice(program, &backup, passphrase);
 }
 
@@ -257,7 +257,7 @@ int passphrase_try(struct program *program, const char *path, bool is_archive, p
                               path_is_url(path) && !is_archive ? HOW_TO_GIVE TEAMS_TOO : HOW_TO_GIVE,
                               "%s is encrypted with a passphrase", strcmp(path, "-") ? path : "the backup");
     const char *prompt = is_archive ? "passphrase of the archive" : "passphrase of the backup";
-    for (int tries = 1;; tries++, prompt = "that was wrong; once more") {
+    for (int tries = 1;; tries++, prompt = "wrong passphrase; try again") {
         char *passphrase = NULL;
         memories_error *error = NULL;
         int code = asks ? ask(program, prompt, &passphrase) : take_given(program, &backup, false, &passphrase);

@@ -7,7 +7,7 @@
 void work_catch_interrupts(struct program *program)
 {
     static const char first[] = INTERRUPT_NOTICE "\n";
-    static const char second[] = "\nmemories: stopped at once; \"memories list\" shows what can be resumed\n";
+    static const char second[] = "\nmemories: stopped immediately; \"memories list\" shows what can be resumed\n";
     if (program_has(program, OPTION_JSON) || program_has(program, OPTION_EVENTS))
         interrupt_catch(program->context, NULL, NULL);
     else if (program->progress.live)

@@ -41,7 +41,7 @@ int background_resume(struct program *program, const char *id);
  * The first SIGINT, SIGTERM or SIGHUP asks the library to stop at the next safe point. The second one ends the process
  * at once. This is safe too, because the journal has what was being done. */
 
-#define INTERRUPT_NOTICE "stopping after the operations under way (once more: at once)"
+#define INTERRUPT_NOTICE "stopping after the running operations (press Ctrl-C again to exit immediately)"
 
 /* Begins to handle the signals. The texts are constants that end with a newline. They are written to standard error at
  * the first and at the second signal; NULL: nothing is written. A signal that was ignored before, as under nohup or in

@@ -75,7 +75,7 @@ static bool confirms_replacing(const struct program *program, const char *path)
 int run_backup(struct program *program)
 {
     if (!confirms_replacing(program, program->settings.arguments[1]))
-        return report_problem(program, EXIT_FAILED, "name another file", "no backup was made");
+        return report_problem(program, EXIT_FAILED, "choose another file name", "no backup was made");
     char *passphrase = NULL;
     int code = passphrase_for_writing(program, &passphrase);
     if (code == EXIT_OK)
@@ -141,7 +141,7 @@ static int download_or_remove(struct program *program, const char *url, const ch
 {
     memories_error *error = NULL;
     if (file && !lstat(file, &(struct stat){ 0 }))
-        return report_problem(program, EXIT_FAILED, "name another file", "%s is there already", file);
+        return report_problem(program, EXIT_FAILED, "choose another file name", "%s already exists", file);
     if (!file && confirm_can_ask(program) && confirm_was_typed() && !confirm_ask("delete %s?", url))
         return report_problem(program, EXIT_FAILED, NULL, "nothing was deleted");
     if (file ? memories_backups_download(program->context, url, file, &error)

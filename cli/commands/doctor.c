@@ -27,9 +27,9 @@ int run_doctor(struct program *program)
     AUTO_CONFIG memories_config *config = NULL;
     if (!program_has(program, OPTION_TRIAL) &&
         (program_has(program, OPTION_YES) || program_has(program, OPTION_REPORT)))
-        return report_usage(program, "--yes and --report are for --trial");
+        return report_usage(program, "--yes and --report require --trial");
     if (!program_has(program, OPTION_TRIAL) && program_has(program, OPTION_STAGE))
-        return report_usage(program, "--stage is for --trial");
+        return report_usage(program, "--stage requires --trial");
     if (!settings_add(&program->settings, OPTION_PROVIDER, program->settings.arguments[0]))
         return report_no_memory(program);
     int code = configuration_empty(program, &config);

@@ -44,19 +44,18 @@ static void advise(const struct program *program, json_object *document)
     json_object *hosts = NULL;
     const char *status = json_get_string(document, "status"), *id = json_get_string(document, "deployment_id");
     if (status && (!strcmp(status, "stopped") || !strcmp(status, "unavailable")))
-        report_advice(program, "%s is %s: \"memories status %s\" says more.", id, status, id);
+        report_advice(program, "%s is %s; for details, run \"memories status %s\".", id, status, id);
     if (json_get(document, "forwarded"))
-        report_advice(program, "The loopback addresses are forwarded through the login, and work only on this machine. "
-                               "MEMORIES_FORWARD=0 prints the nodes' own addresses.");
+        report_advice(program, "The loopback addresses are forwarded over SSH, and work only on this machine. Set "
+                               "MEMORIES_FORWARD=0 to print the nodes' own addresses.");
     if (json_get_string(document, "access"))
         report_advice(program, "Access: %s.", json_get_string(document, "access"));
     if (!json_object_object_get_ex(document, "hosts", &hosts))
         return;
-    report_advice(program, "Certificates have the nodes' names, not their public addresses. Add to /etc/hosts:");
+    report_advice(program, "The certificates contain the nodes' names, not their public addresses. Add to /etc/hosts:");
     json_each_member(hosts, node, address)
         report_advice(program, "%s %s", json_object_get_string(address), node);
-    report_advice(program, "Or give the nodes addresses that stay: memories update %s --set network.static_ips=true",
-                  id);
+    report_advice(program, "Or give the nodes static addresses: memories update %s --set network.static_ips=true", id);
 }
 
 /* As a comment, which eval does not show. The paths are whole, since an assistant has not the shell's variables. */

@@ -79,7 +79,7 @@ int run_run(struct program *program)
     const struct settings *settings = &program->settings;
     const char *job = program_value(program, OPTION_JOB);
     if (job && (settings->argument_count > 1 || program_has(program, OPTION_RUN_SERVICE)))
-        return report_usage(program, "--job: a job has its own command and service");
+        return report_usage(program, "--job can't be combined with COMMAND or --service, because the job defines both");
     memories_error *error = NULL;
     /* A terminal would mix the two outputs, and change the line ends of what is redirected. */
     bool has_terminal = isatty(STDIN_FILENO) && isatty(STDOUT_FILENO) && isatty(STDERR_FILENO);

@@ -68,7 +68,7 @@ static void print_points(const memories_metrics *metrics, size_t metric)
                memories_metrics_unit(metrics, metric, i));
     }
     if (!count)
-        puts("  nothing was measured in this time");
+        puts("  no measurements in this period");
 }
 
 /* Prints the lowest, mean, highest and last value. */

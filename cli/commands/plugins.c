@@ -29,7 +29,7 @@ static void print_refusals(json_object *plugins)
 static int print_plugins(struct program *program, json_object *plugins)
 {
     if (!json_count(plugins)) {
-        report_advice(program, "No plugins are found; see --plugin-path in memories(1).");
+        report_advice(program, "No plugins were found; see --plugin-path in memories(1).");
         return EXIT_OK;
     }
     struct table *table =

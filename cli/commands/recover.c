@@ -47,7 +47,7 @@ static int print_found(struct program *program, json_object *list)
     if (table_print(table))
         return report_no_memory(program);
     if (unknown)
-        report_advice(program, "put one on record with: memories recover DEPLOYMENT FILE");
+        report_advice(program, "add a deployment to this machine's state with: memories recover DEPLOYMENT FILE");
     return EXIT_OK;
 }
 

@@ -29,8 +29,8 @@ static int refuse_argument(struct program *program, const char *id, const char *
     if (*text && !text[strspn(text, "0123456789")])
         return report_usage(
             program,
-            "scale: %s of which nodes? Write: memories scale %s --worker-nodes %s, or --manager-nodes %s, "
-            "or --group NAME=%s",
+            "scale: the number %s needs a node group. Write: memories scale %s --worker-nodes %s, or --manager-nodes "
+            "%s, or --group NAME=%s",
             text, id, text, text, text);
     return report_usage(program, "scale: unexpected argument \"%s\"", text);
 }

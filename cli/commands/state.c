@@ -21,23 +21,27 @@ static const struct {
     const char *question; /* to be confirmed first; or NULL */
 } verbs[] = {
     [INIT] = { "init", "ADDRESS", "Created",
-               "Keep the passphrase safe: without it or a machine that has joined, this state is lost. "
-               "New deployments go there; move another one with: memories state push ID",
+               "Keep the passphrase safe: the shared state can be read only with the passphrase, or from a machine "
+               "that has joined. New deployments are stored there; move an existing deployment with: memories state "
+               "push ID",
                NULL },
     [JOIN] = { "join", "ADDRESS", "Joined", NULL, NULL },
     [LEAVE] = { "leave", NULL, "Left", NULL,
-                "Remove this machine's keys? Only the shared state and its passphrase bring them back." },
+                "Remove this machine's keys? To get them back, you will need the shared state and its passphrase." },
     [PUSH] = { "push", "ID", "Pushed", NULL, NULL },
-    [PULL] = { "pull", "ID", "Pulled", "Only this machine knows it now.", NULL },
+    [PULL] = { "pull", "ID", "Pulled", "The deployment is now stored only on this machine.", NULL },
     [REKEY] = { "rekey", NULL, "Rekeyed",
-                "Give the new passphrase to CI jobs, and on each other machine to: memories state join ADDRESS", NULL },
+                "Give the new passphrase to your CI jobs, and enter it on each other machine with: memories state "
+                "join ADDRESS",
+                NULL },
     [FORGET] = { "forget", "ID", "Forgotten",
-                 "No node was touched. If nobody has pulled it, take it over with: memories recover ID FILE --name "
-                 "NAME",
-                 "Remove its records, secrets and releases from the shared state, for everybody?" },
+                 "No node was changed. Unless somebody has pulled the deployment, adopt it with: memories recover ID "
+                 "FILE --name NAME",
+                 "Remove the deployment's records, secrets and releases from the shared state, for the whole team?" },
     [RESET] = { "reset", NULL, "Reset to",
-                "Restart the agent, if this machine has one. The nodes may differ from the records until an update.",
-                "Go on without what only this machine's cache has?" },
+                "Restart the agent if it runs on this machine. The nodes may differ from the records until the next "
+                "update.",
+                "Discard the changes that exist only in this machine's cache?" },
 };
 
 static int print_state(struct program *program, json_object *state)
@@ -109,7 +113,7 @@ static int read_passphrase(struct program *program, enum verb verb, char **passp
     if (verb == REKEY)
         return passphrase_for_rekey(program, passphrase);
     return program_has(program, OPTION_STATE_PASSPHRASE_FILE)
-               ? report_usage(program, "--passphrase-file is for init, join and rekey")
+               ? report_usage(program, "--passphrase-file applies only to init, join and rekey")
                : EXIT_OK;
 }
 
@@ -125,9 +129,9 @@ static int run_verb(struct program *program, const char *name, const char *argum
         return report_usage(program, "state %s takes no argument", name);
     bool from_cache = program_has(program, OPTION_FROM_CACHE), puts_back = from_cache && verb == PUSH;
     if (from_cache && verb != PUSH && verb != PULL)
-        return report_usage(program, "--from-cache is for push and pull");
+        return report_usage(program, "--from-cache applies only to push and pull");
     if (program_has(program, OPTION_ALLOW_DATA_LOSS) && verb != LEAVE && !puts_back)
-        return report_usage(program, "--allow-data-loss is for leave, and for push --from-cache");
+        return report_usage(program, "--allow-data-loss applies only to leave and to push --from-cache");
     if (!argument && verbs[verb].argument && !puts_back)
         return report_usage(program, "state %s needs an %s", name, verbs[verb].argument);
     if (verbs[verb].question && confirm_can_ask(program) && !confirm_ask("%s", verbs[verb].question))

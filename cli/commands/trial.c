@@ -21,16 +21,16 @@ static void print_cost(FILE *stream, json_object *offer)
     double per_hour = json_get_double(cost, "per_hour");
     long minutes = (long)(json_object_get_int64(json_get(offer, "limit_s")) + 59) / 60;
     if (!cost)
-        fputs("What that costs is not known here: look at the provider's prices first.\n", stream);
+        fputs("The cost is unknown: check the provider's prices first.\n", stream);
     else if (per_hour > 0)
-        fprintf(stream, "It costs %.2f %s an hour at most.\n", per_hour, json_get_string(cost, "currency"));
+        fprintf(stream, "The trial costs at most %.2f %s per hour.\n", per_hour, json_get_string(cost, "currency"));
     else
-        fputs("It costs nothing.\n", stream);
+        fputs("The trial costs nothing.\n", stream);
     double total = json_get_double(cost, "total");
     if (total > 0)
-        fprintf(stream, "With a full hour for each stage, that is %.2f %s.\n", total,
+        fprintf(stream, "If each stage is billed for a full hour, the total is %.2f %s.\n", total,
                 json_get_string(cost, "currency"));
-    fprintf(stream, "After %ld minute%s at the latest it is removed.\n", minutes, minutes == 1 ? "" : "s");
+    fprintf(stream, "The deployment is deleted after at most %ld minute%s.\n", minutes, minutes == 1 ? "" : "s");
 }
 
 static void print_resources(FILE *stream, json_object *offer)
@@ -55,7 +55,7 @@ static void print_planned_stage(FILE *stream, json_object *stage)
     const char *refusal = json_get_string(json_get(stage, "error"), "message");
     fprintf(stream, "%s: %s. ", json_get_string(stage, "stage"), json_get_string(stage, "summary"));
     if (refusal) {
-        text_put_after(stream, "It will not be tried: ", refusal);
+        text_put_after(stream, "This stage will be skipped: ", refusal);
     } else {
         text_put(stream, json_get_string(stage, "name"));
         const char *app = json_get_string(stage, "app_name");
@@ -67,7 +67,7 @@ static void print_planned_stage(FILE *stream, json_object *stage)
     print_advice(stream, json_get(stage, "error"));
     const char *reason = json_get_string(stage, "fallback_reason");
     if (reason)
-        text_put_line(stream, "  It falls back to the provider's defaults: ", reason);
+        text_put_line(stream, "  This stage uses the provider's defaults instead: ", reason);
 }
 
 static bool has_work(json_object *offer)
@@ -84,17 +84,18 @@ static void print_offer(json_object *offer)
     long long minutes = json_get_int(offer, "minutes", 0);
     if (stages) {
         if (has_work(offer))
-            fputs("Each stage of the trial makes a deployment, and removes it before the next one begins.\n", stream);
+            fputs("Each stage of the trial creates a deployment, and deletes it before the next stage begins.\n",
+                  stream);
         json_each(stages, stage)
             print_planned_stage(stream, stage);
     } else {
-        text_put_after(stream, "A trial makes the deployment ", json_get_string(offer, "name"));
+        text_put_after(stream, "The trial creates the deployment ", json_get_string(offer, "name"));
         fputs(", one node with: ", stream);
         print_resources(stream, offer);
-        fputs(".\nIt stops, starts and changes it, and removes all of it again.\n", stream);
+        fputs(".\nThe trial then stops, starts and updates the deployment, and finally deletes it.\n", stream);
     }
     if (minutes)
-        fprintf(stream, "It takes about %lld minute%s.\n", minutes, minutes == 1 ? "" : "s");
+        fprintf(stream, "The trial takes about %lld minute%s.\n", minutes, minutes == 1 ? "" : "s");
     if (has_work(offer))
         print_cost(stream, offer);
     wrap_end(&wrap);
@@ -109,10 +110,12 @@ static int confirm(struct program *program, json_object *offer)
     if (is_agreed)
         return EXIT_OK;
     if (!has_work(offer))
-        return report_problem(program, EXIT_FAILED, "add --yes for a report of the refusals", "no stage can be tried");
+        return report_problem(program, EXIT_FAILED, "add --yes to write a report of the reasons",
+                              "no stage of the trial can run");
     if (confirm_can_ask(program) && confirm_ask("go on?"))
         return EXIT_OK;
-    return report_problem(program, EXIT_FAILED, "add --yes to let it", "nothing was made");
+    return report_problem(program, EXIT_FAILED, "add --yes to start the trial without a confirmation",
+                          "nothing was created");
 }
 
 /* ---- What it found ---- */
@@ -146,7 +149,7 @@ static void print_found(json_object *found)
         print_stage(json_at(stages, i));
     }
     if (removes)
-        text_put_line(stdout, "Something is left. Remove it with: ", removes);
+        text_put_line(stdout, "Some resources remain. Delete them with: ", removes);
 }
 
 /* Creates the file for the report before the trial begins, so that an error shows at once. */
@@ -172,7 +175,10 @@ static int write_report(const struct program *program, int fd, const char *path,
     bool failed = !text || ftruncate(fd, 0) || dprintf(fd, "%s\n", text) < 0;
     if (close(fd) || failed)
         return report_problem(program, EXIT_FAILED, NULL, "%s: cannot write the report: %s", path, strerror(errno));
-    report_advice(program, "The report is in %s. It names neither the account nor secrets: attach it to a bug.", path);
+    report_advice(program,
+                  "The report is in %s. It contains neither account names nor secrets, so you can attach it "
+                  "to a bug report.",
+                  path);
     return EXIT_OK;
 }
 
@@ -192,9 +198,11 @@ static int ask(struct program *program, const memories_config *config, uint32_t 
 
 static int try_provider(struct program *program, const memories_config *config, int fd, const char *path)
 {
-    static const char first[] = "stopping, and removing what was made (once more: at once)\n";
+    static const char first[] = "stopping and deleting the trial's resources (press Ctrl-C again to exit "
+                                "immediately)\n";
     static const char second[] =
-        "\nmemories: stopped at once; \"memories list\" shows what is left, \"memories delete ID\" removes it\n";
+        "\nmemories: stopped immediately; \"memories list\" shows what remains, and \"memories delete ID\" deletes "
+        "it\n";
     progress_begin(&program->progress, "trial");
     interrupt_catch(program->context, program->progress.live ? NULL : first, second);
     AUTO_JSON json_object *found = NULL;

@@ -230,7 +230,7 @@ int run_update(struct program *program)
     memories_error *error = NULL;
     AUTO_CONFIG memories_config *config = NULL;
     if (settings->argument_count < 2 && program_has(program, OPTION_ENV))
-        return report_usage(program, "--env chooses from a file: memories update ID FILE --env NAME");
+        return report_usage(program, "--env selects an environment of a file: memories update ID FILE --env NAME");
     if (settings->argument_count < 2 && !program_has(program, OPTION_SET) && !program_has(program, OPTION_SECRET) &&
         !program_has(program, OPTION_ALLOW_DOWNGRADE) && !program_has(program, OPTION_TAKE_OVER_ARCHIVE) &&
         !program_has(program, OPTION_REPAIR) && !program_has(program, OPTION_REBUILD) &&
@@ -250,7 +250,7 @@ int run_update(struct program *program)
                    !stat(settings->arguments[0], &info) && S_ISREG(info.st_mode);
     code = work_finish(program, deployment, NULL, error);
     if (is_file)
-        report_advice(program, "the deployment comes before the file: memories update ID %s", settings->arguments[0]);
+        report_advice(program, "name the deployment before the file: memories update ID %s", settings->arguments[0]);
     if (code == EXIT_OK && settings->argument_count < 2 && project_exists())
         report_advice(program, "This update did not read " PROJECT_FILE " or ship your local changes. To do that, run: "
                                "memories deploy");
@@ -270,10 +270,11 @@ static bool confirms_heal(struct program *program, const struct memories_heal_op
     json_object *losses = json_get_array(plan, "data_loss"), *first = json_at(losses, 0);
     bool confirmed = true;
     if (first)
-        confirmed = confirm_ask("what %s stores%s will be deleted: %s; go on?", json_get_string(first, "node"),
-                                json_count(losses) > 1 ? ", and more," : "", json_get_string(first, "reason"));
+        confirmed = confirm_ask("the data on %s%s will be deleted: %s; continue?", json_get_string(first, "node"),
+                                json_count(losses) > 1 ? ", and other data," : "", json_get_string(first, "reason"));
     else if (error && memories_error_code(error) != MEMORIES_NOT_FOUND)
-        confirmed = confirm_ask("what would be lost is not known (%s); go on?", memories_error_message(error));
+        confirmed =
+            confirm_ask("can't determine which data would be lost (%s); continue?", memories_error_message(error));
     if (first && confirmed)
         *flags |= MEMORIES_ALLOW_DATA_LOSS;
     memories_error_free(error);
@@ -291,7 +292,8 @@ int run_heal(struct program *program)
     options.force_new_cluster = program_value(program, OPTION_FORCE_NEW_CLUSTER);
     uint32_t flags = program_common_flags(program);
     if (!confirms_heal(program, &options, &flags))
-        return report_problem(program, EXIT_FAILED, "`memories backup` saves the data first", "nothing was replaced");
+        return report_problem(program, EXIT_FAILED, "save the data first with `memories backup`",
+                              "nothing was replaced");
     work_begin(program);
     memories_deployment *deployment = memories_heal(program->context, settings->arguments[0], &options, flags, &error);
     return work_finish(program, deployment, "Healed", error);
@@ -315,15 +317,16 @@ static int confirm_restore(struct program *program, const char *path, const stru
     const char *saved_id = json_get_string(backup, "deployment_id"), *saved_name = json_get_string(backup, "name");
     const char *date = json_get_string(backup, "created_at");
     bool is_own = text_equals(saved_id, id), is_archive = json_get(backup, "archive");
-    bool confirmed =
-        confirm_ask("replace all data of %s by %s %s%s (%s%s%s), %s %s?", name ? name : id, is_own ? "its own" : "the",
-                    is_archive ? "archive" : "backup", is_own ? "" : " of another deployment",
-                    saved_name ? saved_name : "", saved_name ? ", " : "", saved_id ? saved_id : "?",
-                    is_archive ? "as of" : "made at", moment_in_full(date, clock_now_ms() * 1000).text);
+    bool confirmed = confirm_ask("replace all data of %s with %s %s%s (%s%s%s), %s %s?", name ? name : id,
+                                 is_own ? "its own" : "the", is_archive ? "archive" : "backup",
+                                 is_own ? "" : " of another deployment", saved_name ? saved_name : "",
+                                 saved_name ? ", " : "", saved_id ? saved_id : "?", is_archive ? "as of" : "made at",
+                                 moment_in_full(date, clock_now_ms() * 1000).text);
     memories_deployment_free(deployment);
     return confirmed ? EXIT_OK
                      : report_problem(program, EXIT_FAILED,
-                                      "`memories deploy --from FILE --name NEW` makes a new deployment of it",
+                                      "to restore the backup as a new deployment, run `memories deploy --from FILE "
+                                      "--name NEW`",
                                       "nothing was restored");
 }
 
@@ -386,9 +389,9 @@ int run_restart(struct program *program)
 {
     wanted = program;
     if (program_has(program, OPTION_RESTARTED_NODE) && program->settings.argument_count > 1)
-        return report_usage(program, "--node needs one ID alone");
+        return report_usage(program, "--node can be used with only one ID");
     if (program_has(program, OPTION_RESTARTED_SERVICE) && program->settings.argument_count > 1)
-        return report_usage(program, "--service needs one ID alone");
+        return report_usage(program, "--service can be used with only one ID");
     return change(program, restart, "Restarted");
 }
 
@@ -458,7 +461,7 @@ static bool confirms_delete(struct program *program)
 int run_delete(struct program *program)
 {
     if (!confirms_delete(program))
-        return report_problem(program, EXIT_FAILED, "`memories stop` switches it off and keeps its data",
+        return report_problem(program, EXIT_FAILED, "to stop the deployment and keep its data, run `memories stop`",
                               "nothing was deleted");
     return change(program, memories_delete, "Deleted");
 }

@@ -12,7 +12,7 @@ exec 7>"$test_dir/seven"
 expect 0 "$m" --state-dir "$test_dir/a b" --plugin-path /x:/y scale x --worker-nodes 8 --no-wait
 equal "$out" "New Worker Count: 8
 Scaling Status: scaling"
-contains "$err" "goes on in the background"
+contains "$err" "continues in the background"
 contains "$err" "memories events x --follow"
 traced || fail "it returned before the work was taken over"
 equal "$(cat "$FAKE_TRACE")" "resume x --state-dir $test_dir/a b --plugin-path /x:/y
@@ -51,5 +51,5 @@ traced && fail "it has waited, and yet left something"
 # When the background fails before it has taken over, that is told, and nothing is printed as if it went on.
 expect 6 "$m" scale lost --worker-nodes 8 --no-wait
 equal "$out" ""
-contains "$err" "the work in the background ended at once, with exit code 1"
+contains "$err" "the background process exited immediately, with exit code 1"
 contains "$err" "memories resume lost"

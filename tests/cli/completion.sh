@@ -86,7 +86,7 @@ if type zsh >/dev/null 2>&1; then
             CURRENT=$#
             . "$0"' "$completion/memories.zsh" "$@"
     }
-    equal "$(zsh_offers memories help up)" "update:Change a deployment to what a configuration file describes"
+    equal "$(zsh_offers memories help up)" "update:Apply a new configuration or new code to a deployment"
     contains "$(zsh_offers memories stop cons)" "consensus-local-20260225-123456:größe: consensus on local, running"
     equal "$(zsh_offers memories update x --set net)" "network.:
 -S"

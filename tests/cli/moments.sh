@@ -48,7 +48,7 @@ for address in folder s3://bucket/shop; do
     expect 1 "$m" restore one "$address" --secret archive-passphrase=keys
     contains "$err" "the passphrase is wrong"
 done
-printf 'no\nsesame\n' | script -qec "'$m' backups s3://bucket/shop" /dev/null | finds "that was wrong"
+printf 'no\nsesame\n' | script -qec "'$m' backups s3://bucket/shop" /dev/null | finds "wrong passphrase; try again"
 expect 0 "$m" restore one s3://private/shop --secret archive-keys=keys --passphrase-file passphrase
 
 echo "what is neither has the error of a backup, unless an archive was meant"

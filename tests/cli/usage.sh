@@ -29,7 +29,7 @@ wrong 'option --set needs a value' deploy x --set
 wrong 'option -s needs a value' deploy x -s
 wrong 'option --listen needs a value' agent --listen
 wrong 'option --json takes no value' list --json=yes
-wrong 'option --p may mean --provider or --passphrase-file' deploy --p local x
+wrong 'option --p is ambiguous: it may mean --provider or --passphrase-file' deploy --p local x
 wrong 'deploy needs FILE' deploy
 wrong 'update needs ID [FILE]' update
 wrong 'plan needs a FILE or an ID' plan
@@ -42,31 +42,31 @@ wrong 'unknown option --follow' stop x --follow
 wrong 'there is no command "nothing"' help nothing
 wrong '--start: "tomorrow" is not a time' metrics x --start tomorrow
 wrong '--end: "2026-02-30" is not a time' metrics x --end 2026-02-30
-wrong '--period: "0" is not a number of seconds' metrics x --period 0
+wrong '--period: "0" is not a positive number of seconds' metrics x --period 0
 wrong '--lines: "-1"' logs x --lines -1
 wrong '--lines: "0"' logs x -n 0
 wrong '--since: "yesterday" is not a time' logs x --since yesterday
-wrong '--follow and --until exclude each other' logs x --follow --until now
-wrong '--for: "running" is not like status=running' wait x --for running
-wrong '--node needs one ID alone' restart x y --node node1
-wrong '--service needs one ID alone' restart x y --service web
-wrong '--node and --service exclude each other' restart x --node node1 --service web
+wrong '--follow and --until can'\''t be used together' logs x --follow --until now
+wrong '--for: "running" must have the form status=STATUS, such as status=running' wait x --for running
+wrong '--node can be used with only one ID' restart x y --node node1
+wrong '--service can be used with only one ID' restart x y --service web
+wrong '--node and --service can'\''t be used together' restart x --node node1 --service web
 wrong 'scale needs a number of nodes: --worker-nodes, --manager-nodes or --group' scale x
-wrong 'scale: 5 of which nodes? Write: memories scale x --worker-nodes 5' scale x 5
+wrong 'scale: the number 5 needs a node group. Write: memories scale x --worker-nodes 5' scale x 5
 wrong 'scale: unexpected argument "many"' scale x many
 wrong '--worker-nodes: "many" is not a number of nodes' scale x --worker-nodes many
 wrong '--worker-nodes: "-1" is not a number of nodes' scale x --worker-nodes -1
 wrong '--manager-nodes: "4294967296" is not a number of nodes' scale x --manager-nodes 4294967296
-wrong '--group: "worker" is not like worker=8' scale x --group worker
-wrong '--group: "=8" is not like worker=8' scale x --group =8
-wrong '--group: "worker=" is not like worker=8' scale x --group worker=
-wrong '--interval: "0" is not a number of seconds' autoscale x --interval 0
-wrong '--period: "x" is not a number of seconds' autoscale x --period x
+wrong '--group: "worker" must have the form NAME=COUNT, such as worker=8' scale x --group worker
+wrong '--group: "=8" must have the form NAME=COUNT, such as worker=8' scale x --group =8
+wrong '--group: "worker=" must have the form NAME=COUNT, such as worker=8' scale x --group worker=
+wrong '--interval: "0" is not a positive number of seconds' autoscale x --interval 0
+wrong '--period: "x" is not a positive number of seconds' autoscale x --period x
 wrong 'unknown option --no-wait' autoscale x --no-wait
 expect 2 "$m" metrics x --plot --json
-contains "$err" '--plot and --json exclude each other'
-wrong '--spec and --resources exclude each other' plan x --spec --resources
-wrong '--quiet and --events exclude each other' deploy x --events -q
+contains "$err" '--plot and --json can'\''t be used together'
+wrong '--spec and --resources can'\''t be used together' plan x --spec --resources
+wrong '--quiet and --events can'\''t be used together' deploy x --events -q
 
 # A message is never broken within one of them.
 verbs=$(sed -n '/define LIBRARY_VERBS/,/^$/p; /define WRAP_VERBS/p' "$srcdir/common/product/names.h" "$srcdir/common/product/wrap.c" | tr '"' ' ')

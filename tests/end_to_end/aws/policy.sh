@@ -36,7 +36,7 @@ gone host
 # Members have certificates, which another store finds on them. They don't run, so nobody waits for them.
 expect 0 memories deploy --name members "$srcdir/tests/golden/aws/consensus.yaml" --no-wait
 id=$(printf '%s\n' "$out" | sed -n 's/^Deployment ID: //p')
-kill -TERM "$(printf '%s\n' "$err" | sed -n 's/^Process \([0-9]*\) goes on in the background.*/\1/p')"
+kill -TERM "$(printf '%s\n' "$err" | sed -n 's/^Process \([0-9]*\) continues in the background.*/\1/p')"
 is_interrupted() { memories show members | finds '^Status: interrupted$'; }
 wait_until 60 is_interrupted
 expect 0 memories recover "$id" "$srcdir/tests/golden/aws/consensus.yaml" --state-dir "$test_dir/found"

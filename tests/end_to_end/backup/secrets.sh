@@ -138,5 +138,5 @@ END
 
 echo "a passphrase in place of its file is not repeated"
 expect 1 memories deploy --from "$sealed" --passphrase-file hunter2
-contains "$err" "--passphrase-file wants the path of a file"
+contains "$err" "--passphrase-file must be followed by the path of a file"
 case $err in *hunter2*) fail "the passphrase is repeated: $err" ;; esac

@@ -84,7 +84,7 @@ expect 0 memories delete one
 prints_nothing ls -A "$MEMORIES_STATE_DIR/restores"
 rm -r "$MEMORIES_STATE_DIR" team
 expect 1 memories deploy --from $url
-contains "$err" "that of the shared state"
+contains "$err" "the passphrase that the shared state had"
 expect 1 memories deploy --from "file://$test_dir/later.backup" --passphrase-file first
 contains "$err" "later.backup is wrong"
 bucket_forget

@@ -20,9 +20,9 @@ tried() {
     shift
     "start_$cloud"
     expect 1 memories doctor "$cloud" --region "$cloud_region" --trial
-    contains "$err" "A trial makes the deployment trial-$cloud"
-    contains "$err" "USD an hour at most"
-    contains "$err" "nothing was made"
+    contains "$err" "The trial creates the deployment trial-$cloud"
+    contains "$err" "USD per hour"
+    contains "$err" "nothing was created"
     cloud_is state '{}'
 
     expect 0 memories doctor "$cloud" --region "$cloud_region" --trial --yes --report "$test_dir/report.json"

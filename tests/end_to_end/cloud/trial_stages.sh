@@ -17,9 +17,9 @@ offered() {
     expect 1 memories doctor "$1" --region "$cloud_region" --trial --stage all
     for stage in server swarm cluster private application; do contains "$err" "trial-$1-$stage has"; done
     contains "$err" "trial-$1-postgres and trial-$1-postgres-app have"
-    contains "$err" "It takes about 145 minutes."
-    contains "$err" "With a full hour for each stage, that is $3 USD."
-    contains "$err" "nothing was made"
+    contains "$err" "The trial takes about 145 minutes."
+    contains "$err" "If each stage is billed for a full hour, the total is $3 USD."
+    contains "$err" "nothing was created"
     cloud_is state '{}'
 }
 offered azure '{"quotas": {"cores": 4}}' 2.25
@@ -29,13 +29,13 @@ offer() { expect "$1" memories doctor "$cloud_name" --region "$cloud_region" --t
 cloud_steer settings "{\"restricted\": [\"$cloud_region/Standard_F1als_v7\"]}"
 offer 1
 contains "$err" "choose another vm_size"
-contains "$err" "no stage can be tried"
-printf '%s\n' "$err" | lacks "It costs"
+contains "$err" "no stage of the trial can run"
+printf '%s\n' "$err" | lacks "The trial costs"
 cloud_steer settings '{"quotas": {"cores": 6}}'
 offer 1
-contains "$err" "falls back to the provider's defaults: there is no size Standard_F1als_v7"
+contains "$err" "uses the provider's defaults instead: there is no size Standard_F1als_v7"
 contains "$err" "virtual machine (3)"
-contains "$err" "It costs 0.75 USD an hour"
+contains "$err" "The trial costs at most 0.75 USD per hour"
 cloud_steer faults '[{"action": "virtualMachines.createOrUpdate", "kind": "refuse", "count": 0}]'
 try_stages 1 cluster
 equal "$(told '{call["body"]["properties"]["hardwareProfile"]["vmSize"] for call in d["calls"]

@@ -117,10 +117,10 @@ expect 0 memories metrics one --metric memory_usage --metric disk_io --start 202
 equal "$out" "Monitoring Metrics:
 
 memory_usage:
-  nothing was measured in this time
+  no measurements in this period
 
 disk_io:
-  nothing was measured in this time"
+  no measurements in this period"
 LC_ALL=C.UTF-8 expect 0 memories metrics one --metric memory_usage --plot --start -1m --period 5
 contains "$out" "memory_usage (GB):"
 contains "$out" "┤"
@@ -182,7 +182,7 @@ code=0
 python3 "$srcdir/tests/end_to_end/commands/at_terminal.py" "create node/node1" \
     memories deploy "$test_dir/slow.yaml" --name slow --verbose >"$test_dir/typed" 2>&1 || code=$?
 equal "$code" 6
-contains "$(cat "$test_dir/typed")" "stopping after the operations under way"
+contains "$(cat "$test_dir/typed")" "stopping after the running operations"
 contains "$(cat "$test_dir/typed")" "memories resume standalone-local-"
 expect 0 memories list
 contains "$out" interrupted

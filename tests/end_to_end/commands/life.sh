@@ -152,7 +152,7 @@ expect 2 memories stop box --timeout 5 --no-wait
 status_is() { memories show box | finds "^Status: $1\$"; }
 expect 0 memories update box "$three" --set fake_content=newer --set fake_converge_ms=60000 --no-wait
 contains "$out" "Status: starting"
-pid=$(printf '%s\n' "$err" | sed -n 's/^Process \([0-9]*\) goes on in the background.*/\1/p')
+pid=$(printf '%s\n' "$err" | sed -n 's/^Process \([0-9]*\) continues in the background.*/\1/p')
 expect 5 memories stop box
 contains "$err" "$pid"
 kill -TERM "$pid"

@@ -12,8 +12,8 @@ cd "$test_dir" || exit 1
 
 # Without a yes nothing is made, not even a file.
 expect 1 memories doctor local --trial
-contains "$err" "A trial makes the deployment trial-local, one node with: network (1), node (1)."
-contains "$err" "It costs nothing."
+contains "$err" "The trial creates the deployment trial-local, one node with: network (1), node (1)."
+contains "$err" "The trial costs nothing."
 contains "$err" "add --yes"
 [ ! -e memories-trial-local.json ] || fail "there is a report of nothing"
 expect 2 memories doctor local --yes
@@ -37,7 +37,7 @@ expect 2 memories doctor local --trial --stage servers
 contains "$err" "name server, swarm, cluster, private, application, postgres, or all"
 if command -v haproxy >/dev/null; then
     expect 0 memories doctor local --trial --yes --stage server --stage private --set isolation=process
-    contains "$err" "It costs nothing."
+    contains "$err" "The trial costs nothing."
     contains "$out" "update: none of "
     contains "$out" "kept: a search at the clients' address finds the note"
     contains "$out" "backup: it has "
@@ -49,11 +49,11 @@ fi
 
 # Of a provider that says nothing about trials the costs are not known, and what it can't do is no failure.
 expect 1 memories doctor fake --trial
-contains "$err" "What that costs is not known"
+contains "$err" "The cost is unknown"
 expect 1 memories doctor fake --trial --stage server --stage postgres
 contains "$err" "the provider fake does not offer this stage"
 contains "$err" "trial-fake-server has"
-contains "$err" "What that costs is not known"
+contains "$err" "The cost is unknown"
 
 # Asked to stop, it removes what it made, also when it had come to its end just before.
 memories doctor local --trial --yes --events --set isolation=process >found 2>events &

@@ -45,7 +45,7 @@ first=$(started)
 echo "an application's own variables can lead to it"
 equal "$(memories run shop -- printenv DB_HOST)" "$(memories run shop -- printenv PGHOST)"
 expect 2 memories run shop psql --list
-contains "$err" "put -- before the command"
+contains "$err" "put -- before COMMAND"
 with_url() { memories plan shop shop.yaml --set "workload.environment.DATABASE_URL=\"$1\"" 2>&1; }
 with_url postgres://elsewhere.invalid/app | finds "overrides the URL"
 with_url "" | lacks "overrides the URL"

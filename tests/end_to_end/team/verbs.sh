@@ -171,7 +171,7 @@ expect 1 bob state join $place --passphrase-file first
 expect 0 bob state join $place --passphrase-file new
 expect 0 bob delete shop
 
-echo "a job's work goes on in the background"
+echo "a job's work continues in the background"
 job() { MEMORIES_STATE=$place MEMORIES_STATE_PASSPHRASE=$(cat new) memories --state-dir job "$@"; }
 deploy_stopped
 expect 0 job delete shop --no-wait
