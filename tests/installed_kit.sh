@@ -87,7 +87,7 @@ if has_jansson; then try_jansson_plugin; else skip_part "Jansson (apt-get instal
 # Consensus on machines in memory. A path without memories' own plugins is told with them.
 cloudlet=$(dirname "$(find "$work" -name provider-cloudlet.so -path '*plain*' | sed -n 1p)")
 MEMORIES_PLUGIN_PATH=$cloudlet memories plan "$srcdir/examples/consensus.yaml" --provider cloudlet 2>"$work/out" || true
-grep -q "it is in $plugindir, .*: export MEMORIES_PLUGIN_PATH=$cloudlet:$plugindir\$" "$work/out" || fail "$(cat "$work/out")"
+grep -q "the plugin is in $plugindir, .*: export MEMORIES_PLUGIN_PATH=$cloudlet:$plugindir\$" "$work/out" || fail "$(cat "$work/out")"
 MEMORIES_PLUGIN_PATH=$cloudlet:$plugindir
 export MEMORIES_PLUGIN_PATH
 libdir=$(pkg-config --variable=libdir memories-core)

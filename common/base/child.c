@@ -266,7 +266,8 @@ static void reap(struct run *run)
     if (whole && whole[1])
         memmove(result->words, whole + 1, strlen(whole));
     if (status == -1 && !*result->words)
-        snprintf(result->words, sizeof result->words, "how it ended is unknown: this program ignores SIGCHLD");
+        snprintf(result->words, sizeof result->words,
+                 "its exit status is unknown, because this program ignores SIGCHLD");
 }
 
 /* Whether the program is over. It is ended if it is late or not wanted any more. */

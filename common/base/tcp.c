@@ -76,7 +76,7 @@ const char *tcp_result_text(int result)
     case TCP_ANSWERED:
         return NULL;
     case TCP_SILENT:
-        return "the port is open, and nothing answers";
+        return "the port is open, but nothing responds";
     case TCP_BAD_ADDRESS:
         return "not an IP address";
     default:

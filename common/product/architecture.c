@@ -45,5 +45,5 @@ char *architecture_remedy(const char *architecture)
     AUTO_FREE char *path = architecture_path(NULL, "cross-command");
     AUTO_FREE char *written = path ? fs_read(AT_FDCWD, path, PATH_MAX, NULL) : NULL;
     const char *command = written ? written : "sudo apt-get install memories-server-cross";
-    return text_format("install the one for %s with `%.*s`", architecture, (int)strcspn(command, "\n"), command);
+    return text_format("install the build for %s with `%.*s`", architecture, (int)strcspn(command, "\n"), command);
 }

@@ -13,8 +13,8 @@ int argument_given(const void *argument, const char *name, memories_error **erro
 {
     if (argument)
         return 0;
-    return error_with_hint(error, MEMORIES_INVALID, "memories/memories.h says what each function needs", "%s is NULL",
-                           name);
+    return error_with_hint(error, MEMORIES_INVALID, "see memories/memories.h for the arguments of each function",
+                           "%s is NULL", name);
 }
 
 int argument_flags(uint32_t flags, uint32_t known, memories_error **error)
@@ -22,8 +22,9 @@ int argument_flags(uint32_t flags, uint32_t known, memories_error **error)
     if (!(flags & ~known))
         return 0;
     return error_with_hint(error, MEMORIES_INVALID,
-                           "pass flags that are in its memories/memories.h, or install the version that has them",
-                           "this version of memories knows no flag 0x%x here", flags & ~known);
+                           "pass only flags from this version's memories/memories.h, or install the version that has "
+                           "the flags",
+                           "this version of memories does not support the flag 0x%x in this call", flags & ~known);
 }
 
 static bool is_zero(const unsigned char *bytes, size_t count)
@@ -42,12 +43,13 @@ int argument_options(void *options, size_t size, size_t least, const void *given
         return 0;
     memcpy(&given_size, given, sizeof given_size);
     if (given_size < least || given_size > OPTIONS_BYTES_MAX)
-        return error_with_hint(error, MEMORIES_INVALID, "start from the macro that has its defaults, which sets `size`",
+        return error_with_hint(error, MEMORIES_INVALID,
+                               "initialize the struct with its defaults macro, which sets `size`",
                                "struct %s can't have a size of %u bytes", name, given_size);
     if (given_size > size && !is_zero((const unsigned char *)given + size, given_size - size))
         return error_with_hint(error, MEMORIES_INVALID,
-                               "install the version that the program was built with, or leave them out",
-                               "struct %s has fields set that this version of memories does not know", name);
+                               "install the version that the program was built with, or leave those fields unset",
+                               "struct %s has fields set that this version of memories does not support", name);
     memcpy(options, given, given_size < size ? given_size : size);
     memcpy(options, &(uint32_t){ (uint32_t)size }, sizeof given_size);
     return 0;

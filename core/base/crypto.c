@@ -10,7 +10,9 @@
 
 int random_fill(void *bytes, size_t count, memories_error **error)
 {
-    return RAND_bytes(bytes, (int)count) == 1 ? 0 : error_set(error, MEMORIES_FAILED, "OpenSSL has no random numbers");
+    return RAND_bytes(bytes, (int)count) == 1
+               ? 0
+               : error_set(error, MEMORIES_FAILED, "OpenSSL can't generate random numbers");
 }
 
 int random_hex(char *text, size_t size, memories_error **error)

@@ -35,7 +35,8 @@ char *file_read(const char *path, size_t max_bytes, size_t *bytes, memories_erro
     if (fd < 0) {
         int number = errno;
         if (path_is_content(path))
-            error_set(error, MEMORIES_INVALID, "the path of a file is wanted, but this looks like its content");
+            error_set(error, MEMORIES_INVALID,
+                      "expected the path of a file, but this value looks like the file's content");
         else
             error_set_errno(error, number, "can't open %s", path);
         return NULL;
@@ -74,7 +75,7 @@ int file_write(const char *path, const void *content, size_t bytes, mode_t mode,
     int number = fs_replace(path, content, bytes, mode, sync ? FS_DURABLE : 0, &fault);
     if (!number || number == ENOMEM)
         return number ? error_no_memory(error) : 0;
-    const char *what = fault.step == FS_CREATING  ? "make a file beside"
+    const char *what = fault.step == FS_CREATING  ? "create a temporary file next to"
                        : fault.step == FS_WRITING ? "write"
                                                   : "sync the directory of";
     return error_set_errno(error, number, "can't %s %s", what, path);
@@ -90,12 +91,12 @@ static int check_directory(const char *path, memories_error **error)
     if (info.st_uid != geteuid()) {
         AUTO_FREE char *owner = user_name(info.st_uid);
         error_set(error, MEMORIES_DENIED, "%s belongs to %s", path, owner ? owner : "another user");
-        error_hint(error, "work under that account, or use a directory of your own (--state-dir, MEMORIES_STATE_DIR); "
-                          "team.md of the documentation tells how to share deployments");
+        error_hint(error, "run the command as that user, or use a directory that you own (--state-dir, "
+                          "MEMORIES_STATE_DIR); docs/operating/team.md explains how to share deployments");
         return MEMORIES_DENIED;
     }
     if (info.st_mode & (S_IWGRP | S_IWOTH)) {
-        error_set(error, MEMORIES_DENIED, "%s can be written by others", path);
+        error_set(error, MEMORIES_DENIED, "%s is writable by other users", path);
         error_hint(error, "its mode must be 0700: chmod go-w %s", path);
         return MEMORIES_DENIED;
     }
@@ -109,7 +110,7 @@ int directory_make(const char *path, mode_t mode, memories_error **error)
     int number = fs_make_directory(path, mode, FS_INHERIT_OWNER | FS_SYNC_NAME, &fault);
     if (number == ENOMEM)
         return error_no_memory(error);
-    return number ? error_set_errno(error, number, "can't make the directory %s", fault.name)
+    return number ? error_set_errno(error, number, "can't create the directory %s", fault.name)
                   : check_directory(path, error);
 }
 

@@ -55,9 +55,10 @@ char *user_acting(memories_error **error)
 {
     const char *actor = secure_getenv("MEMORIES_ACTOR");
     if (actor && !is_actor(actor)) {
-        error_set(error, MEMORIES_INVALID, "it is not one line of UTF-8 with at most %d bytes", ACTOR_BYTES_MAX);
+        error_set(error, MEMORIES_INVALID, "the value must be a single line of UTF-8 with at most %d bytes",
+                  ACTOR_BYTES_MAX);
         error_where(error, "MEMORIES_ACTOR");
-        error_hint(error, "set it to the name of the person or job that runs this, or unset it");
+        error_hint(error, "set the variable to the name of the person or job that runs this command, or unset it");
         return NULL;
     }
     AUTO_FREE char *account = user_name(geteuid());

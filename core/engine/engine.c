@@ -202,7 +202,7 @@ static int fail_out_of_time(const struct executor *executor, memories_error **er
               (long long)(engine->patience_ms / 1000));
     if (executor->setback)
         error_cause(error, "%s", memories_error_message(executor->setback));
-    error_deployment_hint(error, "go on with: memories resume %s", engine->deployment);
+    error_deployment_hint(error, "continue with: memories resume %s", engine->deployment);
     return MEMORIES_TIMEOUT;
 }
 
@@ -224,7 +224,7 @@ static int execute(struct executor *executor, memories_error **error)
         return fail_out_of_time(executor, error);
     if (executor->failing)
         return error_no_memory(error);
-    return error_set(error, MEMORIES_INTERNAL, "the plan of %s can't go on", engine->deployment);
+    return error_set(error, MEMORIES_INTERNAL, "the plan of %s can't continue", engine->deployment);
 }
 
 int engine_execute(struct engine *engine, struct plan *plan, json_object *recorded, bool stopped, bool goes_on,
@@ -352,7 +352,7 @@ static struct plan *make_plan(struct engine *engine, json_object *desired, json_
 
 static int does_not_settle(const struct engine *engine, const struct plan_operation *operation, memories_error **error)
 {
-    error_set(error, MEMORIES_INTERNAL, "%s does not settle: after %d rounds, %s of %s is still to be done (%s)",
+    error_set(error, MEMORIES_INTERNAL, "%s does not converge: after %d rounds, %s of %s is still pending (%s)",
               engine->deployment, ROUNDS_MAX, operation_name(operation->kind), operation->key, operation->reason);
     error_hint(error, "this is a defect of the provider %s", engine->provider->name);
     return MEMORIES_INTERNAL;

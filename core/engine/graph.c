@@ -16,7 +16,7 @@ static json_object *graph_index(json_object *resources, memories_error **error)
         const char *key = json_get_string(json_object_array_get_idx(resources, i), "key");
         if (json_object_object_get_ex(index, key, NULL)) {
             error_set(error, MEMORIES_INVALID, "two resources have the key %s", key);
-            error_hint(error, "this is a defect of the provider's lower");
+            error_hint(error, "this is a defect in the provider's function `lower`");
             return NULL;
         }
         if (json_set_int(index, key, (int64_t)i))
@@ -52,7 +52,7 @@ static int visit(const char *key, void *user_data)
     struct graph_walk *walk = user_data;
     json_object *position = json_get(walk->index, key);
     if (!position) {
-        error_set(walk->error, MEMORIES_INVALID, "a resource depends on %s, which is not there", key);
+        error_set(walk->error, MEMORIES_INVALID, "a resource depends on %s, which does not exist", key);
         error_where(walk->error, "%s", walk->path.data ? walk->path.data : key);
         return MEMORIES_INVALID;
     }
@@ -61,7 +61,7 @@ static int visit(const char *key, void *user_data)
         return 0;
     buffer_printf(&walk->path, "%s%s", length ? " -> " : "", key);
     if (walk->state[at] == 1)
-        return error_set(walk->error, MEMORIES_INVALID, "resources depend on each other in a circle: %s",
+        return error_set(walk->error, MEMORIES_INVALID, "resources have a circular dependency: %s",
                          walk->path.failed ? key : walk->path.data);
     walk->state[at] = 1;
     int failed = graph_each_dependency(json_at(walk->resources, at), visit, walk);
@@ -86,8 +86,8 @@ int graph_check(json_object *resources, json_object *resource_types, memories_er
         if (json_get(resource_types, type))
             failed = visit(key, &walk);
         else
-            failed = error_set(error, MEMORIES_INVALID, "resource %s has the type %s, which its provider does not have",
-                               key, type);
+            failed = error_set(error, MEMORIES_INVALID,
+                               "resource %s has the type %s, which its provider does not support", key, type);
     }
     buffer_clear(&walk.path);
     return failed;

@@ -184,26 +184,26 @@ static memories_error *wrong_state(const struct task *task, uint32_t state)
     error_set(&error, MEMORIES_FAILED, "%s of %s ended in the state %s", operation_name(task->operation->kind),
               task->key, state_name(state));
     error_where(&error, "%s", task->key);
-    error_deployment_hint(&error, "look with: memories logs; run the command again to go on");
+    error_deployment_hint(&error, "see the logs with: memories logs; run the command again to continue");
     return error;
 }
 
 static memories_error *too_late(const struct engine *engine, const struct task *task)
 {
     memories_error *error = NULL;
-    error_set(&error, MEMORIES_TIMEOUT, "%s of %s was not done after %lld s", operation_name(task->operation->kind),
+    error_set(&error, MEMORIES_TIMEOUT, "%s of %s did not finish within %lld s", operation_name(task->operation->kind),
               task->key, (long long)(engine_timeout_ms(engine, task->type) / 1000));
     error_where(&error, "%s", task->key);
     if (task->progress)
         error_cause(&error, "%s", task->progress);
-    error_deployment_hint(&error, "it may still finish; run the command again to go on");
+    error_deployment_hint(&error, "the operation may still finish; run the command again to continue");
     return error;
 }
 
 static memories_error *gone_again(const struct task *task)
 {
     memories_error *error = NULL;
-    error_set(&error, MEMORIES_FAILED, "what an earlier run has created of %s is gone", task->key);
+    error_set(&error, MEMORIES_FAILED, "the parts of %s that an earlier run created no longer exist", task->key);
     if (error)
         error->effect = MEMORIES_EFFECT_REFUSED;
     return error;
@@ -211,12 +211,12 @@ static memories_error *gone_again(const struct task *task)
 
 int engine_report_unseen(const struct engine *engine, const char *key, memories_error **error)
 {
-    error_set(error, MEMORIES_FAILED, "provider %s has not reached the machine for %lld s", engine->provider->name,
-              (long long)(engine->unseen_limit_ms / 1000));
+    error_set(error, MEMORIES_FAILED, "provider %s has been unable to reach the machine for %lld s",
+              engine->provider->name, (long long)(engine->unseen_limit_ms / 1000));
     error_where(error, "%s", key);
     error_deployment_hint(error,
-                          "when it answers again, continue with: memories resume %s; if it is gone for good, give it "
-                          "up with --forget of heal or delete",
+                          "when the machine responds again, continue with: memories resume %s; if it is permanently "
+                          "gone, abandon it with --forget of heal or delete",
                           engine->deployment);
     return MEMORIES_FAILED;
 }

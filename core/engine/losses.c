@@ -33,7 +33,7 @@ void losses_free(struct losses *losses)
 static void lose(struct operation_answer *answer)
 {
     memories_error *error = NULL;
-    error_set(&error, MEMORIES_TRANSIENT, "this answer was lost on purpose; the request is repeated");
+    error_set(&error, MEMORIES_TRANSIENT, "this response was dropped on purpose for testing; the request is repeated");
     if (!error)
         return; /* without memory for the error the answer stays */
     error->effect = MEMORIES_EFFECT_UNKNOWN;

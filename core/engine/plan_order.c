@@ -119,8 +119,8 @@ static int check_order(const struct plan *plan, memories_error **error)
 
     AUTO_FREE char *listed = buffer_take(&text);
     return error_with_hint(error, MEMORIES_UNSUPPORTED,
-                           "make them in two steps: first without the new dependency, then with it",
-                           "these changes wait for each other: %s", listed ? listed : "");
+                           "apply the changes in two steps: first without the new dependency, then with it",
+                           "these changes depend on each other: %s", listed ? listed : "");
 }
 
 int plan_order(struct planner *planner)

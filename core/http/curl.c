@@ -17,7 +17,7 @@ static bool loaded; /* protected by `lock` */
 static int load_failed(memories_error **error)
 {
     const char *reason = dlerror();
-    error_set(error, MEMORIES_FAILED, "can't load libcurl, which every request over HTTP needs");
+    error_set(error, MEMORIES_FAILED, "can't load libcurl, which is required for HTTP requests");
     error_cause(error, "%s", reason ? reason : "unknown");
     error_hint(error, "install it: apt-get install libcurl4");
     return MEMORIES_FAILED;

@@ -122,7 +122,7 @@ static int set_identity(struct transfer *transfer, const struct memories_http_re
     if (!request->identity)
         return 0;
     if (strcmp(request->identity, "deployment") != 0 || !identity)
-        return error_set(error, MEMORIES_INVALID, "there is no TLS identity \"%s\" here", request->identity);
+        return error_set(error, MEMORIES_INVALID, "the TLS identity \"%s\" is not available", request->identity);
     set_blob(easy, CURLOPT_CAINFO_BLOB, identity->ca_certificate);
     if (identity->certificate && identity->key) {
         set_blob(easy, CURLOPT_SSLCERT_BLOB, identity->certificate);
@@ -331,10 +331,10 @@ static void fill_failure(struct transfer *transfer, CURLcode result)
         tell_timeout(transfer);
     else
         leave_out_time(transfer->words);
-    const char *words = transfer->too_large                ? "the reply is larger than allowed"
-                        : transfer->refused                ? "the reply was not wanted to its end"
-                        : transfer->broken_off             ? "the request was broken off"
-                        : result == CURLE_SEND_FAIL_REWIND ? "the connection was closed before an answer came"
+    const char *words = transfer->too_large                ? "the response is larger than allowed"
+                        : transfer->refused                ? "the caller stopped reading the response"
+                        : transfer->broken_off             ? "the request was aborted"
+                        : result == CURLE_SEND_FAIL_REWIND ? "the connection was closed before a response arrived"
                         : *transfer->words                 ? transfer->words
                                                            : curl.easy_strerror(result);
     response->error = strdup(words);

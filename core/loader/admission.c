@@ -20,7 +20,7 @@ static char *blocks_of(json_object *record)
     if (!json_count(blocks) || json_has_string(blocks, EVERYBODY))
         return NULL;
     if (record_recovered(record) && record_generation(record) == 1)
-        return strdup("its former operators");
+        return strdup("its previous operators");
     return json_join(blocks, NULL, ", ", SIZE_MAX);
 }
 
@@ -41,7 +41,7 @@ static char *advice_of(json_object *record, bool is_new)
         return NULL;
     return is_asked || is_new || is_unasked()
                ? strdup("add this machine to network.operators")
-               : text_format("memories %s %s lets in this machine",
+               : text_format("memories %s %s allows access from this machine",
                              json_get(record_choices(record), "team") ? "status" : "update", record_id(record));
 }
 
@@ -70,8 +70,8 @@ static bool is_silent(const struct memories_http_response *response)
 static char *describe(const struct admission *admission, const char *before)
 {
     const char *advice = admission->advice;
-    return text_format("%s; the firewall lets in %s only%s%s%s", before, admission->blocks, advice ? " (" : "",
-                       advice ? advice : "", advice ? ")" : "");
+    return text_format("%s; the firewall allows access from %s only%s%s%s", before, admission->blocks,
+                       advice ? " (" : "", advice ? advice : "", advice ? ")" : "");
 }
 
 void admission_explain(struct admission *admission, const struct memories_http_request *const *requests,
@@ -87,7 +87,7 @@ void admission_explain(struct admission *admission, const struct memories_http_r
     for (size_t i = 0; !admission->is_new && !atomic_load(&admission->is_let_in) && i < count; i++) {
         if (!requests[i]->identity)
             continue;
-        char *text = describe(admission, responses[i].error ? responses[i].error : "no answer");
+        char *text = describe(admission, responses[i].error ? responses[i].error : "no response");
         if (!text)
             return;
         free((void *)(uintptr_t)responses[i].error);
@@ -100,5 +100,5 @@ char *admission_reason(struct admission *admission)
     if (!admission->is_new || !admission->blocks || !atomic_load(&admission->is_left_out) ||
         atomic_load(&admission->is_let_in))
         return NULL;
-    return describe(admission, "no node has answered this machine");
+    return describe(admission, "no node has responded to this machine");
 }

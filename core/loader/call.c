@@ -149,7 +149,8 @@ int call_check_lease(const struct call_environment *environment, memories_error 
 {
     if (!environment->has_lost_lease || !environment->has_lost_lease(environment->session))
         return 0;
-    return error_set(error, MEMORIES_CANCELLED, "the work on %s has stopped, because its lease is lost",
+    return error_set(error, MEMORIES_CANCELLED,
+                     "the operation on %s has stopped, because this process lost the deployment's lock",
                      environment->deployment);
 }
 
@@ -244,8 +245,9 @@ static int run(const struct plugin *plugin, const struct call_environment *envir
 
 static int missing_slot(const struct plugin *plugin, const char *slot_name, memories_error **error)
 {
-    return error_set(error, MEMORIES_UNSUPPORTED, "%s %s can't do this: it has no slot %s", plugin_kind_name(plugin->kind),
-                     plugin->name, slot_name);
+    return error_set(error, MEMORIES_UNSUPPORTED,
+                     "%s %s does not support this operation: it does not implement the slot %s",
+                     plugin_kind_name(plugin->kind), plugin->name, slot_name);
 }
 
 static int run_with_request(const struct plugin *plugin, const struct call_environment *environment,
@@ -369,7 +371,7 @@ static size_t answer_the_rest(const struct plugin *plugin, const struct invocati
         answers[i].answered = true;
         answers[i].is_of_call = failure != NULL;
         answers[i].error = failure ? error_copy(failure)
-                                   : call_defect_error(&call, "gave no answer for operation %zu (%s)", i,
+                                   : call_defect_error(&call, "returned no result for operation %zu (%s)", i,
                                                        invocation->operations[i]->key);
     }
     return forgotten;

@@ -15,18 +15,19 @@
 #define PROVIDER_BYTES_1_0 END_OF(memories_provider_ops, logs)
 #define TOPOLOGY_BYTES_1_0 END_OF(memories_topology_ops, status)
 
-static const char defect_hint[] = "the file is damaged or was built wrongly: install or rebuild the plugin";
+static const char defect_hint[] = "the file is damaged or was built incorrectly: reinstall or rebuild the plugin";
 
 static enum load_failure check_version(const char *path, unsigned major, unsigned minor, unsigned needed_minor,
                                        memories_error **error)
 {
     if (major != MEMORIES_ABI_MAJOR)
-        return refuse(LOAD_OTHER_MAJOR, path, "use a build of this plugin for the ABI of this memories", error,
+        return refuse(LOAD_OTHER_MAJOR, path,
+                      "use a build of this plugin for the plugin ABI of this version of memories", error,
                       "it was built for plugin ABI %u.%u, expected %u.x", major, minor, MEMORIES_ABI_MAJOR);
     if (needed_minor > MEMORIES_ABI_MINOR)
         return refuse(LOAD_NEEDS_NEWER_CORE, path, "upgrade memories, or use an older version of this plugin", error,
-                      "it needs plugin ABI %u.%u or later, this memories has %u.%u", major, needed_minor,
-                      MEMORIES_ABI_MAJOR, MEMORIES_ABI_MINOR);
+                      "it requires plugin ABI %u.%u or later, but this version of memories has %u.%u", major,
+                      needed_minor, MEMORIES_ABI_MAJOR, MEMORIES_ABI_MINOR);
     return LOAD_OK;
 }
 
@@ -47,11 +48,11 @@ enum load_failure descriptor_check_name(const char *path, uint32_t kind, const c
     if (kind == file->kind && !strcmp(name, file->name))
         return LOAD_OK;
     AUTO_FREE char *hint = plugin_name_is_valid(name)
-                               ? text_format("a file that holds it is called %s-%s.so", plugin_kind_name(kind), name)
+                               ? text_format("the plugin's file must be named %s-%s.so", plugin_kind_name(kind), name)
                                : NULL;
     return refuse(LOAD_NAME_MISMATCH, path, hint ? hint : defect_hint, error,
-                  "it calls itself %s \"%.40s\", but its file says %s \"%s\"", plugin_kind_name(kind), name,
-                  plugin_kind_name(file->kind), file->name);
+                  "it identifies itself as %s \"%.40s\", but its file name says %s \"%s\"", plugin_kind_name(kind),
+                  name, plugin_kind_name(file->kind), file->name);
 }
 
 static enum load_failure check_head(const char *path, const struct memories_plugin_descriptor *descriptor,
@@ -119,7 +120,8 @@ static enum load_failure check_slots(const char *path, const struct plugin *plug
     if (names && !*names)
         return LOAD_OK;
     return refuse(LOAD_MISSING_SLOT, path, "the plugin's author must add what plugin.h marks as required (R)", error,
-                  "it lacks operations that every %s has: %s", plugin_kind_name(plugin->kind), names ? names : "");
+                  "it lacks operations that every %s must have: %s", plugin_kind_name(plugin->kind),
+                  names ? names : "");
 }
 
 enum load_failure descriptor_take(const struct memories_plugin_descriptor *descriptor,

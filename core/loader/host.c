@@ -94,7 +94,7 @@ static void host_release(struct memories_call *call, const void *first)
     if (last)
         free_memory(newest);
     else
-        call_defect(call, "released what host->allocate has not given it");
+        call_defect(call, "released memory that host->allocate did not return");
 }
 
 static void host_log(struct memories_call *call, int32_t level, const char *text)
@@ -112,8 +112,8 @@ static int32_t host_cancelled(struct memories_call *call)
         return false;
 
     memories_error *error = NULL;
-    error_set(&error, MEMORIES_TIMEOUT, "the time is over, and %s is still in its slot %s", call->plugin->path,
-              call->slot);
+    error_set(&error, MEMORIES_TIMEOUT, "the time limit has passed, and %s is still running its slot %s",
+              call->plugin->path, call->slot);
     call_report(call, error);
     return true;
 }
@@ -176,7 +176,7 @@ static const char *host_secret(struct memories_call *call, const char *reference
     struct secrets *secrets = call->environment->secrets;
     memories_error *error = NULL;
     if (!reference) {
-        call_defect(call, "asked for a secret without saying which");
+        call_defect(call, "requested a secret without specifying its name");
         return NULL;
     }
     if (!secrets) {
@@ -274,11 +274,13 @@ static void learn_time(struct memories_call *call, const struct memories_http_re
     enum clock_lesson lesson = date_ms ? clock_learn(date_ms) : CLOCK_AGREES;
     if (lesson == CLOCK_AGREES)
         return;
-    AUTO_FREE char *text =
-        text_format("the clocks differ: it is %s for this machine and %s for provider %s%s",
-                    CLOCK_TEXT(clock_now_ms(), false), CLOCK_TEXT(date_ms, false), call->plugin->name,
-                    lesson == CLOCK_LEARNT ? ", by which certificates are dated; set this machine's"
-                                           : ", which is too far off to be believed; see which of them is wrong");
+    AUTO_FREE char *text = text_format(
+        "the clocks differ: the time is %s on this machine and %s at provider %s%s", CLOCK_TEXT(clock_now_ms(), false),
+        CLOCK_TEXT(date_ms, false), call->plugin->name,
+        lesson == CLOCK_LEARNT ? "; certificates are dated by the provider's clock, so correct this machine's "
+                                 "clock"
+                               : "; the difference is too large to trust the provider's clock, so check which "
+                                 "clock is wrong");
     host_log(call, MEMORIES_LOG_WARNING, text);
 }
 
@@ -349,7 +351,7 @@ static int32_t host_result(struct memories_call *call, const char *json)
     AUTO_ERROR memories_error *reason = NULL;
     json_object *document = take_document(json, &reason);
     if (!document) {
-        call_defect(call, "gave a bad result: %s", memories_error_message(reason));
+        call_defect(call, "returned an invalid result: %s", memories_error_message(reason));
         return MEMORIES_INVALID;
     }
     LOCK_SCOPE(&call->lock);
@@ -379,7 +381,7 @@ static bool in_batch(struct memories_call *call, size_t index)
 {
     if (index < call->count)
         return true;
-    call_defect(call, "answered for operation %zu of %zu", index, call->count);
+    call_defect(call, "returned a result for operation %zu of %zu", index, call->count);
     return false;
 }
 
@@ -396,13 +398,14 @@ static int32_t host_operation_result(struct memories_call *call, size_t index, u
         return MEMORIES_INVALID;
     const char *key = call->operations[index]->key;
     if (state > MEMORIES_STATE_UNKNOWN)
-        return answer_with_defect(call, index, call_defect_error(call, "answered for %s with the unknown state %u", key,
-                                                                 state));
+        return answer_with_defect(
+            call, index, call_defect_error(call, "returned a result for %s with the unknown state %u", key, state));
     AUTO_ERROR memories_error *reason = NULL;
     json_object *document = outputs ? take_document(outputs, &reason) : NULL;
     if (outputs && !document)
-        return answer_with_defect(call, index, call_defect_error(call, "gave bad outputs for %s: %s", key,
-                                                                 memories_error_message(reason)));
+        return answer_with_defect(
+            call, index,
+            call_defect_error(call, "returned invalid outputs for %s: %s", key, memories_error_message(reason)));
     return answer(call, index, &(struct operation_answer){
                                    .state = state, .poll_after_ms = poll_after_ms, .outputs = document });
 }

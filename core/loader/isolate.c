@@ -56,16 +56,17 @@ static int32_t fail_crashed(struct remote *remote, uint64_t generation, struct m
     if (remote->process.pid && remote->process.generation == generation)
         plugin_process_bury(&remote->process);
     AUTO_FREE char *message =
-        text_format("the process of %s %s ended in the slot %s: %s", plugin_kind_name(plugin->kind), plugin->name,
-                    call->slot, remote->process.ending ? remote->process.ending : "nobody knows how");
+        text_format("the process of %s %s exited in the slot %s: %s", plugin_kind_name(plugin->kind), plugin->name,
+                    call->slot, remote->process.ending ? remote->process.ending : "the cause is unknown");
     pthread_mutex_unlock(&remote->lock);
     const char *id = call->environment->deployment;
     AUTO_FREE char *next_step =
         id ? text_format(
-                 "what was begun is on record: memories resume %s goes on, memories delete %s deletes the deployment; ",
+                 "the progress so far is recorded: memories resume %s continues, memories delete %s deletes the "
+                 "deployment; ",
                  id, id)
            : NULL;
-    AUTO_FREE char *hint = text_format("%stell the plugin's author%s%s", next_step ? next_step : "",
+    AUTO_FREE char *hint = text_format("%sreport this to the plugin's author%s%s", next_step ? next_step : "",
                                        plugin->homepage ? ": " : "", plugin->homepage ? plugin->homepage : "");
     const struct memories_error_detail detail = {
         .size = sizeof detail, .code = MEMORIES_FAILED, .message = message, .where = plugin->path, .hint = hint
@@ -95,7 +96,7 @@ static int32_t fail_silent(struct remote *remote, uint64_t generation, struct me
     if (call->expires_ms && clock_monotonic_ms() >= call->expires_ms && host_of(remote)->cancelled(call))
         return MEMORIES_CANCELLED; /* the host has reported the reason */
 
-    error_set(&error, MEMORIES_FAILED, "%s %s hangs: its slot %s has not answered for %lld s",
+    error_set(&error, MEMORIES_FAILED, "%s %s hangs: its slot %s has not returned for %lld s",
               plugin_kind_name(remote->plugin->kind), remote->plugin->name, call->slot,
               (long long)(call->environment->silence_ms / 1000));
     return fail_with(remote, call, error);
@@ -153,7 +154,7 @@ static int32_t carry(struct remote *remote, const struct invocation *invocation,
     int pair[2];
     if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, pair)) {
         AUTO_ERROR memories_error *error = NULL;
-        error_set_errno(&error, errno, "can't make a socket for a call of %s", remote->plugin->path);
+        error_set_errno(&error, errno, "can't create a socket for a call of %s", remote->plugin->path);
         return fail_with(remote, call, error);
     }
     AUTO_FD int fd = pair[0];
@@ -186,8 +187,10 @@ static int read_hello(struct remote *remote, struct message *hello, memories_err
     if (channel_receive(remote->process.control, hello) == 0)
         return 0;
     plugin_process_bury(&remote->process);
-    return error_set(error, MEMORIES_FAILED, "the process of the isolated plugin %s ended while it was loaded: %s",
-                     remote->plugin->path, remote->process.ending ? remote->process.ending : "nobody knows how");
+    return error_set(error, MEMORIES_FAILED,
+                     "the process of the isolated plugin %s exited while the plugin was being loaded: "
+                     "%s",
+                     remote->plugin->path, remote->process.ending ? remote->process.ending : "the cause is unknown");
 }
 
 /* Starts a new process after one that has ended. What it says about the plugin is known already. */
@@ -326,7 +329,7 @@ static int take_plugin(struct plugin *plugin, struct message *hello, memories_er
         if (message_number(hello))
             memcpy((char *)&plugin->ops + loader_slots[i].offset, &filled, sizeof filled);
     if (hello->failed || !plugin->name || !plugin->version || !plugin->licence)
-        return error_set(error, MEMORIES_INTERNAL, "the process of the isolated plugin does not say what it is");
+        return error_set(error, MEMORIES_INTERNAL, "the process of the isolated plugin does not identify the plugin");
     return 0;
 }
 

@@ -51,7 +51,7 @@ int plugin_process_start(struct plugin_process *process, const char *path, memor
     if (!program)
         return error_no_memory(error);
     if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, pair))
-        return error_set_errno(error, errno, "can't make a socket for %s", program);
+        return error_set_errno(error, errno, "can't create a socket for %s", program);
     int number = spawn(program, path, pair[1], &process->pid);
     close(pair[1]);
     if (number) {
@@ -80,7 +80,7 @@ static char *ending_of(int status)
 {
     if (WIFSIGNALED(status))
         return text_format("it was killed by signal %d (%s)", WTERMSIG(status), strsignal(WTERMSIG(status)));
-    return text_format("it ended with exit code %d", WEXITSTATUS(status));
+    return text_format("it exited with code %d", WEXITSTATUS(status));
 }
 
 void plugin_process_bury(struct plugin_process *process)

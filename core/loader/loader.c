@@ -81,7 +81,7 @@ enum load_failure loader_check_path(const char *path, struct stat *info, memorie
     if (code) {
         const char *next_step = memories_error_hint(problem), *cause = memories_error_cause(problem);
         return refuse(LOAD_UNTRUSTED_PATH, path,
-                      next_step ? next_step : "use a plain path whose every part you can read", error,
+                      next_step ? next_step : "use a plain path in which you can read every component", error,
                       "it is not safe to load: %s%s%s", memories_error_message(problem), cause ? ": " : "",
                       cause ? cause : "");
     }
@@ -115,7 +115,7 @@ static const char *without_path(const char *text, const char *path)
 
 static enum load_failure refuse_link(const char *path, const char *cause, memories_error **error)
 {
-    AUTO_FREE char *hint = text_format("ldd -r %s shows the libraries and functions that it misses", path);
+    AUTO_FREE char *hint = text_format("ldd -r %s shows the missing libraries and functions", path);
     refuse(LOAD_LINK, path, hint, error, "it can't be linked: %s", cause);
     return LOAD_LINK;
 }
@@ -168,7 +168,8 @@ static enum load_failure query_module(struct module *module, const struct plugin
                                       memories_error **error)
 {
     const char *path = module->plugin.path;
-    static const char hint[] = "MEMORIES_PLUGIN in memories/plugin.h makes one; if this is not a plugin, remove it from here";
+    static const char hint[] = "define the function with MEMORIES_PLUGIN from memories/plugin.h; if this file is not "
+                               "a plugin, remove it from the plugin directory";
     if (!module->query)
         return refuse(LOAD_NOT_A_PLUGIN, path, hint, error, "it has no function %s_%s_LTX_" ENTRY_POINT " or " ENTRY_POINT,
                       plugin_kind_name(file->kind), file->name);
@@ -186,7 +187,7 @@ static enum load_failure check_duplicate(const struct module *module, memories_e
         if (other->ready && other->isolated == module->isolated && other->plugin.kind == plugin->kind &&
             !strcmp(other->plugin.name, plugin->name))
             return refuse(LOAD_DUPLICATE, plugin->path, "remove one of the two files", error,
-                          "%s \"%s\" was loaded from %s already", plugin_kind_name(plugin->kind), plugin->name,
+                          "%s \"%s\" was already loaded from %s", plugin_kind_name(plugin->kind), plugin->name,
                           other->plugin.path);
     return LOAD_OK;
 }
@@ -219,7 +220,8 @@ static int check_actions(const struct plugin *plugin, json_object *actions, memo
     json_each_member(actions, name, action) {
         json_object *document = json_get(action, "schema");
         if (!plugin->ops.topology.act)
-            return error_set(error, MEMORIES_INVALID, "it has the action %s, but not the slot act", name);
+            return error_set(error, MEMORIES_INVALID, "it declares the action %s, but does not implement the slot act",
+                             name);
         AUTO_SCHEMA struct schema *schema = document ? schema_compile(document, name, error) : NULL;
         if (document && !schema)
             return MEMORIES_INVALID;
@@ -230,7 +232,7 @@ static int check_actions(const struct plugin *plugin, json_object *actions, memo
 static int check_description(const struct plugin *plugin, json_object *description, memories_error **error)
 {
     if (!description)
-        return error_set(error, MEMORIES_INTERNAL, "slot describe gave no result");
+        return error_set(error, MEMORIES_INTERNAL, "slot describe returned no result");
     if (plugin->kind == MEMORIES_PLUGIN_PROVIDER)
         return check_document(schema_provider_description, description, "description", error);
     if (plugin->abi_minor < 4) /* the plugin's own member */
@@ -277,7 +279,7 @@ static enum load_failure start_plugin(struct module *module, memories_error **er
     module->initialised = true;
     AUTO_JSON json_object *description = NULL;
     if (call_describe(plugin, &description, &reason) || check_description(plugin, description, &reason))
-        return refuse_init(plugin, "it describes itself wrongly", reason, error);
+        return refuse_init(plugin, "its description is invalid", reason, error);
     plugin->description = STEAL(description);
     module->ready = true;
     return LOAD_OK;
@@ -352,8 +354,10 @@ static enum load_failure open_file(const char *path, enum opening opening, struc
     if (failure)
         return failure;
     if (!plugin_file_name_parse(path, &file))
-        return refuse(LOAD_NAME_MISMATCH, path, "rename it to what it is; a program ends in .exec", error,
-                      "its file is not called provider-NAME.so or topology-NAME.so");
+        return refuse(LOAD_NAME_MISMATCH, path,
+                      "rename the file to match the plugin's kind and name; the name of an executable "
+                      "plugin ends in .exec",
+                      error, "its file is not named provider-NAME.so or topology-NAME.so");
     bool isolated = opening == OPEN_ISOLATED || plugin_is_program(path);
     *module = module_of_file(&info, isolated);
     if (!*module)
@@ -439,9 +443,9 @@ static int check_not_loaded(const char *name, memories_error **error)
 {
     for (const struct module *module = modules; module; module = module->next)
         if (module->decorated && (!name || is_called(&module->plugin, name)))
-            return error_with_hint(error, MEMORIES_CONFLICT, "ask for it before the first call that needs the plugin",
-                                   "%s %s is in use already", plugin_kind_name(module->plugin.kind),
-                                   module->plugin.name);
+            return error_with_hint(
+                error, MEMORIES_CONFLICT, "make this request before the first call that needs the plugin",
+                "%s %s is already in use", plugin_kind_name(module->plugin.kind), module->plugin.name);
     return 0;
 }
 

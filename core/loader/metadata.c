@@ -172,6 +172,6 @@ json_object *metadata_description(const char *path, memories_error **error)
         if (json_object_is_type(description, json_type_object))
             return STEAL(description);
     }
-    error_set(error, MEMORIES_NOT_FOUND, "%s carries no description", path);
+    error_set(error, MEMORIES_NOT_FOUND, "%s contains no description", path);
     return NULL;
 }

@@ -36,7 +36,9 @@ static int check_header(const ElfW(Ehdr) *header, memories_error **error)
     /* these fields are at the same place in 32 and 64 bits */
     if (header->e_machine != own->e_machine || header->e_ident[EI_CLASS] != own->e_ident[EI_CLASS] ||
         header->e_ident[EI_DATA] != own->e_ident[EI_DATA])
-        return error_set(error, MEMORIES_FAILED, "made for another machine: %s (ELF machine %u, class %u), expected %s (%u, %u)",
+        return error_set(error, MEMORIES_FAILED,
+                         "built for another architecture: %s (ELF machine %u, class %u), expected %s (%u, "
+                         "%u)",
                          machine_name(header->e_machine), header->e_machine, header->e_ident[EI_CLASS],
                          machine_name(own->e_machine), own->e_machine, own->e_ident[EI_CLASS]);
     if (header->e_type != ET_DYN || header->e_phentsize != sizeof(ElfW(Phdr)))
@@ -46,7 +48,7 @@ static int check_header(const ElfW(Ehdr) *header, memories_error **error)
 
 static int cut_short(uint64_t bytes, uint64_t needed, memories_error **error)
 {
-    return error_set(error, MEMORIES_FAILED, "cut short: %llu bytes, expected at least %llu", (unsigned long long)bytes,
+    return error_set(error, MEMORIES_FAILED, "truncated: %llu bytes, expected at least %llu", (unsigned long long)bytes,
                      (unsigned long long)needed);
 }
 

@@ -44,7 +44,7 @@ void run_remember_secret(struct memories_call *call, const char *text)
 static const char *broken_rule(struct memories_call *call, const struct memories_command *command)
 {
     if (!strcmp(call->slot, "describe") || !strcmp(call->slot, "plan") || !strcmp(call->slot, "lower"))
-        return "although it has to be pure";
+        return "although it must have no side effects";
     if (!command || !MEMORIES_HAS(command, memories_command, service))
         return "without a complete struct memories_command";
     if (!command->words || !*command->words)
@@ -57,7 +57,7 @@ static const char *broken_rule(struct memories_call *call, const struct memories
     bool has_secret = false;
     for (const char *const *word = command->words; *word; word++)
         has_secret |= mask_finds(call->secrets, *word);
-    return has_secret ? "with a secret in its words, expected it in its input" : NULL;
+    return has_secret ? "with a secret in its arguments, expected it in its standard input" : NULL;
 }
 
 /* The nodes are those of the slot's request, so neither store nor provider is read. The call's lock is held. */
@@ -118,16 +118,16 @@ static void judge(struct job *job, const struct child_result *end)
         error_set(&job->error, end->start_error == ENOENT ? MEMORIES_NOT_FOUND : MEMORIES_FAILED, "can't run %s: %s",
                   login->arguments ? login->arguments[0] : program, strerrordesc_np(end->start_error));
     else if (end->end == CHILD_LATE)
-        error_set(&job->error, MEMORIES_TIMEOUT, "%s has not ended within its time limit", program);
+        error_set(&job->error, MEMORIES_TIMEOUT, "%s did not finish within its time limit", program);
     else if (end->end == CHILD_STOPPED && job->has_streamed)
-        error_set(&job->error, MEMORIES_FAILED, "the output of %s was not wanted to its end", program);
+        error_set(&job->error, MEMORIES_FAILED, "the caller stopped reading the output of %s", program);
     else if (end->end == CHILD_STOPPED)
         error_set(&job->error, MEMORIES_FAILED, "%s has written more than %zu bytes", program, job->output.length);
     else if (login_has_failed(login, end))
         error_set(&job->error, is_denied ? MEMORIES_DENIED : MEMORIES_TRANSIENT, "memories can't log in to %s%s%s",
                   job->command->node, login->hint ? ": " : "", login->hint ? login->hint : "");
     else if (end->code < 0)
-        error_set(&job->error, MEMORIES_FAILED, "%s has ended with %s", program, end->how);
+        error_set(&job->error, MEMORIES_FAILED, "%s ended with %s", program, end->how);
 }
 
 /* NULL without memory. */

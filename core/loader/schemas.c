@@ -56,7 +56,7 @@ int document_check(const char *schema_text, json_object *document, const struct 
     AUTO_ERROR memories_error *problem = NULL;
     if (!schema_require(schema, document, what, &problem))
         return 0;
-    error_set(error, MEMORIES_INTERNAL, "plugin %s returned a wrong document: %s", plugin->name,
+    error_set(error, MEMORIES_INTERNAL, "plugin %s returned an invalid document: %s", plugin->name,
               memories_error_message(problem));
     if (memories_error_where(problem))
         error_where(error, "%s", memories_error_where(problem));

@@ -21,9 +21,10 @@
 #include "core/loader/open.h"
 #include "core/loader/search.h"
 
-#define PATH_HINT "the path is MEMORIES_PLUGIN_PATH, or the plugin path that the program gave"
+#define PATH_HINT "the search path comes from MEMORIES_PLUGIN_PATH, or from the plugin path that the calling program "
+"set"
 
-static struct installed_directory installed;
+    static struct installed_directory installed;
 
 static void find_installed(void)
 {
@@ -69,7 +70,7 @@ json_object *search_path_files(const char *search_path)
 
 static enum load_failure refuse_relative(const char *directory, memories_error **error)
 {
-    return refuse(LOAD_UNTRUSTED_PATH, directory, PATH_HINT "; write every directory from / on", error,
+    return refuse(LOAD_UNTRUSTED_PATH, directory, PATH_HINT "; write every directory as an absolute path", error,
                   "the plugin search path has a relative directory, expected an absolute one");
 }
 
@@ -121,8 +122,8 @@ static char *what_is_left_out(uint32_t kind, const char *name, const char *searc
     struct stat info;
     if (!file || is_searched(directory, search_path) || !plugin_name_is_valid(name) || lstat(file, &info))
         return NULL;
-    return text_format("it is in %s, which the path leaves out: export MEMORIES_PLUGIN_PATH=%s:%s", directory,
-                       search_path, directory);
+    return text_format("the plugin is in %s, which is not in the search path: export MEMORIES_PLUGIN_PATH=%s:%s",
+                       directory, search_path, directory);
 }
 
 /* The names of the plugins that were found: "found there: fake, local". */
@@ -138,8 +139,8 @@ static char *what_there_is(uint32_t kind, const char *search_path)
             json_add_string(names, file.name);
     AUTO_FREE char *list = json_join(names, NULL, ", ", SIZE_MAX);
     if (list && *list)
-        return text_format("there are: %s", list);
-    return text_format("there is none at all; set MEMORIES_PLUGIN_PATH to the directory of the plugins");
+        return text_format("available: %s", list);
+    return text_format("no such plugins were found; set MEMORIES_PLUGIN_PATH to the directory of the plugins");
 }
 
 /* Says how to get a plugin that is a part of memories. Otherwise NULL. */
@@ -218,7 +219,7 @@ const struct plugin *loader_open_isolated(uint32_t kind, const char *name, const
 {
     AUTO_FREE char *path = NULL;
     if (loader_find_builtin(kind, name))
-        refuse(LOAD_NOT_FOUND, NULL, "use a build of memories with plugins in files of their own", error,
+        refuse(LOAD_NOT_FOUND, NULL, "use a build of memories with plugins in separate files", error,
                "%s %s is part of the library, and can't be isolated", plugin_kind_name(kind), name);
     else if (!find(kind, name, search_path_or_default(search_path), &path, error))
         return loader_open_isolated_file(path, NULL, error);
@@ -289,8 +290,8 @@ static int list_file(struct listing *listing, const char *path, const char *modu
     enum load_failure failure = LOAD_OK;
     const char *first = json_get_string(listing->first, module);
     if (first || strcmp(path, preferred)) {
-        failure = refuse(LOAD_DUPLICATE, path, "remove one of the two, or change the order of the path", &error,
-                         "%s comes first and is used", first ? first : preferred);
+        failure = refuse(LOAD_DUPLICATE, path, "remove one of the two files, or change the order of the search path",
+                         &error, "%s comes first and is used", first ? first : preferred);
         return add_entry(listing, path, NULL, failure, error);
     }
     if (json_set_string(listing->first, module, path))

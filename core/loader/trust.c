@@ -30,7 +30,8 @@ static int check_owner(const char *path, const struct stat *info, memories_error
         return 0;
     error_set(error, MEMORIES_DENIED, "%s belongs to user %u, expected root or user %u", path, (unsigned)info->st_uid,
               (unsigned)geteuid());
-    error_hint(error, "use a plugin that you or root installed, or take it over: chown %u %s", (unsigned)geteuid(), path);
+    error_hint(error, "use a plugin that you or root installed, or take ownership of it: chown %u %s",
+               (unsigned)geteuid(), path);
     return MEMORIES_DENIED;
 }
 
@@ -77,9 +78,11 @@ static int check_mode(const char *path, const struct stat *info, memories_error 
         return 0;
     if (!(info->st_mode & S_IWOTH) && is_own_private_group(info->st_gid))
         return 0;
-    error_set(error, MEMORIES_DENIED, "%s can be written by others (mode %04o), expected only by its owner", path,
-              (unsigned)info->st_mode & 07777);
-    error_hint(error, "close it: chmod go-w %s", path);
+    error_set(error, MEMORIES_DENIED,
+              "%s is writable by other users (mode %04o), but must be writable only by its "
+              "owner",
+              path, (unsigned)info->st_mode & 07777);
+    error_hint(error, "remove the write permission: chmod go-w %s", path);
     return MEMORIES_DENIED;
 }
 
@@ -105,7 +108,8 @@ static int follow(struct walk *walk, const char *link, memories_error **error)
         return error_set_errno(error, errno, "can't read the link %s", link);
     target[bytes] = '\0';
     if (++walk->links > LINKS_MAX)
-        return error_set(error, MEMORIES_DENIED, "%s has more than %d symbolic links on its way", link, LINKS_MAX);
+        return error_set(error, MEMORIES_DENIED, "the path %s passes through more than %d symbolic links", link,
+                         LINKS_MAX);
     replace(&walk->rest, text_format("%s/%s", target, walk->rest));
     if (target[0] == '/')
         replace(&walk->walked, strdup(""));
@@ -126,7 +130,7 @@ static int step_into(struct walk *walk, const char *name, memories_error **error
     if (!path)
         return error_no_memory(error);
     if (lstat(path, &info))
-        return error_set_errno(error, errno, "can't look at %s", path);
+        return error_set_errno(error, errno, "can't access %s", path);
     int failed = check_owner(path, &info, error);
     if (failed)
         return failed;
@@ -162,7 +166,7 @@ static int check_root(memories_error **error)
 {
     struct stat info;
     if (stat("/", &info))
-        return error_set_errno(error, errno, "can't look at /");
+        return error_set_errno(error, errno, "can't access /");
     return FIRST_FAILURE(check_owner("/", &info, error), check_mode("/", &info, error));
 }
 
@@ -170,7 +174,7 @@ int trust_check(const char *path, memories_error **error)
 {
     if (path[0] != '/')
         return error_with_hint(error, MEMORIES_DENIED,
-                               "what a relative path means changes with the working directory: write it from / on",
+                               "write an absolute path, because a relative path depends on the working directory",
                                "\"%s\" is a relative path, expected an absolute one", path);
     int failed = check_root(error);
     if (failed)

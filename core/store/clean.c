@@ -111,6 +111,6 @@ int clean_prepare(struct store *store, memories_error **error)
     for (size_t i = 0; i < ARRAY_COUNT(functions); i++)
         if (sqlite3_create_function_v2(store->database, functions[i].name, functions[i].arguments, SQLITE_UTF8, store,
                                        functions[i].call, NULL, NULL, NULL) != SQLITE_OK)
-            return database_error(store, "bring the store up to date", error);
+            return database_error(store, "upgrade the store", error);
     return 0;
 }

@@ -116,11 +116,13 @@ int database_error(struct store *store, const char *doing, memories_error **erro
     if (is_out_of_space(store, code & 0xff))
         error_hint(error, "the disk is full: free some space and run the command again");
     else if ((code & 0xff) == SQLITE_AUTH)
-        error_hint(error, "bring that file back from a backup; without it, move %s away and put what is there on record "
-                          "again with: memories recover",
+        error_hint(error,
+                   "restore that file from a backup; without a backup, move %s away and record the existing "
+                   "deployments again with: memories recover",
                    store->path);
     else if ((code & 0xff) == SQLITE_CORRUPT || (code & 0xff) == SQLITE_NOTADB)
-        error_hint(error, "the file is damaged: restore it from a backup, or move it away to begin with an empty store");
+        error_hint(error, "the file is damaged: restore it from a backup, or move it away to start with an empty "
+                          "store");
     return ours;
 }
 
@@ -143,10 +145,10 @@ static int read_version(struct store *store, int *version, memories_error **erro
 
 static int too_new(struct store *store, int version, memories_error **error)
 {
-    error_set(error, MEMORIES_UNSUPPORTED, "the store has format %d; this memories knows formats up to %d", version,
-              FORMAT_NEWEST);
+    error_set(error, MEMORIES_UNSUPPORTED,
+              "the store has format %d; this version of memories supports formats up to %d", version, FORMAT_NEWEST);
     error_where(error, "%s", store->path);
-    error_hint(error, "a newer memories wrote it: use that one");
+    error_hint(error, "a newer version of memories wrote this store: use that version");
     return MEMORIES_UNSUPPORTED;
 }
 
@@ -161,9 +163,10 @@ static int refuse_older_at_work(struct store *store, memories_error **error)
     while (sqlite3_step(statement) == SQLITE_ROW) {
         if (!lease_is_alive(store, column_text(statement, 1), sqlite3_column_int64(statement, 2)))
             continue;
-        error_set(error, MEMORIES_BUSY, "an older memories is at work on %s", column_text(statement, 0));
+        error_set(error, MEMORIES_BUSY, "an older version of memories is working on %s", column_text(statement, 0));
         error_where(error, "%s", store->path);
-        error_hint(error, "wait until that has ended: the store is then brought into a format that it does not know");
+        error_hint(error, "wait until that process has finished: the store will be upgraded to a format that the "
+                          "older version can't read");
         return MEMORIES_BUSY;
     }
     return 0;
@@ -175,9 +178,9 @@ static int migrate_tables(struct store *store, int version, memories_error **err
     if (!failed)
         failed = clean_prepare(store, error);
     for (int at = version; !failed && at < FORMAT_SEALED; at++)
-        failed = database_execute(store, migrations[at], "bring the store up to date", error);
+        failed = database_execute(store, migrations[at], "upgrade the store", error);
     const char *pragma = SHORT_TEXT(48, "PRAGMA user_version = %d", version ? FORMAT_SEALED : FORMAT_NEWEST);
-    return failed ? failed : database_execute(store, pragma, "bring the store up to date", error);
+    return failed ? failed : database_execute(store, pragma, "upgrade the store", error);
 }
 
 /* Secrets that earlier versions wrote may still be in free pages and in the log, so both are written again. If another
@@ -207,7 +210,7 @@ static int migrate(struct store *store, int version, memories_error **error)
         if (version)
             crash_point();
         if (!failed)
-            failed = database_execute(store, "COMMIT", "bring the store up to date", error);
+            failed = database_execute(store, "COMMIT", "upgrade the store", error);
         if (failed) {
             sqlite3_exec(store->database, "ROLLBACK", NULL, NULL, NULL);
             return failed;
@@ -253,18 +256,20 @@ static int lock_directory(const char *directory, int *fd, memories_error **error
  * (sqlite.org/howtocorrupt.html, 2.2). */
 static int create_private(const char *path, memories_error **error)
 {
-    const char *hint = "it must be your own and writable; name another directory: --state-dir, or MEMORIES_STATE_DIR";
+    const char *hint = "you must own the state directory and be able to write to it; choose another directory: "
+                       "--state-dir, or MEMORIES_STATE_DIR";
     AUTO_FD int fd = open(path, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
     bool is_there = fd >= 0 || errno == EEXIST;
     if (is_there && !chmod(path, 0600))
         return 0;
     bool is_read_only = errno == EROFS, is_refused = is_there || errno == EACCES || errno == EPERM;
     int code = is_read_only ? error_set_errno(error, errno, "can't use the store %s", path)
-               : is_there   ? error_set_errno(error, errno, "can't make the store %s private", path)
-                            : error_set_errno(error, errno, "can't make the store %s", path);
+               : is_there   ? error_set_errno(error, errno, "can't restrict the permissions of the store %s", path)
+                            : error_set_errno(error, errno, "can't create the store %s", path);
     if (is_read_only)
-        hint = "memories writes there even to look at deployments, since others may work on them: make the file system "
-               "writable, or name a copy of the directory: --state-dir, or MEMORIES_STATE_DIR";
+        hint = "memories writes to the state directory even for read-only commands, because other processes may be "
+               "changing the deployments: make the file system writable, or use a copy of the directory: "
+               "--state-dir, or MEMORIES_STATE_DIR";
     if (is_read_only || is_refused)
         error_hint(error, "%s", hint);
     return code;

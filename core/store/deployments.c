@@ -64,9 +64,9 @@ static int conflict(json_object *record, memories_error **error)
 {
     const char *name = json_get_string(record, "name");
     if (!name)
-        return error_set(error, MEMORIES_CONFLICT, "the id %s is taken", json_get_string(record, "id"));
-    error_set(error, MEMORIES_CONFLICT, "a deployment named %s is there already", name);
-    error_hint(error, "choose another --name, or change that one: memories update %s FILE", name);
+        return error_set(error, MEMORIES_CONFLICT, "the id %s is already in use", json_get_string(record, "id"));
+    error_set(error, MEMORIES_CONFLICT, "a deployment named %s already exists", name);
+    error_hint(error, "choose another --name, or update the existing deployment: memories update %s FILE", name);
     return MEMORIES_CONFLICT;
 }
 
@@ -165,8 +165,8 @@ static json_object *record_row(const struct store *store, sqlite3_stmt *statemen
 static void ambiguous(const char *id, json_object *candidates, memories_error **error)
 {
     AUTO_FREE char *listed = json_join(candidates, "id", ", ", SIZE_MAX);
-    error_set(error, MEMORIES_INVALID, "\"%s\" is the beginning of several deployments", id);
-    error_hint(error, "say more of it: %s", listed ? listed : "");
+    error_set(error, MEMORIES_INVALID, "\"%s\" is a prefix of several deployment ids", id);
+    error_hint(error, "specify more of the id: %s", listed ? listed : "");
 }
 
 static json_object *select_by(struct store *store, const char *rest, const char *id, memories_error **error)
@@ -192,7 +192,7 @@ static json_object *candidates(struct store *store, const char *id, memories_err
 static json_object *none_found(const char *id, bool is_gone, memories_error **error)
 {
     error_set(error, MEMORIES_NOT_FOUND, "there is no deployment \"%s\"%s", id, is_gone ? " any more" : "");
-    error_hint(error, "`memories list` shows those that are there");
+    error_hint(error, "`memories list` shows the existing deployments");
     return NULL;
 }
 
@@ -252,7 +252,7 @@ static int update(struct store *store, const char *id, int64_t fence, json_objec
         const struct column *column = ARRAY_FIND(columns, ARRAY_COUNT(columns), name, name);
         if (!failed)
             failed = column ? update_column(store, id, column, value, error)
-                            : error_set(error, MEMORIES_INTERNAL, "a deployment has no member %s", name);
+                            : error_set(error, MEMORIES_INTERNAL, "a deployment's record has no field %s", name);
     }
     return failed;
 }

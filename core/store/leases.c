@@ -154,15 +154,15 @@ static int busy(const char *deployment, const char *owner, int64_t since_ms, mem
               json_get_string(holder, "host"), json_get_string(holder, "since"));
     if (json_get(holder, "reason"))
         error_cause(error, "%s: %s", json_get_string(holder, "program"), json_get_string(holder, "reason"));
-    error_hint(error, "wait until it is done, or %s; what it began can be resumed",
-               is_this_process(owner) ? "stop this program's other call with memories_interrupt" : "end that process");
+    error_hint(error, "wait until that operation has finished, or %s; an interrupted operation can be resumed",
+               is_this_process(owner) ? "stop this program's other call with memories_interrupt" : "stop that process");
     error_holder(error, holder);
     return MEMORIES_BUSY;
 }
 
 static int no_deployment(const char *deployment, memories_error **error)
 {
-    return error_with_hint(error, MEMORIES_NOT_FOUND, "`memories list` shows those that are there",
+    return error_with_hint(error, MEMORIES_NOT_FOUND, "`memories list` shows the existing deployments",
                            "there is no deployment \"%s\"", deployment);
 }
 
@@ -187,7 +187,7 @@ static int write_lease(struct store *store, const char *deployment, const char *
                        memories_error **error)
 {
     int64_t now = store_now_ms(store);
-    return DATABASE_RUN(store, "take the lease", error,
+    return DATABASE_RUN(store, "acquire the lease", error,
                         "UPDATE deployments SET lease_owner = ?1, lease_since_ms = ?2, lease_expires_ms = ?3,"
                         " lease_fence = ?4 WHERE id = ?5",
                         SQL_TEXT(owner), SQL_INT(now), SQL_INT(now + ttl_ms), SQL_INT(fence), SQL_TEXT(deployment));
@@ -197,8 +197,9 @@ static int check_revision(const struct lease *lease, int64_t revision, memories_
 {
     if (!revision || revision == lease_revision(lease->fence))
         return 0;
-    return error_with_hint(error, MEMORIES_BUSY, "read its record again, and decide by that",
-                           "another process has worked on %s since this work was decided on", lease->deployment);
+    return error_with_hint(error, MEMORIES_BUSY,
+                           "read the deployment's record again, and decide based on its current state",
+                           "another process has changed %s since this operation was planned", lease->deployment);
 }
 
 /* The other program whose work this one follows directly, or NULL. */
@@ -286,7 +287,7 @@ int lease_check(struct store *store, const char *deployment, int64_t fence, memo
     if (failed || (row && sqlite3_column_int64(row, 3) == fence))
         return failed;
     error_set(error, MEMORIES_BUSY, "another process has taken over the work on %s", deployment);
-    error_hint(error, "`memories show %s --audit` tells what it does", deployment);
+    error_hint(error, "`memories show %s --audit` shows what that process is doing", deployment);
     return MEMORIES_BUSY;
 }
 
@@ -304,7 +305,7 @@ static int request_end(struct store *store, const char *deployment, memories_err
     AUTO_FREE char *asked = parsed && !json_set_bool(parsed, "interrupt", true) ? json_text(parsed) : NULL;
     if (!asked)
         return parsed ? error_no_memory(error) : MEMORIES_FAILED;
-    return DATABASE_RUN(store, "ask for an end of the work", error,
+    return DATABASE_RUN(store, "request that the operation stop", error,
                         "UPDATE deployments SET lease_owner = ?1 WHERE id = ?2", SQL_TEXT(asked), SQL_TEXT(deployment));
 }
 
@@ -336,7 +337,7 @@ int store_lease_renew(struct store *store, const struct lease *lease, int64_t tt
 /* The owner stays on record, for lease_last_work. */
 int lease_give_back(struct store *store, const struct lease *lease, memories_error **error)
 {
-    return DATABASE_RUN(store, "give the lease back", error,
+    return DATABASE_RUN(store, "release the lease", error,
                         "UPDATE deployments SET lease_expires_ms = 0 WHERE id = ?1 AND lease_fence = ?2",
                         SQL_TEXT(lease->deployment), SQL_INT(lease->fence));
 }

@@ -34,13 +34,13 @@ static sqlite3_stmt *prepare(struct store *store, const char *sql, const char *d
 static int run(struct store *store, const char *sql, const char *deployment, memories_error **error)
 {
     AUTO_STATEMENT sqlite3_stmt *statement = prepare(store, sql, deployment, error);
-    return statement ? statement_run(store, statement, "keep the release", error) : MEMORIES_FAILED;
+    return statement ? statement_run(store, statement, "save the release", error) : MEMORIES_FAILED;
 }
 
 static int make_ready(struct store *store, const char *deployment, memories_error **error)
 {
     if (sqlite3_exec(store->database, CREATE_RELEASES, NULL, NULL, NULL) != SQLITE_OK)
-        return database_error(store, "keep the release", error);
+        return database_error(store, "save the release", error);
     bool has_older;
     int failed = database_has_table(store, "working", &has_older, error);
     if (failed || !has_older)
@@ -56,7 +56,7 @@ static int insert(struct store *store, const char *deployment, json_object *rele
     AUTO_JSON json_object *content = json_object_new_object();
     if (!content || json_take_members(content, release, members))
         return error_no_memory(error);
-    return DATABASE_RUN(store, "keep the release", error,
+    return DATABASE_RUN(store, "save the release", error,
                         "INSERT OR REPLACE INTO releases VALUES (?1, ?2, ?3, seal(?4))", SQL_TEXT(deployment),
                         SQL_INT(json_get_int(origin, "number", 1)), SQL_JSON(origin), SQL_JSON(content));
 }

@@ -16,7 +16,7 @@
 #include "core/store/database.h"
 #include "core/store/seal.h"
 
-#define DOING "follow the shared state"
+#define DOING "apply the changes from the shared state"
 
 struct replica *store_replica(const struct store *store)
 {
@@ -46,7 +46,7 @@ int rows_make_key(struct store *store, memories_error **error)
     if (!statement || random_fill(key, sizeof key, error))
         return MEMORIES_FAILED;
     sqlite3_bind_blob(statement, 1, key, sizeof key, SQLITE_STATIC);
-    int failed = statement_run(store, statement, "make the store's key", error);
+    int failed = statement_run(store, statement, "create the store's key", error);
     OPENSSL_cleanse(key, sizeof key);
     return failed ? failed : read_key(store, error);
 }
@@ -149,9 +149,10 @@ static int apply(struct applying applying, const void *changes, size_t bytes, me
                                                         (void *)(uintptr_t)changes, has_table, on_conflict, &applying);
     if (!code && !applying.lacks_table)
         return 0;
-    error_set(error, MEMORIES_FAILED, "an entry of the log does not fit those before it");
+    error_set(error, MEMORIES_FAILED, "an entry of the log is inconsistent with the entries before it");
     error_where(error, "%s", applying.store->path);
-    error_cause(error, "%s", code ? sqlite3_errstr(code) : "it changes a table that this memories does not know");
+    error_cause(error, "%s",
+                code ? sqlite3_errstr(code) : "the entry changes a table that this version of memories does not know");
     return MEMORIES_FAILED;
 }
 

@@ -94,7 +94,7 @@ static void unseal_text(sqlite3_context *context, int count, sqlite3_value **val
         return;
     }
     sqlite3_free(text);
-    fail(context, seal, "is not the one that this store was written with");
+    fail(context, seal, "is not the key that this store was written with");
 }
 
 /* ---- Fingerprints ---- */
@@ -184,7 +184,7 @@ static int read_key(struct seal *seal, memories_error **error)
     OPENSSL_cleanse(content, bytes);
     free(content);
     seal->has_key = bytes == sizeof seal->key;
-    return seal->has_key ? 0 : error_set(error, MEMORIES_FAILED, "%s is not a key of a store", seal->path);
+    return seal->has_key ? 0 : error_set(error, MEMORIES_FAILED, "%s is not a valid store key", seal->path);
 }
 
 static int add_functions(struct store *store, memories_error **error)

@@ -27,13 +27,13 @@ static char *advise_cidr(const char *text)
     char whole[ADDRESS_TEXT_BYTES];
     switch (address_parse(text, &block)) {
     case ADDRESS_NO_PREFIX:
-        return text_format("say how many addresses are meant: %s/%s for this one alone", text,
+        return text_format("add a prefix length: %s/%s for this single address", text,
                            block.family == AF_INET ? "32" : "128");
     case ADDRESS_BAD_PREFIX:
-        return text_format("the number behind the slash is 0 to %s", block.family == AF_INET ? "32" : "128");
+        return text_format("the prefix length after the slash must be 0 to %s", block.family == AF_INET ? "32" : "128");
     case ADDRESS_HOST_BITS:
         address_text(&block, whole);
-        return text_format("a CIDR begins at its first address: %s", whole);
+        return text_format("a CIDR must begin at the first address of its range: %s", whole);
     default:
         return NULL;
     }
@@ -188,7 +188,7 @@ static char *advise_variable(const char *text)
 {
     const char *equals = strchr(text, '=');
     return equals && equals != text
-               ? text_format("write `%.*s: …`: the value stands behind the colon", (int)(equals - text), text)
+               ? text_format("write `%.*s: …`, with the value after the colon", (int)(equals - text), text)
                : NULL;
 }
 
@@ -202,20 +202,20 @@ static bool fits_path(const char *text)
 /* ---- All --------------------------------------------------------------------------------------------------------- */
 
 static const struct format formats[] = {
-    { "bundle", "a path", "name a file or a directory, such as ./app", fits_path, NULL, NAMES_FILE_OR_DIRECTORY },
+    { "bundle", "a path", "specify a file or a directory, such as ./app", fits_path, NULL, NAMES_FILE_OR_DIRECTORY },
     { "cidr", "a CIDR block", "a CIDR looks like 10.0.0.0/16", fits_cidr, advise_cidr, NAMES_NOTHING },
     { "date-time", "a time", "a time looks like 2026-02-25T12:34:56Z", fits_date_time, NULL, NAMES_NOTHING },
     { "environment-variable", "the name of an environment variable",
-      "such a name has no spaces, no = and no control characters, and is not empty", fits_variable, advise_variable,
-      NAMES_NOTHING },
-    { "file-bundle", "a path", "name a file, such as ./app.conf", fits_path, NULL, NAMES_FILE },
+      "a variable's name must not be empty, and must not contain spaces, = or control characters", fits_variable,
+      advise_variable, NAMES_NOTHING },
+    { "file-bundle", "a path", "specify a file, such as ./app.conf", fits_path, NULL, NAMES_FILE },
     { "hostname", "a host name", "a host name looks like node1.example.org", fits_hostname, NULL, NAMES_NOTHING },
-    { "ipv4", "an IPv4 address", "such an address looks like 10.0.0.1", fits_ipv4, NULL, NAMES_NOTHING },
-    { "ipv6", "an IPv6 address", "such an address looks like fd00::1", fits_ipv6, NULL, NAMES_NOTHING },
+    { "ipv4", "an IPv4 address", "an IPv4 address looks like 10.0.0.1", fits_ipv4, NULL, NAMES_NOTHING },
+    { "ipv6", "an IPv6 address", "an IPv6 address looks like fd00::1", fits_ipv6, NULL, NAMES_NOTHING },
     { "port-range", "a port or a range of ports", "write \"22\" or \"8000-8010\"; ports go up to 65535", fits_ports,
       advise_ports, NAMES_NOTHING },
     { "protocol", "a protocol",
-      "write tcp, udp, icmp, all, the name of another one (esp, gre), or its number, 0 to 255", protocol_valid,
+      "write tcp, udp, icmp, all, the name of another protocol (esp, gre), or its number, 0 to 255", protocol_valid,
       protocol_advise, NAMES_NOTHING },
 };
 

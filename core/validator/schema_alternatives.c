@@ -144,13 +144,13 @@ void schema_check_any(struct checker *checker, const struct node *node, json_obj
 static void report_ambiguous(struct checker *checker, const struct node *node, json_object *value)
 {
     struct buffer message = { 0 };
-    buffer_add(&message, "fits more than one of the allowed forms");
+    buffer_add(&message, "matches more than one of the allowed forms");
     for (size_t i = 0, shown = 0; i < node->one_of.count; i++) {
         const struct node *form = node->one_of.items[i];
         if (form->title && schema_fits(checker, form, value))
             buffer_printf(&message, "%s%s", shown++ ? ", " : ": ", form->title);
     }
-    checker_add(checker, value, &message, strdup("it must fit exactly one"));
+    checker_add(checker, value, &message, strdup("the value must match exactly one form"));
 }
 
 void schema_check_one(struct checker *checker, const struct node *node, json_object *value)

@@ -78,9 +78,9 @@ static char *advise_type(struct checker *checker, const struct node *node, json_
     if (!written)
         return NULL;
     if (checker->is_secret)
-        return text_format(json_object_is_type(corrected, json_type_string) ? "put it into quotes"
-                                                                            : "write it without quotes");
-    return text_format(json_object_is_type(corrected, json_type_string) ? "put it into quotes: %s"
+        return text_format(json_object_is_type(corrected, json_type_string) ? "put the value in quotes"
+                                                                            : "write the value without quotes");
+    return text_format(json_object_is_type(corrected, json_type_string) ? "put the value in quotes: %s"
                                                                         : "write %s without quotes",
                        written);
 }
@@ -230,7 +230,7 @@ static void check_pattern(struct checker *checker, const struct node *node, json
         return;
     const char *title = checker->words.title;
     AUTO_FREE char *what =
-        title ? text_format("can't be the %s", title) : text_format("does not match %s", node->pattern_text);
+        title ? text_format("is not a valid %s", title) : text_format("does not match %s", node->pattern_text);
     char *hint = words_hint(&checker->words);
     if (!hint && title)
         hint = text_format("it must match %s", node->pattern_text);
@@ -251,7 +251,7 @@ static void check_string(struct checker *checker, const struct node *node, json_
     const char *text = json_object_get_string(value);
     /* Patterns and formats would only check the text before a NUL. */
     if ((node->has_pattern || node->format) && strlen(text) != (size_t)json_object_get_string_len(value)) {
-        checker_report(checker, value, "must not hold a NUL character");
+        checker_report(checker, value, "must not contain a NUL character");
         return;
     }
     check_length(checker, node, value, text);

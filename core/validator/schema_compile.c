@@ -21,7 +21,7 @@ int compiler_fail(struct compiler *compiler, const char *format, ...)
     AUTO_FREE char *said = VARIADIC_TEXT(format);
     if (!said)
         return error_no_memory(compiler->error);
-    error_set(compiler->error, MEMORIES_INTERNAL, "%s is wrong: %s", compiler->name, said);
+    error_set(compiler->error, MEMORIES_INTERNAL, "%s is invalid: %s", compiler->name, said);
     error_where(compiler->error, "#%s", compiler->path.data ? compiler->path.data : "");
     return MEMORIES_INTERNAL;
 }
@@ -64,7 +64,7 @@ int compiler_compile(struct compiler *compiler, json_object *document, struct no
     }
     bool boolean = json_object_is_type(document, json_type_boolean);
     if (!boolean && !json_object_is_type(document, json_type_object))
-        return compiler_fail(compiler, "a schema is needed, not %s", json_object_to_json_string(document));
+        return compiler_fail(compiler, "expected a schema, not %s", json_object_to_json_string(document));
     struct node *node = node_new(compiler, document);
     if (!node)
         return MEMORIES_NO_MEMORY;
@@ -90,8 +90,9 @@ static int resolve(struct compiler *compiler, struct node *node)
     buffer_truncate(&compiler->path, 0);
     errno = 0;
     if (json_pointer_get(compiler->schema->document, reference + 1, &target) || !target)
-        return errno == ENOMEM ? error_no_memory(compiler->error)
-                               : compiler_fail(compiler, "\"%s\" refers to nothing", reference);
+        return errno == ENOMEM
+                   ? error_no_memory(compiler->error)
+                   : compiler_fail(compiler, "\"%s\" refers to a definition that does not exist", reference);
     buffer_add(&compiler->path, reference + 1);
     return compiler_compile(compiler, target, &node->reference);
 }
@@ -117,7 +118,7 @@ static int measure(struct node *node, void *user_data)
     struct climb *climb = user_data;
     if (!node->walked) {
         if (climb->depth == SCHEMA_CHAIN_MAX)
-            return compiler_fail(climb->compiler, "its references go round in a circle, or are more than %d deep",
+            return compiler_fail(climb->compiler, "its references are circular, or are more than %d deep",
                                  SCHEMA_CHAIN_MAX);
         struct climb below = { climb->compiler, climb->depth + 1, 0 };
         int failed = node_each_in_place(node, measure, &below);

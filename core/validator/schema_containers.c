@@ -49,7 +49,7 @@ static void report_unknown_key(struct checker *checker, const struct node *node,
     } else if (node->patterns.count) {
         buffer_printf(&hint, "keys match %s", node->patterns.items[0].name);
     } else {
-        buffer_add(&hint, "there can be no keys here");
+        buffer_add(&hint, "no keys are allowed here");
     }
     free(known.names);
     struct schema_problem problem = { .path = checker_path(checker),
@@ -177,7 +177,7 @@ static void check_dependent(struct checker *checker, const struct node *node, js
     json_each_member(node->dependent_required, key, needed) {
         json_each_string_while(needed, name, json_object_object_get_ex(object, key, NULL))
             if (!json_object_object_get_ex(object, name, NULL))
-                checker_report(checker, object, "the key `%s` is missing, which `%s` needs", name, key);
+                checker_report(checker, object, "the key `%s` is missing, but `%s` requires it", name, key);
     }
 }
 
@@ -253,7 +253,7 @@ static void report_repeated(struct checker *checker, json_object *array, size_t 
     size_t length = checker_enter_item(checker, again);
     json_object *item = json_object_array_get_idx(array, again);
     if (checker_wants_message(checker)) {
-        AUTO_FREE char *what = text_format("is in the list already, at [%zu]", first);
+        AUTO_FREE char *what = text_format("is already in the list, at [%zu]", first);
         checker_report_value(checker, item, what, NULL);
     }
     checker_leave(checker, length);
@@ -284,7 +284,7 @@ static void check_contains(struct checker *checker, const struct node *node, jso
     long least = node->min_contains >= 0 ? node->min_contains : 1, found = 0;
     json_each(array, element)
         found += schema_fits(checker, node->contains, element);
-    const char *what = node->contains->title ? node->contains->title : "item of the kind that is asked for";
+    const char *what = node->contains->title ? node->contains->title : "item of the required kind";
     if (found < least)
         checker_report(checker, array, "must have at least %ld %s, found %ld", least, what, found);
     if (node->max_contains >= 0 && found > node->max_contains)

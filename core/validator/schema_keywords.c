@@ -71,7 +71,7 @@ static int compile_count(struct compiler *compiler, struct node *node, json_obje
                  (json_object_is_type(value, json_type_double) &&
                   (double)json_object_get_int64(value) == json_object_get_double(value));
     if (!whole || json_object_get_int64(value) < 0)
-        return compiler_fail(compiler, "a count is needed, not %s", json_object_to_json_string(value));
+        return compiler_fail(compiler, "expected a count, not %s", json_object_to_json_string(value));
     *(long *)place = (long)json_object_get_int64(value);
     return 0;
 }
@@ -79,7 +79,7 @@ static int compile_count(struct compiler *compiler, struct node *node, json_obje
 static int compile_number(struct compiler *compiler, struct node *node, json_object *value, void *place)
 {
     if (!json_object_is_type(value, json_type_int) && !json_object_is_type(value, json_type_double))
-        return compiler_fail(compiler, "a number is needed, not %s", json_object_to_json_string(value));
+        return compiler_fail(compiler, "expected a number, not %s", json_object_to_json_string(value));
     *(json_object **)place = value;
     return 0;
 }
@@ -95,7 +95,7 @@ static int compile_multiple(struct compiler *compiler, struct node *node, json_o
 static int compile_flag(struct compiler *compiler, struct node *node, json_object *value, void *place)
 {
     if (!json_object_is_type(value, json_type_boolean))
-        return compiler_fail(compiler, "true or false is needed, not %s", json_object_to_json_string(value));
+        return compiler_fail(compiler, "expected true or false, not %s", json_object_to_json_string(value));
     *(bool *)place = json_object_get_boolean(value);
     return 0;
 }
@@ -103,7 +103,7 @@ static int compile_flag(struct compiler *compiler, struct node *node, json_objec
 static int compile_text(struct compiler *compiler, struct node *node, json_object *value, void *place)
 {
     if (!json_object_is_type(value, json_type_string))
-        return compiler_fail(compiler, "a string is needed, not %s", json_object_to_json_string(value));
+        return compiler_fail(compiler, "expected a string, not %s", json_object_to_json_string(value));
     *(const char **)place = json_object_get_string(value);
     return 0;
 }
@@ -144,7 +144,7 @@ static int compile_names(struct compiler *compiler, struct node *node, json_obje
     json_each_while(value, element, fits)
         fits = json_object_is_type(element, json_type_string);
     if (!fits)
-        return compiler_fail(compiler, "a list of names is needed, not %s", json_object_to_json_string(value));
+        return compiler_fail(compiler, "expected a list of names, not %s", json_object_to_json_string(value));
     *(json_object **)place = value;
     return 0;
 }
@@ -152,7 +152,7 @@ static int compile_names(struct compiler *compiler, struct node *node, json_obje
 static int compile_dependent(struct compiler *compiler, struct node *node, json_object *value, void *place)
 {
     if (!json_object_is_type(value, json_type_object))
-        return compiler_fail(compiler, "a mapping of names to lists is needed");
+        return compiler_fail(compiler, "expected a mapping of names to lists");
     json_each_member(value, key, names) {
         json_object *unused;
         (void)key;
@@ -174,7 +174,7 @@ static int compile_list(struct compiler *compiler, struct node *node, json_objec
     struct node_list *list = place;
     size_t count = json_count(value);
     if (!count)
-        return compiler_fail(compiler, "a list of schemas is needed");
+        return compiler_fail(compiler, "expected a list of schemas");
     list->items = calloc(count, sizeof *list->items);
     if (!list->items)
         return error_no_memory(compiler->error);
@@ -192,7 +192,7 @@ static int compile_named(struct compiler *compiler, struct node *node, json_obje
 {
     struct named_list *list = place;
     if (!json_object_is_type(value, json_type_object))
-        return compiler_fail(compiler, "a mapping of names to schemas is needed");
+        return compiler_fail(compiler, "expected a mapping of names to schemas");
     list->items = calloc((size_t)json_object_object_length(value) + 1, sizeof *list->items);
     if (!list->items)
         return error_no_memory(compiler->error);
@@ -226,7 +226,7 @@ static int compile_patterns(struct compiler *compiler, struct node *node, json_o
 static int compile_definitions(struct compiler *compiler, struct node *node, json_object *value, void *place)
 {
     if (!json_object_is_type(value, json_type_object))
-        return compiler_fail(compiler, "a mapping of names to schemas is needed");
+        return compiler_fail(compiler, "expected a mapping of names to schemas");
     json_each_member(value, key, schema) {
         struct node *unused;
         int failed = compiler_compile_at(compiler, key, schema, &unused);
@@ -241,7 +241,9 @@ static int compile_reference(struct compiler *compiler, struct node *node, json_
     const char *target = NULL;
     int failed = compile_text(compiler, node, value, &target);
     if (!failed && target[0] != '#')
-        return compiler_fail(compiler, "\"%s\" refers to another document; only references within one (#/…) work",
+        return compiler_fail(compiler,
+                             "\"%s\" refers to another document; only references within the same document "
+                             "(#/…) are supported",
                              target);
     if (!failed && !ARRAY_RESERVE(compiler->waiting, compiler->waiting_capacity, compiler->waiting_count + 1))
         return error_no_memory(compiler->error);
@@ -252,7 +254,9 @@ static int compile_reference(struct compiler *compiler, struct node *node, json_
 
 static int compile_identity(struct compiler *compiler, struct node *node, json_object *value, void *place)
 {
-    return node->source == compiler->schema->document ? 0 : compiler_fail(compiler, "`$id` may stand at the top only");
+    return node->source == compiler->schema->document
+               ? 0
+               : compiler_fail(compiler, "`$id` is only allowed at the top level");
 }
 
 static int compile_annotation(struct compiler *compiler, struct node *node, json_object *value, void *place)
@@ -263,7 +267,7 @@ static int compile_annotation(struct compiler *compiler, struct node *node, json
 static int compile_examples(struct compiler *compiler, struct node *node, json_object *value, void *place)
 {
     if (!json_object_is_type(value, json_type_array))
-        return compiler_fail(compiler, "`examples` is a list");
+        return compiler_fail(compiler, "`examples` must be a list");
     node->examples = value;
     return 0;
 }

@@ -49,8 +49,8 @@ static char *describe_grant(json_object *token)
     const char *right = json_get_string_or(token, "right", SERVER_DEFAULT_RIGHT);
     const char *space = json_get_string_or(token, "space", SERVER_DEFAULT_SPACE);
     if (text_equals(space, "*"))
-        return text_format("the permission %s in all spaces", right);
-    return text_format("the permission %s in the space %s", right, space);
+        return text_format("the access right %s in all spaces", right);
+    return text_format("the access right %s in the space %s", right, space);
 }
 
 static int note_changed_token(const char *title, json_object *before, json_object *after, json_object *notes)

@@ -102,14 +102,14 @@ cases:
       region: 5
     expect:
       - 'x.yaml:1: config.region: expected a string, found 5'
-      - '  put it into quotes: "5"'
+      - '  put the value in quotes: "5"'
   - name: 'type: truth value for text'
     topology: standalone
     text: |
       zone: true
     expect:
       - 'x.yaml:1: config.zone: expected a string, found true'
-      - '  put it into quotes: "true"'
+      - '  put the value in quotes: "true"'
   - name: 'type: text for a number'
     topology: standalone
     text: |
@@ -219,7 +219,7 @@ cases:
             - {name: ssh, protocol: tcp, ports: [22], source_ranges: [0.0.0.0/0]}
     expect:
       - 'x.yaml:4: config.network.security.rules[0].ports[0]: expected a string, found 22'
-      - '  put it into quotes: "22"'
+      - '  put the value in quotes: "22"'
   - name: 'type: item of a list'
     topology: consensus
     text: |
@@ -402,7 +402,7 @@ cases:
         cidr: 10.0.0.0/33
     expect:
       - 'x.yaml:2: config.network.cidr: "10.0.0.0/33" is not a CIDR block'
-      - '  the number behind the slash is 0 to 32'
+      - '  the prefix length after the slash must be 0 to 32'
   - name: 'format: no prefix'
     topology: standalone
     text: |
@@ -410,7 +410,7 @@ cases:
         cidr: 10.0.0.0
     expect:
       - 'x.yaml:2: config.network.cidr: "10.0.0.0" is not a CIDR block'
-      - '  say how many addresses are meant: 10.0.0.0/32 for this one alone'
+      - '  add a prefix length: 10.0.0.0/32 for this single address'
   - name: 'format: host bits'
     topology: standalone
     text: |
@@ -418,7 +418,7 @@ cases:
         cidr: 10.0.1.5/16
     expect:
       - 'x.yaml:2: config.network.cidr: "10.0.1.5/16" is not a CIDR block'
-      - '  a CIDR begins at its first address: 10.0.0.0/16'
+      - '  a CIDR must begin at the first address of its range: 10.0.0.0/16'
   - name: 'format: no address'
     topology: standalone
     text: |
@@ -528,11 +528,11 @@ cases:
           '': x
     expect:
       - 'x.yaml:6: config.workload.environment["A=B"]: "A=B" is not the name of an environment variable'
-      - '  write `A: …`: the value stands behind the colon'
+      - '  write `A: …`, with the value after the colon'
       - 'x.yaml:7: config.workload.environment["X Y"]: "X Y" is not the name of an environment variable'
-      - '  such a name has no spaces, no = and no control characters, and is not empty'
+      - '  a variable''s name must not be empty, and must not contain spaces, = or control characters'
       - 'x.yaml:8: config.workload.environment[""]: "" is not the name of an environment variable'
-      - '  such a name has no spaces, no = and no control characters, and is not empty'
+      - '  a variable''s name must not be empty, and must not contain spaces, = or control characters'
   - name: 'missing: threshold'
     topology: standalone
     text: |
@@ -563,13 +563,13 @@ cases:
           - disk_io
           - disk_io
     expect:
-      - 'x.yaml:4: config.monitoring.metrics[1]: "disk_io" is in the list already, at [0]'
+      - 'x.yaml:4: config.monitoring.metrics[1]: "disk_io" is already in the list, at [0]'
   - name: 'repeated: port'
     topology: standalone
     text: |
       network: {security: {rules: [{name: a, protocol: tcp, ports: ['22', '22'], source_ranges: [0.0.0.0/0]}]}}
     expect:
-      - 'x.yaml:1: config.network.security.rules[0].ports[1]: "22" is in the list already, at [0]'
+      - 'x.yaml:1: config.network.security.rules[0].ports[1]: "22" is already in the list, at [0]'
   - name: 'repeated: name of a rule'
     topology: standalone
     text: |
@@ -579,7 +579,7 @@ cases:
             - {name: ssh, protocol: tcp, ports: ['22'], source_ranges: [10.0.0.0/8]}
             - {name: ssh, protocol: tcp, ports: ['22'], source_ranges: [0.0.0.0/0]}
     expect:
-      - 'x.yaml:5: config.network.security.rules[1].name: the rule "ssh" is in the list already, at [0]'
+      - 'x.yaml:5: config.network.security.rules[1].name: the rule "ssh" is already in the list, at [0]'
       - '  give each rule a unique name'
   - name: 'repeated: key'
     topology: standalone
@@ -780,7 +780,7 @@ cases:
       }
     expect:
       - 'x.yaml:3: config.network.cidr: "10.0.0.0/40" is not a CIDR block'
-      - '  the number behind the slash is 0 to 32'
+      - '  the prefix length after the slash must be 0 to 32'
   - name: 'file: paths in a whole file'
     topology: standalone
     text: |
@@ -824,7 +824,7 @@ cases:
         level: loud
     expect:
       - 'x.yaml:1: config.region: expected a string, found 5'
-      - '  put it into quotes: "5"'
+      - '  put the value in quotes: "5"'
       - 'x.yaml:4: config.node_specs[0].zone: expected a string, found a list'
       - '  The availability zone within the region. On Azure, the zones are "1", "2" and "3". By default, the nodes of each role are spread over three zones that offer the machine type; for example "us-west-2a"'
       - 'x.yaml:5: config.node_specs[1]: the key `id` is missing'

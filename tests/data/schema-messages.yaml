@@ -6,13 +6,13 @@ messages:
     value: 5
     expect:
       - 'v: expected a string, found 5'
-      - '  put it into quotes: "5"'
+      - '  put the value in quotes: "5"'
   - name: 'type: truth value for a string'
     schema: {type: string}
     value: true
     expect:
       - 'v: expected a string, found true'
-      - '  put it into quotes: "true"'
+      - '  put the value in quotes: "true"'
   - name: 'type: string for a truth value'
     schema: {type: boolean}
     value: "yes"
@@ -35,7 +35,7 @@ messages:
     value: {PASSWORD: 12345}
     expect:
       - 'v.PASSWORD: expected a string, found a number'
-      - '  put it into quotes'
+      - '  put the value in quotes'
   - name: 'writeOnly: a text that does not fit'
     schema: {type: string, pattern: '^[0-9]+$', maxLength: 3, writeOnly: true}
     value: hunter2
@@ -86,7 +86,7 @@ messages:
     value: 5
     expect:
       - 'v: expected a string, a list or null, found 5'
-      - '  put it into quotes: "5"'
+      - '  put the value in quotes: "5"'
   - name: 'type: number or integer is a number'
     schema: {type: [number, integer]}
     value: x
@@ -208,31 +208,31 @@ messages:
     value: 10.0.1.0/33
     expect:
       - 'v: "10.0.1.0/33" is not a CIDR block'
-      - '  the number behind the slash is 0 to 32'
+      - '  the prefix length after the slash must be 0 to 32'
   - name: 'format: cidr, no bits'
     schema: {format: cidr}
     value: 10.0.1.0
     expect:
       - 'v: "10.0.1.0" is not a CIDR block'
-      - '  say how many addresses are meant: 10.0.1.0/32 for this one alone'
+      - '  add a prefix length: 10.0.1.0/32 for this single address'
   - name: 'format: cidr, no bits, IPv6'
     schema: {format: cidr}
     value: "fd00::1"
     expect:
       - 'v: "fd00::1" is not a CIDR block'
-      - '  say how many addresses are meant: fd00::1/128 for this one alone'
+      - '  add a prefix length: fd00::1/128 for this single address'
   - name: 'format: cidr, not the first address'
     schema: {format: cidr}
     value: 10.0.1.5/24
     expect:
       - 'v: "10.0.1.5/24" is not a CIDR block'
-      - '  a CIDR begins at its first address: 10.0.1.0/24'
+      - '  a CIDR must begin at the first address of its range: 10.0.1.0/24'
   - name: 'format: cidr, IPv6, not the first address'
     schema: {format: cidr}
     value: "fd00::1/64"
     expect:
       - 'v: "fd00::1/64" is not a CIDR block'
-      - '  a CIDR begins at its first address: fd00::/64'
+      - '  a CIDR must begin at the first address of its range: fd00::/64'
   - name: 'format: cidr, no address'
     schema: {format: cidr}
     value: everywhere
@@ -250,13 +250,13 @@ messages:
     value: 10.0.0.256
     expect:
       - 'v: "10.0.0.256" is not an IPv4 address'
-      - '  such an address looks like 10.0.0.1'
+      - '  an IPv4 address looks like 10.0.0.1'
   - name: 'format: ipv6'
     schema: {format: ipv6}
     value: 10.0.0.1
     expect:
       - 'v: "10.0.0.1" is not an IPv6 address'
-      - '  such an address looks like fd00::1'
+      - '  an IPv6 address looks like fd00::1'
   - name: 'format: hostname'
     schema: {format: hostname}
     value: -a.example
@@ -331,7 +331,7 @@ messages:
     value: {colour: x}
     expect:
       - 'v.colour: `colour` is not a known key'
-      - '  there can be no keys here'
+      - '  no keys are allowed here'
   - name: 'additionalProperties: an odd key'
     schema: {properties: {a: true}, additionalProperties: false}
     value: {"a b.c": x}
@@ -343,13 +343,13 @@ messages:
     value: {a: x, b: 2}
     expect:
       - 'v.b: expected a string, found 2'
-      - '  put it into quotes: "2"'
+      - '  put the value in quotes: "2"'
   - name: 'patternProperties'
     schema: {patternProperties: {'^x-': {type: string}}, additionalProperties: false}
     value: {x-a: 1, y: 2}
     expect:
       - 'v.x-a: expected a string, found 1'
-      - '  put it into quotes: "1"'
+      - '  put the value in quotes: "1"'
       - 'v.y: `y` is not a known key'
       - '  keys match ^x-'
   - name: 'unevaluatedProperties: names of the referred schema count'
@@ -383,7 +383,7 @@ messages:
     schema: {dependentRequired: {a: [b]}}
     value: {a: 1}
     expect:
-      - 'v: the key `b` is missing, which `a` needs'
+      - 'v: the key `b` is missing, but `a` requires it'
   - name: 'items'
     schema: {items: {type: object, required: [id]}}
     value: [{id: 1}, {}, 3]
@@ -395,7 +395,7 @@ messages:
     value: [1, 2]
     expect:
       - 'v[0]: expected a string, found 1'
-      - '  put it into quotes: "1"'
+      - '  put the value in quotes: "1"'
       - 'v[1]: is not allowed here'
   - name: 'minItems'
     schema: {minItems: 3}
@@ -411,13 +411,13 @@ messages:
     schema: {uniqueItems: true}
     value: [a, b, a, a]
     expect:
-      - 'v[2]: "a" is in the list already, at [0]'
-      - 'v[3]: "a" is in the list already, at [0]'
+      - 'v[2]: "a" is already in the list, at [0]'
+      - 'v[3]: "a" is already in the list, at [0]'
   - name: 'uniqueItems: equal though written otherwise'
     schema: {uniqueItems: true}
     value: [{a: 1, b: [2]}, {b: [2.0], a: 1.0}]
     expect:
-      - 'v[1]: a mapping is in the list already, at [0]'
+      - 'v[1]: a mapping is already in the list, at [0]'
   - name: 'uniqueItems: different'
     schema: {uniqueItems: true}
     value: [0, false, null, "", [], {}, "0"]
@@ -431,7 +431,7 @@ messages:
     schema: {contains: {const: x}, maxContains: 1}
     value: [x, x]
     expect:
-      - 'v: must have at most 1 item of the kind that is asked for, found 2'
+      - 'v: must have at most 1 item of the required kind, found 2'
   - name: 'false'
     schema: {properties: {a: false}}
     value: {a: 1}
@@ -462,7 +462,7 @@ messages:
     value: 5
     expect:
       - 'v: expected a string or a list, found 5'
-      - '  put it into quotes: "5"'
+      - '  put the value in quotes: "5"'
   - name: 'anyOf: kind or choices'
     schema: {anyOf: [{type: integer}, {enum: [auto, none]}]}
     value: autp
@@ -484,9 +484,9 @@ messages:
     value: {kind: file, path: 1, mode: 2}
     expect:
       - 'v.path: expected a string, found 1'
-      - '  put it into quotes: "1"'
+      - '  put the value in quotes: "1"'
       - 'v.mode: expected a string, found 2'
-      - '  put it into quotes: "2"'
+      - '  put the value in quotes: "2"'
   - name: 'anyOf: the tag itself is wrong'
     schema: {anyOf: [{properties: {kind: {const: file}}, required: [kind]}, {properties: {kind: {const: link}}, required: [kind]}]}
     value: {kind: fil}
@@ -502,20 +502,20 @@ messages:
     schema: {oneOf: [{title: a short name, maxLength: 5}, {title: a lower-case name, pattern: '^[a-z]*$'}]}
     value: abc
     expect:
-      - 'v: fits more than one of the allowed forms: a short name, a lower-case name'
-      - '  it must fit exactly one'
+      - 'v: matches more than one of the allowed forms: a short name, a lower-case name'
+      - '  the value must match exactly one form'
   - name: 'oneOf: none'
     schema: {oneOf: [{type: string}, {type: 'null'}]}
     value: 5
     expect:
       - 'v: expected a string or null, found 5'
-      - '  put it into quotes: "5"'
+      - '  put the value in quotes: "5"'
   - name: 'allOf: the same problem once'
     schema: {allOf: [{type: string}, {type: string}]}
     value: 5
     expect:
       - 'v: expected a string, found 5'
-      - '  put it into quotes: "5"'
+      - '  put the value in quotes: "5"'
   - name: 'allOf: both'
     schema: {allOf: [{minimum: 5}, {multipleOf: 2}]}
     value: 3
@@ -548,7 +548,7 @@ messages:
     value: {"10.0.0.1": {"": 5}}
     expect:
       - 'v["10.0.0.1"][""]: expected a string, found 5'
-      - '  put it into quotes: "5"'
+      - '  put the value in quotes: "5"'
   - name: 'all problems, in the order of the file'
     schema: {properties: {a: {type: string}, b: {minimum: 1}}, additionalProperties: false, required: [c]}
     value: {x: 1, b: 0, a: 2}
@@ -558,151 +558,151 @@ messages:
       - '  known keys: `a`, `b`'
       - 'v.b: must be at least 1, found 0'
       - 'v.a: expected a string, found 2'
-      - '  put it into quotes: "2"'
+      - '  put the value in quotes: "2"'
 
 # Schemas that are refused.
 wrong_schemas:
   - name: 'unknown keyword, a slip'
     schema: {requird: [a]}
     expect:
-      - '#: the schema is wrong: unknown keyword `requird`'
+      - '#: the schema is invalid: unknown keyword `requird`'
       - '  did you mean `required`?'
   - name: 'unknown keyword'
     schema: {colour: red}
     expect:
-      - '#: the schema is wrong: unknown keyword `colour`'
+      - '#: the schema is invalid: unknown keyword `colour`'
       - '  docs/sdk/schema.md lists the keywords'
   - name: 'unknown keyword, deep inside'
     schema: {properties: {a: {items: {anyOf: [{typ: string}]}}}}
     expect:
-      - '#/properties/a/items/anyOf/0: the schema is wrong: unknown keyword `typ`'
+      - '#/properties/a/items/anyOf/0: the schema is invalid: unknown keyword `typ`'
       - '  did you mean `type`?'
   - name: 'unknown keyword in an unused definition'
     schema: {$defs: {unused: {typ: string}}}
     expect:
-      - '#/$defs/unused: the schema is wrong: unknown keyword `typ`'
+      - '#/$defs/unused: the schema is invalid: unknown keyword `typ`'
       - '  did you mean `type`?'
   - name: 'no schema'
     schema: 5
     expect:
-      - '#: the schema is wrong: a schema is needed, not 5'
+      - '#: the schema is invalid: expected a schema, not 5'
   - name: 'nothing'
     schema: null
     expect:
-      - '#: the schema is wrong: a schema is needed, not null'
+      - '#: the schema is invalid: expected a schema, not null'
   - name: 'unknown type'
     schema: {type: text}
     expect:
-      - '#/type: the schema is wrong: "text" is not a type'
+      - '#/type: the schema is invalid: "text" is not a type'
   - name: 'type of no name'
     schema: {type: 5}
     expect:
-      - '#/type: the schema is wrong: 5 is not a type'
+      - '#/type: the schema is invalid: 5 is not a type'
   - name: 'no types'
     schema: {type: []}
     expect:
-      - '#/type: the schema is wrong: `type` is an empty list'
+      - '#/type: the schema is invalid: `type` is an empty list'
   - name: 'enum: no list'
     schema: {enum: raft}
     expect:
-      - '#/enum: the schema is wrong: `enum` needs a list of values'
+      - '#/enum: the schema is invalid: `enum` needs a list of values'
   - name: 'enum: empty'
     schema: {enum: []}
     expect:
-      - '#/enum: the schema is wrong: `enum` needs a list of values'
+      - '#/enum: the schema is invalid: `enum` needs a list of values'
   - name: 'minimum: no number'
     schema: {minimum: one}
     expect:
-      - '#/minimum: the schema is wrong: a number is needed, not "one"'
+      - '#/minimum: the schema is invalid: expected a number, not "one"'
   - name: 'multipleOf: zero'
     schema: {multipleOf: 0}
     expect:
-      - '#/multipleOf: the schema is wrong: `multipleOf` must be greater than 0'
+      - '#/multipleOf: the schema is invalid: `multipleOf` must be greater than 0'
   - name: 'minLength: negative'
     schema: {minLength: -1}
     expect:
-      - '#/minLength: the schema is wrong: a count is needed, not -1'
+      - '#/minLength: the schema is invalid: expected a count, not -1'
   - name: 'minItems: fraction'
     schema: {minItems: 1.5}
     expect:
-      - '#/minItems: the schema is wrong: a count is needed, not 1.5'
+      - '#/minItems: the schema is invalid: expected a count, not 1.5'
   - name: 'pattern: no string'
     schema: {pattern: 5}
     expect:
-      - '#/pattern: the schema is wrong: a string is needed, not 5'
+      - '#/pattern: the schema is invalid: expected a string, not 5'
   - name: 'pattern: broken'
     schema: {pattern: '[a-z'}
     expect:
-      - '#/pattern: the schema is wrong: "[a-z" is not a POSIX extended regular expression: Unmatched [, [^, [:, [., or [='
+      - '#/pattern: the schema is invalid: "[a-z" is not a POSIX extended regular expression: Unmatched [, [^, [:, [., or [='
   - name: 'patternProperties: broken'
     schema: {patternProperties: {'(': true}}
     expect:
-      - '#/patternProperties: the schema is wrong: "(" is not a POSIX extended regular expression: Unmatched ( or \('
+      - '#/patternProperties: the schema is invalid: "(" is not a POSIX extended regular expression: Unmatched ( or \('
   - name: 'format: unknown'
     schema: {format: email}
     expect:
-      - '#/format: the schema is wrong: unknown format "email" (known: bundle, cidr, date-time, environment-variable, file-bundle, hostname, ipv4, ipv6, port-range, protocol)'
+      - '#/format: the schema is invalid: unknown format "email" (known: bundle, cidr, date-time, environment-variable, file-bundle, hostname, ipv4, ipv6, port-range, protocol)'
   - name: 'properties: no mapping'
     schema: {properties: [a]}
     expect:
-      - '#/properties: the schema is wrong: a mapping of names to schemas is needed'
+      - '#/properties: the schema is invalid: expected a mapping of names to schemas'
   - name: 'required: no list'
     schema: {required: true}
     expect:
-      - '#/required: the schema is wrong: a list of names is needed, not true'
+      - '#/required: the schema is invalid: expected a list of names, not true'
   - name: 'required: no names'
     schema: {required: [1]}
     expect:
-      - '#/required: the schema is wrong: a list of names is needed, not [ 1 ]'
+      - '#/required: the schema is invalid: expected a list of names, not [ 1 ]'
   - name: 'dependentRequired: no lists'
     schema: {dependentRequired: {a: b}}
     expect:
-      - '#/dependentRequired: the schema is wrong: a list of names is needed, not "b"'
+      - '#/dependentRequired: the schema is invalid: expected a list of names, not "b"'
   - name: 'allOf: empty'
     schema: {allOf: []}
     expect:
-      - '#/allOf: the schema is wrong: a list of schemas is needed'
+      - '#/allOf: the schema is invalid: expected a list of schemas'
   - name: 'anyOf: no list'
     schema: {anyOf: {type: string}}
     expect:
-      - '#/anyOf: the schema is wrong: a list of schemas is needed'
+      - '#/anyOf: the schema is invalid: expected a list of schemas'
   - name: 'uniqueItems: no truth value'
     schema: {uniqueItems: 1}
     expect:
-      - '#/uniqueItems: the schema is wrong: true or false is needed, not 1'
+      - '#/uniqueItems: the schema is invalid: expected true or false, not 1'
   - name: 'title: no string'
     schema: {title: 1}
     expect:
-      - '#/title: the schema is wrong: a string is needed, not 1'
+      - '#/title: the schema is invalid: expected a string, not 1'
   - name: 'examples: no list'
     schema: {examples: 1}
     expect:
-      - '#/examples: the schema is wrong: `examples` is a list'
+      - '#/examples: the schema is invalid: `examples` must be a list'
   - name: '$ref: to nothing'
     schema: {$ref: '#/$defs/x'}
     expect:
-      - '#: the schema is wrong: "#/$defs/x" refers to nothing'
+      - '#: the schema is invalid: "#/$defs/x" refers to a definition that does not exist'
   - name: '$ref: to what is no schema'
     schema: {$ref: '#/title', title: x}
     expect:
-      - '#/title: the schema is wrong: a schema is needed, not "x"'
+      - '#/title: the schema is invalid: expected a schema, not "x"'
   - name: '$ref: to another document'
     schema: {$ref: 'https://example.org/x.json'}
     expect:
-      - '#/$ref: the schema is wrong: "https://example.org/x.json" refers to another document; only references within one (#/…) work'
+      - '#/$ref: the schema is invalid: "https://example.org/x.json" refers to another document; only references within one (#/…) work'
   - name: '$ref: to itself'
     schema: {$ref: '#'}
     expect:
-      - '#: the schema is wrong: its references go round in a circle, or are more than 64 deep'
+      - '#: the schema is invalid: its references are circular, or are more than 64 deep'
   - name: '$ref: to itself, the long way round'
     schema: {allOf: [{anyOf: [{$ref: '#'}]}]}
     expect:
-      - '#: the schema is wrong: its references go round in a circle, or are more than 64 deep'
+      - '#: the schema is invalid: its references are circular, or are more than 64 deep'
   - name: '$id below the top'
     schema: {properties: {a: {$id: x}}}
     expect:
-      - '#/properties/a/$id: the schema is wrong: `$id` may stand at the top only'
+      - '#/properties/a/$id: the schema is invalid: `$id` is only allowed at the top level'
   - name: '$defs: no mapping'
     schema: {$defs: []}
     expect:
-      - '#/$defs: the schema is wrong: a mapping of names to schemas is needed'
+      - '#/$defs: the schema is invalid: expected a mapping of names to schemas'

@@ -75,12 +75,12 @@ broken pure 'asked the host for the time' $p '/^static int32_t lower/,/^}/s/^   
 # Batches
 broken read-unknown 'read: .*not there' $p '/^static int32_t read_one/,/^}/s/^    return/    if (!find(work)) return fail_operation(work, MEMORIES_NOT_FOUND, NULL, "not there");\n&/'
 broken read-unknown 'slot read returned 1, expected 0 or a negative code' $p '/^static int32_t each(/,/^}/s/return MEMORIES_OK/return one == read_one/'
-broken create 'gave no answer for operation 1' $p '/^static int32_t each(/,/^}/s/i < count/i < (one == create_one ? 1 : count)/'
-broken create 'answered for operation 3 of 3' $p '/^static int32_t answer(/,/^}/s/result(work->call, work->index, state/result(work->call, work->index + (state == MEMORIES_STATE_PENDING), state/'
+broken create 'returned no result for operation 1' $p '/^static int32_t each(/,/^}/s/i < count/i < (one == create_one ? 1 : count)/'
+broken create 'returned a result for operation 3 of 3' $p '/^static int32_t answer(/,/^}/s/result(work->call, work->index, state/result(work->call, work->index + (state == MEMORIES_STATE_PENDING), state/'
 broken create 'has the private address' $p \
     's/return create_object(work, address,/struct work w = *work; w.index = 2 - w.index; return create_object(\&w, address,/'
 broken create 'unknown state 9' $p '/^static uint32_t state_of/,/^}/s/MEMORIES_STATE_PENDING/9/'
-broken create 'gave bad outputs' $p \
+broken create 'returned invalid outputs' $p \
     's/state, outputs, CLOUD/state, json_object_new_array(), CLOUD/'
 broken create 'still pending after the 1 s' $p 's/\\"timeout_s\\": 60/\\"timeout_s\\": 1/' 's/return now_ms < object->ready_ms ?/return now_ms ?/'
 broken create 'has no output address' $p 's/failed |= memories_kit_json_set_string(outputs, "address", object->address);//'

@@ -22,7 +22,7 @@ expect 1 doctor broken
 contains "$out" "$test_dir/second/libbroken.so holds it, under a name by which it isn't found"
 contains "$out" "rename it: mv $test_dir/second/libbroken.so $test_dir/second/provider-broken.so"
 expect 1 doctor "$test_dir/second/libbroken.so"
-contains "$out" "name-mismatch: its file is not called provider-NAME.so or topology-NAME.so"
+contains "$out" "name-mismatch: its file is not named provider-NAME.so or topology-NAME.so"
 contains "$out" "rename it to provider-broken.so"
 mv "$test_dir/second/libbroken.so" "$test_dir/second/provider-broken.so"
 expect 0 doctor broken
@@ -59,13 +59,13 @@ refused missing_library link 'library libmemories_test_gone.so can'"'"'t be load
 refused missing_library link 'apt-file search libmemories_test_gone.so'
 refused undefined_symbol link 'symbol memories_test_function_of_nowhere is in none of the libraries that it names'
 refused without_entry_point not-a-plugin 'it exports neither provider_broken_LTX_memories_plugin_query nor'
-refused metadata_too_new needs-newer-core 'it needs plugin ABI 1.99'
+refused metadata_too_new needs-newer-core 'it requires plugin ABI 1.99'
 refused metadata_other_major other-major 'it was built for plugin ABI 2.0'
-refused metadata_other_name name-mismatch 'it calls itself provider'
+refused metadata_other_name name-mismatch 'it identifies itself as provider'
 refused wrong_magic not-a-plugin 'its descriptor begins with 0x12345678'
 refused without_create missing-slot 'create'
 refused short_ops truncated 'its descriptor says that the operations have 32 bytes'
-refused describe_gives_rubbish init-failed 'it describes itself wrongly'
+refused describe_gives_rubbish init-failed 'its description is invalid'
 
 # All that is wrong is told at once.
 expect 1 doctor "$test_dir/first/provider-broken.so"

@@ -43,7 +43,7 @@ refused() {
 refused 'query) echo oops >&2; exit 3 ;;' 'it has not answered `query` (exit 3): oops'
 refused 'query) echo hello ;;' 'its answer to `query` is wrong'
 identity='"version": "1", "licence": "MIT"'
-refused "query) echo '{\"plugin\": {\"abi_minor\": 99, $identity, \"slots\": []}}' ;;" 'it needs plugin ABI 1.99'
+refused "query) echo '{\"plugin\": {\"abi_minor\": 99, $identity, \"slots\": []}}' ;;" 'it requires plugin ABI 1.99'
 refused "query) echo '{\"plugin\": {\"abi_minor\": 4, $identity, \"slots\": [\"describe\"]}}' ;;" 'every topology has: plan'
 refused "query) echo '{\"plugin\": {\"abi_minor\": 4, $identity, \"slots\": [\"plam\"]}}' ;;" 'no topology has a slot "plam"'
 refused 'plan) echo first >&2; echo last >&2; kill -9 $$ ;;' 'slot plan ended with signal 9: last'
@@ -79,7 +79,7 @@ rm child
 variant "converge) sleep 600 & echo \$! >$test_dir/child; wait ;;"
 sed -i 's/"plan"]/"plan", "converge"]/' $idle
 expect 1 memories deploy idle.yaml --timeout 10
-contains "$err" "is still in its slot converge"
+contains "$err" "is still running its slot converge"
 wait_until 30 has_ended
 
 echo "any bytes, and more of them than a pipe holds; mistakes in answers are warned of"

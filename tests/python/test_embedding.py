@@ -43,7 +43,7 @@ class InitTest(unittest.TestCase):
         self.assertEqual(result["written"], [".memoriesignore", "memories.yaml"])
         written = manager.read_config("My Site/memories.yaml")
         self.assertEqual((written["name"], written["provider"]), ("my-site", "local"))
-        with self.assertRaisesRegex(MemoriesError, "is there already"):
+        with self.assertRaisesRegex(MemoriesError, "already exists"):
             manager.init_config("My Site")
 
     def test_paths_of_compose_begin_in_the_directory(self) -> None:

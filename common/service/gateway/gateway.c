@@ -63,7 +63,7 @@ int gateway_supervise(struct gateway *gateway, struct problem *problem)
         return 0;
     if (haproxy_count_end(&gateway->haproxy, &gateway->short_lives, problem))
         return problem->status;
-    fprintf(stderr, "%s: starts the gateway again: %s\n", program_invocation_short_name, problem->message);
+    fprintf(stderr, "%s: restarting the gateway: %s\n", program_invocation_short_name, problem->message);
     return launch(gateway, problem);
 }
 

@@ -82,7 +82,7 @@ static int open_ready_sockets(const char *directory, int *listener, int *client,
         local_socket_connect(directory, READY_SOCKET, client, problem))
         return problem->status;
     if (send(*client, request, strlen(request), MSG_NOSIGNAL) < 0)
-        return FAIL(problem, "can't ask the gateway: %m");
+        return FAIL(problem, "can't query the gateway: %m");
     buffer_printf(&text, "frontend ready\n    mode http\n    bind fd@%d\n    http-request return status 200\n",
                   *listener);
     return haproxy_write_file(directory, READY_FILE, &text, problem);
@@ -158,12 +158,12 @@ static int end_process(struct haproxy *haproxy, int64_t patience_ms)
 static int describe_end(const struct haproxy *haproxy, int status, struct problem *problem)
 {
     if (WIFSIGNALED(status))
-        return FAIL(problem, "%s was ended by signal %d", haproxy->program, WTERMSIG(status));
+        return FAIL(problem, "%s was terminated by signal %d", haproxy->program, WTERMSIG(status));
     if (WEXITSTATUS(status) == EXIT_NOT_RUN)
         return FAIL(problem, "%s can't be run", haproxy->program);
     return FAIL(problem,
-                "%s has ended with status %d, for the reason above; if that is an unknown keyword, install version "
-                "2.4.19 or later",
+                "%s exited with status %d, for the reason shown above; if the reason is an unknown keyword, install "
+                "version 2.4.19 or later",
                 haproxy->program, WEXITSTATUS(status));
 }
 
@@ -198,7 +198,7 @@ bool haproxy_has_ended(struct haproxy *haproxy, struct problem *problem)
     int status = 0;
     if (haproxy->pid && is_halted(haproxy)) {
         end_process(haproxy, 0);
-        FAIL(problem, "a signal has halted %s", haproxy->program);
+        FAIL(problem, "%s is suspended by a signal", haproxy->program);
         return true;
     }
     if (!haproxy->pid || !reap(haproxy, 0, &status))
@@ -224,7 +224,7 @@ void haproxy_kill(struct haproxy *haproxy)
 int haproxy_count_end(const struct haproxy *haproxy, unsigned *short_lives, struct problem *problem)
 {
     *short_lives = clock_monotonic_ms() - haproxy->started_ms < SHORT_LIFE_MS ? *short_lives + 1 : 0;
-    return *short_lives < SHORT_LIVES_MAX ? 0 : FAIL(problem, "the gateway ends again and again: %s", problem->message);
+    return *short_lives < SHORT_LIVES_MAX ? 0 : FAIL(problem, "the gateway keeps exiting: %s", problem->message);
 }
 
 #define PATIENCE_MS 3000

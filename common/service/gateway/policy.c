@@ -87,13 +87,15 @@ static void write_refusing(struct buffer *text)
 }
 
 static const struct refusal errors[] = {
-    { 400, "bad_request", "the request is not valid HTTP/1.1, or its head is too large", NO_HEADER },
-    { 408, "too_slow", "the request has not arrived in time", NO_HEADER },
+    { 400, "bad_request", "the request is not valid HTTP/1.1, or its headers are too large", NO_HEADER },
+    { 408, "too_slow", "timed out while receiving the request", NO_HEADER },
     { 413, "too_large", "this request may not have a body", NO_HEADER },
-    { 500, "internal_error", "the gateway has failed; try again", NO_HEADER },
-    { 502, "no_answer", "the server has closed the connection; a change may have been made, or not", NO_HEADER },
-    { 503, "unavailable", "the gateway has reached no server; nothing has changed; try again", RETRY_AFTER(1) },
-    { 504, "no_answer", "the server has not answered in time; a change may have been made, or not", NO_HEADER },
+    { 500, "internal_error", "the gateway had an internal error; try again", NO_HEADER },
+    { 502, "no_answer", "the server closed the connection; a requested change may or may not have been made",
+      NO_HEADER },
+    { 503, "unavailable", "the gateway could not reach any server; nothing has changed; try again", RETRY_AFTER(1) },
+    { 504, "no_answer", "the server did not respond in time; a requested change may or may not have been made",
+      NO_HEADER },
 };
 
 int policy_error_status(size_t index)
@@ -108,10 +110,11 @@ void policy_write_error(struct buffer *text, size_t index)
 
 void policy_write_head_refusal(struct buffer *text)
 {
-    write_answer(text, (struct refusal){ 400, "bad_request",
-                                         "the head of the request is not valid HTTP/1.1, has more than 15 KiB, or has "
-                                         "not arrived in time; in a URL, write a space as %20",
-                                         NO_HEADER });
+    write_answer(text,
+                 (struct refusal){ 400, "bad_request",
+                                   "the request headers are not valid HTTP/1.1, are larger than 15 KiB, or did not "
+                                   "arrive in time; in a URL, write a space as %20",
+                                   NO_HEADER });
 }
 
 /* Lines `SHA256 RIGHT:NAME OF THE RIGHT:SPACE`. */
@@ -165,11 +168,12 @@ static void write_exposure(struct buffer *text)
                      "    acl private src 127.0.0.0/8 ::1\n");
     refuse_if(text, "guarded !private has_token",
               (struct refusal){ 403, "https_required",
-                                "tokens are not taken by plain HTTP from other machines: use https on the same port, "
-                                "and replace this token if others may have seen it",
+                                "tokens are not accepted over plain HTTP from other machines: use https on the same "
+                                "port, and replace this token if others may have seen it",
                                 NO_HEADER });
     refuse_if(text, "guarded !private",
-              (struct refusal){ 401, "missing_token", "send a token, and use https on the same port for it",
+              (struct refusal){ 401, "missing_token",
+                                "this request requires a token: send it over https on the same port",
                                 BEARER_CHALLENGE });
 }
 
@@ -177,8 +181,9 @@ static void write_exposure(struct buffer *text)
  * end a token at a comma. */
 static void write_authentication(struct buffer *text, const struct gateway_settings *settings)
 {
-    static const char unknown[] = "this token is not known here";
-    static const char missing[] = "send a token: as Authorization: Bearer TOKEN, or as the password of Basic";
+    static const char unknown[] = "the token is not recognized";
+    static const char missing[] = "this request requires a token: send it as Authorization: Bearer TOKEN, or as the "
+                                  "password of Basic authentication";
     buffer_add(text, "    acl has_token req.fhdr(authorization) -m found\n"
                      "    acl known var(txn.grant) -m found\n"
                      "    acl script req.fhdr(authorization) -i -m beg bearer\n"
@@ -202,7 +207,8 @@ static void write_authorization(struct buffer *text)
     for (enum right right = RIGHT_WRITE; right <= RIGHT_REPLICATE; right++) {
         const char *condition =
             SHORT_TEXT(96, "{ var(txn.needed) -m int eq %d } { var(txn.right) -m int lt %d }", right, right);
-        const char *message = SHORT_TEXT(64, "this needs a token with the right %s", right_name(right));
+        const char *message =
+            SHORT_TEXT(64, "this request requires a token with the access right %s", right_name(right));
         refuse_if(text, condition, (struct refusal){ 403, "insufficient_right", message, NO_HEADER });
     }
     refuse_if(text,
@@ -213,8 +219,9 @@ static void write_authorization(struct buffer *text)
 
 static void refuse_rate(struct buffer *text, const char *condition, long rate, const char *what)
 {
-    const char *message = SHORT_TEXT(128, "more than %ld %s in %d seconds: wait, or raise the rate of the gateway",
-                                     rate, what, GATEWAY_RATE_PERIOD_S);
+    const char *message =
+        SHORT_TEXT(128, "more than %ld %s in %d seconds: wait, or raise the rate limit of the gateway", rate, what,
+                   GATEWAY_RATE_PERIOD_S);
     refuse_if(text, SHORT_TEXT(96, "%s ge %ld }", condition, rate),
               (struct refusal){ 429, "rate_limit_exceeded", message, RETRY_AFTER(GATEWAY_RATE_PERIOD_S) });
 }
@@ -232,10 +239,10 @@ static void write_rates(struct buffer *text, const struct gateway_settings *sett
     snprintf(crowded, sizeof crowded, "{ sc0_conn_cur gt %zu }",
              (settings->server_count ? settings->server_count : 1) * settings->requests_max * 3 / 4);
     refuse_if(text, crowded,
-              (struct refusal){ 429, "rate_limit_exceeded", "too many requests at one time: wait for their answers",
+              (struct refusal){ 429, "rate_limit_exceeded", "too many concurrent requests: wait for their responses",
                                 RETRY_AFTER(1) });
     refuse_rate(text, "{ sc0_gpc0_rate", settings->rate, "requests");
-    refuse_rate(text, "writes { sc0_gpc1_rate", settings->write_rate, "requests that write");
+    refuse_rate(text, "writes { sc0_gpc1_rate", settings->write_rate, "write requests");
     buffer_add(text, "    http-request sc-inc-gpc0(0)\n"
                      "    http-request sc-inc-gpc1(0) if writes\n");
 }
@@ -279,8 +286,8 @@ static void refuse_sizes(struct buffer *text, const struct gateway_settings *set
             continue;
         const char *condition = SHORT_TEXT(128, "{ var(txn.bytes_max) -m int eq %" PRId64 " } { %s gt %" PRId64 " }",
                                            rule->body_bytes_max, size, rule->body_bytes_max);
-        const char *message =
-            SHORT_TEXT(96, "the body has more than %" PRId64 " bytes: send less at a time", rule->body_bytes_max);
+        const char *message = SHORT_TEXT(96, "the body has more than %" PRId64 " bytes: send less data in each request",
+                                         rule->body_bytes_max);
         refuse_if(text, condition, (struct refusal){ 413, "too_large", message, NO_HEADER });
     }
 }

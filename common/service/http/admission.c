@@ -84,7 +84,7 @@ static int find_route(struct exchange *exchange)
     if (exchange->is_probe || !allowed.length)
         return settle_unknown(exchange);
     request_add_header(request, "Allow", "%s", allowed.data);
-    return problem_set(&request->problem, 405, "method_not_allowed", "this path takes only %s", allowed.data);
+    return problem_set(&request->problem, 405, "method_not_allowed", "this path accepts only %s", allowed.data);
 }
 
 /* ---- Host and Origin ---- */
@@ -122,9 +122,11 @@ static int check_private(struct exchange *exchange, const char *host)
     struct request *request = &exchange->request;
     const char *site = request_header(request, "Sec-Fetch-Site");
     if (!is_fixed_host(host))
-        return problem_set(&request->problem, 403, "foreign_host", "call this server localhost, or by its IP address");
+        return problem_set(&request->problem, 403, "foreign_host",
+                           "address this server as localhost, or by its IP address");
     if (exchange->route->right != RIGHT_NONE && site && strcmp(site, "same-origin") && strcmp(site, "none"))
-        return problem_set(&request->problem, 403, "foreign_origin", "pages of other sites may not call this server");
+        return problem_set(&request->problem, 403, "foreign_origin",
+                           "web pages from other sites may not call this server");
     return 0;
 }
 
@@ -135,7 +137,7 @@ static int check_site(struct exchange *exchange)
     struct request *request = &exchange->request;
     const char *host = request_header(request, "Host"), *origin = request_header(request, "Origin");
     if (!host || !host_name_bytes(host))
-        return problem_invalid(&request->problem, "Host", "expected a header Host with NAME or NAME:PORT");
+        return problem_invalid(&request->problem, "Host", "expected a Host header with NAME or NAME:PORT");
     const char *scheme = request_header(&exchange->request, "X-Forwarded-Proto");
     bool is_tls = exchange->service->settings.is_behind_gateway && scheme && !strcmp(scheme, "https");
     char url[sizeof "https://" + HOST_BYTES_MAX];
@@ -146,10 +148,12 @@ static int check_site(struct exchange *exchange)
     if (!(request->base_url = relayed ? relayed : arena_copy(&request->arena, url, strlen(url))))
         return problem_no_memory(&request->problem);
     if (origin && strcasecmp(origin, url))
-        return problem_set(&request->problem, 403, "foreign_origin", "pages of other sites may not call this server");
+        return problem_set(&request->problem, 403, "foreign_origin",
+                           "web pages from other sites may not call this server");
     if (origin && !is_tls && !is_fixed_host(host))
         return problem_set(&request->problem, 403, "foreign_origin",
-                           "a page may call this server by a name only with https; use that, or its IP address");
+                           "a web page may call this server by a host name only over https; use https, or the IP "
+                           "address of the server");
     return exchange->service->settings.is_private ? check_private(exchange, host) : 0;
 }
 
@@ -185,9 +189,10 @@ static int ask_for_token(struct exchange *exchange, const char *authorization)
     request_add_header(request, "WWW-Authenticate", "%s realm=\"memories\"",
                        is_script || !may_send_token(exchange) ? "Bearer" : "Basic");
     if (authorization)
-        return problem_set(&request->problem, 401, "invalid_token", "this token is not known here");
+        return problem_set(&request->problem, 401, "invalid_token", "the token is not recognized");
     return problem_set(&request->problem, 401, "missing_token",
-                       "send a token: as Authorization: Bearer TOKEN, or as the password of Basic");
+                       "this request requires a token: send it as Authorization: Bearer TOKEN, or as the password of "
+                       "Basic authentication");
 }
 
 static int check_token(struct exchange *exchange, const struct token **token)
@@ -198,13 +203,14 @@ static int check_token(struct exchange *exchange, const struct token **token)
         return 0;
     if (authorization && !may_send_token(exchange))
         return problem_set(&request->problem, 403, "https_required",
-                           "tokens are not taken by plain HTTP from other machines: use https, which the server has "
-                           "with --gateway, and replace this token if others may have seen it");
+                           "tokens are not accepted over plain HTTP from other machines: use https, which the server "
+                           "offers with --gateway, and replace this token if others may have seen it");
     if (!authorization || !(*token = tokens_find(exchange->service->settings.tokens, authorization)))
         return ask_for_token(exchange, authorization);
     request->right = (*token)->right;
     if (request->right < exchange->route->right)
-        return problem_set(&request->problem, 403, "insufficient_right", "this needs a token with the right %s",
+        return problem_set(&request->problem, 403, "insufficient_right",
+                           "this request requires a token with the access right %s",
                            right_name(exchange->route->right));
     return 0;
 }
@@ -228,9 +234,9 @@ static enum MHD_Result take_parameter(void *context, enum MHD_ValueKind kind, co
     if (!name || !value)
         reader->status = problem_no_memory(&request->problem);
     else if (!is_text)
-        reader->status = problem_invalid(&request->problem, name, "a parameter has to be UTF-8 without NUL");
+        reader->status = problem_invalid(&request->problem, name, "a parameter must be UTF-8 without NUL characters");
     else if (!strcmp(name, "space") && reader->space)
-        reader->status = problem_invalid(&request->problem, name, "space is given twice");
+        reader->status = problem_invalid(&request->problem, name, "the parameter space is given twice");
     else if (!strcmp(name, "space"))
         reader->space = value;
     else if (*name || *value)
@@ -258,7 +264,8 @@ static int choose_space(struct exchange *exchange, const struct token *token, co
     struct request *request = &exchange->request;
     bool asks_for_all = text_equals(asked, "*") && exchange->route->takes_all_spaces;
     if (asked && !asks_for_all && !space_is_name(asked))
-        return problem_invalid(&request->problem, "space", "a space's name has 1 to 63 letters, digits and . _ @ -");
+        return problem_invalid(&request->problem, "space",
+                               "a space's name must consist of 1 to 63 letters, digits and . _ @ -");
     if (token && *token->space) {
         request->space = token->space;
         if (asked && strcmp(asked, token->space))
@@ -288,6 +295,6 @@ int admission_check(struct exchange *exchange, const char *method, const char *t
     if (check_site(exchange) || check_token(exchange, &token) || read_query(exchange, &space))
         return request->problem.status;
     if (!is_text)
-        return problem_invalid(&request->problem, NULL, "the path has to be UTF-8 without NUL");
+        return problem_invalid(&request->problem, NULL, "the path must be UTF-8 without NUL characters");
     return choose_space(exchange, token, space);
 }

@@ -49,7 +49,7 @@ static bool produce_part(struct exchange *exchange)
     if (!status && request->answer.failed)
         status = problem_no_memory(&request->problem);
     if (status)
-        fprintf(stderr, "%s: an answer to %s %s is broken off: %s\n", program_invocation_short_name,
+        fprintf(stderr, "%s: the response to %s %s was aborted: %s\n", program_invocation_short_name,
                 exchange->route->method, exchange->route->path, request->problem.message);
     hold(exchange, request->answer.length);
     return !status;
@@ -111,7 +111,7 @@ static int check_memory(struct exchange *exchange)
     size_t bytes_max = MIN(ALL_ANSWERS_BYTES_MAX, settings->memory ? settings->memory().answer_bytes : SIZE_MAX);
     if (is_large(request) && exchange->route->right == RIGHT_READ && exchange->service->answer_bytes > bytes_max)
         return problem_set(&request->problem, 503, "busy",
-                           "the server is sending too many large answers; try again in a moment, or ask for less");
+                           "the server is sending too many large responses; try again shortly, or request less data");
     return 0;
 }
 

@@ -30,7 +30,7 @@ static int refuse_size(struct exchange *exchange)
     return problem_set(&exchange->request.problem, 413, "too_large", "the body has more than %zu MiB: %s",
                        exchange->body_bytes_max >> 20,
                        could_be_bulk ? "send it in parts, or as application/x-ndjson or text/csv"
-                                     : "send less at a time");
+                                     : "send less data in each request");
 }
 
 int body_expect(struct exchange *exchange)
@@ -50,7 +50,8 @@ static int hold(atomic_size_t *sum, size_t sum_max, size_t *share, size_t count,
     *share += count;
     if (atomic_fetch_add(sum, count) + count <= sum_max || *share <= STEP_BYTES)
         return 0;
-    return problem_set(problem, 503, "busy", "the server is receiving too many large bodies; try again in a moment");
+    return problem_set(problem, 503, "busy",
+                       "the server is receiving too many large request bodies; try again shortly");
 }
 
 static void release_memory(struct exchange *exchange)
@@ -87,8 +88,10 @@ static int open_nameless(const char *directory)
 static int fail_to_spool(struct problem *problem)
 {
     if (errno == ENOSPC || errno == EDQUOT || errno == EFBIG)
-        return problem_set(problem, 507, "disk_full", "the server's disk has no space for this body: send less");
-    return problem_set(problem, 500, "internal_error", "the server can't keep this body in a file: %m");
+        return problem_set(problem, 507, "disk_full",
+                           "the server's disk has no space for this request body: send less data");
+    return problem_set(problem, 500, "internal_error",
+                       "the server can't store this request body in a temporary file: %m");
 }
 
 static int spool(struct exchange *exchange, const char *bytes, size_t count)

@@ -165,7 +165,7 @@ const char *reply_take(struct reply *reply, const char *bytes, size_t count)
             return flaw;
     }
     reply->is_last |= at < count;
-    return reply->body.failed ? "there is no memory for it" : NULL;
+    return reply->body.failed ? "there is not enough memory for it" : NULL;
 }
 
 const char *reply_take_end(struct reply *reply)

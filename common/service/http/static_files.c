@@ -92,5 +92,6 @@ int static_files_answer(struct request *request, struct static_file *files, size
     struct static_file *file = ARRAY_FIND(files, count, name, name);
     if (file)
         return send_file(request, file);
-    return problem_set(&request->problem, 404, "not_found", "the page has no such file; it begins at /ui");
+    return problem_set(&request->problem, 404, "not_found",
+                       "the web interface has no such file; its start page is /ui");
 }

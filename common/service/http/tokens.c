@@ -97,17 +97,18 @@ static int take_token(struct tokens *tokens, char **words, size_t count, struct 
     if ((size_t)snprintf(token.name, sizeof token.name, "%s", words[0]) >= sizeof token.name)
         return problem_invalid(problem, NULL, "the name has more than %zu bytes", sizeof token.name - 1);
     if (find_name(tokens, token.name))
-        return problem_invalid(problem, NULL, "there is a token \"%s\" already", token.name);
+        return problem_invalid(problem, NULL, "a token named \"%s\" already exists", token.name);
     for (enum right right = RIGHT_READ; right <= RIGHT_REPLICATE; right++)
         if (!strcmp(words[1], right_name(right)))
             token.right = right;
     if (token.right == RIGHT_NONE)
-        return problem_invalid(problem, NULL, "expected the right read, write or replicate");
+        return problem_invalid(problem, NULL, "expected the access right read, write or replicate");
     if (strcmp(words[2], "*")) {
         if (!space_is_name(words[2]))
-            return problem_invalid(problem, NULL, "expected * or a space: 1 to 63 letters, digits and . _ @ -");
+            return problem_invalid(problem, NULL,
+                                   "expected * or the name of a space: 1 to 63 letters, digits and . _ @ -");
         if (token.right == RIGHT_REPLICATE)
-            return problem_invalid(problem, NULL, "the right replicate is for all spaces: write *");
+            return problem_invalid(problem, NULL, "the access right replicate applies to all spaces: write *");
         snprintf(token.space, sizeof token.space, "%s", words[2]);
     }
     if (count == 4 && read_digest(words[3], &token, problem))
@@ -158,7 +159,9 @@ int tokens_check(const struct tokens *tokens, struct problem *problem)
 {
     array_each(tokens->items, tokens->count, token) {
         if (!token->has_digest)
-            return problem_invalid(problem, NULL, "the token \"%s\" has no hash: give one in its line or in --digests",
+            return problem_invalid(problem, NULL,
+                                   "the token \"%s\" has no hash: provide the hash in the token's line or in "
+                                   "--digests",
                                    token->name);
         for (const struct token *other = tokens->items; other < token; other++)
             if (!memcmp(other->digest, token->digest, sizeof token->digest))
@@ -173,7 +176,7 @@ int tokens_add_secret(struct tokens *tokens, const char *name, const char *secre
     struct token token = { .right = RIGHT_WRITE, .has_digest = true };
     for (const char *at = secret; *at; at++)
         if (*at <= ' ' || *at > '~')
-            return problem_invalid(problem, NULL, "%s: a token consists of visible ASCII characters", name);
+            return problem_invalid(problem, NULL, "%s: a token must consist of visible ASCII characters", name);
     if (find_secret(tokens, secret, strlen(secret)))
         return 0;
     snprintf(token.name, sizeof token.name, "%s", name);

@@ -23,7 +23,7 @@ static int take_members(struct json_reader *reader, struct json_member *members,
         while (member->name && !json_span_is(name, member->name))
             member++;
         if (member->name && member->value.bytes)
-            return problem_invalid(problem, member->name, "this member comes twice; give it once");
+            return problem_invalid(problem, member->name, "this field appears twice; send it only once");
         if (member->name)
             member->value = (struct json_span){ value.bytes, *value.bytes == 'n' ? 0 : value.length };
         else if (others)

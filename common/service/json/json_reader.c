@@ -69,9 +69,9 @@ static const char *why_no_value(const struct json_reader *reader)
     if (comes(reader, "\x1F\x8B") || comes(reader, "PK\3\4"))
         return "it is compressed; unpack it first";
     if (comes(reader, "//") || comes(reader, "/*") || comes(reader, "#") || comes(reader, "```"))
-        return "JSON has no comments, and no Markdown around it";
+        return "JSON can't contain comments, or be wrapped in Markdown";
     if (comes(reader, ",") || comes(reader, "]"))
-        return "a value is expected; is there a comma too many?";
+        return "a value is expected; check for an extra comma";
     return comes(reader, "'") ? "strings need double quotes" : "a value is expected";
 }
 
@@ -133,7 +133,8 @@ bool json_reader_member(struct json_reader *reader, struct json_span *name)
     if (!goes_on(reader, '}', "a comma or } is expected"))
         return false;
     if (look(reader) != '"')
-        return fail(reader, comes(reader, "}") ? "no comma may stand before }" : "a name in double quotes is expected");
+        return fail(reader,
+                    comes(reader, "}") ? "a comma is not allowed before }" : "a name in double quotes is expected");
     return json_reader_string(reader, name) && (take(reader, ':') || fail(reader, "a colon is expected"));
 }
 
@@ -187,7 +188,7 @@ static bool pass_special(struct json_reader *reader)
     } else if (escaped_unit(at, reader->end) >= 0) {
         bytes = UNIT_ESCAPE_BYTES;
     } else {
-        return fail(reader, "a backslash begins no escape; write one as \\\\");
+        return fail(reader, "a backslash starts an invalid escape sequence; write a literal backslash as \\\\");
     }
     reader->at += bytes;
     return true;
@@ -373,6 +374,6 @@ int json_reader_problem(const struct json_reader *reader, size_t line, size_t co
 int json_reader_finish(struct json_reader *reader, int status, struct problem *problem)
 {
     if (!status && (look(reader) || reader->at < reader->end))
-        fail(reader, "more follows after its end");
+        fail(reader, "unexpected text follows the end of the JSON value");
     return reader->error ? json_reader_problem(reader, 1, 1, problem) : status;
 }

@@ -55,7 +55,7 @@ int scratch_ensure(struct scratch *scratch, struct problem *problem)
         rmdir(scratch->path);
     }
     *scratch->path = '\0';
-    return FAIL(problem, "can't create a directory in %s: %m; set TMPDIR to one that can be written", parent);
+    return FAIL(problem, "can't create a directory in %s: %m; set TMPDIR to a writable directory", parent);
 }
 
 void scratch_remove(struct scratch *scratch)

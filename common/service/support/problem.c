@@ -52,5 +52,5 @@ int problem_within(struct problem *problem, const char *format, ...)
 
 int problem_no_memory(struct problem *problem)
 {
-    return problem_set(problem, 503, "no_memory", "the server has no memory left; try again later");
+    return problem_set(problem, 503, "no_memory", "the server is out of memory; try again later");
 }

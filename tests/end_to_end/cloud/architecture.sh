@@ -86,7 +86,7 @@ balanced='network: {load_balancer: true}, server: {}'
 with_models='server: {models: [{name: large, url: "https://api.example.com/v1", model: large}]}'
 for topology in standalone consensus; do
     one 0 $topology "$arm, server: {}"
-    contains "$out$err" "is arm64, so it answers only /healthz and /v1/info; install the one for arm64"
+    contains "$out$err" "is arm64, so it answers only /healthz and /v1/info; install the build for arm64"
 done
 one 3 consensus "$arm, $balanced"
 contains "$err" "the gateway of this installation is for x86_64 CPUs, and node1 is arm64"

@@ -30,7 +30,7 @@ tried() {
     equal "$(memories list)" ""
     equal "$(told '" ".join(name for name in steps if steps[name] == "ok")')" "$all_steps"
     equal "$(told 'd["well"], d["remove_with"]')" "(True, None)"
-    [ "$(told 'len([one for one in d["incidents"] if "lost on purpose" in json.dumps(one)])')" -ge 3 ] || fail "no answer was lost"
+    [ "$(told 'len([one for one in d["incidents"] if "dropped on purpose" in json.dumps(one)])')" -ge 3 ] || fail "no answer was lost"
     for word in "$@"; do
         if finds -e "$word" "$test_dir/report.json"; then fail "the report has $word: $(cat "$test_dir/report.json")"; fi
     done

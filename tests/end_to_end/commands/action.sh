@@ -237,10 +237,10 @@ is_wrong() {
     expect 1 memories action one
     contains "$err" "$2"
 }
-is_wrong '{"x": {"schema": {"type": "text"}}}' "describes itself wrongly"
+is_wrong '{"x": {"schema": {"type": "text"}}}' "its description is invalid"
 is_wrong '{"X y": {}}' description.actions
 build -I"$srcdir/include" -DWITHOUT_ACT
-is_wrong '{"x": {}}' "not the slot act"
+is_wrong '{"x": {}}' "not implement the slot act"
 
 build -I"$srcdir/tests/abi/1.1" -DWITHOUT_ACT
 describe '["of its own"]'

@@ -78,7 +78,7 @@ contains "$err" "the nodes are listed in the configuration: change them there, t
 # by name, by the beginning of its id; never by one that others share
 expect 0 memories show one
 expect 2 memories show consensus
-contains "$err" "say more of it: $id, $second"
+contains "$err" "specify more of the id: $id, $second"
 expect 4 memories show nothing
 contains "$err" 'there is no deployment "nothing"'
 contains "$err" "for a team's deployments, set MEMORIES_STATE"
@@ -194,7 +194,7 @@ contains "$out" 'Interrupted: "memories resume standalone-local-'
 expect 1 memories exec slow -- true
 contains "$err" 'finish the interrupted operation with `memories resume standalone-local-'
 expect 1 memories deploy "$test_dir/slow.yaml" --name slow
-contains "$err" "a deployment named slow is there already
+contains "$err" "a deployment named slow already exists
   the operation was interrupted: finish it with memories resume slow"
 memories resume slow >"$test_dir/resumed" 2>&1 &
 resumed=$!

@@ -54,16 +54,16 @@ expect 0 memories delete crashed
 
 # Isolated it is an error; what was made is removed by the next process.
 expect 1 env MEMORIES_FAKE_CRASH='create node/node2' memories deploy "$three" --name crashed --isolate fake
-contains "$err" 'the process of provider fake ended in the slot create: it was killed by signal 6 (Aborted)'
+contains "$err" 'the process of provider fake exited in the slot create: it was killed by signal 6 (Aborted)'
 contains "$err" 'deploy with --keep-on-failure'
-equal "$(printf '%s\n' "$err" | grep -c '^memories: .*ended in the slot create')" 1 # three nodes, one reason
+equal "$(printf '%s\n' "$err" | grep -c '^memories: .*exited in the slot create')" 1 # three nodes, one reason
 case $err in *'memories resume'*) fail "it advises to go on with what is gone: $err" ;; esac
 expect 4 memories show crashed
 equal "$(find "$MEMORIES_STATE_DIR/fake" -name '*.json')" ''
 
 # Kept: the journal knows what happened, also of the object that was made before the crash; the deployment is resumed.
 expect 1 env MEMORIES_FAKE_CRASH='create node/node2 after' memories deploy "$three" --name kept --keep-on-failure --set isolate=provider
-contains "$err" 'ended in the slot create'
+contains "$err" 'exited in the slot create'
 expect 0 memories show kept --audit
 contains "$out" 'Status: failed'
 contains "$(objects)" 'node/node2'
@@ -75,9 +75,9 @@ expect 0 memories delete kept
 # A crash while it looks, and while it deletes.
 expect 0 memories deploy "$three" --name watched
 expect 1 env MEMORIES_FAKE_CRASH='read node/node1' memories show watched --isolate provider-fake
-contains "$err" 'ended in the slot read'
+contains "$err" 'exited in the slot read'
 expect 1 env MEMORIES_FAKE_CRASH='destroy node/node1 after' memories delete watched --isolate provider-fake
-contains "$err" 'ended in the slot destroy'
+contains "$err" 'exited in the slot destroy'
 expect 0 memories delete watched
 equal "$(find "$MEMORIES_STATE_DIR/fake" -name '*.json')" ''
 
@@ -108,7 +108,7 @@ MEMORIES_PLUGIN(provider, killer, "1", "MIT", NULL, MEMORIES_THREADS_SERIALISED,
 END
 ${CC:-cc} -shared -fPIC -I"$srcdir/include" "$test_dir/killer.c" -o "$test_dir/plugins/provider-killer.so"
 expect 1 memories plan "$three" --provider killer --isolate killer
-contains "$err" 'ended while it was loaded: it ended with exit code 3'
+contains "$err" 'exited while the plugin was being loaded: it exited with code 3'
 rm "$test_dir/plugins/provider-killer.so"
 for variant in undefined_symbol without_create describe_gives_rubbish init_fails wrong_magic; do
     cp "$builddir/tests/plugins/variants/$variant/provider-broken.so" "$test_dir/plugins"

@@ -10,7 +10,7 @@ export LD_LIBRARY_PATH
 expect 0 memories list
 expect 0 memories plan "$srcdir/examples/standalone.yaml" --provider local
 expect 1 memories deploy "$srcdir/examples/standalone.yaml" --provider local --set isolation=process
-contains "$err" "can't load libcurl, which every request over HTTP needs"
+contains "$err" "can't load libcurl, which is required for HTTP requests"
 contains "$err" "libcurl.so.4: file too short"
 contains "$err" "apt-get install libcurl4"
 expect 0 memories list

@@ -28,7 +28,7 @@ wait "$update" || fail "update ended with $?: $(cat "$test_dir/updated")"
 # A name can't forge a line of the record, and an empty one is none.
 for MEMORIES_ACTOR in "$(printf 'ann\nbob')" "$(printf 'ann\033[2J')" "$(printf 'ann\377')" "$(printf '%0101d' 0)"; do
     expect 2 memories stop shop
-    contains "$err" "MEMORIES_ACTOR: it is not one line of UTF-8 with at most 100 bytes"
+    contains "$err" "MEMORIES_ACTOR: the value must be a single line of UTF-8 with at most 100 bytes"
 done
 export MEMORIES_ACTOR=
 expect 0 memories stop shop
@@ -43,4 +43,4 @@ if [ "$(id -u)" -eq 0 ]; then
 fi
 expect 1 memories list --state-dir "$others"
 contains "$err" "$others belongs to "
-contains "$err" "team.md of the documentation tells how to share deployments"
+contains "$err" "team.md explains how to share deployments"

@@ -55,7 +55,7 @@ kill -KILL $!
 wait $! || :
 wait_until 60 flock -n lock true
 expect 0 env RUNNER_TIMEOUT_MS=300 RUNNER_SCRIPT="$holds" memories status box
-contains "$(results)" '-12 sh has not ended within its time limit'
+contains "$(results)" '-12 sh did not finish within its time limit'
 wait_until 60 flock -n lock true
 
 echo "a node that is off"

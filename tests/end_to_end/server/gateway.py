@@ -202,7 +202,7 @@ class Life(unittest.TestCase):
             os.kill(first, signal.SIGKILL)
             wait_until(lambda: not status_of(first), "HAProxy to end")
             self.assertEqual(notes_state(server), "ready")
-            self.assertIn("starts the gateway again", server.log())
+            self.assertIn("restarting the gateway", server.log())
 
     def test_the_server_gives_up_when_it_ends_again_and_again(self):
         with Server("--gateway") as server:
@@ -213,7 +213,7 @@ class Life(unittest.TestCase):
                     os.kill(haproxy, signal.SIGKILL)
                     wait_until(lambda: not status_of(haproxy), "HAProxy to end")
             self.assertEqual((server.process.returncode, temporary_directories(server)), (1, []))
-            self.assertIn("ends again and again", server.log())
+            self.assertIn("keeps exiting", server.log())
             server.kill()
 
     def test_the_server_ends_with_haproxys_reason(self):

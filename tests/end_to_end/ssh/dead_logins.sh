@@ -46,12 +46,12 @@ echo "the host dies"
 host_cut_power 1
 expect 1 memories heal job --timeout 30
 expect 1 timeout 400 memories heal job
-contains "$err" "has not reached the machine for 120 s"
+contains "$err" "has been unable to reach the machine for 120 s"
 
 echo "an unfinished operation is not awaited longer"
 expect 1 memories restart job
 expect 1 timeout 400 memories resume job
-contains "$err" "has not reached the machine for 120 s"
+contains "$err" "has been unable to reach the machine for 120 s"
 
 host_boot 1
 expect 0 memories resume job

@@ -70,7 +70,7 @@ equal "$(token_of app)" "$first"
 
 echo "an update follows the name, and so does a copy from an older backup"
 expect 0 memories deploy notes.yaml
-memories status app 2>&1 | finds "uses as notes is no longer recorded"
+memories status app 2>&1 | finds 'notes in `uses` is no longer recorded'
 expect 0 memories update app
 memories status app 2>&1 | lacks 'in `uses`'
 reaches app

@@ -302,7 +302,7 @@ START_TEST(a_check_tells_how_the_server_is)
 
     ck_assert_int_eq(rmdir(data), 0);
     ck_assert_int_eq(check(said, sizeof said), 1);
-    snprintf(expected, sizeof expected, "memories-server: 127.0.0.1 port %d is not well: HTTP/1.", port);
+    snprintf(expected, sizeof expected, "memories-server: 127.0.0.1 port %d is unhealthy: HTTP/1.", port);
     ck_assert_msg(!strncmp(said, expected, strlen(expected)), "%s", said);
     ck_assert_ptr_nonnull(strstr(said, " 503 "));
 

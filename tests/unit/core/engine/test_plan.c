@@ -184,22 +184,24 @@ static const struct refusal {
     { "[{\"key\":\"a\",\"type\":\"t.fw\",\"inputs\":{},\"depends_on\":[\"b\"]},"
       "{\"key\":\"b\",\"type\":\"t.fw\",\"inputs\":{\"x\":{\"$output\":[\"c\",\"id\"]}}},"
       "{\"key\":\"c\",\"type\":\"t.fw\",\"inputs\":{},\"depends_on\":[\"a\"]}]",
-      NULL, MEMORIES_INVALID, "resources depend on each other in a circle: a -> b -> c -> a", NULL },
+      NULL, MEMORIES_INVALID, "resources have a circular dependency: a -> b -> c -> a", NULL },
     { "[{\"key\":\"a\",\"type\":\"t.fw\",\"inputs\":{},\"depends_on\":[\"a\"]}]", NULL, MEMORIES_INVALID,
-      "resources depend on each other in a circle: a -> a", NULL },
-    { "[" NODE("a", "1") "]", NULL, MEMORIES_INVALID, "a resource depends on net, which is not there", "a" },
+      "resources have a circular dependency: a -> a", NULL },
+    { "[" NODE("a", "1") "]", NULL, MEMORIES_INVALID, "a resource depends on net, which does not exist", "a" },
     { "[{\"key\":\"a\",\"type\":\"t.fw\",\"inputs\":{},\"depends_on\":[\"b\",\"missing\"]},"
       "{\"key\":\"b\",\"type\":\"t.fw\",\"inputs\":{}}]",
-      NULL, MEMORIES_INVALID, "a resource depends on missing, which is not there", "a" },
+      NULL, MEMORIES_INVALID, "a resource depends on missing, which does not exist", "a" },
     { "[{\"key\":\"a\",\"type\":\"t.other\",\"inputs\":{}}]", NULL, MEMORIES_INVALID,
-      "resource a has the type t.other, which its provider does not have", NULL },
+      "resource a has the type t.other, which its provider does not support", NULL },
     /* old goes after user changed, user changes after net is made anew, net goes after old */
     { "[" NET("y") ",{\"key\":\"user\",\"type\":\"t.fw\",\"inputs\":{\"n\":{\"$output\":[\"net\",\"id\"]}}}]",
       "[" HAVE_NET("ready", "x") ","
-      "{\"key\":\"old\",\"type\":\"t.fw\",\"state\":\"ready\",\"generation\":1,\"inputs\":{},\"depends_on\":[\"net\"]},"
-      "{\"key\":\"user\",\"type\":\"t.fw\",\"state\":\"ready\",\"generation\":1,\"inputs\":{},\"depends_on\":[\"old\"]}]",
-      MEMORIES_UNSUPPORTED,
-      "these changes wait for each other: delete net, create net, update user, delete old", NULL },
+                                 "{\"key\":\"old\",\"type\":\"t.fw\",\"state\":\"ready\",\"generation\":1,\"inputs\":{}"
+                                 ",\"depends_on\":[\"net\"]},"
+                                 "{\"key\":\"user\",\"type\":\"t.fw\",\"state\":\"ready\",\"generation\":1,\"inputs\":{"
+                                 "},\"depends_on\":[\"old\"]}]",
+      MEMORIES_UNSUPPORTED, "these changes depend on each other: delete net, create net, update user, delete old",
+      NULL },
 };
 
 START_TEST(what_can_not_be_planned_is_refused)

@@ -177,7 +177,7 @@ START_TEST(long_bodies_are_sent_piece_by_piece)
     ck_assert_int_eq(responses.items[0].status, _i ? 0 : 200);
     ck_assert_int_eq(responses.items[0].error_code, _i ? MEMORIES_FAILED : 0);
     ck_assert_str_eq(_i ? responses.items[0].error : responses.items[0].body,
-                     _i ? "the request was broken off" : "40000000");
+                     _i ? "the request was aborted" : "40000000");
     http_responses_free(&responses);
     http_server_stop(server);
 }
@@ -452,7 +452,7 @@ START_TEST(an_unknown_identity_is_an_error)
     struct http_responses responses;
     AUTO_ERROR memories_error *error = NULL;
     ck_assert_int_eq(http_send(client, NULL, requests, 1, NULL, NULL, &responses, &error), MEMORIES_INVALID);
-    ck_assert_str_eq(memories_error_message(error), "there is no TLS identity \"other\" here");
+    ck_assert_str_eq(memories_error_message(error), "the TLS identity \"other\" is not available");
 }
 END_TEST
 

@@ -38,11 +38,12 @@ static const struct {
     const char *record, *error;
 } records[] = {
     { "{\"id\": \"one\", " SPEC("", "true") ", " CHOICES(HOME) "}",
-      "no connection; the firewall lets in 198.51.100.7/32 only (memories update one lets in this machine)" },
+      "no connection; the firewall allows access from 198.51.100.7/32 only (memories update one allows access from "
+      "this machine)" },
     { "{\"id\": \"one\", " SPEC("\"source_ranges\": [" HOME "]", "true") ", " CHOICES(HOME) "}",
-      "no connection; the firewall lets in 198.51.100.7/32 only (add this machine to network.operators)" },
+      "no connection; the firewall allows access from 198.51.100.7/32 only (add this machine to network.operators)" },
     { "{\"id\": \"one\", " SPEC("", "false") ", " CHOICES("\"10.0.0.0/8\", \"172.16.0.0/12\"") "}",
-      "no connection; the firewall lets in 10.0.0.0/8, 172.16.0.0/12 only" },
+      "no connection; the firewall allows access from 10.0.0.0/8, 172.16.0.0/12 only" },
     { "{\"id\": \"one\", " SPEC("", "true") ", " CHOICES("\"0.0.0.0/0\"") "}", "no connection" },
     { "{\"id\": \"one\", " SPEC("", "true") ", \"choices\": {}}", "no connection" },
 };
@@ -99,8 +100,8 @@ START_TEST(a_first_deployment_tells_at_its_end)
     ck_assert_str_eq(error, "no connection");
     free(error);
     char *reason = admission_reason(&admission);
-    ck_assert_str_eq(reason, "no node has answered this machine; the firewall lets in 198.51.100.7/32 only (add this "
-                             "machine to network.operators)");
+    ck_assert_str_eq(reason, "no node has responded to this machine; the firewall allows access from 198.51.100.7/32 "
+                             "only (add this machine to network.operators)");
     free(reason);
     free(explained(&admission, (struct memories_http_response){ .status = 200 }));
     ck_assert_ptr_null(admission_reason(&admission));

@@ -166,11 +166,12 @@ static const struct {
     const char *message;
 } broken[] = {
     { "metadata_other_name", LOAD_NAME_MISMATCH,
-      "it calls itself provider \"other\", but its file says provider \"broken\"" },
+      "it identifies itself as provider \"other\", but its file name says provider \"broken\"" },
     { "metadata_other_kind", LOAD_NAME_MISMATCH,
-      "it calls itself topology \"broken\", but its file says provider \"broken\"" },
+      "it identifies itself as topology \"broken\", but its file name says provider \"broken\"" },
     { "metadata_other_major", LOAD_OTHER_MAJOR, "it was built for plugin ABI 2.0, expected 1.x" },
-    { "metadata_too_new", LOAD_NEEDS_NEWER_CORE, "it needs plugin ABI 1.99 or later, this memories has 1.5" },
+    { "metadata_too_new", LOAD_NEEDS_NEWER_CORE,
+      "it requires plugin ABI 1.99 or later, but this version of memories has 1.5" },
     { "undefined_symbol", LOAD_LINK, "it can't be linked: undefined symbol: memories_test_function_of_nowhere" },
     { "missing_library", LOAD_LINK,
       "it can't be linked: libmemories_test_gone.so: cannot open shared object file: No such file or directory" },
@@ -179,7 +180,7 @@ static const struct {
     { "null_descriptor", LOAD_NOT_A_PLUGIN, "its function memories_plugin_query returned no descriptor" },
     { "wrong_magic", LOAD_NOT_A_PLUGIN, "its descriptor begins with 0x12345678, expected 0x4d454d50" },
     { "other_major", LOAD_OTHER_MAJOR, "it was built for plugin ABI 2.0, expected 1.x" },
-    { "too_new", LOAD_NEEDS_NEWER_CORE, "it needs plugin ABI 1.99 or later, this memories has 1.5" },
+    { "too_new", LOAD_NEEDS_NEWER_CORE, "it requires plugin ABI 1.99 or later, but this version of memories has 1.5" },
     { "unknown_kind", LOAD_NOT_A_PLUGIN, "its descriptor is of kind 7, expected 1 (provider) or 2 (topology)" },
     { "short_descriptor", LOAD_TRUNCATED, "its descriptor has 40 bytes, expected at least 80" },
     { "without_name", LOAD_TRUNCATED, "its descriptor has no name" },
@@ -198,27 +199,29 @@ static const struct {
     { "without_slots", LOAD_MISSING_SLOT,
       "it lacks operations that every provider has: describe, open, close, lower, create, read, destroy" },
     { "topology_without_slots", LOAD_MISSING_SLOT, "it lacks operations that every topology has: describe, plan" },
-    { "other_kind", LOAD_NAME_MISMATCH, "it calls itself topology \"broken\", but its file says provider \"broken\"" },
-    { "other_name", LOAD_NAME_MISMATCH, "it calls itself provider \"other\", but its file says provider \"broken\"" },
+    { "other_kind", LOAD_NAME_MISMATCH,
+      "it identifies itself as topology \"broken\", but its file name says provider "
+      "\"broken\"" },
+    { "other_name", LOAD_NAME_MISMATCH,
+      "it identifies itself as provider \"other\", but its file name says provider "
+      "\"broken\"" },
     { "bad_name", LOAD_NAME_MISMATCH,
-      "it calls itself provider \"Not A Name\", but its file says provider \"broken\"" },
+      "it identifies itself as provider \"Not A Name\", but its file name says provider \"broken\"" },
     { "init_fails", LOAD_INIT_FAILED,
       "it could not be initialised: /etc/credentials: no credentials: permission denied" },
     { "init_fails_silently", LOAD_INIT_FAILED,
       "it could not be initialised: the plugin provider broken is defective: slot init returned -1 (failed) and didn't "
       "report why" },
-    { "describe_fails", LOAD_INIT_FAILED, "it describes itself wrongly: words fail me" },
-    { "describe_gives_nothing", LOAD_INIT_FAILED, "it describes itself wrongly: slot describe gave no result" },
+    { "describe_fails", LOAD_INIT_FAILED, "its description is invalid: words fail me" },
+    { "describe_gives_nothing", LOAD_INIT_FAILED, "its description is invalid: slot describe returned no result" },
     { "describe_gives_rubbish", LOAD_INIT_FAILED,
-      "it describes itself wrongly: the plugin provider broken is defective: slot describe gave a bad result: it is "
-      "not "
-      "JSON: unexpected end of data at byte 14" },
+      "its description is invalid: the plugin provider broken is defective: slot describe returned an invalid "
+      "result: it is not JSON: unexpected end of data at byte 14" },
     { "describe_gives_no_types", LOAD_INIT_FAILED,
-      "it describes itself wrongly: description.resource_types: must have at least 1 key, found 0" },
-    { "describe_is_too_new", LOAD_INIT_FAILED,
-      "it describes itself wrongly: description.version: expected 1, found 2" },
+      "its description is invalid: description.resource_types: must have at least 1 key, found 0" },
+    { "describe_is_too_new", LOAD_INIT_FAILED, "its description is invalid: description.version: expected 1, found 2" },
     { "thread_key", LOAD_INIT_FAILED,
-      "it describes itself wrongly: description.resource_types: must have at least 1 key, found 0" },
+      "its description is invalid: description.resource_types: must have at least 1 key, found 0" },
 };
 
 START_TEST(broken_plugins)
@@ -290,7 +293,7 @@ START_TEST(files_that_are_no_objects)
     refuse_content("", 0, LOAD_LINK, "it is not a shared object: it has 0 bytes");
     refuse_content("text\n", 5, LOAD_LINK, "it is not a shared object: it doesn't begin with an ELF header");
     refuse_content(script, sizeof script - 1, LOAD_LINK, "it is not a shared object: it doesn't begin with an ELF header");
-    refuse_content("\177ELF", 4, LOAD_LINK, "it is cut short: 4 bytes, expected at least 64");
+    refuse_content("\177ELF", 4, LOAD_LINK, "it is truncated: 4 bytes, expected at least 64");
 }
 END_TEST
 
@@ -308,7 +311,7 @@ START_TEST(truncated_objects)
         if (loader_open_file(path, &failure, &error))
             break; /* only section headers are missing: nothing that is loaded */
         ck_assert_int_eq(failure, LOAD_LINK);
-        cut_short += !strncmp(memories_error_message(error), "it is cut short: ", 17);
+        cut_short += !strncmp(memories_error_message(error), "it is truncated: ", 17);
     }
     ck_assert_uint_gt(cut_short, 10);
     write_file(path, content, 4096);
@@ -316,7 +319,7 @@ START_TEST(truncated_objects)
     ck_assert_int_eq(truncate(another, 1000), 0);
     AUTO_ERROR memories_error *error = NULL;
     ck_assert_ptr_null(loader_open_file(another, NULL, &error));
-    ck_assert_ptr_nonnull(strstr(memories_error_message(error), "it is cut short: 1000 bytes, expected at least "));
+    ck_assert_ptr_nonnull(strstr(memories_error_message(error), "it is truncated: 1000 bytes, expected at least "));
 }
 END_TEST
 
@@ -332,13 +335,13 @@ START_TEST(objects_for_other_machines)
     other.e_machine = EM_AARCH64;
     memcpy(content, &other, sizeof other);
     refuse_content(content, bytes, LOAD_LINK,
-                   "it is made for another machine: aarch64 (ELF machine 183, class 2), expected x86-64 (62, 2)");
+                   "it is built for another architecture: aarch64 (ELF machine 183, class 2), expected x86-64 (62, 2)");
     other = header;
     other.e_machine = EM_386;
     other.e_ident[EI_CLASS] = ELFCLASS32;
     memcpy(content, &other, sizeof other);
     refuse_content(content, bytes, LOAD_LINK,
-                   "it is made for another machine: i386 (ELF machine 3, class 1), expected x86-64 (62, 2)");
+                   "it is built for another architecture: i386 (ELF machine 3, class 1), expected x86-64 (62, 2)");
     other = header;
     other.e_type = ET_EXEC;
     memcpy(content, &other, sizeof other);
@@ -368,7 +371,7 @@ START_TEST(names_that_are_no_plugins)
                                          "provider-.so",       "provider-a-b.so" };
     for (size_t i = 0; i < ARRAY_COUNT(names); i++) {
         AUTO_FREE char *path = install_as("plain", names[i]);
-        refuse_file(path, LOAD_NAME_MISMATCH, "its file is not called provider-NAME.so or topology-NAME.so");
+        refuse_file(path, LOAD_NAME_MISMATCH, "its file is not named provider-NAME.so or topology-NAME.so");
     }
 }
 END_TEST
@@ -403,7 +406,8 @@ START_TEST(files_that_others_may_write)
         give_to_another_group(path);
     for (size_t i = 0; i < ARRAY_COUNT(modes) - (geteuid() == 0 ? 0 : 1); i++) {
         ck_assert_int_eq(chmod(path, modes[i]), 0);
-        refuse_untrusted(path, "%s can be written by others (mode %04o), expected only by its owner", path, modes[i]);
+        refuse_untrusted(path, "%s is writable by other users (mode %04o), but must be writable only by its owner",
+                         path, modes[i]);
     }
     ck_assert_int_eq(chmod(path, 0755), 0);
     open_good(path);
@@ -415,11 +419,11 @@ START_TEST(directories_that_others_may_write)
     AUTO_FREE char *open_directory = make_directory("open", 0777);
     AUTO_FREE char *inner = make_directory("open/inner", 0755);
     AUTO_FREE char *path = install_as("constructor", "open/inner/provider-broken.so");
-    refuse_untrusted(path, "%s can be written by others (mode 0777), expected only by its owner", open_directory);
+    refuse_untrusted(path, "%s is writable by other users (mode 0777), expected only by its owner", open_directory);
     if (!skip_part_if(geteuid() != 0, "only root can give a file away")) {
         give_to_another_group(open_directory);
         ck_assert_int_eq(chmod(open_directory, 0770), 0);
-        refuse_untrusted(path, "%s can be written by others (mode 0770), expected only by its owner", open_directory);
+        refuse_untrusted(path, "%s is writable by other users (mode 0770), expected only by its owner", open_directory);
     }
     ck_assert_int_eq(chmod(open_directory, 0755), 0);
     open_good(path);
@@ -477,7 +481,7 @@ START_TEST(what_the_own_private_group_may_write)
     AUTO_FREE char *path = install_as("constructor", "group/provider-broken.so");
     ck_assert_int_eq(chown(directory, (uid_t)-1, group->gr_gid) || chown(path, (uid_t)-1, group->gr_gid), 0);
     ck_assert_int_eq(chmod(path, 0775), 0);
-    refuse_untrusted(path, "%s can be written by others (mode 0777), expected only by its owner", directory);
+    refuse_untrusted(path, "%s is writable by other users (mode 0777), expected only by its owner", directory);
     ck_assert_int_eq(chmod(directory, 0775), 0);
     open_good(path);
 }
@@ -491,7 +495,7 @@ START_TEST(sticky_directories)
     if (geteuid() == 0)
         open_good(path);
     else
-        refuse_untrusted(path, "%s can be written by others (mode 1777), expected only by its owner", sticky);
+        refuse_untrusted(path, "%s is writable by other users (mode 1777), expected only by its owner", sticky);
 }
 END_TEST
 
@@ -507,7 +511,7 @@ START_TEST(links_to_untrusted_places)
     AUTO_FREE char *upwards = below("closed/../open/provider-broken.so");
     ck_assert_int_eq(symlink("../open/provider-broken.so", to_file), 0);
     ck_assert_int_eq(symlink(open_directory, to_directory), 0);
-    static const char expected[] = "%s can be written by others (mode 0777), expected only by its owner";
+    static const char expected[] = "%s is writable by other users (mode 0777), expected only by its owner";
     refuse_untrusted(to_file, expected, open_directory);
     refuse_untrusted(through, expected, open_directory);
     refuse_untrusted(upwards, expected, open_directory);
@@ -523,7 +527,7 @@ START_TEST(endless_links)
 {
     AUTO_FREE char *path = below("provider-broken.so");
     ck_assert_int_eq(symlink("provider-broken.so", path), 0);
-    refuse_untrusted(path, "%s has more than 40 symbolic links on its way", path);
+    refuse_untrusted(path, "the path %s passes through more than 40 symbolic links", path);
 }
 END_TEST
 
@@ -563,7 +567,7 @@ START_TEST(links_give_the_same_plugin)
     AUTO_FREE char *renamed = below("links/provider-renamed.so");
     ck_assert_int_eq(symlink(path, renamed), 0);
     refuse_file(renamed, LOAD_NAME_MISMATCH,
-                "it calls itself provider \"broken\", but its file says provider \"renamed\"");
+                "it identifies itself as provider \"broken\", but its file name says provider \"renamed\"");
 }
 END_TEST
 
@@ -573,7 +577,7 @@ START_TEST(copies_are_duplicates)
     AUTO_FREE char *directory = make_directory("copies", 0755);
     AUTO_FREE char *copy = install_as("good", "copies/provider-broken.so");
     const struct plugin *plugin = open_good(path);
-    AUTO_FREE char *message = text_format("provider \"broken\" was loaded from %s already", path);
+    AUTO_FREE char *message = text_format("provider \"broken\" was already loaded from %s", path);
     refuse_file(copy, LOAD_DUPLICATE, message);
     ck_assert_ptr_eq(open_good(path), plugin);
     /* A topology of the same name is something else. */
@@ -627,12 +631,12 @@ START_TEST(a_plugin_that_is_nowhere)
     AUTO_FREE char *message = text_format("there is no provider \"nope\": looked for provider-nope.so in %s", root);
     search("nope", root, LOAD_NOT_FOUND, message);
     ck_assert_ptr_null(loader_open(MEMORIES_PLUGIN_PROVIDER, "nope", root, NULL, &error));
-    ck_assert_str_eq(memories_error_hint(error), "there are: broken, more");
+    ck_assert_str_eq(memories_error_hint(error), "available: broken, more");
     AUTO_FREE char *empty = make_directory("empty", 0755);
     AUTO_ERROR memories_error *none = NULL;
     ck_assert_ptr_null(loader_open(MEMORIES_PLUGIN_PROVIDER, "nope", empty, NULL, &none));
     ck_assert_str_eq(memories_error_hint(none),
-                     "there is none at all; set MEMORIES_PLUGIN_PATH to the directory of the plugins");
+                     "no such plugins were found; set MEMORIES_PLUGIN_PATH to the directory of the plugins");
     /* A name is no path. */
     AUTO_FREE char *outside = text_format("there is no provider \"../x\": looked for provider-../x.so in %s", root);
     search("../x", root, LOAD_NOT_FOUND, outside);
@@ -712,10 +716,9 @@ START_TEST(the_list)
     assert_entry(list, within, "{\"kind\": \"topology\", \"name\": \"within\", \"failure\": \"duplicate\","
                                " \"error\": \"the built-in plugin comes first and is used\"}");
     assert_entry(list, too_new,
-                 "{\"kind\": \"provider\", \"name\": \"zero\", \"abi\": \"1.99\", \"status\": \"failed\","
-                 " \"failure\": \"needs-newer-core\","
-                 " \"error\": \"it needs plugin ABI 1.99 or later, this memories has 1.5\","
-                 " \"hint\": \"upgrade memories, or use an older version of this plugin\"}");
+                 "{\"kind\": \"provider\", \"name\": \"zero\", \"abi\": \"1.99\", \"status\": \"failed\", \"failure\": "
+                 "\"needs-newer-core\", \"error\": \"it requires plugin ABI 1.99 or later, but this version of "
+                 "memories has 1.5\", \"hint\": \"upgrade memories, or use an older version of this plugin\"}");
     assert_entry(list, "relative", "{\"kind\": null, \"name\": null, \"failure\": \"untrusted-path\","
                                    " \"error\": \"the plugin search path has a relative directory, expected an "
                                    "absolute one\"}");
@@ -770,7 +773,7 @@ START_TEST(la_files_do_not_redirect)
     write_file(la, content, strlen(content));
     open_good(path);
     ck_assert(is_mapped(path) && !is_mapped(bait));
-    refuse_file(la, LOAD_NAME_MISMATCH, "its file is not called provider-NAME.so or topology-NAME.so");
+    refuse_file(la, LOAD_NAME_MISMATCH, "its file is not named provider-NAME.so or topology-NAME.so");
 }
 END_TEST
 
@@ -889,7 +892,7 @@ START_TEST(plugins_are_decorated_from_init_on)
 
     AUTO_ERROR memories_error *error = NULL;
     ck_assert_int_eq(loader_decorate("broken", make_counting, NULL, &error), MEMORIES_CONFLICT);
-    ck_assert_str_eq(memories_error_message(error), "provider broken is in use already");
+    ck_assert_str_eq(memories_error_message(error), "provider broken is already in use");
 }
 END_TEST
 

@@ -99,7 +99,7 @@ START_TEST(streamed_output_has_no_limit)
     ck_assert_uint_eq(result->output_bytes, 0);
     ck_assert_int_eq(left, 0);
 
-    assert_error(command, MEMORIES_FAILED, 1, "the output of sh was not wanted to its end");
+    assert_error(command, MEMORIES_FAILED, 1, "the caller stopped reading the output of sh");
 
     command->size = offsetof(struct memories_command, on_output);
     assert_error(command, MEMORIES_FAILED, 1, "sh has written more than 1048576 bytes");
@@ -140,9 +140,9 @@ START_TEST(ends_without_an_exit_code)
                      "can't run /none: No such file or directory");
     assert_error(COMMAND(.words = WORDS("yes"), .max_output_bytes = 9), MEMORIES_FAILED, 1,
                  "yes has written more than 9 bytes");
-    assert_error(COMMAND(SCRIPT("kill -9 $$")), MEMORIES_FAILED, 1, "sh has ended with signal 9");
+    assert_error(COMMAND(SCRIPT("kill -9 $$")), MEMORIES_FAILED, 1, "sh ended with signal 9");
     assert_error(COMMAND(SCRIPT("yes >&2"), .timeout_ms = 100), MEMORIES_TIMEOUT, 1,
-                 "sh has not ended within its time limit");
+                 "sh did not finish within its time limit");
     assert_error(COMMAND(SCRIPT(":"), .node = "two"), MEMORIES_NOT_FOUND, 0, "there is no node \"two\"");
     assert_error(COMMAND(SCRIPT("exit 255"), .node = "one"), MEMORIES_TRANSIENT, 0, "memories can't log in to one");
     assert_error(COMMAND(SCRIPT("echo denied >&2; exit 255"), .node = "one"), MEMORIES_DENIED, 0,
@@ -230,7 +230,7 @@ END_TEST
 START_TEST(secret_arguments_of_actions_stay_out_of_words)
 {
     AUTO_JSON json_object *hidden = environment.hidden = json_tokener_parse("[\"correct horse\"]");
-    assert_defect(COMMAND(.words = WORDS("true", "-pcorrect horse")), "ran command 1 with a secret in its words");
+    assert_defect(COMMAND(.words = WORDS("true", "-pcorrect horse")), "ran command 1 with a secret in its arguments");
     environment.hidden = NULL;
 }
 END_TEST
@@ -244,7 +244,7 @@ START_TEST(secrets_stay_out_of_words)
     const char *certificate = call_host()->secret(&call, "secret:client/certificate", NULL);
     run_remember_secret(&call, "true");
     AUTO_FREE char *option = text_format("--key=%.*s", (int)strlen(key) - 1, key);
-    assert_defect(COMMAND(.words = WORDS("true", option)), "ran command 1 with a secret in its words");
+    assert_defect(COMMAND(.words = WORDS("true", option)), "ran command 1 with a secret in its arguments");
     ck_assert_int_eq(
         run(COMMAND(.words = WORDS("true", certificate), .input = key, .input_bytes = (uint32_t)strlen(key)))
             ->exit_code,
@@ -263,7 +263,7 @@ START_TEST(broken_rules_run_nothing)
     assert_defect(COMMAND(SCRIPT(":"), .node = "one"), "only topologies");
     for (const char *const *slot = WORDS("describe", "plan", "lower"); *slot; slot++) {
         call.slot = *slot;
-        assert_defect(COMMAND(SCRIPT(":")), "has to be pure");
+        assert_defect(COMMAND(SCRIPT(":")), "must have no side effects");
     }
 }
 END_TEST

@@ -120,7 +120,7 @@ START_TEST(a_lost_key_is_told_and_not_replaced)
     ck_assert_ptr_null(store_deployment_find(store, "one", &error));
     AUTO_FREE char *cause = text_format("the key %s is missing", key);
     ck_assert_str_eq(memories_error_cause(error), cause);
-    ck_assert_ptr_nonnull(strstr(memories_error_hint(error), "bring that file back from a backup"));
+    ck_assert_ptr_nonnull(strstr(memories_error_hint(error), "restore that file from a backup"));
     store_close(store);
     ck_assert_int_ne(access(key, F_OK), 0);
 }
@@ -134,7 +134,7 @@ START_TEST(another_stores_key_is_refused)
     struct store *store = open_store();
     AUTO_ERROR memories_error *error = NULL;
     ck_assert_ptr_null(store_deployment_find(store, "one", &error));
-    ck_assert_ptr_nonnull(strstr(memories_error_cause(error), "is not the one that this store was written with"));
+    ck_assert_ptr_nonnull(strstr(memories_error_cause(error), "is not the key that this store was written with"));
     store_close(store);
 }
 END_TEST
@@ -252,7 +252,8 @@ START_TEST(an_older_memories_at_work_is_waited_for)
     AUTO_ERROR memories_error *error = NULL;
     ck_assert_ptr_null(store_open(directory, NULL, &error));
     ck_assert_int_eq(memories_error_code(error), MEMORIES_BUSY);
-    ck_assert_ptr_nonnull(strstr(memories_error_message(error), "an older memories is at work on standalone-local-"));
+    ck_assert_ptr_nonnull(
+        strstr(memories_error_message(error), "an older version of memories is working on standalone-local-"));
     ck_assert(stands_somewhere("hunter2-new")); /* nothing has been changed */
 }
 END_TEST

@@ -120,9 +120,10 @@ START_TEST(a_newer_format_is_refused)
     AUTO_ERROR memories_error *error = NULL;
     ck_assert_ptr_null(store_open(directory, NULL, &error));
     ck_assert_int_eq(memories_error_code(error), MEMORIES_UNSUPPORTED);
-    ck_assert_str_eq(memories_error_message(error), "the store has format 99; this memories knows formats up to 5");
+    ck_assert_str_eq(memories_error_message(error),
+                     "the store has format 99; this version of memories supports formats up to 5");
     ck_assert_ptr_nonnull(strstr(memories_error_where(error), "/memories.db"));
-    ck_assert_str_eq(memories_error_hint(error), "a newer memories wrote it: use that one");
+    ck_assert_str_eq(memories_error_hint(error), "a newer version of memories wrote this store: use that version");
 }
 END_TEST
 
@@ -308,11 +309,11 @@ static const struct {
     const char *message;
     const char *hint;
 } unfound[] = {
-    { "cons", MEMORIES_INVALID, "\"cons\" is the beginning of several deployments",
-      "say more of it: consensus-local-1, consensus-local-2" },
-    { "x", MEMORIES_NOT_FOUND, "there is no deployment \"x\"", "`memories list` shows those that are there" },
-    { "", MEMORIES_NOT_FOUND, "there is no deployment \"\"", "`memories list` shows those that are there" },
-    { "%", MEMORIES_NOT_FOUND, "there is no deployment \"%\"", "`memories list` shows those that are there" },
+    { "cons", MEMORIES_INVALID, "\"cons\" is a prefix of several deployment ids",
+      "specify more of the id: consensus-local-1, consensus-local-2" },
+    { "x", MEMORIES_NOT_FOUND, "there is no deployment \"x\"", "`memories list` shows the existing deployments" },
+    { "", MEMORIES_NOT_FOUND, "there is no deployment \"\"", "`memories list` shows the existing deployments" },
+    { "%", MEMORIES_NOT_FOUND, "there is no deployment \"%\"", "`memories list` shows the existing deployments" },
 };
 
 START_TEST(what_is_not_found_is_explained)
@@ -334,7 +335,7 @@ START_TEST(ids_and_names_are_unique)
     ck_assert_int_eq(insert(store, "a", NULL, &id_error), MEMORIES_CONFLICT);
     ck_assert_str_eq(memories_error_message(id_error), "the id a is taken");
     ck_assert_int_eq(insert(store, "b", "prod", &name_error), MEMORIES_CONFLICT);
-    ck_assert_str_eq(memories_error_message(name_error), "a deployment named prod is there already");
+    ck_assert_str_eq(memories_error_message(name_error), "a deployment named prod already exists");
     ck_assert_int_eq(insert(store, "c", NULL, NULL), 0);
 }
 END_TEST

@@ -86,7 +86,7 @@ START_TEST(require_gives_the_first_problem)
     ck_assert_ptr_null(error);
     ck_assert_int_eq(schema_require(schema, wrong, "v", &error), MEMORIES_INVALID);
     AUTO_FREE char *text = memories_error_text(error);
-    ck_assert_str_eq(text, "v[1]: expected a string, found 1\n  put it into quotes: \"1\"");
+    ck_assert_str_eq(text, "v[1]: expected a string, found 1\n  put the value in quotes: \"1\"");
     schema_free(schema);
 }
 END_TEST
@@ -104,7 +104,7 @@ START_TEST(endless_work_is_given_up)
     AUTO_JSON json_object *document = json_tokener_parse(bytes);
     AUTO_JSON json_object *value = json_object_new_string("x");
     AUTO_FREE char *found = say(document, value);
-    ck_assert_str_eq(found, "#: the schema is wrong: its references go round in a circle, or are more than 64 deep");
+    ck_assert_str_eq(found, "#: the schema is invalid: its references are circular, or are more than 64 deep");
 }
 END_TEST
 

@@ -180,7 +180,7 @@ START_TEST(options_have_a_size_that_some_version_had)
     ck_assert_ptr_nonnull(made);
     memories_context_free(made);
     grown.later = &grown;
-    REFUSED("struct memories_context_options has fields set that this version of memories does not know",
+    REFUSED("struct memories_context_options has fields set that this version of memories does not support",
             memories_context_new(&grown.known, &error));
 }
 END_TEST

@@ -69,7 +69,7 @@ static const struct {
     const char *how, *reason;
 } silences[] = {
     { "fails", "it does not answer" },
-    { "unknown", "was not done after" },
+    { "unknown", "did not finish within" },
     { "blocks", "provider fake hangs" },
 };
 

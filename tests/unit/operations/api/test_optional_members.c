@@ -99,7 +99,7 @@ START_TEST(a_node_that_tells_another_address_is_updated)
 {
     describe_addresses("{}", "{\"static_address\": {\"input\": \"floating\", \"output\": \"address\"}}");
     AUTO_ERROR memories_error *error = refused_deployment("{fake: {address_output: public_ip}}");
-    expect_defect(error, "update of node/node1 is still to be done (has lost its static address)");
+    expect_defect(error, "update of node/node1 is still pending (has lost its static address)");
 }
 END_TEST
 
@@ -179,7 +179,7 @@ START_TEST(a_wrong_result_of_enter_is_a_defect)
 {
     AUTO_ERROR memories_error *error = failed_login(wrong_logins[_i].answer);
     expect_defect(error, wrong_logins[_i].where);
-    ck_assert_ptr_nonnull(strstr(memories_error_message(error), "plugin fake returned a wrong document"));
+    ck_assert_ptr_nonnull(strstr(memories_error_message(error), "plugin fake returned an invalid document"));
 }
 END_TEST
 

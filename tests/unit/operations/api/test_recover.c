@@ -190,9 +190,8 @@ START_TEST(doubles_are_refused)
     ck_assert(!json_set(objects, "fake-99", json_copy(json_get(objects, api_instance("node1")))));
     ck_assert_int_eq(json_object_to_file(path, cloud), 0);
     api_lose_store();
-    expect_refused(api_id(), "{fake_nodes: 1}", MEMORIES_CONFLICT,
-                   "there are two objects that are marked as node/node1",
-                   "remove the one that is not in use, or its mark");
+    expect_refused(api_id(), "{fake_nodes: 1}", MEMORIES_CONFLICT, "two resources are tagged as node/node1",
+                   "remove the resource that is not in use, or remove its tag");
 }
 END_TEST
 

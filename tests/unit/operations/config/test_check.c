@@ -160,16 +160,15 @@ START_TEST(plugins_add_keys_and_narrow_those_of_the_core)
         { TOPOLOGY(""), PROVIDER("\"properties\": {\"region\": {\"enum\": [\"here\"]}}"), "region: there",
           "x.yaml:1: config.region: expected \"here\", found \"there\"\n  did you mean \"here\"?" },
         { TOPOLOGY(""), PROVIDER("\"properties\": {\"region\": {\"type\": \"integer\"}}"), "region: 5",
-          "x.yaml:1: config.region: expected a string, found 5\n"
-          "  put it into quotes: \"5\"" },
+          "x.yaml:1: config.region: expected a string, found 5\n  put the value in quotes: \"5\"" },
         { TOPOLOGY("\"properties\": {\"a\": {}}, \"required\": [\"a\"]"), PROVIDER("\"required\": [\"region\"]"), "{}",
           "x.yaml:1: config: the key `a` is missing\nx.yaml:1: config: the key `region` is missing\n"
           "  The cloud region in which the nodes are created. A deployment cannot move to another region; "
           "for example \"us-west-2\"" },
         { TOPOLOGY("\"dependentRequired\": {\"zone\": [\"region\"]}"), PROVIDER(""), "zone: z",
-          "x.yaml:1: config: the key `region` is missing, which `zone` needs" },
+          "x.yaml:1: config: the key `region` is missing, but `zone` requires it" },
         { TOPOLOGY("\"$defs\": {\"p\": {\"type\": \"string\"}}, \"properties\": {\"a\": {\"$ref\": \"#/$defs/p\"}}"),
-          PROVIDER(""), "a: 1", "x.yaml:1: config.a: expected a string, found 1\n  put it into quotes: \"1\"" },
+          PROVIDER(""), "a: 1", "x.yaml:1: config.a: expected a string, found 1\n  put the value in quotes: \"1\"" },
     };
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
         AUTO_FREE char *found = combine(cases[i].topology, cases[i].provider, cases[i].config);
@@ -184,7 +183,8 @@ START_TEST(a_wrong_schema_is_a_defect_of_the_plugin)
         const char *topology, *provider, *expected;
     } cases[] = {
         { TOPOLOGY("\"properties\": {\"a\": {\"typ\": \"string\"}}"), PROVIDER(""),
-          "#/properties/a: the schema of this configuration is wrong: unknown keyword `typ`\n  did you mean `type`?" },
+          "#/properties/a: the schema of this configuration is invalid: unknown keyword `typ`\n  did you mean "
+          "`type`?" },
         { TOPOLOGY("\"$defs\": {\"cidr\": {\"type\": \"string\"}}"), PROVIDER(""),
           "the topology defines #/$defs/cidr, which is already defined" },
     };

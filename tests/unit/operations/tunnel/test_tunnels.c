@@ -258,7 +258,7 @@ START_TEST(a_probe_tells_a_program_that_hangs)
         send_one((struct memories_http_request){ .url = hung, .timeout_ms = 300 }, NULL);
     ck_assert_int_eq(first.items->status, 200);
     ck_assert_int_eq(second.items->error_code, MEMORIES_TIMEOUT);
-    ck_assert_str_eq(second.items->error, "the port is open, and nothing answers");
+    ck_assert_str_eq(second.items->error, "the port is open, but nothing responds");
     ck_assert_ptr_null(text_find_header(second.items->headers, "memories-connection"));
 
     AUTO_FD int closed = open_port(false, &port);

@@ -16,11 +16,11 @@ static const struct {
 } wrong[] = {
     { "a read", "line 1: expected NAME RIGHT" },
     { "a read * " ABC " more", "line 1: expected NAME RIGHT" },
-    { "# first\na none *", "line 2: expected the right" },
-    { "a read a/b", "line 1: expected * or a space" },
-    { "a replicate anna", "line 1: the right replicate is for all spaces" },
+    { "# first\na none *", "line 2: expected the access right" },
+    { "a read a/b", "line 1: expected * or the name of a space" },
+    { "a replicate anna", "line 1: the access right replicate applies to all spaces" },
     { "a read * " ABC "0", "line 1: expected a SHA-256" },
-    { "a read *\na write *", "line 2: there is a token \"a\" already" },
+    { "a read *\na write *", "line 2: a token named \"a\" already exists" },
     { "a read *", "the token \"a\" has no hash" },
     { "a read * " ABC "\nb write * " ABC, "the tokens \"a\" and \"b\" have the same hash" },
 };

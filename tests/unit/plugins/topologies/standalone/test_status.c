@@ -284,7 +284,7 @@ START_TEST(a_tcp_port_is_enough_when_somebody_is_there)
     ck_assert_str_eq(fake_call_result_text(call), refused);
 
     ck_assert_int_eq(listen(fd, 8), 0);
-    snprintf(refused, sizeof refused, WAIT("127.0.0.1:%d: the port is open, and nothing answers"),
+    snprintf(refused, sizeof refused, WAIT("127.0.0.1:%d: the port is open, but nothing responds"),
              ntohs(address.sin_port));
     ck_assert_int_eq(ops->converge(call, request_for(health, "ready", "127.0.0.1")), MEMORIES_OK);
     ck_assert_str_eq(fake_call_result_text(call), refused);

@@ -223,7 +223,7 @@ START_TEST(a_task_that_hangs_is_named)
     static const char *const failures[] = {
         "memories-server: no answer from 127.0.0.1 port 8000: Resource temporarily unavailable",
         "memories-server: no answer from 127.0.0.1 port 8000: Connection refused",
-        "memories-server: 127.0.0.1 port 8000 is not well: HTTP/1.1 503 Service Unavailable",
+        "memories-server: 127.0.0.1 port 8000 is unhealthy: HTTP/1.1 503 Service Unavailable",
     };
     swarmed_open_formed(1, 1, "");
     fake_server.failure = failures[_i];
