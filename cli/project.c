@@ -5,6 +5,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include <memories/actions.h>
 #include <memories/environments.h>
 
 #include "cli/arguments.h"
@@ -254,6 +255,18 @@ static int choose_deployment(struct program *program, unsigned gaps, bool *exist
 
 /* ---- Commands that destroy data ---- */
 
+/* A topology declares only whether an action changes something, not whether it destroys data. */
+static bool runs_changing_action(const struct program *program)
+{
+    const struct settings *settings = &program->settings;
+    if (program->command->run != run_action || !settings->argument_count)
+        return false;
+
+    AUTO_JSON json_object *list = document_take(memories_actions(program->context, program->project.name, NULL));
+    json_object *action = json_find(json_get_array(list, "actions"), "name", settings->arguments[0]);
+    return !list || (action && json_get_bool(action, "changes", true));
+}
+
 /* --yes does not replace the name: in `memories delete --yes $ID` the variable may be empty. */
 static int guard_data(const struct program *program, unsigned gaps)
 {
@@ -262,7 +275,7 @@ static int guard_data(const struct program *program, unsigned gaps)
                                             OPTION(NEW_DISK), OPTION(FORCE_NEW_CLUSTER) };
     const char *command = program->command->name, *name = program->project.name;
     bool asks_itself = text_is_listed(command, ask_themselves);
-    if (!asks_itself && !has_any(program, destructive))
+    if (!asks_itself && !has_any(program, destructive) && !runs_changing_action(program))
         return EXIT_OK;
 
     if (!confirm_can_ask(program)) {

@@ -109,7 +109,8 @@ expect 2 memories status --env stagign
 echo "destroying data needs the name or a confirmation"
 expect 0 memories backup
 backup=$(echo my-shop-2*Z.backup)
-for command in delete "delete --yes" "restore $backup --yes" "deploy --allow-data-loss" "heal --node node1 --yes"; do
+for command in delete "delete --yes" "restore $backup --yes" "deploy --allow-data-loss" \
+    "heal --node node1 --yes" "action import file=version replace=true"; do
     # shellcheck disable=SC2086 # several words
     expect 2 memories $command
     contains "$err" "needs the deployment's name or a confirmation"
