@@ -263,7 +263,7 @@ static bool runs_changing_action(const struct program *program)
         return false;
 
     AUTO_JSON json_object *list = document_take(memories_actions(program->context, program->project.name, NULL));
-    json_object *action = json_find(json_get_array(list, "actions"), "name", settings->arguments[0]);
+    json_object *action = json_get(json_get(list, "actions"), settings->arguments[0]);
     return !list || (action && json_get_bool(action, "changes", true));
 }
 
