@@ -21,10 +21,11 @@
 #include "core/loader/open.h"
 #include "core/loader/search.h"
 
-#define PATH_HINT "the search path comes from MEMORIES_PLUGIN_PATH, or from the plugin path that the calling program "
-"set"
+#define PATH_HINT                                                                                        \
+    "the search path comes from MEMORIES_PLUGIN_PATH, or from the plugin path that the calling program " \
+    "set"
 
-    static struct installed_directory installed;
+static struct installed_directory installed;
 
 static void find_installed(void)
 {

@@ -40,7 +40,7 @@ static int unknown(const struct resolver *resolver, const char *specifier)
 {
     error_set(resolver->error, MEMORIES_INVALID, "the specifier %s is not known", specifier);
     locate(resolver);
-    error_hint(resolver->error, "the valid specifiers are %%c %%d %%l %%p %%n %%a %%r %%{NODE} and %%%%, which is "
+    error_hint(resolver->error, "the valid placeholders are %%c %%d %%l %%p %%n %%a %%r %%{NODE} and %%%%, which is "
                                 "a percent sign");
     return MEMORIES_INVALID;
 }

@@ -12,11 +12,12 @@
 #define STATUS_SEARCH_S 2 /* only a backup needs a complete search */
 #define BACKUP_SEARCH_S 120
 #define LOGIN_S 10
-#define ADVICE "move the files into the data directory, or accept that backups omit them by listing these paths in "
-"%d/.memories-omitted"
+#define ADVICE                                                                                            \
+    "move the files into the data directory, or accept that backups omit them by listing these paths in " \
+    "%d/.memories-omitted"
 #define UNSEARCHED "=unsearched\n"
 
-    extern const char script_outside[];
+extern const char script_outside[];
 
 static int add_entry(json_object *status, const char *node, const char *message, bool is_unchecked)
 {

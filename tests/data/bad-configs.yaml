@@ -15,7 +15,7 @@ cases:
         provider: aws
     expect:
       - 'x.yaml:2: config.provider: `provider` is not a known key'
-      - '  it stands beside `config` in a file; or give it with --provider'
+      - '  put this key at the top level of the file, next to `config`; or set it with --provider'
   - name: 'key: letters swapped'
     topology: standalone
     text: |
@@ -737,7 +737,7 @@ cases:
       name: Web
       config: {}
     expect:
-      - 'x.yaml:2: name: "Web" can''t be the name of a deployment'
+      - 'x.yaml:2: name: "Web" is not a valid name for a deployment'
       - '  use at most 63 lower-case letters, digits and hyphens; start with a letter, and do not end with a hyphen'
   - name: 'file: config is a list'
     topology: standalone

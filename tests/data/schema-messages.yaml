@@ -195,13 +195,13 @@ messages:
     schema: {title: name of a node, pattern: '^[a-z]+$'}
     value: A1
     expect:
-      - 'v: "A1" can''t be the name of a node'
+      - 'v: "A1" is not a valid name of a node'
       - '  it must match ^[a-z]+$'
   - name: 'pattern: with all'
     schema: {title: name of a node, description: Lower-case letters, examples: [alpha], pattern: '^[a-z]+$'}
     value: A1
     expect:
-      - 'v: "A1" can''t be the name of a node'
+      - 'v: "A1" is not a valid name of a node'
       - '  Lower-case letters; for example "alpha"'
   - name: 'format: cidr, too many bits'
     schema: {format: cidr}
@@ -689,7 +689,7 @@ wrong_schemas:
   - name: '$ref: to another document'
     schema: {$ref: 'https://example.org/x.json'}
     expect:
-      - '#/$ref: the schema is invalid: "https://example.org/x.json" refers to another document; only references within one (#/…) work'
+      - '#/$ref: the schema is invalid: "https://example.org/x.json" refers to another document; only references within the same document (#/…) are supported'
   - name: '$ref: to itself'
     schema: {$ref: '#'}
     expect:

@@ -255,7 +255,7 @@ class PackageTest(unittest.TestCase):
         with self.assertRaises(MemoriesError) as caught:
             first.deploy()
         self.assertEqual(caught.exception.hint,
-                         'choose another `name`, or change that one: update_deployment("again", FILE)')
+                         'choose another `name`, or update the existing deployment: update_deployment("again", FILE)')
         self.assertIn(caught.exception.hint, str(caught.exception))
         self.assertIn("--name", caught.exception.command_hint)
 

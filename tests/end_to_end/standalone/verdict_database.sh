@@ -50,7 +50,7 @@ echo "a setting of the role makes it read-only"
 expect 0 sql 'ALTER ROLE app SET default_transaction_read_only = on'
 equal "$(state_of shop database)" degraded
 expect 1 memories update shop --set 'workload.release="exit 1"'
-contains "$err" "worked before, but is degraded"
+contains "$err" "last working configuration, but is degraded"
 expect 0 sql 'BEGIN READ WRITE; ALTER ROLE app RESET ALL; COMMIT'
 
 echo "the application may not connect"

@@ -419,11 +419,13 @@ START_TEST(directories_that_others_may_write)
     AUTO_FREE char *open_directory = make_directory("open", 0777);
     AUTO_FREE char *inner = make_directory("open/inner", 0755);
     AUTO_FREE char *path = install_as("constructor", "open/inner/provider-broken.so");
-    refuse_untrusted(path, "%s is writable by other users (mode 0777), expected only by its owner", open_directory);
+    refuse_untrusted(path, "%s is writable by other users (mode 0777), but must be writable only by its owner",
+                     open_directory);
     if (!skip_part_if(geteuid() != 0, "only root can give a file away")) {
         give_to_another_group(open_directory);
         ck_assert_int_eq(chmod(open_directory, 0770), 0);
-        refuse_untrusted(path, "%s is writable by other users (mode 0770), expected only by its owner", open_directory);
+        refuse_untrusted(path, "%s is writable by other users (mode 0770), but must be writable only by its owner",
+                         open_directory);
     }
     ck_assert_int_eq(chmod(open_directory, 0755), 0);
     open_good(path);
@@ -481,7 +483,8 @@ START_TEST(what_the_own_private_group_may_write)
     AUTO_FREE char *path = install_as("constructor", "group/provider-broken.so");
     ck_assert_int_eq(chown(directory, (uid_t)-1, group->gr_gid) || chown(path, (uid_t)-1, group->gr_gid), 0);
     ck_assert_int_eq(chmod(path, 0775), 0);
-    refuse_untrusted(path, "%s is writable by other users (mode 0777), expected only by its owner", directory);
+    refuse_untrusted(path, "%s is writable by other users (mode 0777), but must be writable only by its owner",
+                     directory);
     ck_assert_int_eq(chmod(directory, 0775), 0);
     open_good(path);
 }
@@ -495,7 +498,8 @@ START_TEST(sticky_directories)
     if (geteuid() == 0)
         open_good(path);
     else
-        refuse_untrusted(path, "%s is writable by other users (mode 1777), expected only by its owner", sticky);
+        refuse_untrusted(path, "%s is writable by other users (mode 1777), but must be writable only by its owner",
+                         sticky);
 }
 END_TEST
 
@@ -511,7 +515,7 @@ START_TEST(links_to_untrusted_places)
     AUTO_FREE char *upwards = below("closed/../open/provider-broken.so");
     ck_assert_int_eq(symlink("../open/provider-broken.so", to_file), 0);
     ck_assert_int_eq(symlink(open_directory, to_directory), 0);
-    static const char expected[] = "%s is writable by other users (mode 0777), expected only by its owner";
+    static const char expected[] = "%s is writable by other users (mode 0777), but must be writable only by its owner";
     refuse_untrusted(to_file, expected, open_directory);
     refuse_untrusted(through, expected, open_directory);
     refuse_untrusted(upwards, expected, open_directory);

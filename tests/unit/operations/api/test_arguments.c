@@ -188,7 +188,7 @@ END_TEST
 START_TEST(flags_of_a_later_version_do_nothing)
 {
     api_deploy("{}");
-    const char *message = "this version of memories knows no flag 0x80000000 here";
+    const char *message = "this version of memories does not support the flag 0x80000000 in this call";
     const uint32_t dry_run = 0x80000000 | MEMORIES_NO_WAIT;
     memories_config *config = api_config("fake", "{}");
     REFUSED(message, memories_deploy(context, config, dry_run, &error));

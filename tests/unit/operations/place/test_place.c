@@ -147,7 +147,7 @@ START_TEST(wrong_addresses_are_refused_without_their_secrets)
         { "//", "root directory" },
         { "s3:///team", "no bucket" },
         { "s3://bucket/../other", "\"..\"" },
-        { "s3://bucket\n", "line end" },
+        { "s3://bucket\n", "line break" },
         { "s3://id:hunter2/x@bucket", "password" },
         { "azblob://c/team?sv=1&sig=hunter2", "password" },
         { "s3://bucket/team?endpoint=https://id:hunter2@host", "password" },
