@@ -68,7 +68,7 @@ for declaration in 's/"enforces_firewall": False/"enforces_firewall": True/' \
 done
 expect 0 memories plan site.yaml --provider local --set isolation=process
 equal "$(warnings)" ""
-contains "$err" 'other machines reach a program that listens on all addresses'
+contains "$err" 'other machines can reach a program that listens on all addresses'
 
 echo "a topology that drops the user's rules is named"
 ${CC:-cc} -D_GNU_SOURCE -shared -fPIC -I"$srcdir/include" "$srcdir/examples/plugins/topology-pair.c" -ljson-c -o plugins/topology-pair.so

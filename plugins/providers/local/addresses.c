@@ -57,7 +57,7 @@ static int32_t bad_cidr(struct chooser *chooser, const char *what, const char *t
 {
     problem_set(chooser->problem, MEMORIES_INVALID, "%s: \"%s\" is not an IPv4 CIDR block", what, text);
     problem_where(chooser->problem, "config.network");
-    return problem_hint(chooser->problem, "such as 10.0.0.0/16; no bits may be set behind the prefix");
+    return problem_hint(chooser->problem, "write a block such as 10.0.0.0/16, with all host bits set to zero");
 }
 
 /* Finds the first free part of the network that is large enough for all nodes. */
@@ -156,7 +156,8 @@ static int32_t choose_network(struct chooser *chooser)
     if (chooser->network.prefix > NETWORK_PREFIX_MAX) {
         problem_set(chooser->problem, MEMORIES_INVALID, "the network %s is too small", cidr);
         problem_where(chooser->problem, "config.network.cidr");
-        return problem_hint(chooser->problem, "it needs 16 addresses at least, as /%d has", NETWORK_PREFIX_MAX);
+        return problem_hint(chooser->problem, "use a block with at least 16 addresses, such as a /%d",
+                            NETWORK_PREFIX_MAX);
     }
     json_object *network = json_set_new_object(chooser->preparation->choices, "network");
     json_object *subnets = json_set_new_array(network, "subnets");
@@ -314,7 +315,7 @@ static int32_t new_block(struct chooser *chooser)
 {
     struct block block;
     if (!block_pick(pool_of(chooser->preparation), LOCAL_BLOCK_PREFIX, is_taken, chooser, &block))
-        return problem_set(chooser->problem, MEMORIES_QUOTA, "every block of local addresses is taken");
+        return problem_set(chooser->problem, MEMORIES_QUOTA, "all local address blocks are in use");
     return append_block(chooser, block) ? 0 : problem_no_memory(chooser->problem);
 }
 

@@ -93,7 +93,7 @@ static int32_t write_file(const struct bootstrap_files *files, json_object *file
     const char *place = place_of(files, file), *secret = json_get_string(file, "secret");
     if (!place) {
         problem_set(problem, MEMORIES_INVALID, "the file %s is outside the node's directories", named ? named : "");
-        return problem_hint(problem, "a file of a bootstrap begins with %%c/, %%d/ or %%l/");
+        return problem_hint(problem, "the path of a bootstrap file must begin with %%c/, %%d/ or %%l/");
     }
     size_t bytes;
     const char *content = content_of(files, file, &bytes);
@@ -101,7 +101,7 @@ static int32_t write_file(const struct bootstrap_files *files, json_object *file
         return problem_set(problem, MEMORIES_NOT_FOUND, "there is no secret %s for %s", secret, named);
     AUTO_FD int parent = open_parent(files, place, true);
     if (parent < 0)
-        return problem_set_errno(problem, errno, "can't make the directory for %s/%s", files->directory, place);
+        return problem_set_errno(problem, errno, "can't create the directory for %s/%s", files->directory, place);
     AUTO_FREE char *path = path_by(parent, place);
     if (!path)
         return problem_no_memory(problem);

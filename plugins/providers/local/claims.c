@@ -68,8 +68,8 @@ int32_t block_claim(const char *claims, struct block block, const char *deployme
         return problem_set_errno(problem, errno, "can't claim addresses with %s", path);
     if (held_by(path, deployment))
         return 0;
-    problem_set(problem, MEMORIES_CONFLICT, "another deployment holds the addresses %s", BLOCK_TEXT(block));
-    return problem_hint(problem, "deploy again: other addresses are chosen then");
+    problem_set(problem, MEMORIES_CONFLICT, "another deployment already uses the addresses %s", BLOCK_TEXT(block));
+    return problem_hint(problem, "deploy again; the next attempt chooses other addresses");
 }
 
 int32_t block_release(const char *claims, struct block block, const char *deployment, struct problem *problem)

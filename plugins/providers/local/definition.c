@@ -215,7 +215,8 @@ json_object *definition_make(const struct local *local, const struct memories_op
     const char *node = local_node_of_key(operation->key);
     AUTO_JSON json_object *inputs = json_tokener_parse(operation->inputs ? operation->inputs : "");
     if (!node || !json_object_is_type(inputs, json_type_object)) {
-        problem_set(problem, MEMORIES_INTERNAL, "\"%s\" has no inputs of a node", operation->key);
+        problem_set(problem, MEMORIES_INTERNAL, "the resource \"%s\" lacks the inputs that a node requires",
+                    operation->key);
         return NULL;
     }
     json_object *wanted = json_get_object(inputs, "bootstrap");

@@ -28,8 +28,8 @@ static void check_machine(struct doctor *doctor, const struct local *local)
     struct machine machine;
     machine_describe(&machine, local->state, false);
     doctor_add(doctor, "user", "ok",
-               rootless() ? "an ordinary user: nothing limits what nodes use"
-                          : "root: nodes get networks and limits of their own",
+               rootless() ? "not root: the nodes' resource usage can't be limited"
+                          : "root: each node gets its own network and resource limits",
                NULL);
     const char *text = plugin_format(doctor->call, "%ld CPUs (%s), %.1f GB of memory, %.1f GB free on disk",
                                      machine.processors, machine.architecture, machine.memory_gb, machine.disk_free_gb);
@@ -43,7 +43,7 @@ static void check_isolations(struct doctor *doctor)
     AUTO_FREE char *supervisor = local_supervisor(&problem);
     add_outcome(doctor, "supervisor", supervisor, "failed", &problem);
     fabric_probe(false, &problem);
-    add_outcome(doctor, "namespaces", "can be made", "warning", &problem);
+    add_outcome(doctor, "namespaces", "can be created", "warning", &problem);
     fabric_probe(true, &problem);
     add_outcome(doctor, "containers in nodes", "nodes can run containers (swarmed)", "warning", &problem);
     AUTO_FREE char *root = nspawn_check(&problem) ? NULL : nspawn_root(&problem);
@@ -59,7 +59,7 @@ static int32_t examine(struct doctor *doctor, void *local)
                      { "dockerd", "docker.io", "topology swarmed" },
                      { "haproxy", "haproxy", "network.load_balancer" },
                      { "lego", "lego", "network.domain" },
-                     { "memories-gateway", "memories-gateway", "a domain, a balancer or a service web" },
+                     { "memories-gateway", "memories-gateway", "a domain, a load balancer or a service named web" },
                      { "memories-server", "memories-server", "the Memories Server" } };
     AUTO_FREE char *search_path = node_search_path();
     if (!search_path)
@@ -75,7 +75,7 @@ static int32_t examine(struct doctor *doctor, void *local)
             doctor_add(doctor, programs[i].program, "ok", path, NULL);
         else
             doctor_add(doctor, programs[i].program, "warning",
-                       plugin_format(doctor->call, "is not installed, which %s needs", programs[i].user),
+                       plugin_format(doctor->call, "is not installed, but %s requires it", programs[i].user),
                        plugin_format(doctor->call, "install it: apt-get install %s", programs[i].package));
     }
     return doctor_tell(doctor);

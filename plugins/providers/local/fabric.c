@@ -140,7 +140,7 @@ static int32_t start_routing(const struct fabric *fabric, struct problem *proble
     struct local_run run = {
         .arguments = arguments, .input = fabric_rules, .holder = fabric->holder, .held = fabric->lock
     };
-    return local_run(&run, "route between the network's subnets", problem);
+    return local_run(&run, "enable routing between the network's subnets", problem);
 }
 
 static int32_t write_firewall(const struct local *local, json_object *network, struct problem *problem)
@@ -192,12 +192,12 @@ int32_t fabric_make(const struct local *local, json_object *network, bool whole,
 
     fabric_find_spaces(&fabric);
     write_host_side(&host_side, &fabric, network, whole, here, there);
-    if (fabric_run_ip(&fabric, false, &host_side, "make the network's namespace and the route to it", problem))
+    if (fabric_run_ip(&fabric, false, &host_side, "create the network's namespace and the route to it", problem))
         return problem->code;
 
     AUTO_JSON json_object *links = whole ? fabric_list_links(&fabric, problem) : NULL;
     if ((whole && !links) || write_fabric_side(&fabric_side, &fabric, network, links, here, there, problem) ||
-        fabric_run_ip(&fabric, true, &fabric_side, "make the network's bridges", problem))
+        fabric_run_ip(&fabric, true, &fabric_side, "create the network's bridges", problem))
         return problem->code;
     return whole ? 0 : start_routing(&fabric, problem);
 }

@@ -151,7 +151,7 @@ int32_t fabric_plug(const struct local *local, const struct fabric_plug *plugs, 
         write_translation(&translations, &plugs[i], add);
         write_port(&ports, &plugs[i]);
     }
-    if (fabric_run_ip(&fabric, false, &spaces, "make the nodes' network namespaces", problem) ||
+    if (fabric_run_ip(&fabric, false, &spaces, "create the nodes' network namespaces", problem) ||
         run_nft(&fabric, &translations, "translate the nodes' access addresses", problem))
         return problem->code;
     if (fabric_run_ip(&fabric, true, &ports, "connect the nodes to their subnets", problem))

@@ -39,7 +39,7 @@ static int32_t probe_rootless(const char *rules, bool isolated, struct problem *
     struct passwd found, *user = NULL; /* getpwuid is not safe with threads */
     getpwuid_r(getuid(), &found, entry, sizeof entry, &user);
     if (rootless_check("", user ? user->pw_name : NULL, getuid(), isolated, problem) ||
-        try_rootless(rootless_trial, rules, "make namespaces with a bridge, a veth pair and nft rules without root",
+        try_rootless(rootless_trial, rules, "create namespaces with a bridge, a veth pair and nft rules without root",
                      isolated, problem))
         return problem->code;
     return isolated ? try_rootless(overlay_trial, NULL, "mount an overlay in a user namespace", true, problem) : 0;
@@ -66,9 +66,10 @@ int32_t fabric_probe(bool isolated, struct problem *problem)
     if (rootless())
         return probe_rootless(rules, isolated, problem);
     struct local_run run = { .arguments = trial, .input = rules };
-    if (local_run(&run, "make a network namespace with a bridge, a veth pair and nft rules", problem) == 0)
+    if (local_run(&run, "create a network namespace with a bridge, a veth pair and nft rules", problem) == 0)
         return 0;
     problem->code = MEMORIES_UNSUPPORTED;
     return problem_hint(problem,
-                        "the kernel (or the container that this runs in) doesn't allow it: use isolation: process");
+                        "the kernel (or the container in which memories runs) doesn't allow this operation: use "
+                        "isolation: process");
 }

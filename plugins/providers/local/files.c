@@ -118,8 +118,8 @@ int32_t local_file_write(const char *path, const char *content, size_t bytes, mo
     bool is_full = number == ENOSPC || number == EDQUOT;
     if (is_full && has_mode(path, mode) && local_file_equals(path, content, bytes))
         return MEMORIES_OK;
-    return problem_set_errno(problem, number, "can't %s %s", fault.step == FS_CREATING ? "make a file beside" : "write",
-                             path);
+    return problem_set_errno(problem, number, "can't %s %s",
+                             fault.step == FS_CREATING ? "create a temporary file next to" : "write", path);
 }
 
 json_object *local_json_read(const char *path, struct problem *problem)
@@ -131,7 +131,7 @@ json_object *local_json_read(const char *path, struct problem *problem)
     AUTO_JSON json_object *json = json_tokener_parse_verbose(content, &reason);
     if (json_object_is_type(json, json_type_object))
         return STEAL(json);
-    problem_set(problem, MEMORIES_FAILED, "%s is damaged: no JSON object", path);
+    problem_set(problem, MEMORIES_FAILED, "%s is damaged: it is not a JSON object", path);
     if (reason != json_tokener_success)
         problem_cause(problem, "%s", json_tokener_error_desc(reason));
     return NULL;
@@ -151,7 +151,7 @@ int32_t local_directory_make(const char *path, struct problem *problem)
         number = fs_make_directory(path, 0700, 0, NULL);
     if (number == ENOMEM)
         return problem_no_memory(problem);
-    return number ? problem_set_errno(problem, number, "can't make the directory %s", path) : MEMORIES_OK;
+    return number ? problem_set_errno(problem, number, "can't create the directory %s", path) : MEMORIES_OK;
 }
 
 int32_t local_directory_remove(const char *path, struct problem *problem)

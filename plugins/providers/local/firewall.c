@@ -96,8 +96,8 @@ static int32_t write_source(FILE *out, json_object *rule, const char *source, st
     const char *protocol = json_get_string_or(rule, "protocol", "all");
     char any_port[40];
     if (!protocol_match(protocol, any_port))
-        return problem_set(problem, MEMORIES_INVALID, "\"%s\" is not a protocol: tcp, udp, icmp, all and numbers are",
-                           protocol);
+        return problem_set(problem, MEMORIES_INVALID,
+                           "\"%s\" is not a valid protocol: use tcp, udp, icmp, all or a protocol number", protocol);
     json_object *ports = json_get_array(rule, "ports");
     if (!json_count(ports) || !strcmp(protocol, "icmp")) {
         write_one(out, source, any_port, name);

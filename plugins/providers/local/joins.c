@@ -123,8 +123,8 @@ static int32_t check_addresses(struct preparation *preparation, const char *name
         !(block_parse(other_cidr, &block) && any_overlaps(json_get_array(preparation->choices, "blocks"), block)))
         return 0;
     AUTO_FREE char *reason =
-        text_format("the network %s of %s has the addresses by which the nodes of %s are reached",
-                    own ? cidr : other_cidr, own ? "this deployment" : name, own ? name : "this deployment");
+        text_format("the network %s of %s overlaps the access addresses of the nodes of %s", own ? cidr : other_cidr,
+                    own ? "this deployment" : name, own ? name : "this deployment");
     if (!reason)
         return problem_no_memory(&preparation->problem);
     return refuse(preparation, "give that network a cidr outside of 100.64.0.0/10", name, reason);
@@ -134,17 +134,22 @@ static int32_t check_joined(struct preparation *preparation, json_object *known,
 {
     const char *id = json_get_string(known, "id"), *provider = json_get_string(known, "provider");
     if (!id)
-        return refuse(preparation, "deploy it first, or give the id or the name of one that `memories list` shows",
+        return refuse(preparation, "create that deployment first, or give an id or name that `memories list` shows",
                       name, "there is no deployment of this name or id");
     if (!strcmp(id, preparation->local->deployment))
-        return refuse(preparation, "leave it out: its nodes reach each other already", name, "it is this deployment");
+        return refuse(preparation, "remove the entry: the nodes of a deployment already reach each other", name,
+                      "a deployment can't join itself");
     if (provider && strcmp(provider, "local") != 0)
-        return refuse(preparation, "leave it out: only deployments on this machine can be joined", name,
-                      "it is not on this machine");
+        return refuse(preparation, "remove the entry: only deployments on this machine can be joined", name,
+                      "that deployment is not on this machine");
     AUTO_JSON json_object *record = read_record(preparation->local, id);
     if (record && !local_has_namespaces(json_get_string(record, "isolation")))
-        return refuse(preparation, "deploy it with isolation: namespace, or this one with isolation: process", name,
-                      "it has isolation: process, and only processes of this machine reach its loopback addresses");
+        return refuse(preparation,
+                      "create that deployment with isolation: namespace, or this deployment with "
+                      "isolation: process",
+                      name,
+                      "that deployment has isolation: process, and only this machine's own processes can reach its "
+                      "loopback addresses");
     return check_addresses(preparation, name, record);
 }
 
@@ -156,7 +161,7 @@ static int32_t choose_one(struct preparation *preparation, const char *name, jso
     if (!known && earlier) {
         int failed =
             notes_add(preparation->notes, WHERE,
-                      "there is no deployment %s any more: it is reached as soon as it is deployed again", name);
+                      "the deployment %s no longer exists: it becomes reachable as soon as it is deployed again", name);
         return failed | json_add(chosen, json_ref(earlier)) ? problem_no_memory(&preparation->problem) : 0;
     }
     if (check_joined(preparation, known, name))
@@ -172,13 +177,13 @@ int32_t joins_choose(struct preparation *preparation)
         return 0;
     if (!preparation->has_namespaces)
         return notes_add(preparation->notes, WHERE,
-                         "it is not needed: without namespaces nodes reach every deployment on this machine, at the "
-                         "addresses that `memories status` prints")
+                         "this key is not needed: without namespaces, nodes can reach every deployment on this "
+                         "machine, at the addresses that `memories status` prints")
                    ? problem_no_memory(&preparation->problem)
                    : 0;
     if (preparation->has_relays)
-        return refuse(preparation, "run as root, or use isolation: process, with which nothing has to be joined",
-                      json_string_at(wanted, 0), "networks can be joined by root only");
+        return refuse(preparation, "run as root, or use isolation: process, which needs no joined networks",
+                      json_string_at(wanted, 0), "joining networks requires root");
     json_object *chosen = json_set_new_array(preparation->choices, "joins");
     if (!chosen)
         return problem_no_memory(&preparation->problem);

@@ -169,7 +169,7 @@ static int32_t open_instance(struct memories_call *call, const char *request, vo
         return plugin_fail(call, MEMORIES_INTERNAL, "state_dir", NULL,
                            "the local provider needs an absolute state_dir");
     if (deployment && (!*deployment || *deployment == '.' || strchr(deployment, '/')))
-        return plugin_fail(call, MEMORIES_INVALID, "deployment", NULL, "\"%s\" can't be the name of a directory",
+        return plugin_fail(call, MEMORIES_INVALID, "deployment", NULL, "\"%s\" is not a valid directory name",
                            deployment);
     struct local *local = calloc(1, sizeof *local);
     if (!local)
@@ -205,8 +205,8 @@ static int32_t run_batch(void *instance, struct memories_call *call, const struc
         return balancer_batch(&batch);
     if (!strcmp(type, LOCAL_MEMBER_TYPE) && verb != VERB_POWER)
         return members_batch(&batch);
-    return plugin_fail(call, MEMORIES_UNSUPPORTED, operations[0]->key, NULL, "the local provider can't do this to a %s",
-                       type);
+    return plugin_fail(call, MEMORIES_UNSUPPORTED, operations[0]->key, NULL,
+                       "the local provider does not support this operation for a %s", type);
 }
 
 static int32_t create(void *instance, struct memories_call *call, const struct memories_operation *const *operations,

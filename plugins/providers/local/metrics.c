@@ -162,7 +162,7 @@ static int32_t read_request(struct memories_call *call, json_object *document, s
     json_each_string(json_get_array(document, "metrics"), name) {
         if (!text_is_among(name, metric_names, METRIC_COUNT))
             return plugin_fail(call, MEMORIES_INVALID, "metrics",
-                               "there are cpu_utilization, memory_usage, disk_io and network_traffic",
+                               "use cpu_utilization, memory_usage, disk_io or network_traffic",
                                "local nodes have no metric %s", name);
         if (!json_set_new_array(request->metrics, name))
             return plugin_no_memory(call);

@@ -245,12 +245,12 @@ static int32_t operate(const struct batch *batch, size_t index, uint32_t *state,
 {
     switch (batch->verb) {
     case VERB_CREATE:
-        plugin_host->progress(batch->call, index, "creates the network");
+        plugin_host->progress(batch->call, index, "creating the network");
         return create_one(batch, batch->operations[index], record, problem);
     case VERB_UPDATE:
         return update_one(batch->local, batch->operations[index], record, problem);
     case VERB_DESTROY:
-        plugin_host->progress(batch->call, index, "deletes the network");
+        plugin_host->progress(batch->call, index, "deleting the network");
         *state = MEMORIES_STATE_ABSENT;
         return remove_all(batch, problem);
     default:
@@ -264,7 +264,7 @@ int32_t network_batch(const struct batch *batch)
 {
     if (batch->verb == VERB_POWER)
         return plugin_fail(batch->call, MEMORIES_UNSUPPORTED, batch->operations[0]->key, NULL,
-                           "a network can't be switched on or off");
+                           "a network can't be started or stopped");
     for (size_t i = 0; i < batch->count; i++) {
         AUTO_JSON json_object *record = NULL;
         struct problem problem = { 0 };

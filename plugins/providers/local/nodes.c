@@ -38,7 +38,7 @@ static bool has_lost_data(const char *directory, struct problem *problem)
     AUTO_FREE char *data = text_format("%s/data", directory);
     if (!data || local_exists(data))
         return false;
-    problem_set(problem, MEMORIES_FAILED, "the node's data are gone");
+    problem_set(problem, MEMORIES_FAILED, "the node's data is missing");
     problem_cause(problem, "there is no %s", data);
     return true;
 }
@@ -215,7 +215,7 @@ static struct work *works_new(const struct batch *batch)
         if (!works[i].node && batch->verb == VERB_DESTROY)
             continue;
         if (!works[i].node)
-            problem_set(&works[i].problem, MEMORIES_INTERNAL, "\"%s\" is not a key of a node", key);
+            problem_set(&works[i].problem, MEMORIES_INTERNAL, "\"%s\" is not a valid resource key for a node", key);
         else if (!(works[i].directory = local_node_directory(batch->local, works[i].node)))
             problem_no_memory(&works[i].problem);
     }
@@ -424,7 +424,7 @@ static void nodes_update(const struct batch *batch, struct work *works)
 static void nodes_destroy(const struct batch *batch, struct work *works)
 {
     for (size_t i = 0; i < batch->count; i++)
-        plugin_host->progress(batch->call, i, "deletes the node");
+        plugin_host->progress(batch->call, i, "deleting the node");
     remove_all(batch, works, NULL);
     tell_names(batch);
 }
@@ -445,7 +445,7 @@ static void read_or_restore(const struct batch *batch, size_t index, struct work
     work->definition = definition_read(batch->local, work->node, &work->problem);
     if (work->definition || !operation->inputs || !definition_is_replaceable(batch->local, work->node))
         return;
-    plugin_log(batch->call, MEMORIES_LOG_WARNING, "%s: its definition is written again: %s", operation->key,
+    plugin_log(batch->call, MEMORIES_LOG_WARNING, "%s: rewriting the node's definition file: %s", operation->key,
                work->problem.message);
     work->problem = (struct problem){ 0 };
     work->definition = definition_make(batch->local, operation, &work->problem);

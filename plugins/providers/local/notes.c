@@ -57,34 +57,32 @@ typedef int note_fn(json_object *notes, const char *where, json_object *value, c
 
 static int note_size(json_object *notes, const char *where, json_object *value, const struct machine *machine)
 {
-    return notes_add(
-        notes, where,
-        "%s is recorded, not honoured: the nodes share this machine's %ld CPUs and %.1f GB of memory",
-        json_object_get_string(value), machine->processors, machine->memory_gb);
+    return notes_add(notes, where, "%s is ignored: the nodes share this machine's %ld CPUs and %.1f GB of memory",
+                     json_object_get_string(value), machine->processors, machine->memory_gb);
 }
 
 /* The note does not have the value, so that one note is enough for nodes in different zones. */
 static int note_place(json_object *notes, const char *where, json_object *value, const struct machine *machine)
 {
-    return notes_add(notes, where, "it is recorded, not honoured: every node is on this machine");
+    return notes_add(notes, where, "this key is ignored: every node is on this machine");
 }
 
 static int note_processors(json_object *notes, const char *where, json_object *value, const struct machine *machine)
 {
     int64_t wanted = json_object_get_int64(value);
     if (wanted > machine->processors)
-        return notes_add(notes, where, "%lld CPUs are recorded, not honoured: this machine has %ld",
-                         (long long)wanted, machine->processors);
+        return notes_add(notes, where, "the request for %lld CPUs is ignored: this machine has %ld", (long long)wanted,
+                         machine->processors);
     if (machine->limits_processors)
         return 0;
     return notes_add(notes, where,
-                     "%lld CPUs are recorded, not honoured: limits need root; each node may use all %ld",
+                     "the request for %lld CPUs is ignored: limits require root, so each node may use all %ld",
                      (long long)wanted, machine->processors);
 }
 
 static int note_memory(json_object *notes, const char *where, json_object *value, const struct machine *machine)
 {
-    return notes_add(notes, where, "%s GB are recorded, not honoured: the nodes share this machine's %.1f GB of memory",
+    return notes_add(notes, where, "the request for %s GB is ignored: the nodes share this machine's %.1f GB of memory",
                      json_object_get_string(value), machine->memory_gb);
 }
 
@@ -92,7 +90,7 @@ static int note_architecture(json_object *notes, const char *where, json_object 
 {
     if (!strcmp(json_object_get_string(value), machine->architecture))
         return 0;
-    return notes_add(notes, where, "%s is recorded, not honoured: this machine is %s", json_object_get_string(value),
+    return notes_add(notes, where, "%s is ignored: this machine is %s", json_object_get_string(value),
                      machine->architecture);
 }
 
@@ -100,20 +98,20 @@ static int note_disk(json_object *notes, const char *where, json_object *value, 
 {
     return notes_add(
         notes, where,
-        "the disk is recorded, not honoured: nodes keep their data in the state directory, %.1f GB are free",
+        "the disk settings are ignored: nodes keep their data in the state directory, where %.1f GB are free",
         machine->disk_free_gb);
 }
 
 static int note_gpu(json_object *notes, const char *where, json_object *value, const struct machine *machine)
 {
-    return notes_add(notes, where, "GPUs are recorded, not honoured: nodes see the devices of this machine");
+    return notes_add(notes, where, "the GPU settings are ignored: nodes see the devices of this machine");
 }
 
 static int note_addresses(json_object *notes, const char *where, json_object *value, const struct machine *machine)
 {
     if (machine->has_namespaces)
         return 0;
-    return notes_add(notes, where, "%s is recorded, not honoured: without namespaces the nodes have loopback addresses",
+    return notes_add(notes, where, "%s is ignored: without namespaces the nodes have loopback addresses",
                      json_object_get_string(value));
 }
 
@@ -122,57 +120,59 @@ static int note_rules(json_object *notes, const char *where, json_object *value,
     if (machine->has_namespaces || !json_count(value))
         return 0;
     return notes_add(notes, where,
-                     "firewall rules are recorded, not honoured: without namespaces every process of this machine "
-                     "reaches the nodes, and other machines reach a program that listens on all addresses");
+                     "firewall rules are ignored: without namespaces, every process on this machine can reach the "
+                     "nodes, and other machines can reach a program that listens on all addresses");
 }
 
 static int note_operators(json_object *notes, const char *where, json_object *value, const struct machine *machine)
 {
-    return notes_add(notes, where, "it is recorded, not honoured: local nodes are managed by this machine alone");
+    return notes_add(notes, where, "this key is ignored: local nodes are managed only from this machine");
 }
 
 static int note_nat(json_object *notes, const char *where, json_object *value, const struct machine *machine)
 {
     if (!machine->has_namespaces || !json_object_get_boolean(value))
         return 0;
-    return notes_add(
-        notes, where,
-        "it is recorded, not honoured: nodes with namespaces reach each other and this machine, and nothing else");
+    return notes_add(notes, where,
+                     "this key is ignored: nodes with namespaces can reach only each other and this machine");
 }
 
 static int note_scaling(json_object *notes, const char *where, json_object *value, const struct machine *machine)
 {
     if (machine->has_growing_nodes)
         return 0;
-    return notes_add(notes, where,
-                     "it is recorded, not honoured: this topology adds and removes no nodes by their load");
+    return notes_add(notes, where, "this key is ignored: this topology does not add or remove nodes based on load");
 }
 
 static int note_measuring(json_object *notes, const char *where, json_object *value, const struct machine *machine)
 {
     if (json_object_get_boolean(value) || !machine->follows_load)
         return 0;
-    return notes_add(notes, where, "there are no alerts; metrics are kept, because the number of nodes follows them");
+    return notes_add(notes, where,
+                     "alerts are disabled, but metrics are still collected, because autoscaling "
+                     "depends on them");
 }
 
 static int note_metrics(json_object *notes, const char *where, json_object *value, const struct machine *machine)
 {
     if (json_count(value) >= METRICS_COUNT)
         return 0;
-    return notes_add(notes, where, "the choice is recorded, not honoured: all %d metrics are measured", METRICS_COUNT);
+    return notes_add(notes, where, "the selection is ignored: all %d metrics are collected", METRICS_COUNT);
 }
 
 static int note_retention(json_object *notes, const char *where, json_object *value, const struct machine *machine)
 {
-    return notes_add(notes, where, "of each log, %s days are kept, but %d MiB at most; containers' logs have no limit of age",
- json_object_get_string(value), machine->is_booted ? 40 : 30);
+    return notes_add(notes, where,
+                     "each log is kept for %s days, up to %d MiB; the logs of containers have no age "
+                     "limit",
+                     json_object_get_string(value), machine->is_booted ? 40 : 30);
 }
 
 static int note_log_service(json_object *notes, const char *where, json_object *value, const struct machine *machine)
 {
     if (!json_get_bool(value, "enabled", true))
         return 0;
-    return notes_add(notes, where, "it is recorded, not honoured: logs stay in each node's directory (memories logs)");
+    return notes_add(notes, where, "this key is ignored: logs stay in each node's directory (memories logs)");
 }
 
 /* The notes by key, in any place of the configuration, because topologies nest these keys differently. `parent`: only

@@ -40,8 +40,8 @@ void nspawn_hint(struct problem *problem, const char *options)
     struct problem ignored = { 0 };
     AUTO_FREE char *maker = local_helper(ROOT_MAKER, &ignored);
     const char *directory = wanted_root();
-    problem_hint(problem, "make it, as root: %s%s%s%s%s", maker ? maker : ROOT_MAKER, *options ? " " : "", options,
-                 directory ? " " : "", directory ? directory : "");
+    problem_hint(problem, "create the root file system, as root: %s%s%s%s%s", maker ? maker : ROOT_MAKER,
+                 *options ? " " : "", options, directory ? " " : "", directory ? directory : "");
 }
 
 char *nspawn_root(struct problem *problem)
@@ -55,7 +55,7 @@ char *nspawn_root(struct problem *problem)
     if (number == ROOT_VERSION)
         return STEAL(root);
     if (!number)
-        problem_set(problem, MEMORIES_UNSUPPORTED, "there is no root file system for machines: %s is none", directory);
+        problem_set(problem, MEMORIES_UNSUPPORTED, "there is no root file system for machines in %s", directory);
     else
         problem_set(problem, MEMORIES_UNSUPPORTED,
                     "the root file system for machines, %s, is too %s: version %d, and not %d", directory,
@@ -70,12 +70,12 @@ int32_t nspawn_check(struct problem *problem)
     if (!search_path)
         return problem_no_memory(problem);
     if (rootless()) {
-        problem_set(problem, MEMORIES_UNSUPPORTED, "machines need root");
-        return problem_hint(problem, "run as root, or leave isolation out");
+        problem_set(problem, MEMORIES_UNSUPPORTED, "isolation: machine requires root");
+        return problem_hint(problem, "run as root, or remove the key isolation");
     }
     AUTO_FREE char *program = local_program_find("systemd-nspawn", search_path);
     if (!program) {
-        problem_set(problem, MEMORIES_UNSUPPORTED, "machines need the program systemd-nspawn");
+        problem_set(problem, MEMORIES_UNSUPPORTED, "isolation: machine requires the program systemd-nspawn");
         return problem_hint(problem, "install it: apt-get install systemd-container");
     }
     return fabric_probe(true, problem);
@@ -189,7 +189,7 @@ int32_t nspawn_write_seed(struct memories_call *call, json_object *definition, c
         .bootstrap = json_get_object(json_get_object(definition, "machine"), "bootstrap"),
     };
     if (cloud_config_render(call, &config, &text))
-        return problem_set(problem, MEMORIES_FAILED, "can't put together what %s is told at its boot", name);
+        return problem_set(problem, MEMORIES_FAILED, "can't generate the user data of %s", name);
     struct problem ignored = { 0 };
     AUTO_FREE char *path = text_format("%s/config/user-data", node_directory);
     AUTO_FREE char *present = local_file_read(path, NULL, &ignored);
@@ -211,6 +211,6 @@ uint32_t nspawn_state(const char *node_directory, struct problem *problem)
         return MEMORIES_STATE_PENDING;
     problem_set(problem, MEMORIES_FAILED, "the node's bootstrap failed");
     problem_cause(problem, "%s", said + strlen(SAID));
-    problem_hint(problem, "all that it said is in %s, if --keep-on-failure keeps the node", log);
+    problem_hint(problem, "the full output is in %s, if the node is kept with --keep-on-failure", log);
     return MEMORIES_STATE_BROKEN;
 }

@@ -95,16 +95,16 @@ static void describe_holder(const struct listener *listener, char *text, size_t 
 int32_t port_problem(struct problem *problem, enum port_state state, uint16_t port)
 {
     if (state == PORT_DENIED) {
-        problem_set(problem, MEMORIES_DENIED, "port %u can be listened on by root only", port);
+        problem_set(problem, MEMORIES_DENIED, "only root can listen on port %u", port);
         return problem_hint(problem, "use a port above 1023, or run as root");
     }
-    problem_set(problem, MEMORIES_CONFLICT, "port %u is taken on every address of this machine", port);
+    problem_set(problem, MEMORIES_CONFLICT, "port %u is already in use on every address of this machine", port);
     struct listener listener;
     char holder[256];
     if (listener_everywhere(port, &listener)) {
         describe_holder(&listener, holder, sizeof holder);
-        problem_cause(problem, "%s listens on it", holder);
+        problem_cause(problem, "%s listens on that port", holder);
     }
     return problem_hint(problem,
-                        "stop that program or let it listen on 127.0.0.1 only; or, as root, use isolation: namespace");
+                        "stop that program or make it listen on 127.0.0.1 only; or, as root, use isolation: namespace");
 }

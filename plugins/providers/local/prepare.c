@@ -96,11 +96,11 @@ static const char *needed_outside(const struct preparation *preparation)
 static int32_t refuse_process(struct preparation *preparation)
 {
     problem_set(&preparation->problem, MEMORIES_INVALID,
-                "expected auto, namespace or machine, found process: the nodes of %s need a network, mounts and "
-                "processes of their own",
+                "expected auto, namespace or machine, found process: the nodes of %s need their own network, mount "
+                "and process namespaces",
                 json_get_string_or(preparation->spec, "topology", "this topology"));
     problem_where(&preparation->problem, "config.isolation");
-    return problem_hint(&preparation->problem, "leave isolation out");
+    return problem_hint(&preparation->problem, "remove the key isolation");
 }
 
 /* The earlier choice, or else the configuration's; NULL: there is neither. */
@@ -176,8 +176,9 @@ static int32_t choose_isolation(struct preparation *preparation)
         preparation->problem = reason;
         problem_where(&preparation->problem, "config.isolation");
         if (isolated && !rootless())
-            problem_hint(&preparation->problem, "run as root on a machine where namespaces can be made: the nodes of "
-                                                "this topology can't do without");
+            problem_hint(&preparation->problem,
+                         "run as root on a machine that allows namespaces: the nodes of this topology "
+                         "require them");
         return reason.code;
     }
     if (!wanted && reason.code &&
@@ -193,15 +194,16 @@ static int32_t choose_isolation(struct preparation *preparation)
         failed |= json_set_bool(preparation->choices, "own_programs", true);
     if (preparation->has_namespaces && has_build(preparation))
         failed |= notes_add(preparation->notes, "config.isolation",
-                            "the build can download nothing: nodes with namespaces do not reach the internet; if it "
-                            "has to, deploy %s",
-                            json_get_bool(preparation->spec, "isolated", false) ? "on another provider" : "with isolation: process");
+                            "the build can't download anything, because nodes with namespaces can't reach the "
+                            "internet; if the build needs downloads, deploy %s",
+                            json_get_bool(preparation->spec, "isolated", false) ? "on another provider"
+                                                                                : "with isolation: process");
     preparation->has_relays = preparation->has_namespaces && rootless();
     if (preparation->has_relays)
         failed |=
             notes_add(preparation->notes, "config.isolation",
-                      "namespaces without root: nothing limits what nodes and their containers use, and this machine "
-                      "reaches their TCP ports only");
+                      "namespaces without root: the resource usage of nodes and their containers is not limited, and "
+                      "this machine can reach only their TCP ports");
     return failed ? problem_no_memory(&preparation->problem) : 0;
 }
 
@@ -309,13 +311,13 @@ static int32_t refuse_path(struct problem *problem, const char *path)
     struct stat info;
     if (stat(path, &info)) {
         problem_set_errno(problem, errno, "can't execute %s", path);
-        problem_hint(problem, "correct the path in the configuration, or put the program there");
+        problem_hint(problem, "correct the path in the configuration, or put the program at that path");
     } else if (!S_ISREG(info.st_mode)) {
         problem_set(problem, MEMORIES_INVALID, "can't execute %s: it is not a file", path);
-        problem_hint(problem, "name the program itself");
+        problem_hint(problem, "give the path of the program file");
     } else {
-        problem_set(problem, MEMORIES_DENIED, "can't execute %s: nobody has the right to", path);
-        problem_hint(problem, "allow it: chmod +x %s", path);
+        problem_set(problem, MEMORIES_DENIED, "can't execute %s: the file has no execute permission", path);
+        problem_hint(problem, "make the file executable: chmod +x %s", path);
     }
     return problem_where(problem, "this machine");
 }
@@ -345,11 +347,11 @@ static int32_t check_programs(struct preparation *preparation)
     problem_set(&preparation->problem, MEMORIES_UNSUPPORTED, "not installed on this machine: %s", missing.programs);
     problem_cause(&preparation->problem, "looked for in %s", search_path);
     if (missing.packages[0])
-        problem_hint(&preparation->problem, "install what is missing: apt-get install %s", missing.packages);
+        problem_hint(&preparation->problem, "install the missing programs: apt-get install %s", missing.packages);
     else if (missing.hint)
         problem_hint(&preparation->problem, "%s", missing.hint);
     else
-        problem_hint(&preparation->problem, "install it, or name it by its whole path");
+        problem_hint(&preparation->problem, "install the program, or give its full path");
     return preparation->problem.code;
 }
 
@@ -375,8 +377,10 @@ static int32_t check_machine_packages(struct preparation *preparation)
     }
     if (!missing[0])
         return 0;
-    problem_set(&preparation->problem, MEMORIES_UNSUPPORTED, "no packages for machines: %s", missing);
-    problem_cause(&preparation->problem, "they are not in %s, and machines reach no other place", root);
+    problem_set(&preparation->problem, MEMORIES_UNSUPPORTED,
+                "the root file system for machines lacks these packages: %s", missing);
+    problem_cause(&preparation->problem,
+                  "the packages are not in %s, and machines can't reach any other package source", root);
     nspawn_hint(&preparation->problem, options);
     return preparation->problem.code;
 }
@@ -390,7 +394,8 @@ static int32_t check_files(struct preparation *preparation, json_object *node)
         problem_set(&preparation->problem, MEMORIES_INVALID, "the file %s is outside the node's directories",
                     path ? path : "without a path");
         problem_where(&preparation->problem, "node %s", json_get_string(node, "name"));
-        return problem_hint(&preparation->problem, "a local node's files begin with %%c/, %%d/ or %%l/");
+        return problem_hint(&preparation->problem,
+                            "the paths of a local node's files must begin with %%c/, %%d/ or %%l/");
     }
     return 0;
 }
@@ -400,7 +405,7 @@ static int32_t check_nodes(struct preparation *preparation, bool is_machine)
     json_each(json_get_array(preparation->spec, "nodes"), node) {
         const char *name = json_get_string(node, "name");
         if (!name || !local_node_name_allowed(name)) {
-            problem_set(&preparation->problem, MEMORIES_INVALID, "\"%s\" can't be a node's name", name ? name : "");
+            problem_set(&preparation->problem, MEMORIES_INVALID, "\"%s\" is not a valid node name", name ? name : "");
             return problem_hint(&preparation->problem, "use up to %d letters, digits, dots, dashes and underscores",
                                 LOCAL_NODE_NAME_MAX);
         }

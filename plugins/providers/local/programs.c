@@ -42,8 +42,8 @@ static int add_memory_kill(json_object *program, json_object *service)
     if (clock_now_ms() - killed_ms > MEMORY_KILL_SHOWN_MS || !gmtime_r(&(time_t){ killed_ms / 1000 }, &killed))
         return 0;
 
-    AUTO_FREE char *text = text_format("the kernel has killed a process of %s for lack of memory, last at %02d:%02d "
-                                       "UTC; give the node more memory, or have it use less",
+    AUTO_FREE char *text = text_format("the kernel has killed a process of %s for lack of memory, most recently at "
+                                       "%02d:%02d UTC; give the node more memory, or reduce the service's memory usage",
                                        json_get_string(service, "name"), killed.tm_hour, killed.tm_min);
     return !text || json_add_object(json_ensure_array(program, "host_changes"), JSON_TEXT("kind", "memory"),
                                     JSON_TEXT("text", text));

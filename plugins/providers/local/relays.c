@@ -139,7 +139,7 @@ static int32_t cannot_listen(const struct relayed_node *node, uint16_t port, int
 {
     if (number == EACCES)
         return port_problem(problem, PORT_DENIED, port);
-    problem_set_errno(problem, number, "can't listen on %s:%u, by which %s is reached", ADDRESS_TEXT(node->access),
+    problem_set_errno(problem, number, "can't listen on %s:%u, the access address of %s", ADDRESS_TEXT(node->access),
                       port, node->name);
     return problem_hint(problem, "stop the program that listens there, and try again");
 }
@@ -169,13 +169,14 @@ static int32_t add_relays(int holder, const struct relayed_node *node, json_obje
 int32_t relays_set(const char *directory, const struct relayed_node *node, json_object *ports, struct problem *problem)
 {
     if (json_count(ports) > RELAY_PORTS_MAX) {
-        problem_set(problem, MEMORIES_UNSUPPORTED, "without root at most %d ports of a node can be reached, %s has %zu",
-                    RELAY_PORTS_MAX, node->name, json_count(ports));
+        problem_set(problem, MEMORIES_UNSUPPORTED,
+                    "without root, at most %d ports of a node can be reached, but %s has %zu", RELAY_PORTS_MAX,
+                    node->name, json_count(ports));
         return problem_hint(problem, "open fewer ports in network.security.rules, or run as root");
     }
     AUTO_FD int holder = holder_connect(directory);
     AUTO_JSON json_object *missing = holder < 0 ? NULL : ask(holder, node, ports, NULL, 0);
     if (!missing)
-        return problem_set_errno(problem, errno, "can't reach the holder of the network's namespaces");
+        return problem_set_errno(problem, errno, "can't reach the process that holds the network's namespaces");
     return json_count(missing) ? add_relays(holder, node, missing, problem) : 0;
 }

@@ -49,7 +49,7 @@ static int32_t check_programs(const char *root, bool isolated, struct problem *p
         if (path)
             continue;
         problem_set(problem, MEMORIES_UNSUPPORTED, "namespaces without root need the program %s", programs[i]);
-        rootless_hint(problem, "have it installed: apt-get install uidmap", isolated);
+        rootless_hint(problem, "ask an administrator to run: apt-get install uidmap", isolated);
         return problem->code;
     }
     return 0;
@@ -74,7 +74,8 @@ static int32_t check_range(const char *root, const char *file, const char *optio
     else
         problem_cause(problem, "there is none");
     AUTO_FREE char *remedy = text_format(
-        "have root give one that no other user has, such as usermod %s 100000-165535 %s", option, name ? name : number);
+        "ask an administrator to assign a range that no other user has, for example with usermod %s 100000-165535 %s",
+        option, name ? name : number);
     rootless_hint(problem, remedy, isolated);
     return problem->code;
 }
@@ -82,16 +83,16 @@ static int32_t check_range(const char *root, const char *file, const char *optio
 static int32_t check_kernel(const char *root, bool isolated, struct problem *problem)
 {
     if (!read_number(root, "/proc/sys/kernel/unprivileged_userns_clone", 1)) {
-        problem_set(problem, MEMORIES_UNSUPPORTED, "ordinary users may not make user namespaces on this machine");
+        problem_set(problem, MEMORIES_UNSUPPORTED, "unprivileged users may not create user namespaces on this machine");
         problem_cause(problem, "kernel.unprivileged_userns_clone is 0");
-        rootless_hint(problem, "have root allow it: sysctl -w kernel.unprivileged_userns_clone=1", isolated);
+        rootless_hint(problem, "ask an administrator to run: sysctl -w kernel.unprivileged_userns_clone=1", isolated);
         return problem->code;
     }
     if (read_number(root, "/proc/sys/user/max_user_namespaces", 1) > 0)
         return 0;
-    problem_set(problem, MEMORIES_UNSUPPORTED, "no user namespaces can be made on this machine");
+    problem_set(problem, MEMORIES_UNSUPPORTED, "user namespaces can't be created on this machine");
     problem_cause(problem, "user.max_user_namespaces is 0");
-    rootless_hint(problem, "have root allow them: sysctl -w user.max_user_namespaces=10000", isolated);
+    rootless_hint(problem, "ask an administrator to run: sysctl -w user.max_user_namespaces=10000", isolated);
     return problem->code;
 }
 
@@ -107,7 +108,7 @@ int32_t rootless_check(const char *root, const char *name, uid_t uid, bool isola
 const char *rootless_remedy(const char *root)
 {
     if (read_number(root, "/proc/sys/kernel/apparmor_restrict_unprivileged_userns", 0))
-        return "AppArmor takes the rights in user namespaces away: have root allow them, sysctl -w "
+        return "AppArmor restricts user namespaces: ask an administrator to run sysctl -w "
                "kernel.apparmor_restrict_unprivileged_userns=0";
     return NULL;
 }
@@ -121,7 +122,7 @@ int32_t rootless_hold(const char *directory, struct problem *problem)
         return problem->code;
     const char *arguments[] = { program, "hold", directory, NULL };
     struct local_run run = { .arguments = arguments };
-    return local_run(&run, "make the namespaces of the network", problem);
+    return local_run(&run, "create the namespaces of the network", problem);
 }
 
 int32_t rootless_release(const char *directory, struct problem *problem)

@@ -21,7 +21,7 @@ static char *memory_file_text(int fd)
 static int32_t ended_badly(struct problem *problem, const char *program, int status, int errors, const char *purpose)
 {
     problem_set(problem, MEMORIES_FAILED, "can't %s: %s %s %d", purpose, program,
-                WIFSIGNALED(status) ? "was killed by signal" : "ended with status",
+                WIFSIGNALED(status) ? "was killed by signal" : "exited with status",
                 WIFSIGNALED(status) ? WTERMSIG(status) : WEXITSTATUS(status));
     AUTO_FREE char *said = memory_file_text(errors);
     if (said)
@@ -92,7 +92,7 @@ int32_t local_run(struct local_run *run, const char *purpose, struct problem *pr
     int status;
     while (waitpid(pid, &status, 0) < 0)
         if (errno != EINTR)
-            return problem_set_errno(problem, errno, "can't %s: %s was not waited for", purpose, run->arguments[0]);
+            return problem_set_errno(problem, errno, "can't %s: waiting for %s failed", purpose, run->arguments[0]);
     if (status)
         return ended_badly(problem, run->arguments[0], status, errors, purpose);
     if (!run->wants_output)

@@ -75,7 +75,7 @@ static int32_t list_nodes(struct memories_call *call, struct provider *provider,
         if (host->guests)
             answered++;
         else
-            plugin_log(call, MEMORIES_LOG_WARNING, "it is unknown which nodes %s has: %s", host->ssh,
+            plugin_log(call, MEMORIES_LOG_WARNING, "can't determine which nodes are on %s: %s", host->ssh,
                        login_problem(call, host->login));
         for (size_t i = 0; !host->twin && i < host->guest_count; i++)
             if (!provider_recall(call, provider, "foreign", host->guests[i].claim))
@@ -83,7 +83,7 @@ static int32_t list_nodes(struct memories_call *call, struct provider *provider,
     }
     failed |= mark_replaced(result);
     failed |= json_set_string(result, "place",
-                              plugin_format(call, "the hosts that answer (%zu of %zu)", answered, hosts->count));
+                              plugin_format(call, "the hosts that respond (%zu of %zu)", answered, hosts->count));
     return failed ? plugin_no_memory(call) : MEMORIES_OK;
 }
 

@@ -1,7 +1,7 @@
 /* doctor.c - the slot doctor: the preflight's findings, and whether the agent would get in too */
 #include "sites.h"
 
-#define NO_GATEWAY "it is %s, for which this installation has no gateway: a site needs one"
+#define NO_GATEWAY "the host is %s, but this installation has no gateway for that architecture, which a site requires"
 
 struct examination {
     struct provider *provider;
@@ -58,11 +58,11 @@ static int32_t try_unattended(struct doctor *doctor, const struct hosts *hosts)
                    plugin_format(call,
                                  "without your session's ssh-agent and open connections, the login to %s fails: %s",
                                  attempts[i].ssh, login_problem(call, &(struct login){ .result = results[i] })),
-                   "for the agent's repairs and backups, name a key without a passphrase (IdentityFile), or an "
-                   "ssh-agent that stays (IdentityAgent), in ~/.ssh/config");
+                   "so that the agent can run repairs and backups, set a key without a passphrase (IdentityFile), or "
+                   "a persistent ssh-agent (IdentityAgent), in ~/.ssh/config");
     }
     if (!code && count && !refused)
-        doctor_add(doctor, "agent", "ok", "the logins need nothing of your session", NULL);
+        doctor_add(doctor, "agent", "ok", "the SSH logins do not depend on your session", NULL);
     return code;
 }
 

@@ -120,7 +120,8 @@ static int32_t run_on_hosts(struct memories_call *call, struct provider *provide
     json_object *places = json_get_array(inputs, "hosts");
     *failure = NULL;
     if (!layout || !rules)
-        return plugin_fail(call, MEMORIES_INVALID, FIREWALL_KEY, NULL, "the firewall's rules are not on record");
+        return plugin_fail(call, MEMORIES_INVALID, FIREWALL_KEY, NULL,
+                           "the firewall rules are missing from the stored state");
     const char *script = write_script(call, inputs, commands);
     struct login *logins = plugin_allocate(call, (json_count(places) + 1) * sizeof *logins);
     if (!logins || !script)
@@ -134,7 +135,7 @@ static int32_t run_on_hosts(struct memories_call *call, struct provider *provide
         const char *silent = ssh ? provider_recall(call, provider, "silent", ssh) : "no";
         if (silent ? text_equals(silent, "yes") : json_get_bool(json_at(places, i), "silent", false))
             plugin_log(call, MEMORIES_LOG_WARNING,
-                       "%s keeps its former firewall rules: run memories update when it answers again", ssh);
+                       "%s keeps its previous firewall rules: run memories update when the host responds again", ssh);
         else
             logins[i] = (struct login){ .ssh = ssh, .script = script, .timeout_ms = LOGIN_CHANGE_TIMEOUT_MS };
     }
@@ -170,10 +171,9 @@ static int32_t answer(struct memories_call *call, struct provider *provider, con
     if (code)
         return code;
     if (failure)
-        return plugin_operation_fail(
-            call, index, login_code(failure), operation->key,
-            "memories resume tries again; update and heal leave out a host that does not answer",
-            "can't change the firewall on %s: %s", failure->ssh, login_problem(call, failure));
+        return plugin_operation_fail(call, index, login_code(failure), operation->key,
+                                     "memories resume tries again; update and heal skip a host that does not respond",
+                                     "can't change the firewall on %s: %s", failure->ssh, login_problem(call, failure));
     const char *layout = json_get_string(inputs, "layout");
     AUTO_JSON json_object *outputs = layout ? json_object_new_object() : NULL;
     if (layout && json_set_string(outputs, "table", plugin_format(call, "inet memories_%s", layout)))

@@ -27,19 +27,20 @@ static void judge_login(const struct preflight *preflight, struct host *host)
         const char *said, *text;
         const char *remedy, *rest; /* with a rest, the destination stands between them */
     } causes[] = {
-        { "IDENTIFICATION HAS CHANGED", "its host key has changed", "find out why; if it was reinstalled, `ssh ",
+        { "IDENTIFICATION HAS CHANGED", "its host key has changed", "find out why; if the host was reinstalled, `ssh ",
           "` shows how to remove the old key" },
         { "Host key verification failed", "its host key is not known", "run `ssh ",
           "` once, and compare the fingerprint" },
         { "Permission denied (", "the login is refused",
           "check the user, and load your key with ssh-add or install it with `ssh-copy-id ", "`" },
         { "Too many authentication failures", "the login is refused",
-          "name its key by IdentityFile and IdentitiesOnly in ~/.ssh/config", NULL },
+          "select the host's login key with IdentityFile and IdentitiesOnly in ~/.ssh/config", NULL },
         /* With ControlPersist, ssh discards the messages of a proxy. */
-        { "closed by UNKNOWN port", "it does not answer through its jump host or proxy", "make `ssh ",
-          " true` work without a question" },
+        { "closed by UNKNOWN port", "it does not respond through its jump host or proxy", "make `ssh ",
+          " true` work without a prompt" },
         { "sudo: not found", "sudo is missing", "log in as root, or install sudo there", NULL },
-        { "must have a tty", "sudo wants a terminal", "log in as root, or take requiretty out of /etc/sudoers", NULL },
+        { "must have a tty", "sudo requires a terminal", "log in as root, or remove requiretty from /etc/sudoers",
+          NULL },
     };
     struct memories_call *call = preflight->call;
     const char *messages = host->login->result->messages, *problem = login_problem(call, host->login);
@@ -65,8 +66,8 @@ static void judge_login(const struct preflight *preflight, struct host *host)
                       "the user can't become root (%s)", problem);
     else
         preflight_add(preflight, host, FINDING_UNFIT,
-                      plugin_format(call, "make `ssh %s true` work without a question", typed), "it %s (%s)",
-                      code == MEMORIES_FAILED ? "can't be examined" : "does not answer", problem);
+                      plugin_format(call, "make `ssh %s true` work without a prompt", typed), "it %s (%s)",
+                      code == MEMORIES_FAILED ? "can't be examined" : "does not respond", problem);
 }
 
 /* ---- The system ---- */
@@ -82,7 +83,8 @@ static void judge_distribution(const struct preflight *preflight, struct host *h
     else if (versions_compare(debian, "12") < 0 || versions_compare(ubuntu, "22.04") < 0)
         preflight_add(preflight, host, FINDING_UNFIT, SYSTEMS, "%s is too old", system);
     else if (!debian && !ubuntu)
-        preflight_add(preflight, host, FINDING_WARNING, "if it fails, " SYSTEMS, "%s is not tested", system);
+        preflight_add(preflight, host, FINDING_WARNING, "if the deployment fails, " SYSTEMS, "%s is not tested",
+                      system);
 }
 
 static void judge_architecture(const struct preflight *preflight, struct host *host)
@@ -101,8 +103,9 @@ static void judge_system(const struct preflight *preflight, struct host *host)
 {
     struct memories_call *call = preflight->call;
     if (!text_begins_with(host->login->result->output, "\nmemories-fact "))
-        preflight_add(preflight, host, FINDING_WARNING, "let ~/.bashrc and its like print only in interactive shells",
-                      "its login prints text, which gets into the output of memories exec and run");
+        preflight_add(preflight, host, FINDING_WARNING,
+                      "make ~/.bashrc and similar files print text only in interactive shells",
+                      "its login prints text, which would appear in the output of memories exec and run");
     if (host_fact(call, host, "sudo_log"))
         preflight_add(preflight, host, FINDING_WARNING, "log in as root, or tag this user's rule with NOLOG_INPUT",
                       "sudoers has log_input, so sudo may record the nodes' secrets");
@@ -111,15 +114,16 @@ static void judge_system(const struct preflight *preflight, struct host *host)
         preflight_add(preflight, host, FINDING_WARNING, plugin_format(call, SAVED_RULESET_REMEDY " %s", saved),
                       "%s " SAVED_RULESET_RISK, saved);
     if (!host_fact(call, host, "systemd"))
-        preflight_add(preflight, host, FINDING_UNFIT, "use a machine that boots with it", "systemd does not run");
+        preflight_add(preflight, host, FINDING_UNFIT, "use a machine that boots with systemd",
+                      "systemd is not running");
     if (host_fact(call, host, "nftables"))
         preflight_add(preflight, host, FINDING_UNFIT,
-                      "reboot it if its kernel was upgraded; otherwise it needs one with nftables",
+                      "reboot the host if its kernel was upgraded; otherwise install a kernel with nftables",
                       "`nft list tables` fails");
     if (!host_fact(call, host, "memory_cgroup"))
         preflight_add(preflight, host, FINDING_WARNING,
-                      "boot it with cgroup_enable=memory (on a Raspberry Pi: in /boot/firmware/cmdline.txt)",
-                      "the memory cgroup is off, so limits on memory have no effect");
+                      "boot the host with cgroup_enable=memory (on a Raspberry Pi: in /boot/firmware/cmdline.txt)",
+                      "the memory cgroup is disabled, so memory limits have no effect");
 }
 
 static void judge_clock(const struct preflight *preflight, struct host *host, int64_t began_s, int64_t ended_s)
@@ -128,7 +132,8 @@ static void judge_clock(const struct preflight *preflight, struct host *host, in
     long long clock_s = fact && *fact >= '0' ? strtoll(fact, NULL, 10) : 0;
     long long skew_s = clock_s < began_s ? began_s - clock_s : clock_s - ended_s;
     if (skew_s > CLOCK_SKEW_MAX_S)
-        preflight_add(preflight, host, FINDING_UNFIT, "on the one that is wrong, run: timedatectl set-ntp true",
+        preflight_add(preflight, host, FINDING_UNFIT,
+                      "on the machine whose clock is wrong, run: timedatectl set-ntp true",
                       "its clock is %lld s %s this machine's", skew_s, clock_s < began_s ? "behind" : "ahead of");
 }
 
@@ -144,13 +149,14 @@ static void judge_address(const struct preflight *preflight, struct host *host)
             own = fact;
     }
     const char *remedy =
-        own ? plugin_format(call, "name one of its own, such as {ssh: \"%s\", address: %s}", host->ssh, own)
-            : "give it an address";
+        own ? plugin_format(call, "set one of the host's own addresses, such as {ssh: \"%s\", address: %s}", host->ssh,
+                            own)
+            : "give the host an address";
     if (!host->address)
-        preflight_add(preflight, host, FINDING_UNFIT, remedy, "no address of it is known");
+        preflight_add(preflight, host, FINDING_UNFIT, remedy, "the host's address is unknown");
     else
-        preflight_add(preflight, host, FINDING_CLASH, remedy, "%s is not an address of its own, as behind NAT",
-                      host->address);
+        preflight_add(preflight, host, FINDING_CLASH, remedy,
+                      "%s is not assigned to any interface of the host, which may be behind NAT", host->address);
 }
 
 /* ---- Somebody's engines ---- */
@@ -170,8 +176,8 @@ static void judge_engine(const struct preflight *preflight, struct host *host, c
     enum severity severity = preflight->request ? FINDING_UNFIT : FINDING_WARNING;
     const char *remedy =
         plugin_format(call,
-                      "a node with %s needs another host, unless you end this one (systemctl disable --now %s) "
-                      "and move its data away",
+                      "a node with %s needs another host, unless you disable the existing installation (systemctl "
+                      "disable --now %s) and move its data elsewhere",
                       engine->title, engine->units);
     for (const char *cursor = host->login->result->output, *fact;
          (fact = facts_next(call, &cursor, engine->program));) {
@@ -182,14 +188,15 @@ static void judge_engine(const struct preflight *preflight, struct host *host, c
             continue;
         if (runs)
             preflight_add(preflight, host, severity,
-                          is_of_node ? "take another host, or back that deployment up and delete it" : remedy,
-                          "another %s runs there (%s)", engine->title, *runs == '-' ? "in no unit" : runs);
+                          is_of_node ? "use another host, or back up that deployment and delete it" : remedy,
+                          "another %s is running on the host (%s)", engine->title,
+                          *runs == '-' ? "not in a systemd unit" : runs);
         else if (enabled)
             preflight_add(preflight, host, severity, remedy, "another %s starts at boot (%s)", engine->title, enabled);
         else if (data && !engine->is_alone)
             preflight_add(preflight, host, FINDING_WARNING,
-                          "they are not touched, but don't start it on the node's ports", "another %s has data in %s",
-                          engine->title, data);
+                          "that data is not touched, but don't start the other installation on the node's ports",
+                          "another %s has data in %s", engine->title, data);
         else if (data)
             preflight_add(preflight, host, severity, remedy, "another %s has data in %s", engine->title, data);
         return;
@@ -201,15 +208,15 @@ static void judge_for_docker(const struct preflight *preflight, struct host *hos
 {
     static const char remedy[] = "put net.ipv4.ip_forward=1 into a file of /etc/sysctl.d, and run: sysctl --system";
     if (host->address && strchr(host->address, ':')) /* Docker's networks for it have no IPv6 */
-        preflight_add(preflight, host, FINDING_CLASH, "give it an `address` of IPv4, which may be a private one",
-                      "a swarm needs IPv4, and its address is %s", host->address);
+        preflight_add(preflight, host, FINDING_CLASH, "give the host an IPv4 `address`, which may be private",
+                      "a swarm needs IPv4, but the host's address is %s", host->address);
     const char *bridge = host_fact(preflight->call, host, "bridge");
     if (bridge)
         preflight_add(preflight, host, FINDING_UNFIT, remedy, "Docker would block the traffic on its bridge %s",
                       bridge);
     else if (host_fact(preflight->call, host, "late_forwarding"))
         preflight_add(preflight, host, FINDING_WARNING, remedy,
-                      "after a reboot, Docker may block the traffic that it routes");
+                      "after a reboot, Docker may block the traffic that this host routes");
 }
 
 /* ---- All hosts ---- */
@@ -224,12 +231,12 @@ static int find_twin(json_object *seen, const struct host *host, const char *fac
 static void judge_twin(const struct preflight *preflight, struct host *host)
 {
     if (text_equals(host->twin->ssh, host->ssh))
-        preflight_add(preflight, host, FINDING_MISTAKE, "list each machine once", "it is listed twice");
+        preflight_add(preflight, host, FINDING_MISTAKE, "list each machine once", "the host is listed twice");
     else
         preflight_add(preflight, host, FINDING_MISTAKE,
                       preflight->provider->are_rented
                           ? "the driver's list has to give each machine its own `private_address`, or none"
-                          : "list each machine once; if these are two, give each its own `address`",
+                          : "list each machine once; if these are two machines, give each its own `address`",
                       "it has the same address as %s, %s", host->twin->ssh, host->address);
 }
 
@@ -244,7 +251,8 @@ static int judge_identity(const struct preflight *preflight, struct host *host, 
         preflight_add(preflight, host, FINDING_UNFIT, "list each machine once", "it is the same machine as %s", same);
     else if (clone)
         preflight_add(preflight, host, FINDING_UNFIT,
-                      "run there: rm -f /etc/machine-id /var/lib/dbus/machine-id && systemd-machine-id-setup && reboot",
+                      "run on the host: rm -f /etc/machine-id /var/lib/dbus/machine-id && systemd-machine-id-setup "
+                      "&& reboot",
                       "it has the same machine id as %s", clone);
     return failed;
 }

@@ -131,8 +131,8 @@ static int32_t read_entries(struct memories_call *call, struct provider *provide
     if (!hosts->list || !hosts->by_ssh.keys)
         return plugin_no_memory(call);
     if (!count && !provider->are_rented)
-        return plugin_fail(call, MEMORIES_INVALID, "config.hosts", "name them: --set 'hosts=[USER@HOST]'",
-                           "the provider ssh has no hosts");
+        return plugin_fail(call, MEMORIES_INVALID, "config.hosts", "list the hosts: --set 'hosts=[USER@HOST]'",
+                           "no hosts are configured for the provider ssh");
     for (size_t i = 0; i < count; i++) {
         json_object *entry = json_at(entries, i);
         struct host *host = &hosts->list[hosts->count++];
@@ -143,7 +143,7 @@ static int32_t read_entries(struct memories_call *call, struct provider *provide
         if (provider->are_rented)
             host->where = NULL;
         if (!host->ssh || !is_destination(host->ssh))
-            return plugin_fail(call, MEMORIES_INVALID, host->where, FORMS, "this is not a destination for ssh");
+            return plugin_fail(call, MEMORIES_INVALID, host->where, FORMS, "this is not a valid SSH destination");
         hosts->by_ssh.keys[hosts->by_ssh.count++] = (struct host_key){ host->ssh, host };
     }
     sort_index(&hosts->by_ssh);

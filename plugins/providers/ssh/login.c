@@ -243,10 +243,10 @@ const char *login_problem(struct memories_call *call, const struct login *login)
 {
     const struct memories_command_result *result = login->result;
     if (result->exit_code == SSH_FAILED && !*result->messages)
-        return "the connection was cut";
+        return "the connection was lost";
     char *text = plugin_copy(call, plugin_run_problem(call, result));
     if (!text)
-        return "its answer is incomplete";
+        return "the host's response is incomplete";
     for (char *at = text; *at; at++)
         if (*at < ' ' || *at > '~')
             *at = '?';

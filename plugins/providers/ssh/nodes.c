@@ -64,7 +64,8 @@ static int32_t begin_task(struct batch *batch, struct task *task, const struct m
         task->claim = claim_text(batch->call, batch->provider->deployment, operation->key, operation->token,
                                  json_get_string(place, "origin"));
     if (!task->layout || !json_get_string(place, "ssh"))
-        return plugin_fail(batch->call, MEMORIES_INVALID, operation->key, NULL, "the node's host is not on record");
+        return plugin_fail(batch->call, MEMORIES_INVALID, operation->key, NULL,
+                           "the node's host is missing from the stored state");
     return hosts_destination(batch->call, batch->provider, &batch->hosts, place, &task->ssh);
 }
 
@@ -185,7 +186,7 @@ static int32_t answer_unknown(struct batch *batch, const struct task *task, size
     else if (code == MEMORIES_TRANSIENT)
         advice = "; if it is lost, see \"A host does not answer\" in docs/providers/ssh.md";
     else if (code == MEMORIES_DENIED)
-        advice = plugin_format(call, "; make `ssh %s true` work without a question", task->ssh);
+        advice = plugin_format(call, "; make `ssh %s true` work without a prompt", task->ssh);
     if (!provider_recall(call, batch->provider, "warned", task->ssh))
         plugin_log(call, MEMORIES_LOG_WARNING, "the state of %s on %s is unknown: %s%s", task->operation->key,
                    task->ssh, login_problem(call, &task->login), advice ? advice : "");
@@ -205,8 +206,8 @@ static int32_t answer_unfinished(struct batch *batch, const struct task *task, s
         hint = LOGIN_RENTED_ADVICE;
     else if (code != MEMORIES_FAILED)
         hint = plugin_format(call,
-                             "go on when `ssh %s` works without a question; if the host is gone for good, "
-                             "give it up with --forget of heal or delete",
+                             "continue when `ssh %s` works without a prompt; if the host is permanently lost, remove "
+                             "it with --forget of heal or delete",
                              task->ssh);
     return plugin_operation_fail(call, index, code, task->operation->key, hint, "can't %s the node on %s: %s",
                                  verbs[task->action], task->ssh, login_problem(call, &task->login));
@@ -282,8 +283,8 @@ static void compare_rules(const struct batch *batch)
             first_sum = sum;
         } else if (sum && strncmp(sum, first_sum, strcspn(sum, "\n")) != 0) {
             plugin_log(batch->call, MEMORIES_LOG_WARNING,
-                       "%s and %s have different firewall rules, which may shut out a node: run memories update %s",
-                       first, task->ssh, batch->provider->deployment);
+                       "%s and %s have different firewall rules, which may block a node: run memories update %s", first,
+                       task->ssh, batch->provider->deployment);
             return;
         }
     }
@@ -386,7 +387,7 @@ static int32_t give_login(void *instance, struct memories_call *call, const char
     if (code || (code = login_configure(call, instance, &login, 1)))
         return code;
     if (!login.ssh)
-        return plugin_fail(call, MEMORIES_CONFLICT, NULL, NULL, "the node is on no host yet");
+        return plugin_fail(call, MEMORIES_CONFLICT, NULL, NULL, "the node is not assigned to a host yet");
     struct ssh_login way = login_way(call, instance, login.ssh, json_get_bool(request, "background", false));
     way.layout = json_get_string(outputs, "layout");
     return give(call, request, &way);

@@ -41,7 +41,8 @@ static int32_t fail_file(struct memories_call *call, const struct task *task)
 
 static int32_t refuse(struct memories_call *call)
 {
-    return plugin_fail(call, MEMORIES_INVALID, "operations", NULL, "an operation on objects is unknown or incomplete");
+    return plugin_fail(call, MEMORIES_INVALID, "operations", NULL,
+                       "an object storage operation is unknown or incomplete");
 }
 
 static int32_t open_source(struct memories_call *call, struct task *task)
@@ -177,7 +178,7 @@ static int32_t take_listing(struct memories_call *call, struct task *task, const
         int64_t bytes, modified_s;
         int name_at = 0;
         if (sscanf(line, "%15" SCNd64 " %15" SCNd64 " ./%n", &bytes, &modified_s, &name_at) != 2 || !name_at)
-            return task_end_unknown(call, task, "the host's listing can't be read");
+            return task_end_unknown(call, task, "the directory listing from the host can't be parsed");
         name = line + name_at;
         json_object *object = json_add_new_object(objects);
         failed = json_set_string(object, "name", name) || json_set_int(object, "bytes", bytes) ||
@@ -229,7 +230,7 @@ int32_t task_take_answer(struct memories_call *call, struct task *task, const ch
     if (!(*output = parse_answer(*output, end, &answer)))
         return MEMORIES_OK;
     if (!strcmp(answer.outcome, "unknown"))
-        return task_end_unknown(call, task, "the parts that were sent are gone");
+        return task_end_unknown(call, task, "the parts that were already uploaded are missing");
     if (strcmp(answer.outcome, "done") || task->verb == TASK_DELETE)
         return end_with(call, task, answer.outcome);
     if (task->verb == TASK_LIST)

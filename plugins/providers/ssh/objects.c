@@ -45,7 +45,7 @@ static int32_t read_address(struct work *work)
     int length = host ? (int)strspn(host, HOST_CHARACTERS) : 0;
     if (!length || *host == '-' || host[length] != '/' || has_bad_port(host, (size_t)length) || strchr(host, '?'))
         return plugin_fail(work->call, MEMORIES_INVALID, work->address,
-                           "write ssh://[USER@]HOST[:PORT]/PATH, or /~/PATH for one below the home directory",
+                           "write ssh://[USER@]HOST[:PORT]/PATH, or /~/PATH for a path below the home directory",
                            "this is not the address of a directory on a host");
     const char *below_home = !strcmp(host + length, "/~") ? "." : text_after(host + length, "/~/");
     work->ssh = plugin_format(work->call, "%s%.*s", memchr(host, ':', (size_t)length) ? "ssh://" : "", length, host);
@@ -137,7 +137,7 @@ static int32_t check_failure(const struct work *work, const struct login *login,
     int32_t code = login_code(login);
     if (code == MEMORIES_DENIED)
         return plugin_fail(work->call, code, work->address,
-                           plugin_format(work->call, "`ssh %s true` has to work without a question", work->ssh),
+                           plugin_format(work->call, "make `ssh %s true` work without a prompt", work->ssh),
                            "can't log in to %s: %s", work->ssh, problem);
     /* A file is missing if another writer has just removed it, or its folder. */
     int32_t exit_code = login->result->exit_code;

@@ -44,21 +44,23 @@ static int add_access(const struct preflight *preflight, json_object *spec, json
     }
     const char *option = NULL,
                *ssh = ports ? typed_destination(preflight, json_get_string(place, "ssh"), &option) : NULL;
-    return ports &&
-           json_set_string(choices, "access",
-                           plugin_format(preflight->call,
-                                         "only the hosts reach port %s; `memories env` forwards it. Or run `ssh -N%s "
-                                         "%s%s%s` and connect to 127.0.0.1, run the client by `memories exec`, or list "
-                                         "this machine in network.operators (with defaults: \"1.0\" it is admitted)",
-                                         ports, forwards, option ? option : "", option ? " " : "", ssh));
+    return ports && json_set_string(
+                        choices, "access",
+                        plugin_format(preflight->call,
+                                      "only the hosts can reach port %s; `memories env` forwards it. Alternatively, "
+                                      "run `ssh -N%s %s%s%s` and connect to 127.0.0.1, run the client with `memories "
+                                      "exec`, or list this machine in network.operators (with defaults: \"1.0\" this "
+                                      "machine is allowed)",
+                                      ports, forwards, option ? option : "", option ? " " : "", ssh));
 }
 
 static int tell_closing(struct memories_call *call, json_object *earlier, json_object *result)
 {
     const char *text = plugin_format(call,
-                                     "the management ports, which were open to %s%s, now face only the hosts: memories "
-                                     "goes through the login. To keep direct access for etcdctl, psql or docker, list "
-                                     "your addresses in config.network.operators, or set defaults: \"1.0\"",
+                                     "the management ports, which were open to %s%s, are now open only to the hosts: "
+                                     "memories connects through SSH. To keep direct access for etcdctl, psql or "
+                                     "docker, list your addresses in config.network.operators, or set defaults: "
+                                     "\"1.0\"",
                                      json_string_at(earlier, 0), json_count(earlier) > 1 ? " and others" : "");
     return !text || preflight_note(result, "firewall", text, false);
 }
@@ -67,16 +69,17 @@ static int tell_opening(struct memories_call *call, json_object *chosen, json_ob
 {
     if (json_has_string(chosen, EVERYBODY))
         return preflight_note(result, "firewall",
-                              "the logins don't show this machine's IPv4 address, so the ports for management are open "
-                              "to everybody with a certificate of the deployment. Name who may reach them in "
-                              "config.network.operators, or close them with defaults: \"1.1\"",
+                              "the SSH sessions don't reveal this machine's IPv4 address, so the management ports "
+                              "are open to everybody with a certificate of the deployment. List the allowed "
+                              "addresses in config.network.operators, or close the ports with defaults: \"1.1\"",
                               true);
 
     struct buffer text = plugin_buffer(call);
-    buffer_add(&text, "the ports for management are open only to ");
+    buffer_add(&text, "the management ports are open only to ");
     for (size_t i = 0; i < json_count(chosen); i++)
         buffer_printf(&text, "%s%s", i ? ", " : "", json_string_at(chosen, i));
-    buffer_add(&text, ". If your address changes, run memories update; config.network.operators lets others in");
+    buffer_add(&text, ". If your address changes, run memories update; to allow other addresses, add them to "
+                      "config.network.operators");
     return preflight_note(result, "firewall", buffer_text(&text), false);
 }
 

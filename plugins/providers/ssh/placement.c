@@ -81,11 +81,11 @@ static int32_t refuse_full(const struct placement *placement, json_object *node)
     for (size_t i = 0; i < placement->hosts->count; i++) {
         const struct host *host = &placement->hosts->list[i];
         if (!host->node && was_abandoned(placement, host) && host_guest(host, placement->layout))
-            hint = plugin_format(call, "add a machine to `hosts`, or delete the former node on %s with its data: %s",
+            hint = plugin_format(call, "add a machine to `hosts`, or delete the previous node on %s with its data: %s",
                                  host->ssh, removal_line(placement));
     }
-    return plugin_fail(call, MEMORIES_INVALID, "config.hosts", hint, "no host is free for %s: each node needs its own",
-                       name_of(node));
+    return plugin_fail(call, MEMORIES_INVALID, "config.hosts", hint,
+                       "no host is free for %s: each node needs its own host", name_of(node));
 }
 
 /* A node that was not found may be on a host that has not answered, and must not be created a second time. */
@@ -95,7 +95,8 @@ static int32_t refuse_blind_recovery(const struct placement *placement, json_obj
         const struct host *host = &placement->hosts->list[i];
         if (!host->guests)
             return plugin_fail(placement->call, MEMORIES_FAILED, host->where,
-                               "try again when it answers; if it is gone for good, list another host in its place",
+                               "try again when the host responds; if the host is permanently lost, list another host "
+                               "instead",
                                "%s was not found, and may be on %s", name_of(node), host->ssh);
     }
     return MEMORIES_OK;
@@ -108,7 +109,8 @@ static int32_t refuse_same_id(const struct placement *placement)
         const struct host *host = &placement->hosts->list[i];
         if (host_guest(host, placement->layout))
             return plugin_fail(placement->call, MEMORIES_CONFLICT, host->where, "run the command again",
-                               "%s has another deployment with this id, which began in the same second", host->ssh);
+                               "%s has another deployment with this id, which was created in the same second",
+                               host->ssh);
     }
     return MEMORIES_OK;
 }
@@ -177,7 +179,7 @@ static int32_t refuse_mixed(const struct placement *placement)
             continue;
         if (first && !strchr(first->address, ':') != !strchr(host->address, ':'))
             return plugin_fail(placement->call, MEMORIES_INVALID, host->where,
-                               "give all hosts an `address` of IPv4, or all one of IPv6",
+                               "give all hosts an IPv4 `address`, or give all hosts an IPv6 address",
                                "nodes can't mix IPv4 and IPv6: %s has the address %s, and %s has %s", first->ssh,
                                first->address, host->ssh, host->address);
         first = first ? first : host;
@@ -217,13 +219,15 @@ static int32_t record_node(const struct placement *placement, const struct host 
     const char *address = keeps ? former : host->address;
     const char *access = keeps ? json_get_string(earlier, "access_address") : host->access_address;
     if (!address)
-        return plugin_fail(call, MEMORIES_INVALID, host->where, "give one: {ssh: …, address: 192.0.2.7}",
-                           "no address of %s is known", host->ssh);
+        return plugin_fail(call, MEMORIES_INVALID, host->where, "set the address: {ssh: …, address: 192.0.2.7}",
+                           "the address of %s is unknown", host->ssh);
     bool has_peers = json_count(json_get(json_get(placement->request, "spec"), "nodes")) > 1;
     if (former && !host->is_new && has_peers && !text_equals(former, address))
         return plugin_fail(
             call, MEMORIES_INVALID, host->where,
-            plugin_format(call, "keep it with `address: %s`, or first replace the node: memories heal ID --node %s",
+            plugin_format(call,
+                          "keep the address with `address: %s`, or first replace the node: memories heal ID "
+                          "--node %s",
                           former, name_of(host->node)),
             "the address of %s can't change to %s while the other nodes use it", host->ssh, address);
     const char *architecture = host->architecture ? host->architecture : json_get_string(earlier, "architecture");

@@ -115,7 +115,8 @@ int32_t ports_choose(struct memories_call *call, json_object *request, const cha
             offset += OFFSET_STEP;
     }
     if (offset > OFFSET_MAX)
-        return plugin_fail(call, MEMORIES_CONFLICT, "config.hosts", "take another host, or delete a deployment there",
+        return plugin_fail(call, MEMORIES_CONFLICT, "config.hosts",
+                           "use another host, or delete a deployment on this host",
                            "the host has no free ports for one more deployment");
     return json_set_int(choices, "port_offset", offset) ? plugin_no_memory(call) : MEMORIES_OK;
 }

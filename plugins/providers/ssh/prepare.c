@@ -5,7 +5,7 @@
 #include "sites.h"
 
 #define SSH_STAYS_OPEN \
-    "port 22 is not filtered, so that no rule can lock you out; to restrict it, use the hosting company's firewall"
+    "port 22 is not filtered, so that no rule can lock you out; to restrict it, use the hosting provider's firewall"
 
 int32_t prepare_on_hosts(struct memories_call *call, struct provider *provider, json_object *entries,
                          json_object *request, json_object *result)

@@ -37,10 +37,11 @@ static struct port port_of(const struct preflight *preflight, json_object *choic
 static const char *remedy_for_taken(struct memories_call *call, const struct port *port, const char *unit)
 {
     bool is_service = strstr(unit, ".service") && !text_equals(unit, "docker.service") && !strstr(unit, "memories_");
-    const char *end = is_service ? plugin_format(call, "run there: systemctl disable --now %s", unit) : NULL;
-    return plugin_format(
-        call, port->is_shared ? "sites need it: choose another host, or %s" : "choose another port or host, or %s",
-        end ? end : "end that program");
+    const char *end = is_service ? plugin_format(call, "run on the host: systemctl disable --now %s", unit) : NULL;
+    return plugin_format(call,
+                         port->is_shared ? "sites need this port: choose another host, or %s"
+                                         : "choose another port or host, or %s",
+                         end ? end : "stop that program");
 }
 
 static void judge_port(const struct preflight *preflight, struct host *host, const struct port *port)
@@ -53,16 +54,18 @@ static void judge_port(const struct preflight *preflight, struct host *host, con
     if (guest && text_equals(guest->layout, ROUTER_LAYOUT)) {
         const char *neighbour = port->is_shared ? NULL : sites_neighbour(preflight, host);
         if (neighbour)
-            preflight_add(preflight, host, FINDING_CLASH, "share it by network.domain, or choose another port or host",
+            preflight_add(preflight, host, FINDING_CLASH,
+                          "share the port by setting network.domain, or choose another port or host",
                           "port %d/tcp serves the sites of the deployment %s", port->number, neighbour);
         guest = NULL;
     }
     if (guest && guest != preflight_own_node(preflight, host)) {
         preflight_add(preflight, host, FINDING_CLASH,
                       port->is_shared
-                          ? "sites need it: give that deployment a network.domain instead, or choose another host"
-                          : "choose another port or host, or back that deployment up and delete it; "
-                            "network.load_balancer.ports moves the port of a Memories Server",
+                          ? "sites need this port: give that deployment a network.domain instead, or choose another "
+                            "host"
+                          : "choose another port or host, or back up that deployment and delete it; "
+                            "network.load_balancer.ports changes the port of a Memories Server",
                       "port %d/%s belongs to the %sdeployment %s", port->number, port->protocol,
                       guest->state == LINUX_STOPPED ? "stopped " : "",
                       claim_parse(guest->claim, &claim) ? claim.deployment : guest->layout);
@@ -98,9 +101,11 @@ static void judge_web_servers(const struct preflight *preflight, struct host *ho
 static const char *remedy_for_closed(const struct preflight *preflight, const struct host *host, const char *port)
 {
     if (host_fact(preflight->call, host, "ufw"))
-        return plugin_format(preflight->call, "run there: ufw allow %s/tcp; a hoster's firewall has to let it pass too",
+        return plugin_format(preflight->call,
+                             "run on the host: ufw allow %s/tcp; the hosting provider's firewall must allow "
+                             "the port too",
                              port);
-    return "open it in the host's firewall and in the hoster's, and check the address";
+    return "open the port in the firewalls of the host and of the hosting provider, and check the address";
 }
 
 /* The first peer with a complaint stands for all. */
@@ -166,8 +171,9 @@ int32_t reach_judge(const struct preflight *preflight, json_object *choices)
             host->access_address = host->has_default_access ? host->address : shared;
             other->access_address = other->has_default_access ? other->address : shared;
             if (other < host && text_equals(other->access_address, host->access_address))
-                preflight_add(preflight, host, FINDING_CLASH, "give each host an `access_address` of its own, or none",
-                              "it is reached at %s, as %s is", shared, other->ssh);
+                preflight_add(preflight, host, FINDING_CLASH,
+                              "give each host a different `access_address`, or remove the key",
+                              "the host has the same access address, %s, as %s", shared, other->ssh);
         }
         if (!host->address || !host_fact(call, host, plugin_format(call, "address %s", host->address)))
             continue;
@@ -183,8 +189,8 @@ static void warn_of_closed(const struct preflight *preflight, struct host *host,
 {
     const char *remedy = login_is_direct(preflight->call, preflight->provider, host->ssh)
                              ? remedy_for_closed(preflight, host, strrchr(authority, ':') + 1)
-                             : "behind a jump host that may be as it should; if clients reach the host at another "
-                               "address, give that as its `access_address`";
+                             : "behind a jump host this may be expected; if clients reach the host at another "
+                               "address, set that address as its `access_address`";
     preflight_add(preflight, host, FINDING_WARNING, remedy, "this machine can't reach %s", authority);
 }
 

@@ -108,7 +108,7 @@ int32_t sites_write_claim(struct memories_call *call, json_object *spec, json_ob
     if (!is_valid)
         return plugin_fail(call, MEMORIES_INVALID, "config.network",
                            "write names like shop.example.org, and sources like 192.0.2.0/24",
-                           "the sites have a wrong name or source");
+                           "a site has an invalid name or source");
     *result = text.data;
     return MEMORIES_OK;
 }
@@ -144,7 +144,7 @@ static bool overlap(const char *one, const char *other)
 
 int32_t sites_judge(const struct preflight *preflight, struct host *host)
 {
-    static const char remedy[] = "choose another name or host, or take the name out of that deployment";
+    static const char remedy[] = "choose another name or host, or remove the name from that deployment";
     AUTO_JSON json_object *names = list_names(json_get(preflight->request, "spec"));
     struct held_name held;
     for (const char *cursor = host->login->result->output; next_held(preflight, &cursor, &held);)

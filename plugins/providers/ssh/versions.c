@@ -78,12 +78,14 @@ static void judge_program(const struct preflight *preflight, struct host *host, 
     enum severity severity = is_in_use ? FINDING_UNFIT : preflight->request ? FINDING_CLASH : FINDING_WARNING;
     if (versions_compare(version, program->oldest) < 0)
         preflight_add(preflight, host, severity,
-                      plugin_format(call, "install %s %s or later there, or use Debian 12, Ubuntu 24.04 or a later one",
+                      plugin_format(call,
+                                    "install %s %s or later on the host, or use Debian 12, Ubuntu 24.04 or a later "
+                                    "release",
                                     program->title, program->oldest),
                       "%s %s%s is too old", program->title, version, source);
     else if (versions_compare(version, program->newest_tried) > 0 && !preflight_own_node(preflight, host))
-        preflight_add(preflight, host, FINDING_NOTE, "it is used all the same", "%s %s%s is newer than the tested %s",
-                      program->title, version, source, program->newest_tried);
+        preflight_add(preflight, host, FINDING_NOTE, "that version is used anyway",
+                      "%s %s%s is newer than the tested %s", program->title, version, source, program->newest_tried);
 }
 
 void versions_judge(const struct preflight *preflight, struct host *host)

@@ -106,7 +106,7 @@ change update inside --set network.load_balancer=true
 aws_is "state['loadBalancer'][0]['scheme'], $routed" "('internet-facing', {True})"
 all_are_members
 change update inside --set 'network.load_balancer={internal: true}'
-contains "$err" "the load balancer is replaced: its address changes"
+contains "$err" "the load balancer will be replaced: its address changes"
 aws_is "state['loadBalancer'][0]['scheme'], 'internetGateway' in state" "('internal', False)"
 all_are_members
 change update inside --set network.load_balancer=false
@@ -150,14 +150,14 @@ refused() {
 }
 refused 'load_balancer: true, public_ip: false' "$nodes" "a public load balancer needs public subnets"
 refused 'load_balancer: true' "$public" "add subnet_ids of that VPC"
-refused 'load_balancer: true' "$nodes, load_balancer_subnet_ids: [$(subnets balancer/subnet/us-west-2a)]" "nodes may be in us-west-2b"
+refused 'load_balancer: true' "$nodes, load_balancer_subnet_ids: [$(subnets balancer/subnet/us-west-2a)]" "nodes may be placed in us-west-2b"
 refused 'load_balancer: true' "$nodes, load_balancer_subnet_ids: [$(subnets subnet/)]" "two of the subnets are in us-west-2a"
 refused 'load_balancer: true, cidr: 10.0.0.0/27' 'zone: us-west-2a' "the network has no free /28 for the load balancer"
 
 swarm guest 1 'load_balancer: {ports: [80, {port: 81, to: 80}]}, public_ip: false' \
     "$nodes, $public, security_group_ids: [$(aws_ask 'state["securityGroup"][0]["id"]')]"
 aws_deploy 0 guest
-contains "$err" "none of the groups opens TCP port 81"
+contains "$err" "none of the security groups opens TCP port 81"
 case $err in *"TCP port 80"* | *"TCP port 8436"*) fail "these are open: $err" ;; esac
 aws_is 'len({json.dumps(one["zones"], sort_keys=True) for one in state["loadBalancer"]}), len(state["loadBalancer"])' '(1, 2)'
 expect 0 "$aws_program" delete guest

@@ -13,7 +13,7 @@ tokens='len({launch["parameters"]["ClientToken"] for launch in launches})'
 full() { printf '{"action": "%s", "kind": "capacity", "zone": "us-west-2%s", "count": 0}' "$1" "$2"; }
 
 aws_deploy 0 plain "$(full RunInstances a)"
-contains "$err" "us-west-2a has no capacity for t3.medium now: InsufficientInstanceCapacity"
+contains "$err" "us-west-2a currently has no capacity for t3.medium: InsufficientInstanceCapacity"
 contains "$err" "retrying in another location for the resources that found no capacity"
 contains "$err" "node node1: us-west-2a currently has no capacity for t3.medium: the node is placed in us-west-2b"
 aws_is "$zones" "['us-west-2b']"
@@ -46,7 +46,7 @@ expect 0 memories plan --deployment plain "$test_dir/plain.yaml"
 contains "$out" "0 operations"
 aws_steer terminate "$(aws_ask 'json.dumps([one["id"] for one in state["instance"]])')"
 expect 0 "$aws_program" resume plain --allow-data-loss --no-wait
-contains "$err" "image: ami-0a64000000000001 can't be had any more: new nodes of x86_64 get ami-0a64000000000003"
+contains "$err" "image: ami-0a64000000000001 is no longer available: new x86_64 nodes use ami-0a64000000000003"
 aws_is "$image" "['ami-0a64000000000003']"
 sed 's/{region/{image: ami-0123456789abcdef0, region/' "$test_dir/plain.yaml" >"$test_dir/other.yaml"
 expect 0 memories plan --deployment plain "$test_dir/other.yaml"

@@ -85,7 +85,7 @@ aws_gone plain
 # The former policy is found out before anything is created, and is enough for nodes without such a disk.
 aws_allow_former
 aws_deploy 1 plain
-contains "$err" "the nodes get data disks"
+contains "$err" "the nodes need data disks"
 contains "$err" "which adds ec2:AttachVolume, ec2:CreateVolume"
 aws_is '[call for call in calls if not call.startswith(("Describe", "Get"))]' '[]'
 expect 0 memories doctor aws
@@ -95,7 +95,7 @@ aws_deploy 0 former
 expect 0 "$aws_program" update --no-wait former --set instance_type=t3.large
 aws_forget
 expect 1 "$aws_program" update --no-wait former --set hardware.storage.root_volume.size=50
-contains "$err" "the nodes' disks are modified in place"
+contains "$err" "the nodes' disks must be modified in place"
 expect 1 "$aws_program" update --no-wait former --set logging.cloudwatch.enabled=true
 contains "$err" "which adds ec2:AssociateIamInstanceProfile"
 # There a key pair costs the data, which takes a person's word.

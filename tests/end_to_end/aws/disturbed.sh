@@ -19,7 +19,7 @@ for lists in fail shorten; do
     aws_forget
     aws_steer settings "{\"disturbed_zone\": \"us-west-2b\", \"disturbed_lists\": \"$lists\"}"
     equal "$(states)" 'ready ready unknown'
-    contains "$(cat "$test_dir/err")" "AWS can't tell of 1 instance now: what is on record of it is left as it is"
+    contains "$(cat "$test_dir/err")" "AWS can't report the state of 1 instance now: the stored state of that instance is left unchanged"
     for command in resume heal; do expect 0 "$aws_program" $command three --no-wait; done
     aws_is "$launches" "(['a', 'b', 'c'], 0)"
 
@@ -35,6 +35,6 @@ done
 aws_steer settings '{"disturbed_zone": "us-west-2b", "disturbed_lists": "fail"}'
 aws_config plain 'zone: us-west-2a'
 aws_deploy 0 plain
-contains "$err" "AWS can't tell what runs now (Unavailable)"
+contains "$err" "AWS can't list the running instances (Unavailable)"
 aws_steer settings '{"disturbed_zone": ""}'
 aws_gone plain

@@ -6,7 +6,7 @@
 start_aws
 
 expect 0 memories doctor aws
-contains "$out" "profile: default, since nothing names another"
+contains "$out" "profile: default, since no other profile is selected"
 contains "$out" "region: us-west-2, of AWS_REGION"
 contains "$out" "endpoint ec2: $aws_url/"
 contains "$out" "credentials: of the environment (AWS_ACCESS_KEY_ID)"
@@ -33,7 +33,7 @@ printf '[profile dev]\nregion = us-east-1\nendpoint_url = %s\n' "$aws_url" >"$HO
     AWS_PROFILE=dev
     export AWS_PROFILE
     expect 0 memories doctor aws
-    contains "$out" "profile: dev, of AWS_PROFILE"
+    contains "$out" "profile: dev, from AWS_PROFILE"
     contains "$out" "region: us-east-1, of the profile"
     contains "$out" "endpoint sts: $aws_url/"
     contains "$out" "credentials: of profile dev of $HOME/.aws/credentials"

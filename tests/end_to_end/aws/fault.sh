@@ -34,12 +34,12 @@ told() { # told EXIT_CODE ACTION CODE STATUS HINT
     aws_is "calls.count('$2')" 1
     aws_is state '{}'
 }
-told 1 RunInstances VcpuLimitExceeded 400 "delete what is not needed, or ask AWS for a higher quota"
-told 1 CreateVpc VpcLimitExceeded 400 "delete what is not needed, or ask AWS for a higher quota"
-told 1 CreateSubnet UnauthorizedOperation 403 "docs/providers/aws.md lists the permissions"
+told 1 RunInstances VcpuLimitExceeded 400 "delete unused resources, or ask AWS for a higher quota"
+told 1 CreateVpc VpcLimitExceeded 400 "delete unused resources, or ask AWS for a higher quota"
+told 1 CreateSubnet UnauthorizedOperation 403 "docs/providers/aws.md lists the required permissions"
 told 3 CreateVpc InvalidParameterValue 400 "CreateVpc"
 # The code counts, not the status.
-told 1 CreateSecurityGroup SecurityGroupLimitExceeded 503 "delete what is not needed"
+told 1 CreateSecurityGroup SecurityGroupLimitExceeded 503 "delete unused resources"
 
 # Who may not make a role may not look for it either: what was never made does not keep the rest.
 aws_config watched 'monitoring: {metrics: [memory_usage]}'
@@ -62,7 +62,7 @@ aws_is state '{}'
 # Three days ahead: the certificates are valid by AWS's clock, which nodes have.
 aws_steer settings '{"clock_offset_s": -259200}'
 aws_deploy 0 plain
-equal "$(printf '%s\n' "$err" | grep -c "this machine's clock is [0-9]* s off; requests to AWS are dated by AWS's")" 1
+equal "$(printf '%s\n' "$err" | grep -c "this machine's clock is off by [0-9]* s; requests to AWS are signed with AWS's time instead")" 1
 contains "$err" "for provider aws, by which certificates are dated"
 if command -v openssl >/dev/null; then
     for certificate in "$MEMORIES_STATE_DIR"/secrets/*/nodes/*.crt; do
@@ -104,8 +104,8 @@ instance=$(aws_ask 'next(one["id"] for one in state["instance"] if one["tags"]["
 on_record() { "$aws_program" show "$1" --audit | finds "$2"; }
 "$aws_program" delete plain >"$test_dir/host.out" 2>&1 &
 host=$!
-wait_until 30 on_record plain "subnet/[a-z0-9/-]*: it is still in use by the network interface eni-[0-9a-f]* of the instance $instance"
-wait_until 30 on_record plain "firewall: it is still in use by the network interface eni-[0-9a-f]* of the instance $instance"
+wait_until 30 on_record plain "subnet/[a-z0-9/-]*: the resource is still in use by the network interface eni-[0-9a-f]* of the instance $instance"
+wait_until 30 on_record plain "firewall: the resource is still in use by the network interface eni-[0-9a-f]* of the instance $instance"
 expect 0 "$aws_program" delete guest
 wait $host || fail "$(cat "$test_dir/host.out")"
 aws_is state '{}'
@@ -116,7 +116,7 @@ vpc=$(aws_ask 'state["vpc"][0]["id"]')
 aws_steer stranger "{\"vpc\": \"$vpc\"}"
 "$aws_program" delete plain >"$test_dir/host.out" 2>&1 &
 host=$!
-wait_until 30 on_record plain "network: it is still in use by the security group sg-[0-9a-f]*: of somebody else's, named stranger"
+wait_until 30 on_record plain "network: the resource is still in use by the security group sg-[0-9a-f]*: of somebody else's, named stranger"
 aws_steer stranger '{}'
 wait $host || fail "$(cat "$test_dir/host.out")"
 aws_is state '{}'
@@ -159,10 +159,10 @@ told_at_last() { # told_at_last NAME TEXT…
     contains "$out" $name
 }
 lambda="the network interface eni-[0-9a-f]+ of the account amazon-aws: AWS Lambda VPC ENI-stranger"
-told_at_last interface "(subnet/[^ ]*|firewall): it is still in use by $lambda"
-for key in subnet/ firewall; do "$aws_program" show interface --audit | finds -E "$key.*: it is still in use by $lambda" || fail "no $key"; done
-told_at_last named "firewall: it is still in use by the security group sg-[0-9a-f]+: of somebody else's, named stranger"
-told_at_last inside "network: it is still in use by the security group sg-[0-9a-f]+: of somebody else's, named stranger"
+told_at_last interface "(subnet/[^ ]*|firewall): the resource is still in use by $lambda"
+for key in subnet/ firewall; do "$aws_program" show interface --audit | finds -E "$key.*: the resource is still in use by $lambda" || fail "no $key"; done
+told_at_last named "firewall: the resource is still in use by the security group sg-[0-9a-f]+: of somebody else's, named stranger"
+told_at_last inside "network: the resource is still in use by the security group sg-[0-9a-f]+: of somebody else's, named stranger"
 for name in interface named inside; do expect 0 "$aws_program" delete $name; done
 aws_is state '{}'
 

@@ -48,14 +48,14 @@ done
 
 aws_steer faults '[{"action": "modification", "kind": "launch", "code": "no room for it"}]'
 update 1 $root.type=gp2
-contains "$err" "EC2 has failed to modify the volume"
+contains "$err" "EC2 failed to modify the volume"
 contains "$err" "no room for it"
 # Nobody waits for the optimization, but until its end EC2 takes no further change.
 aws_steer settings '{"optimizing_ms": 3600000}'
 update 0 $root.type=gp2
 volumes_are "[(40, 'gp2', 120, None), (60, 'gp3', 3000, 125)]"
 update 1 $root.size=50
-contains "$err" "only when the last modification has ended"
+contains "$err" "only after the previous one has finished"
 aws_is '[one["state"] for one in state["instance"]]' "['running']"
 aws_gone node
 
@@ -73,7 +73,7 @@ profile_is "('$own', '1')"
 # The published policy lets its holder pass only roles whose names begin so.
 for name in memories-web memories-jobs admin; do aws_steer profile "\"$name\""; done
 update 0 iam_instance_profile=memories-web
-contains "$err" "only if its role has the policy CloudWatchAgentServerPolicy"
+contains "$err" "only if the profile's role has the policy CloudWatchAgentServerPolicy"
 profile_is "('memories-web', '2')"
 aws_is 'sorted(one["id"] for one in state["role"])' "['admin', 'memories-jobs', 'memories-web']"
 update 0 iam_instance_profile=arn:aws:iam::123456789012:instance-profile/memories-jobs

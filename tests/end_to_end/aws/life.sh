@@ -225,7 +225,7 @@ gone host
 launched ours "$test_dir/standalone.yaml"
 aws_steer settings '{"account": "210987654321"}'
 expect 1 memories show ours
-contains "$err" "the deployment is in the account 123456789012, and the credentials are of 210987654321"
+contains "$err" "the deployment is in the account 123456789012, but the credentials belong to 210987654321"
 expect 1 memories delete ours
 aws_steer settings '{"account": "123456789012"}'
 gone ours

@@ -37,15 +37,15 @@ contains "$(notes "$test_dir/config.yaml")" "firewall: open to the whole interne
 config <<'END'
 {region: us-west-2, hardware: {cpu: {vcpus: 4}, memory: {ram: 16}}}
 END
-contains "$(notes "$test_dir/config.yaml")" "node node1: t3.xlarge is taken: a low-cost type of the current generation"
+contains "$(notes "$test_dir/config.yaml")" "node node1: selected t3.xlarge: a low-cost type of the current generation"
 config <<'END'
 {region: us-west-2, hardware: {cpu: {vcpus: 2, architecture: arm64}, memory: {ram: 8}}}
 END
-contains "$(notes "$test_dir/config.yaml")" "m7g.large is taken"
+contains "$(notes "$test_dir/config.yaml")" "selected m7g.large"
 config <<'END'
 {region: us-west-2, hardware: {gpu: {type: nvidia_tesla_t4, count: 1, memory: 16}}}
 END
-contains "$(notes "$test_dir/config.yaml")" "g4dn.xlarge is taken"
+contains "$(notes "$test_dir/config.yaml")" "selected g4dn.xlarge"
 config <<'END'
 {region: us-west-2, machine_type: n2-standard-2, storage: {type: pd-ssd}}
 END
@@ -54,7 +54,7 @@ contains "$(notes "$test_dir/config.yaml")" "the disk type pd-ssd is ignored: on
 config <<'END'
 {region: us-west-2, instance_type: t2.micro, monitoring: {enabled: true, metrics: [disk_io]}}
 END
-contains "$(notes "$test_dir/config.yaml")" "EC2 measures no disks of a t2.micro"
+contains "$(notes "$test_dir/config.yaml")" "EC2 has no disk metrics for a t2.micro"
 unset AWS_REGION AWS_DEFAULT_REGION
 config <<'END'
 {zone: us-west-2b}
@@ -123,10 +123,10 @@ END
 refused 3 "z9.large is not offered in us-west-2" <<'END'
 {instance_type: z9.large}
 END
-refused 3 "no type of the current generation in us-west-2 has the hardware" <<'END'
+refused 3 "no instance type of the current generation in us-west-2 meets the hardware" <<'END'
 {hardware: {cpu: {vcpus: 2}, memory: {ram: 5000}}}
 END
-refused 3 "the image ami-0a64000000000002 is not for x86_64" <<'END'
+refused 3 "the image ami-0a64000000000002 does not support x86_64" <<'END'
 {image: ami-0a64000000000002}
 END
 refused 4 "The image ID 'ami-00000000000000bad' does not exist" <<'END'
@@ -150,18 +150,18 @@ END
 refused 3 "a disk of type gp3 and 20 GB has at most 10000 iops, not 16000" <<'END'
 {storage: {type: gp3, size: 20, iops: 16000}}
 END
-contains "$err" "ask for at most 10000 iops, or for 32 GB"
+contains "$err" "set at most 10000 iops, or a size of 32 GB"
 refused 3 "a disk of type io1 and 20 GB has at most 1000 iops, not 5000" <<'END'
 {hardware: {storage: {data_volume: {type: io1, size: 20, iops: 5000}}}}
 END
-refused 3 "a disk with 3000 iops has no throughput of 1000" <<'END'
+refused 3 "a disk with 3000 iops does not support a throughput of 1000" <<'END'
 {storage: {type: gp3, size: 500, throughput: 1000}}
 END
 contains "$err" "add \`iops: 4000\`"
-refused 3 "the image ami-0123456789abcdef1 brings a disk as /dev/sdf, where the data volume of node1 is to be" <<'END'
+refused 3 "the image ami-0123456789abcdef1 includes a disk at /dev/sdf, which is the device for the data volume of node1" <<'END'
 {image: ami-0123456789abcdef1, hardware: {storage: {data_volume: {size: 20}}}}
 END
-refused 1 "vpc_id alone is not enough" <<'END'
+refused 1 "vpc_id requires subnet_ids" <<'END'
 {vpc_id: vpc-0123456789abcdef0}
 END
 refused 4 "The subnet ID 'subnet-0123456789abcdef0' does not exist" <<'END'
@@ -170,7 +170,7 @@ END
 
 # 59 ports and the two of the built-in server are 61 rules; those for IPv6 are counted apart.
 ports() { seq -f '"%g"' -s, "$1" "$2"; }
-refused 1 "the firewall comes to 61 rules, one for each block and range of ports, and a security group of this account takes 60" <<END
+refused 1 "the firewall needs 61 rules, one for each combination of address block and port range, but a security group of this account allows 60" <<END
 {network: {security: {rules: [{name: many, protocol: tcp, ports: [$(ports 1 59)], source_ranges: [10.0.0.0/8]}]}}}
 END
 contains "$err" "request-service-quota-increase --service-code vpc --quota-code L-0EA8095F --desired-value 61"
@@ -180,7 +180,7 @@ END
 expect 0 memories plan --topology standalone --provider aws "$test_dir/config.yaml"
 
 aws_steer settings '{"vcpu_limit": 1}'
-refused 1 "the account may run 1 vCPUs of these types in us-west-2 (quota L-1216C47A), 0 run, and the nodes need 2 more" <<'END'
+refused 1 "the account may run 1 vCPUs of these instance types in us-west-2 (quota L-1216C47A), 0 are in use, and the nodes need 2 more" <<'END'
 {}
 END
 contains "$err" "request-service-quota-increase"
@@ -191,7 +191,7 @@ aws_steer faults '[{"action": "GetServiceQuota", "kind": "refuse", "code": "Acce
 config <<'END'
 {}
 END
-contains "$(notes "$test_dir/config.yaml")" "the quota L-1216C47A could not be looked at (AccessDeniedException)"
+contains "$(notes "$test_dir/config.yaml")" "the quota L-1216C47A could not be checked (AccessDeniedException)"
 aws_steer faults '[{"action": "DescribeInstanceTypes", "kind": "refuse", "count": 0}]'
 refused 1 "UnauthorizedOperation: You are not authorized to perform this operation." <<'END'
 {}

@@ -17,15 +17,15 @@ planned() { # planned CODE KEYS
 # ---- Known beforehand ----
 
 planned 0 'hardware: {cpu: {vcpus: 2}}'
-contains "$out$err" "t3.medium is taken"
+contains "$out$err" "selected t3.medium"
 planned 0 'hardware: {cpu: {vcpus: 2}, memory: {ram: 5}}'
-contains "$out$err" "t3.large is taken"
+contains "$out$err" "selected t3.large"
 
 aws_steer settings '{"plan": "FREE"}'
 planned 0 ''
-contains "$out$err" "t3.small is taken: a low-cost type of the account's free plan"
+contains "$out$err" "selected t3.small: a low-cost type of the account's free plan"
 planned 1 'instance_type: t3.medium'
-contains "$err" "the account is on the free plan, which does not have t3.medium"
+contains "$err" "the account is on the free plan, which does not include t3.medium"
 contains "$err" "c7i-flex.large"
 aws_deploy 1 plain '{"action": "GetAccountPlanState", "kind": "refuse"}'
 contains "$err" "not eligible for Free Tier"
@@ -55,12 +55,12 @@ aws_steer settings '{"public_access": "block-ingress", "vcpu_limit": 3}'
 aws_deploy 0 plain
 contains "$err" "VPC Block Public Access is on"
 planned 1 "subnet_ids: [$(aws_ask 'state["subnet"][0]["id"]')]"
-contains "$err" "2 run, and the nodes need 2 more"
+contains "$err" "2 are in use, and the nodes need 2 more"
 
 # A resize counts by its difference, while the node still runs.
 aws_forget
 expect 1 "$aws_program" update plain --no-wait --set instance_type=t3.xlarge
-contains "$err" "2 run, and the nodes need 2 more"
+contains "$err" "2 are in use, and the nodes need 2 more"
 aws_is 'calls.count("StopInstances")' 0
 expect 0 "$aws_program" update plain --no-wait --set instance_type=t3.large
 aws_is "$types" "['t3.large']"
@@ -73,7 +73,7 @@ expect 0 "$aws_program" stop plain
 aws_forget
 aws_steer faults '[{"action": "start", "kind": "start", "code": "Client.InternalError", "count": 0}]'
 expect 1 "$aws_program" start plain --no-wait
-contains "$err" "it was started, and has stopped again: Client.InternalError"
+contains "$err" "the instance was started, but stopped again: Client.InternalError"
 contains "$err" "kms:CreateGrant"
 aws_is 'calls.count("StartInstances")' 1
 aws_steer faults '[]'

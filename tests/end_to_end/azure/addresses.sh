@@ -168,7 +168,7 @@ cloud_gone members
 cloud_steer settings '{"exhausted": [], "quotas": {"StandardSkuPublicIpAddresses": 2}}'
 cloud_deploy 1 members
 contains "$err" "may have 2 StandardSkuPublicIpAddresses"
-contains "$err" "ask for more"
+contains "$err" "request a quota increase"
 cloud_is 'state, calls.count("virtualMachines.createOrUpdate")' '({}, 0)'
 
 # A node that would have two addresses for a moment stays as it is.

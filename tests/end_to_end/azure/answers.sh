@@ -31,7 +31,7 @@ cloud_request -o /dev/null -X PUT -H 'Authorization: Bearer simulated-token' \
     --data-raw '{"location": "westeurope", "properties": {"creationData": {"createOption": "Empty"}, "diskSizeGB": 4}}' \
     "$cloud_url/subscriptions/$AZURE_SUBSCRIPTION_ID/resourceGroups/ours/providers/Microsoft.Compute/disks/theirs?api-version=2023-10-02"
 expect 0 "$cloud_program" delete one
-contains "$err" "the resource group ours stays, because it holds what is not of this deployment: disks/theirs"
+contains "$err" "the resource group ours is kept, because it contains resources that do not belong to this deployment: disks/theirs"
 cloud_is 'sorted(state), state["resourceGroups"][0]["tags"]' "(['disks', 'resourceGroups'], {})"
 
 # Of the machines in a group, only those that are looked at are asked one by one.

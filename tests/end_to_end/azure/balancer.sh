@@ -56,7 +56,7 @@ cloud_forget
 change web
 cloud_is "rules, sorted($changes)" "([(80, 80), (81, 81)], ['loadBalancers.createOrUpdate', 'networkSecurityGroups.createOrUpdate'])"
 expect 3 memories plan "$test_dir/web.yaml" --set 'config.network.load_balancer.ports=[{port: 65535, to: 80}]'
-contains "$err" "a load balancer of Azure takes ports up to 65534"
+contains "$err" "an Azure load balancer supports only ports up to 65534"
 
 # Another change comes first, or Azure gives one up: it is sent again.
 cloud_steer faults '[{"action": "backendAddressPools.createOrUpdate", "kind": "refuse", "code": "PreconditionFailed", "status": 412},

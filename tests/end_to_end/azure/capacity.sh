@@ -51,7 +51,7 @@ expect 0 memories plan --deployment plain "$test_dir/plain.yaml"
 contains "$out" "0 operations"
 cloud_steer remove "$(cloud_ask 'json.dumps([one["name"] for one in state["virtualMachines"]])')"
 MEMORIES_CONSISTENT_AFTER_S=1 expect 0 "$cloud_program" resume plain --allow-data-loss --no-wait # it is gone, not hidden
-contains "$err" "server:24.04.202612010 can't be had any more: new nodes get the newest one of its kind"
+contains "$err" "server:24.04.202612010 is no longer available: new nodes use the newest version of that image"
 cloud_is "$version" "['24.04.202612150']"
 cloud_steer settings '{"deprecated": []}'
 cloud_gone plain

@@ -72,7 +72,7 @@ expect 0 "$cloud_program" stop node
 disks 'size: 30' 'size: 20, type: PremiumV2_LRS' 'zone: "1"'
 cloud_steer settings "{\"restricted\": [\"$cloud_region-1/PremiumV2_LRS\"]}"
 update 3
-contains "$err" "PremiumV2_LRS is not offered where the node is"
+contains "$err" "PremiumV2_LRS is not offered at the node's location"
 cloud_steer settings '{"restricted": [], "copying_ms": 3600000}'
 update
 looks_like "$data" PremiumV2_LRS 20

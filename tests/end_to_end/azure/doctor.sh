@@ -22,7 +22,7 @@ case $out in *simulated-secret* | *warning* | *failed*) fail "$out" ;; esac
 # What is off or missing comes with the command that helps; only what no deployment can do without is a failure.
 cloud_steer settings '{"unregistered": ["Microsoft.Insights"]}'
 expect 0 memories doctor azure
-contains "$out" "warning: provider Microsoft.Insights: it is not registered in the subscription: no metrics and alerts"
+contains "$out" "warning: provider Microsoft.Insights: not registered in the subscription; required for: metrics and alerts"
 contains "$out" "az provider register --namespace Microsoft.Insights --subscription $AZURE_SUBSCRIPTION_ID"
 cloud_steer settings '{"unregistered": []}'
 cloud_steer role "$(python3 -c 'import json, sys
@@ -52,7 +52,7 @@ cloud_steer role null
 # A user who has signed in without MFA reads all, and changes nothing.
 cloud_steer settings '{"signed_in_by": ["pwd"]}'
 expect 0 memories doctor azure
-contains "$out" "warning: MFA: you have signed in without it"
+contains "$out" "warning: MFA: you signed in without multi-factor authentication"
 contains "$out" "/.default --claims-challenge eyJ"
 cloud_config plain ''
 cloud_deploy 1 plain
@@ -84,6 +84,6 @@ cloud_steer settings '{"signed_in_by": []}'
     AZURE_CLIENT_SECRET=wrong
     export AZURE_CLIENT_SECRET
     expect 1 memories doctor azure
-    contains "$out" "the secret's value is asked for, not its id"
+    contains "$out" "use the secret's value, not its id"
 )
 equal "$(cat "$test_dir/azure.log")" ""

@@ -10,4 +10,4 @@ golden azure "$srcdir"/tests/golden/azure/*.yaml
 # Azure's rules know few protocols: to let another one in would open all ports.
 expect 3 memories plan "$srcdir/tests/golden/azure/workers.yaml" \
     --set 'config.network.security.rules=[{name: tunnel, protocol: gre, source_ranges: [203.0.113.0/24]}]'
-contains "$err" "the rule tunnel is for the IP protocol 47, and Azure can't let that in alone"
+contains "$err" "the rule tunnel is for the IP protocol 47, which an Azure security rule can't select"

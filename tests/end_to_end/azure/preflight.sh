@@ -16,11 +16,11 @@ expect_failure() {
     if err=$("$@" 2>&1 </dev/null); then fail "$* has succeeded: $err"; fi
 }
 
-refused 'vm_size: Standard_D2_v5' 'takes no premium disks' 'vm_size: Standard_D2s_v5'
+refused 'vm_size: Standard_D2_v5' 'does not support premium disks' 'vm_size: Standard_D2s_v5'
 refused 'vm_size: Standard_D2_v3, hardware: {storage: {root_volume: {size: 30, type: Standard_LRS}}}' 'generation 1'
 ultra='hardware: {storage: {data_volume: {size: 8, type: UltraSSD_LRS}}}'
-refused "vm_size: Standard_B2s, $ultra" 'takes no ultra disks in this region' 'vm_size: Standard_D2s_v5'
-refused "vm_size: Standard_D2s_v5, zone: '1', $ultra" "takes no ultra disks in the node's zone"
+refused "vm_size: Standard_B2s, $ultra" 'does not support ultra disks in this region' 'vm_size: Standard_D2s_v5'
+refused "vm_size: Standard_D2s_v5, zone: '1', $ultra" "does not support ultra disks in the node's zone"
 refused 'ssh_keys: [ecdsa-sha2-nistp256 AAAAE2VjZHNhLXNoYTItbmlzdHAyNTYAAAAIbmlzdHAyNTYAAABBBBo90wMpNF670bfwHWqyNLCUkyOKsvP6IrbMDmiplZCaJp9TECN8Uk0UiL4ayn1kfy+PbZ/pF5YoQADZJQdoay0=]' \
     'config.ssh_keys[0]: the key is neither Ed25519 nor RSA of at least 2048 bits'
 refused 'ssh_keys: [ssh-rsa AAAA me]' 'the SSH key is truncated or damaged'
@@ -38,10 +38,10 @@ expect 0 memories plan "$test_dir/bad.yaml" --set region=westeurope --set "ssh_k
 # The default if it will do, or else a size that is not rationed.
 cloud_config small 'hardware: {cpu: {vcpus: 1}}'
 expect 0 memories plan "$test_dir/small.yaml"
-contains "$out$err" "Standard_D2s_v5 is taken"
+contains "$out$err" "selected Standard_D2s_v5"
 cloud_config small 'hardware: {cpu: {vcpus: 4}, memory: {ram: 8}}'
 expect 0 memories plan "$test_dir/small.yaml"
-contains "$out$err" "Standard_D4s_v5 is taken"
+contains "$out$err" "selected Standard_D4s_v5"
 
 cloud_steer settings '{"quotas": {"StandardSkuPublicIpAddresses": 0}}'
 refused '' 'may have 0 StandardSkuPublicIpAddresses'
@@ -50,7 +50,7 @@ cloud_steer settings '{"quotas": {"standardDSv5Family": 0, "standardDSv3Family":
 refused 'vm_size: Standard_D2s_v5' 'may have 0 standardDSv5Family' 'vm_size: Standard_E2s_v5' # no new subscription has v3
 cloud_config sized 'hardware: {cpu: {vcpus: 2}, memory: {ram: 8}}'
 expect 0 memories plan "$test_dir/sized.yaml"
-contains "$out$err" "Standard_E2s_v5 is taken"
+contains "$out$err" "selected Standard_E2s_v5"
 
 # The default is a size with quota.
 cloud_steer settings '{"quotas": {"standardDSv5Family": 0, "StandardDsv6Family": 2}}'
@@ -71,7 +71,7 @@ cloud_forget
 expect_failure "$cloud_program" update one --no-wait --set vm_size=Standard_D8s_v3
 contains "$err" "2 are in use, and the nodes need 6 more"
 expect_failure "$cloud_program" update one --no-wait --set vm_size=Standard_D2s_v6
-contains "$err" "attached by SCSI"
+contains "$err" "attached through SCSI"
 cloud_is '"virtualMachines.deallocate" in calls' False
 expect 0 "$cloud_program" update one --no-wait --set vm_size=Standard_D4s_v3
 
@@ -83,7 +83,7 @@ cloud_gone one
 cloud_steer settings '{"quotas": {}, "restricted": ["westeurope-1", "westeurope-2", "westeurope-3"]}'
 cloud_config zoneless ''
 cloud_deploy 0 zoneless
-contains "$err" "it is in no zone"
+contains "$err" "is not placed in an availability zone"
 cloud_is '["zones" in one for one in state["virtualMachines"]]' '[False]'
 cloud_gone zoneless
 equal "$(cat "$test_dir/azure.log")" ""

@@ -56,7 +56,7 @@ walk() {
     kill_supervisor balancer
     wait_until 30 is_seen_stopped
     expect 0 memories status shop
-    contains "$out" "the balancer does not run"
+    contains "$out" "the load balancer is not running"
     expect 0 memories heal shop
     serves "$address"
 

@@ -78,7 +78,7 @@ bucket_set '{"parts_max": 1, "lacks_conditions": true}'
 expect 1 send "$place?profile=store" upload parts medium
 contains "$err" "at most 1 parts"
 expect 1 send "$place?profile=store" create conditional text
-contains "$err" "says what a service has to support"
+contains "$err" "lists the features that a storage service must support"
 bucket_set '{"parts_max": 1000, "lacks_conditions": false}'
 
 # Credentials near their end are fetched once for requests that go together.

@@ -27,7 +27,7 @@ contains "$err" 'scopes=cloud-platform'
 # The address can name the endpoint, but none that would get the token in clear.
 equal "$(CLOUDSDK_API_ENDPOINT_OVERRIDES_STORAGE=$bucket_url/near/; send "$place?endpoint=$bucket_url" get log/a)" 'done one'
 expect 1 send "$place?endpoint=http://storage.example" get log/a
-contains "$err" "in clear"
+contains "$err" "unencrypted"
 
 # An upload outlives its token.
 bucket_faults '{"action": "part", "kind": "error", "from": 2, "count": 0}'

@@ -52,7 +52,7 @@ fi
 echo "a type, and an odd number of members"
 sed -n '/^```yaml notes.yaml/,/^```$/{/^```/!p}' "$srcdir/README.md" >notes.yaml
 planned 1 notes.yaml
-contains "$err" "say \`$key: $small\`, or use \`consensus.min_nodes: 1\`, or ask for more"
+contains "$err" "set \`$key: $small\`, or use \`consensus.min_nodes: 1\`, or request a quota increase"
 planned 0 notes.yaml --set "$key=$small"
 planned 1 notes.yaml --set hardware.cpu.vcpus=2
 echo "$err" | lacks "$key:"
@@ -66,7 +66,7 @@ echo "$err" | lacks postgres.nodes
 echo "both, where neither is enough"
 limit 1
 planned 1 notes.yaml
-contains "$err" "say \`$key: $small\` and use \`consensus.min_nodes: 1\`, or ask for more"
+contains "$err" "set \`$key: $small\` and use \`consensus.min_nodes: 1\`, or request a quota increase"
 planned 0 notes.yaml --set "$key=$small" --set consensus.min_nodes=1
 limit 4
 
@@ -103,7 +103,7 @@ echo "hardware takes the default, and a node that has another type keeps it"
 cloud_config sized 'hardware: {cpu: {vcpus: 2}}'
 limit 19
 planned 0 notes.yaml --set hardware.cpu.vcpus=2
-[ "$(echo "$out$err" | grep -c "$default is taken")" = 1 ] || fail "not one note for three nodes: $out$err"
+[ "$(echo "$out$err" | grep -c "selected $default:")" = 1 ] || fail "not one note for three nodes: $out$err"
 limit 4
 cloud_config old "hardware: {cpu: {vcpus: 2}}, $key: $former"
 cloud_deploy 0 old
@@ -121,5 +121,5 @@ if [ "$1" = gcp ]; then
     echo "beyond the sizes of E2, the next cheapest series"
     cloud_steer settings '{"quotas": {"CPUS_ALL_REGIONS": 48, "N2_CPUS": 48, "N2D_CPUS": 48}}'
     planned 0 sized.yaml --set hardware.cpu.vcpus=48
-    contains "$out$err" "n2d-standard-48 is taken"
+    contains "$out$err" "selected n2d-standard-48"
 fi

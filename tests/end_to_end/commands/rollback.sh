@@ -70,7 +70,7 @@ printf '#!/no/such/shell\n' >"$test_dir/script"
 chmod +x "$test_dir/script"
 expect 4 memories update work --set "workload.command=[$test_dir/script]"
 contains "$err" "can't execute $test_dir/script"
-contains "$err" "after #! is not there"
+contains "$err" "after #! in the first line does not exist"
 equal "$(memories export work)" "$before"
 expect 0 memories status work --exit-code
 

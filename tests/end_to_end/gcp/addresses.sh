@@ -34,7 +34,7 @@ role_without() { cloud_steer role "$(grep -Ev "$1" "$srcdir/docs/providers/gcp-r
 cloud_steer settings '{"quotas": {"STATIC_ADDRESSES": 0}}'
 cloud_deploy 1 static
 contains "$err" "may have 0 STATIC_ADDRESSES in us-west1, 0 are in use, and the nodes need 1 more"
-contains "$err" "leave network.static_ips out"
+contains "$err" "remove network.static_ips"
 cloud_is state '{}'
 cloud_deploy 0 plain
 switch 1 plain true
@@ -122,7 +122,7 @@ is_static
 switch 0 plain false
 role_without addAccessConfig
 switch 1 plain true
-contains "$err" "needs the permission compute.instances.addAccessConfig"
+contains "$err" "needs a role with the permission compute.instances.addAccessConfig"
 cloud_steer role null
 switch 0 plain false
 is_ephemeral
@@ -153,7 +153,7 @@ role_without 'AccessConfig|addresses\.(create|delete|get|use)'
 expect 0 memories doctor gcp
 contains "$out" "warning: permissions for static addresses: none is there: no network.static_ips"
 cloud_deploy 1 static
-contains "$err" "needs the permission compute.addresses.create"
+contains "$err" "needs a role with the permission compute.addresses.create"
 cloud_is state '{}'
 
 # What somebody else has done to the access config stays, and nothing asks for addresses.

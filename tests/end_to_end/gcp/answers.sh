@@ -63,7 +63,7 @@ swarm_in() {
 for key in 'vpc_network: projects/memories-tests/global/networks/old' \
     'subnetwork: projects/memories-tests/regions/us-west1/subnetworks/old'; do
     swarm_in "$key"
-    contains "$out$err" "the network's MTU is 1460, and Docker assumes 1500"
+    contains "$out$err" "the network's MTU is 1460, but Docker assumes 1500"
 done
 expect 0 "$cloud_program" deploy --no-wait --name guest "$test_dir/guest.yaml"
 expect 0 memories status guest --trace-plugin swarmed
@@ -89,7 +89,7 @@ contains "$err" "e2-medium can't use a root disk of type hyperdisk-balanced"
 cloud_gone new
 cloud_config sized 'hardware: {cpu: {vcpus: 2}}'
 expect 0 memories plan "$test_dir/sized.yaml"
-contains "$out$err" "e2-medium is taken"
+contains "$out$err" "selected e2-medium"
 cloud_config sized 'hardware: {cpu: {vcpus: 4}, memory: {ram: 16}}'
 cloud_deploy 0 sized
 cloud_is "$types" "['e2-standard-4', 'pd-balanced', 'pd-balanced']"

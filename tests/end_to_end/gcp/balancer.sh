@@ -156,7 +156,7 @@ cloud_steer faults '[]'
 
 shop many "{internal: true, ports: [$(seq -f '{port: %g, to: 80}' -s , 80 90)]}"
 cloud_deploy 3 many
-contains "$err" "takes at most 10 ports, and there are 11"
+contains "$err" "supports at most 10 ports, but 11"
 cloud_steer settings '{"quotas": {"EXTERNAL_NETWORK_LB_FORWARDING_RULES": 0}}'
 cloud_deploy 1 moving
 contains "$err" EXTERNAL_NETWORK_LB_FORWARDING_RULES

@@ -42,7 +42,7 @@ expect 0 memories plan --deployment plain "$test_dir/plain.yaml"
 contains "$out" "0 operations"
 cloud_steer remove "$(cloud_ask 'json.dumps([one["name"] for one in state["instances"]])')"
 expect 0 "$cloud_program" resume plain --allow-data-loss --no-wait
-contains "$err" "ubuntu-2404-noble-amd64-v20261201 can't be had any more: new nodes get the newest one of its kind"
+contains "$err" "ubuntu-2404-noble-amd64-v20261201 is no longer available: new nodes use the newest version of that image"
 cloud_is "$image" "['ubuntu-2404-noble-amd64-v20261215']"
 cloud_steer settings '{"obsolete": []}'
 cloud_gone plain

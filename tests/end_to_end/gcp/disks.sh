@@ -64,7 +64,7 @@ expect 0 memories plan kept --set config.hardware.storage.data_volume.type=pd-ss
 contains "$err" "can't change the type of a disk"
 refused 3 kept --set config.machine_type=n4-standard-2 --set config.hardware.storage.root_volume.type=hyperdisk-balanced
 contains "$err" "n4-standard-2 can't use a data disk of type pd-balanced"
-contains "$err" "make a backup first"
+contains "$err" "create a backup first"
 
 # It is found without a record, and without its instance.
 remove_instance

@@ -22,8 +22,8 @@ case $out in *simulated-token* | *warning* | *failed*) fail "$out" ;; esac
 # What is off or missing comes with the command that helps; only what no deployment can do without is a failure.
 cloud_steer settings '{"disabled": ["monitoring.googleapis.com", "iam.googleapis.com"]}'
 expect 0 memories doctor gcp
-contains "$out" "warning: service iam: it is off"
-contains "$out" "warning: service monitoring: it is off in the project memories-tests"
+contains "$out" "warning: service iam: disabled"
+contains "$out" "warning: service monitoring: disabled in the project memories-tests"
 contains "$out" "gcloud services enable monitoring.googleapis.com --project=memories-tests"
 cloud_steer settings '{"disabled": []}'
 cloud_steer role "$(python3 -c 'import json, sys

@@ -84,7 +84,7 @@ cloud_is 'len(state["instances"])' 1
 network=$(cloud_ask 'state["networks"][0]["selfLink"].partition("/v1/")[2]')
 cloud_config guest "vpc_network: $network, network: {cidr: 10.0.0.0/16}"
 cloud_deploy 3 guest
-contains "$err" "is not free: the network's subnet $(cloud_ask 'state["subnetworks"][0]["name"]') has some of it"
+contains "$err" "is not free: it overlaps the network's subnet $(cloud_ask 'state["subnetworks"][0]["name"]')"
 cloud_config guest "vpc_network: $network"
 cloud_deploy 0 guest
 cloud_is 'len(state["networks"]), sorted(one["ipCidrRange"].split(".")[1] for one in state["subnetworks"])' "(1, ['0', '1'])"

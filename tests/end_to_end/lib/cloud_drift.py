@@ -121,7 +121,7 @@ def disk_that_stays_attaching(site):
     site.console.detach_disk()
     site.console.attach_disk(disk)
     equal([one["key"] for one in site.document("plan", "site")["operations"]], ["node/node1"])
-    contains(site.refuse("update", "site", "--timeout", "3"), "its data disk is attaching")
+    contains(site.refuse("update", "site", "--timeout", "3"), "the data disk is still attaching")
 
 
 @case()

@@ -116,7 +116,7 @@ def deprecated_image_still_serves(site):
 def ultra_disk_in_a_zone_without_any(site):
     site.deploy(zone="1")
     command = update("hardware.storage.data_volume.type=UltraSSD_LRS")
-    contains(site.refuse(*command, "--allow-data-loss"), "takes no ultra disks")
+    contains(site.refuse(*command, "--allow-data-loss"), "does not support ultra disks")
 
 
 @case()

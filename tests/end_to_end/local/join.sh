@@ -42,10 +42,10 @@ equal "$(memories list --json)" "[]"
 expect 0 memories deploy "$srcdir/examples/standalone.yaml" --provider local --name plain --set isolation=process
 expect 3 memories deploy "$srcdir/examples/standalone.yaml" --provider local --name web --set isolation=namespace \
     --set network.join='[plain]'
-contains "$err" "it has isolation: process"
+contains "$err" "that deployment has isolation: process"
 contains "$err" "isolation: namespace"
 expect 0 memories update plain --set network.join='[plain]'
-contains "$err" "it is not needed"
+contains "$err" "this key is not needed"
 expect 0 memories delete plain
 
 # The one that names the other reaches it, by name and by address, though both have the same private addresses.
@@ -113,7 +113,7 @@ expect 0 memories delete cache
 machine_is_clean "$test_dir/names"
 reaches_not web cache || fail "a deleted cache answers"
 expect 0 memories update web --set logging.level=debug
-contains "$err" "there is no deployment cache any more"
+contains "$err" "the deployment cache no longer exists"
 deploy cache
 reaches web cache cache || fail "web does not reach the new cache"
 

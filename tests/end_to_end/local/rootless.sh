@@ -103,7 +103,7 @@ walk_balancer() {
     chmod a+rX "$test_dir/shop" "$test_dir/shop.yaml"
     if [ "$(cat /proc/sys/net/ipv4/ip_unprivileged_port_start)" -gt 80 ]; then
         expect 1 memories deploy "$test_dir/shop.yaml" --set 'network.load_balancer.ports=[{port: 80, to: 18080}]'
-        contains "$err" "config.network.load_balancer: port 80 can be listened on by root only"
+        contains "$err" "config.network.load_balancer: only root can listen on port 80"
         for balancer in true false; do
             expect 1 memories plan "$test_dir/shop.yaml" --set network.domain=shop.test --set network.load_balancer=$balancer
             contains "$err" "sysctl net.ipv4.ip_unprivileged_port_start=80"

@@ -33,7 +33,7 @@ refused "0 0 3 * * *" "expected 5 fields, found 6"
 refused "0 24 * * *" '"24" is not an hour'
 refused "1, * * * *" '"" is not a minute'
 refused "0 0 * * monday" '"monday" is not a day of the week'
-refused "0 22-2 * * *" "the range 22-2 runs backwards"
+refused "0 22-2 * * *" "the range 22-2 ends before it starts"
 refused "*/0 * * * *" '"0" is not a valid step'
 refused "*/90 * * * *" '"90" is not a valid step'
 refused "5/10 * * * *" "write 5-59/10"

@@ -46,7 +46,7 @@ expect 0 memories update swarm --set 'network.operators=[10.0.0.1/32]'
 timeout 20 bash -c ': </dev/tcp/10.0.0.11/2376'
 equal "$(knock 3 10.0.0.11 2376)" closed
 expect 0 memories update swarm swarm.yaml
-contains "$(echo "$err" | tr -s ' \n' ' ')" "which were open to 10.0.0.1/32, now face only the hosts"
+contains "$(echo "$err" | tr -s ' \n' ' ')" "which were open to 10.0.0.1/32, are now open only to the hosts"
 expect 124 timeout 2 bash -c ': </dev/tcp/10.0.0.11/2376'
 
 echo "a host that is given up is shut out, and no engine restarts for that"

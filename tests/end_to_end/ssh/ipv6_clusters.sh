@@ -22,7 +22,7 @@ contains "$err" "nodes can't mix IPv4 and IPv6: host1 has the address 10.0.0.11,
 host_drop_ipv4 1 2 3
 write swarmed "$all" 'swarm: {manager_nodes: 1, worker_nodes: 1}'
 expect 1 memories plan swarmed.yaml
-contains "$err" "a swarm needs IPv4, and its address is fd00::11"
+contains "$err" "a swarm needs IPv4, but the host's address is fd00::11"
 
 echo "a host that its peers can't reach"
 write consensus "$all" 'consensus: {min_nodes: 3}, server: {}'

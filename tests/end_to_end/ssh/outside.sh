@@ -28,10 +28,10 @@ plan() {
 }
 for wrong in -V root@-V '"host1 true"' '"host1:22"' '"ssh://"' root@; do
     plan 3 "$wrong"
-    contains "$out$err" "this is not a destination for ssh"
+    contains "$out$err" "this is not a valid SSH destination"
 done
 plan 3 'guest@host2, host1, host1, admin@10.0.0.11'
-contains "$out$err" "host1 (a spare): it is listed twice"
+contains "$out$err" "host1 (a spare): the host is listed twice"
 contains "$out$err" "it has the same address as host1, 10.0.0.11"
 contains "$out$err" "- guest@host2: "
 [ ! -e /proc/net/if_inet6 ] || plan 0 '{ssh: "admin@fd00::11", address: 10.0.0.11}'

@@ -18,19 +18,19 @@ tells() { for part; do contains "$(printf %s "$out$err" | tr -s ' \n' ' ')" "$pa
 echo "sound hosts, and a spare that is not there"
 host_files 1 >before
 plan 0 'admin@host1, admin@host2, admin@host3, 10.0.0.99'
-tells "10.0.0.99 (a spare): it does not answer"
+tells "10.0.0.99 (a spare): it does not respond"
 equal "$(grep -cv '^-G' "$hosts_dir/ssh_calls")" 4
 host_files 1 | diff before -
 
 echo "two hosts behind one address"
 plan 1 '{ssh: host1, access_address: 10.0.0.13}, host2, {ssh: host3, access_address: 10.0.0.13}'
-tells "host3: it is reached at 10.0.0.13, as host1 is"
+tells "host3: the host has the same access address, 10.0.0.13, as host1"
 
 echo "a jump host is not asked for more logins than it takes"
 printf '%s\n' 'Host behind*' 'HostName 10.0.0.11' 'User guest' 'ProxyJump host2' >>"$hosts_dir/ssh_config"
 plan 1 "$(seq 101 130 | sed 's/.*/{ssh: behind&, address: 10.0.0.&}/' | paste -sd ,)" >/dev/null
 tells "behind130 (a spare): the user can't become root"
-printf %s "$err" | lacks "does not answer"
+printf %s "$err" | lacks "does not respond"
 
 echo "logins, also where ssh is told to be quiet"
 printf '%s\n' 'Host host2' 'LogLevel QUIET' >>"$hosts_dir/ssh_config"
@@ -43,11 +43,11 @@ equal "$(echo "$err" | grep -c '^  - ')" 4
 
 echo "addresses"
 plan 1 '{ssh: host1, address: 10.0.0.77}, host3, {ssh: admin@host3, address: 10.0.0.33}'
-tells "10.0.0.77 is not an address of its own" 'address: 10.0.0.11}' "admin@host3: it is the same machine as host3"
+tells "10.0.0.77 is not assigned to any interface of the host" 'address: 10.0.0.11}' "admin@host3: it is the same machine as host3"
 
 echo "doctor tries the logins as the agent would"
 expect 0 memories doctor ssh --set 'hosts=[admin@host1]'
-tells "admin@host1: debian 1" "the logins need nothing of your session"
+tells "admin@host1: debian 1" "the SSH logins do not depend on your session"
 mv "$hosts_dir/key" key
 expect 0 ssh-agent env LD_LIBRARY_PATH="${LD_LIBRARY_PATH:-}" \
     sh -c "ssh-add -q key && memories doctor ssh --set 'hosts=[admin@host1]'"
@@ -83,7 +83,7 @@ expect 3 env MEMORIES_IMAGE_DIR="$test_dir/images" memories plan site.yaml
 tells "config.network.domain: the gateway" "the host admin@host2 is $other" '`/src/quickstart.sh --cross`'
 printf %s "$err" | lacks -E 'load_balancer|type'
 expect 0 env MEMORIES_IMAGE_DIR="$test_dir/images" memories doctor ssh --set 'hosts=[host2]'
-tells "it is $other, for which this installation has no gateway" '`/src/quickstart.sh --cross`'
+tells "the host is $other, but this installation has no gateway" '`/src/quickstart.sh --cross`'
 on_host 2 rm /usr/local/bin/uname
 
 echo "a mirror with an old Patroni"
@@ -104,7 +104,7 @@ host_install 2 nftables
 on_host 2 'nft "table inet own { chain input { type filter hook input priority 0; tcp dport != 22 ct state new drop; }; }"'
 on_host 1 cat /etc/machine-id | on_host 3 'cat >/etc/machine-id'
 plan 1 'admin@host1, host2, host3'
-tells "admin@host1: another etcd runs there (etcd.service)" "port 2380/tcp is taken by etcd (etcd.service)" \
+tells "admin@host1: another etcd is running on the host (etcd.service)" "port 2380/tcp is taken by etcd (etcd.service)" \
     "admin@host1 can't reach 10.0.0.12:2380" "host3: it has the same machine id as admin@host1"
 printf %s "$err" | lacks "this machine can't reach"
 on_host 1 'systemctl stop etcd && mkdir -p /var/lib/docker/volumes/photos'

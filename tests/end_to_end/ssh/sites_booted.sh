@@ -18,7 +18,7 @@ application blog 8090 "domain: blog.test, $acme"
 on_host 1 systemd-run --quiet --unit owners python3 -m http.server --directory /mnt 80
 wait_until 30 plain_status "http://$host" >/dev/null
 expect 1 elsewhere plan blog.yaml
-contains "$err" "port 80/tcp is taken by python3 (owners.service); sites need it"
+contains "$err" "port 80/tcp is taken by python3 (owners.service); sites need this port"
 on_host 1 systemctl stop owners
 application shop 8080 'load_balancer: {ports: [{port: 443, to: 8080}]}'
 cp shop.yaml plain.yaml

@@ -30,7 +30,7 @@ sql() { memories exec "${2:-shop}" --service web -- psql -XAtqc "$1"; }
 started() { sql 'SELECT pg_postmaster_start_time()'; }
 
 expect 0 memories deploy shop.yaml
-printf '%s\n' "$err" | lacks honoured
+printf '%s\n' "$err" | lacks -E "honoured|is ignored"
 equal "$(sql "SELECT user, current_setting('is_superuser'), current_setting('listen_addresses')")" 'app|off|'
 sql 'INSERT INTO said VALUES (1)'
 sql 'CREATE EXTENSION citext'

@@ -93,7 +93,7 @@ rm "$closed"
 wait_until 60 is_healthy
 expect 127 memories exec workload -- no-such-program
 contains "$err" "can't find the program no-such-program: looked for in /"
-contains "$err" "install it, or give its full path"
+contains "$err" "install the program, or give its full path"
 
 # One that never gets well: what was made is removed again, and the reason is told.
 expect 1 memories deploy "$test_dir/workload.yaml" --set 'workload.commands=[["false"]]'
@@ -125,7 +125,7 @@ cannot_run 1 0755 'echo no first line'
 contains "$err" "a line such as #!/bin/sh"
 printf '{workload: {command: [sleep, "1000"], environment: {LONG: "%s"}}}' "$(head -c 200000 /dev/zero | tr '\0' x)" >"$test_dir/long.yaml"
 expect 1 memories deploy "$test_dir/long.yaml" --topology standalone --provider local
-contains "$err" "put the longest into a file"
+contains "$err" "move the longest into a file"
 
 # A program that keeps ending fails its deployment, whether anybody asks it or not, and its last words are told: to the
 # caller, and to nobody else.

@@ -54,7 +54,7 @@ static int32_t find_credentials(struct aws_client *client, struct memories_call 
     if (code)
         return code;
     if (found.expires_ms && found.expires_ms <= plugin_host->now_ms(call))
-        return plugin_fail(call, MEMORIES_DENIED, "AWS credentials", "get new ones where these came from",
+        return plugin_fail(call, MEMORIES_DENIED, "AWS credentials", "get new credentials from the same source",
                            "the AWS credentials have expired: %s", found.source);
     const struct access_token token = { .text = found.identity.access_key_id,
                                         .expires_ms = found.expires_ms,
@@ -104,7 +104,9 @@ static bool correct_clock(struct aws_client *client, struct memories_call *call,
     pthread_mutex_lock(&client->lock);
     client->clock_offset_ms = offset_ms;
     pthread_mutex_unlock(&client->lock);
-    plugin_log(call, MEMORIES_LOG_WARNING, "this machine's clock is %lld s off; requests to AWS are dated by AWS's",
+    plugin_log(call, MEMORIES_LOG_WARNING,
+               "this machine's clock is off by %lld s; requests to AWS are signed with AWS's "
+               "time instead",
                (long long)(-offset_ms / 1000));
     return true;
 }

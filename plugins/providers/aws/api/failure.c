@@ -212,23 +212,24 @@ bool failure_may_pass(int32_t result)
 const char *failure_hint(int32_t result, const char *code)
 {
     if (failure_is(code, FAILURE_CREDENTIALS))
-        return "look at the credentials with: memories doctor aws";
+        return "check the credentials with: memories doctor aws";
     if (is_disk_key(code))
         return "the disks are encrypted with the account's default EBS key: enable that key, and allow the caller "
                "kms:CreateGrant, kms:Decrypt, kms:DescribeKey, kms:GenerateDataKeyWithoutPlaintext and kms:ReEncrypt*";
     if (code && !strcmp(code, "AddressLimitExceeded"))
         return "each node with network.static_ips needs an elastic IP address, and so does a NAT gateway: release "
-               "unused ones, or ask AWS for a higher quota (Service Quotas, L-0263D0A3 of ec2)";
+               "unused addresses, or ask AWS for a higher quota (Service Quotas, L-0263D0A3 of ec2)";
     if (text_equals(code, "IncorrectModificationState") || text_equals(code, "VolumeModificationRateExceeded"))
-        return "EC2 modifies a disk four times in 24 hours, and only when the last modification has ended, which can "
-               "take hours (aws ec2 describe-volumes-modifications): run the command again later";
+        return "EC2 allows four modifications of a disk in 24 hours, each only after the previous one has finished, "
+               "which can take hours (aws ec2 describe-volumes-modifications): run the command again later";
     if (code && !strcmp(code, "AvailabilityZoneNotSupported"))
-        return "this zone has no load balancers: give the nodes another `zone`";
+        return "this zone does not support load balancers: give the nodes another `zone`";
     switch (result) {
     case MEMORIES_DENIED:
-        return "docs/providers/aws.md lists the permissions that are needed; who is asking: memories doctor aws";
+        return "docs/providers/aws.md lists the required permissions; to see which identity is in use, run: memories "
+               "doctor aws";
     case MEMORIES_QUOTA:
-        return "delete what is not needed, or ask AWS for a higher quota (Service Quotas)";
+        return "delete unused resources, or ask AWS for a higher quota (Service Quotas)";
     case MEMORIES_CAPACITY:
         return "try again later, or choose another zone or instance_type";
     default:

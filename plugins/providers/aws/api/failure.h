@@ -45,6 +45,6 @@ bool failure_is_plan(const char *code, const char *text);
     "upgrade the account to the paid plan"
 /* AWS lets many new accounts create no load balancers. */
 bool failure_is_no_balancers(const char *text);
-#define NO_BALANCERS_HINT "ask AWS Support to allow load balancers for the account, or leave out network.load_balancer"
+#define NO_BALANCERS_HINT "ask AWS Support to allow load balancers for the account, or remove network.load_balancer"
 
 #endif

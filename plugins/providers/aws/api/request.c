@@ -182,19 +182,20 @@ static void read_reply(struct memories_call *call, const struct aws_request *req
     bool no_memory;
     reply->was_sent = response->status || !MEMORIES_HAS(response, memories_http_response, sent) || response->sent;
     if (response->status == 0) {
-        reply->error = make_error(call, request, response->error_code, "got no answer");
+        reply->error = make_error(call, request, response->error_code, "got no response");
         reply->error.cause = plugin_copy(call, response->error);
         return;
     }
     reply->date_ms = header_date_ms(response);
     AUTO_JSON json_object *document = parse(request, response, &no_memory);
     if (no_memory) {
-        reply->error = make_error(call, request, MEMORIES_NO_MEMORY, "got an answer for which there is no memory");
+        reply->error =
+            make_error(call, request, MEMORIES_NO_MEMORY, "got a response, but ran out of memory reading it");
     } else if (response->status < 200 || response->status > 299) {
         read_error(call, request, response, document, reply);
     } else if (!document) {
-        reply->error = make_error(call, request, MEMORIES_TRANSIENT, "got an answer that can't be read");
-        reply->error.cause = plugin_format(call, "%u bytes that are no %s", response->body_bytes,
+        reply->error = make_error(call, request, MEMORIES_TRANSIENT, "got a response that can't be parsed");
+        reply->error.cause = plugin_format(call, "%u bytes that can't be parsed as %s", response->body_bytes,
                                            request->service->protocol == AWS_PROTOCOL_JSON ? "JSON object" : "XML");
     } else {
         char name[64]; /* <XResponse><XResult>…</XResult> */
@@ -207,11 +208,12 @@ static void read_reply(struct memories_call *call, const struct aws_request *req
 static void suspect_region(struct memories_call *call, const char *region, struct aws_reply *reply)
 {
     if (failure_is(reply->code, FAILURE_UNKNOWN_KEY) && aws_region_is_optional(region))
-        reply->error.hint = plugin_format(call,
-                                          "AWS answers so in a region that the account has not enabled: enable it "
-                                          "(aws account enable-region --region-name %s), or choose another region; if "
-                                          "it is enabled, the credentials are wrong",
-                                          region);
+        reply->error.hint =
+            plugin_format(call,
+                          "AWS returns this error in a region that the account has not enabled: enable the "
+                          "region (aws account enable-region --region-name %s), or choose another region; "
+                          "if the region is enabled, the credentials are wrong",
+                          region);
 }
 
 /* ---- Both ---- */

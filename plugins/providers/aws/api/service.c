@@ -129,8 +129,8 @@ static int32_t use_url(struct memories_call *call, const char *url, struct aws_e
 {
     const char *rest = strstr(url, "://");
     if (!rest || (strncmp(url, "http://", 7) && strncmp(url, "https://", 8)) || !rest[3] || strpbrk(url, "?#@ "))
-        return plugin_fail(call, MEMORIES_INVALID, "AWS_ENDPOINT_URL", "give it as https://host[:port][/path]",
-                           "the endpoint \"%s\" is no URL of a service", url);
+        return plugin_fail(call, MEMORIES_INVALID, "AWS_ENDPOINT_URL", "use the form https://host[:port][/path]",
+                           "the endpoint \"%s\" is not a valid service URL", url);
     size_t length = strcspn(rest + 3, "/");
     char *authority = plugin_format(call, "%.*s", (int)length, rest + 3);
     const char *path = rest[3 + length] ? rest + 3 + length : "/";
@@ -169,7 +169,7 @@ static int32_t check_region(struct memories_call *call, const char *region)
 {
     if (*region && !region[strspn(region, "abcdefghijklmnopqrstuvwxyz0123456789-")])
         return MEMORIES_OK;
-    return plugin_fail(call, MEMORIES_INVALID, "config.region", "name it as AWS does, for example us-west-2",
+    return plugin_fail(call, MEMORIES_INVALID, "config.region", "use the AWS region code, for example us-west-2",
                        "\"%s\" is not the name of an AWS region", region);
 }
 
@@ -191,7 +191,7 @@ int32_t aws_endpoint_find(struct memories_call *call, const struct settings *set
     if (url && (fips || dual_stack))
         return plugin_fail(call, MEMORIES_INVALID, "AWS_ENDPOINT_URL",
                            "unset the endpoint, or AWS_USE_FIPS_ENDPOINT and AWS_USE_DUALSTACK_ENDPOINT",
-                           "the endpoint %s is configured, and so is the use of %s endpoints", url,
+                           "the custom endpoint %s can't be combined with the use of %s endpoints", url,
                            fips ? "FIPS" : "dual-stack");
     if (url)
         return use_url(call, url, endpoint);

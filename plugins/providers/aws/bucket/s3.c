@@ -165,13 +165,15 @@ static int32_t compose(struct cloud *cloud, struct memories_call *call, struct b
 /* ---- Reading ---- */
 
 #define PERMISSION_HINT \
-    "docs/operating/team/places.md lists the permissions that are needed; who is asking: memories doctor aws"
+    "docs/operating/team/places.md lists the required permissions; to see which identity is in use, run: memories "
+"doctor aws"
 #define CREDENTIALS_HINT \
-    "check the credentials; ?profile=NAME in the address gives the bucket others than the nodes have"
+    "check the credentials; to use other credentials for the bucket than for the nodes, add ?profile=NAME to the "
+    "address"
 #define REGION_HINT "name the bucket's region in the address: ?region=NAME"
 
-/* Those of which the HTTP status does not say enough. */
-static const struct {
+    /* Those of which the HTTP status does not say enough. */
+    static const struct {
     const char *name;
     int32_t code;
     const char *hint;
@@ -192,11 +194,13 @@ static const struct {
     { "InvalidRegionName", MEMORIES_INVALID, REGION_HINT },
     { "PermanentRedirect", MEMORIES_INVALID, REGION_HINT },
     { "TemporaryRedirect", MEMORIES_INVALID, REGION_HINT },
-    { "InvalidObjectState", MEMORIES_CONFLICT, "the object is archived: bring it back with aws s3api restore-object" },
+    { "InvalidObjectState", MEMORIES_CONFLICT, "the object is archived: restore it with aws s3api restore-object" },
     { "NoSuchBucket", MEMORIES_NOT_FOUND,
       "create the bucket (aws s3 mb s3://NAME); for a service other than AWS, add ?endpoint=https://HOST to "
       "the address, or set AWS_ENDPOINT_URL_S3" },
-    { "NotImplemented", MEMORIES_UNSUPPORTED, "docs/operating/team/places.md says what a service has to support" },
+    { "NotImplemented", MEMORIES_UNSUPPORTED,
+      "docs/operating/team/places.md lists the features that a storage service must "
+      "support" },
 };
 
 /* A bare 404 may be a proxy's, so only S3's own word counts. The response to HEAD has none. */

@@ -37,7 +37,7 @@ bool credentials_take(struct memories_call *call, json_object *document, const s
 
 static int32_t half_a_pair(struct memories_call *call, const char *where, const char *there, const char *missing)
 {
-    return plugin_fail(call, MEMORIES_DENIED, where, "give both, or neither", "%s is given without %s", there, missing);
+    return plugin_fail(call, MEMORIES_DENIED, where, "set both, or neither", "%s is set without %s", there, missing);
 }
 
 static int32_t from_environment(const struct credential_search *search, struct credentials *found)
@@ -158,10 +158,10 @@ static int32_t from_named_source(const struct credential_search *search, const c
             return code;
         return wrong_profile(
             search, search->profile, "name another credential_source, or a source_profile",
-            plugin_format(search->call, "says credential_source = %s, which has no credentials", name));
+            plugin_format(search->call, "sets credential_source = %s, but that source has no credentials", name));
     }
-    return wrong_profile(search, search->profile, "Environment, EcsContainer and Ec2InstanceMetadata are known",
-                         plugin_format(search->call, "says credential_source = %s, which is not known", name));
+    return wrong_profile(search, search->profile, "use Environment, EcsContainer or Ec2InstanceMetadata",
+                         plugin_format(search->call, "sets credential_source = %s, which is not a known source", name));
 }
 
 /* Walks from the profile down to the one with credentials of its own: chain[] names them, that one last. */
@@ -177,20 +177,21 @@ static int32_t find_source_profiles(struct credential_search *search, const char
         if ((*count > 1 && has_keys(search)) || !assumes_role(search))
             return MEMORIES_OK;
         if (again || *count > ROLES_MAX)
-            return wrong_profile(search, chain[0], "let the last source_profile be one with credentials",
-                                 "comes back to itself by its source_profile");
+            return wrong_profile(search, chain[0], "make the chain of source_profile end in a profile with credentials",
+                                 "is part of a source_profile cycle");
         bool other = credential_setting(search, "credential_source");
         next = credential_setting(search, "source_profile");
         if (!next == !other)
             return wrong_profile(search, search->profile,
-                                 "the credentials that may assume the role come from one of them",
+                                 "set exactly one of the two; it provides the credentials that assume the role",
                                  next ? "has both source_profile and credential_source"
                                       : "has role_arn and neither source_profile nor credential_source");
         if (other)
             return MEMORIES_OK;
         if (!settings_has_profile(search->setting->settings, next))
-            return wrong_profile(search, search->profile, "correct source_profile, or add the profile",
-                                 plugin_format(search->call, "says source_profile = %s, which is not there", next));
+            return wrong_profile(
+                search, search->profile, "correct source_profile, or add the profile",
+                plugin_format(search->call, "sets source_profile = %s, but that profile does not exist", next));
     }
 }
 
@@ -210,7 +211,7 @@ static int32_t from_assumed_role(const struct credential_search *search, struct 
     at.from_program = true;
     code = role_is_last ? from_named_source(&at, named, &source) : from_profile(&at, &source);
     if (!code && !source.identity.access_key_id)
-        code = wrong_profile(&at, at.profile, "give it keys, SSO, web identity or credential_process",
+        code = wrong_profile(&at, at.profile, "give the profile keys, SSO, a web identity or credential_process",
                              "is a source_profile and has no credentials");
     for (size_t roles = count - !role_is_last; !code && roles; roles--) {
         at.profile = chain[roles - 1];
@@ -243,8 +244,8 @@ int32_t credentials_find(struct memories_call *call, const struct aws_setting *s
         return plugin_fail(
             call, MEMORIES_DENIED, "AWS credentials",
             "set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_PROFILE, or run: aws configure",
-            "no AWS credentials were found: not in the environment, in the profile %s of %s and %s, in a "
-            "container or of an instance",
+            "no AWS credentials were found; searched the environment, the profile %s in %s and %s, container "
+            "credentials and instance metadata",
             settings->profile, settings->credentials_file, settings->config_file);
     return found->identity.secret_access_key && found->source ? MEMORIES_OK : plugin_no_memory(call);
 }

@@ -31,7 +31,7 @@ static int32_t no_answer(struct memories_call *call, const char *who, const char
                          const struct memories_http_response *response)
 {
     struct memories_error_detail error =
-        url_refusal(call, response, url, plugin_format(call, "the %s gave no credentials", who));
+        url_refusal(call, response, url, plugin_format(call, "the %s returned no credentials", who));
     return error.message ? plugin_host->fail(call, &error) : plugin_no_memory(call);
 }
 

@@ -29,7 +29,7 @@ int32_t credentials_from_process(const struct credential_search *search, struct 
     int64_t version = json_get_int(document, "Version", 0);
     if (version != 1 || !credentials_take(search->call, document, &names, found))
         return plugin_fail(search->call, MEMORIES_DENIED, command.where,
-                           "it must print {\"Version\": 1, \"AccessKeyId\": …, \"SecretAccessKey\": …}",
+                           "the program must print {\"Version\": 1, \"AccessKeyId\": …, \"SecretAccessKey\": …}",
                            "%s prints no credentials", command.name);
     found->source = plugin_format(search->call, "credential_process of profile %s", search->profile);
     return MEMORIES_OK;

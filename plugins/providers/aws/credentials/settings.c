@@ -126,7 +126,7 @@ int32_t settings_load(struct settings *settings, struct memories_call *call, con
     if (code || !settings->profile_is_given || settings_has_profile(settings, settings->profile))
         return code;
     return plugin_fail(call, MEMORIES_NOT_FOUND, profile ? "config.profile" : variable,
-                       "name a profile that is there, or add it with: aws configure --profile NAME",
+                       "name an existing profile, or add the profile with: aws configure --profile NAME",
                        "there is no profile \"%s\" in %s or %s", settings->profile, settings->config_file,
                        settings->credentials_file);
 }

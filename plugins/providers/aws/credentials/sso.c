@@ -81,7 +81,7 @@ static int32_t read_session(struct sso *sso)
     if (json_get_string(sso->session, "accessToken"))
         return MEMORIES_OK;
     return plugin_fail(sso->call, MEMORIES_DENIED, sso->where, login_hint(sso), "there is no SSO session (%s: %s)",
-                       sso->file, number ? strerrordesc_np(number) : "no accessToken in it");
+                       sso->file, number ? strerrordesc_np(number) : "the file has no accessToken");
 }
 
 /* ---- HTTP of these two services: REST, no signatures ---- */
@@ -122,7 +122,7 @@ static int32_t keep_refreshed(const struct sso *sso, json_object *answer)
     failed |= json_set_optional_string(sso->session, "refreshToken", refresh);
     int number = failed ? ENOMEM : write_session(sso);
     if (number) /* the token serves; the next command has to log in again, perhaps */
-        plugin_log(sso->call, MEMORIES_LOG_WARNING, "the refreshed SSO session can't be kept: %s: %s", sso->file,
+        plugin_log(sso->call, MEMORIES_LOG_WARNING, "the refreshed SSO session can't be saved: %s: %s", sso->file,
                    strerrordesc_np(number));
     return failed ? plugin_no_memory(sso->call) : MEMORIES_OK;
 }
@@ -132,7 +132,7 @@ static int32_t not_refreshed(const struct sso *sso, const struct memories_http_r
 {
     if (!holds)
         return refused(sso, response, "refreshing the SSO session");
-    plugin_log(sso->call, MEMORIES_LOG_WARNING, "the SSO session could not be refreshed and ends soon: %s",
+    plugin_log(sso->call, MEMORIES_LOG_WARNING, "the SSO session could not be refreshed and expires soon: %s",
                login_hint(sso));
     return MEMORIES_OK;
 }

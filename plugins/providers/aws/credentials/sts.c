@@ -26,7 +26,7 @@ static int32_t ask(const struct credential_search *search, const struct aws_iden
         return code ? code : plugin_host->fail(search->call, &reply.error);
     if (credentials_take(search->call, json_get_object(reply.document, "Credentials"), &sts_names, found))
         return MEMORIES_OK;
-    return plugin_fail(search->call, MEMORIES_TRANSIENT, what, NULL, "%s gave no credentials", action);
+    return plugin_fail(search->call, MEMORIES_TRANSIENT, what, NULL, "%s returned no credentials", action);
 }
 
 /* Names the session in the trail of the account: by whom a call was made. */
@@ -47,8 +47,9 @@ int32_t credentials_from_role(const struct credential_search *search, const stru
     if (mfa)
         return plugin_fail(search->call, MEMORIES_UNSUPPORTED,
                            plugin_format(search->call, "profile %s", search->profile),
-                           "run: eval \"$(aws configure export-credentials --format env)\", which asks for it",
-                           "the profile %s wants a one-time password (mfa_serial = %s)", search->profile, mfa);
+                           "run: eval \"$(aws configure export-credentials --format env)\", which prompts for the "
+                           "password",
+                           "the profile %s requires a one-time password (mfa_serial = %s)", search->profile, mfa);
     json_object *parameters =
         json_build(JSON_TEXT("RoleArn", role), JSON_TEXT("RoleSessionName", name),
                    JSON_OPTIONAL_TEXT("ExternalId", credential_setting(search, "external_id")),
@@ -74,8 +75,8 @@ int32_t credentials_from_web_identity(const struct credential_search *search, st
     if (!file)
         return MEMORIES_OK;
     if (!role)
-        return plugin_fail(search->call, MEMORIES_DENIED, "AWS_ROLE_ARN", "name the role: AWS_ROLE_ARN, or role_arn",
-                           "a web identity token is given (%s), but no role", source);
+        return plugin_fail(search->call, MEMORIES_DENIED, "AWS_ROLE_ARN", "set the role with AWS_ROLE_ARN or role_arn",
+                           "a web identity token is set (%s), but no role is set", source);
     int32_t code = setting_read_token(search->call, "the web identity token", (struct setting){ file, source }, &token);
     if (code)
         return code;

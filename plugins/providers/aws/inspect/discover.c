@@ -55,7 +55,7 @@ static int32_t find_region(struct discovery *discovery)
     if (discovery->region)
         return aws_check_region(discovery->call, discovery->region);
     return plugin_fail(discovery->call, MEMORIES_INVALID, "region",
-                       "give --region us-west-2 or another, or set AWS_REGION", "nothing says in which region to look");
+                       "give --region us-west-2 or another, or set AWS_REGION", "no AWS region is set to search in");
 }
 
 /* ---- What is marked ---- */
@@ -111,8 +111,8 @@ static void add_alarms(struct discovery *discovery, const struct aws_list *list,
     size_t prefix_length = strlen("memories--") + strlen(discovery->deployment);
     /* The permissions for CloudWatch may be left out. */
     if (list->error.code && list->error.code != MEMORIES_DENIED)
-        plugin_log(discovery->call, MEMORIES_LOG_WARNING, "alarms that are not on record can't be found: %s",
-                   list->error.message);
+        plugin_log(discovery->call, MEMORIES_LOG_WARNING,
+                   "can't search for alarms that are missing from the stored state: %s", list->error.message);
     json_each(list->items, item) {
         const char *name = json_get_string(item, "AlarmName");
         const char *key =

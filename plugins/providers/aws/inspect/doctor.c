@@ -19,10 +19,10 @@
 static const char *source_of_profile(const struct settings *settings)
 {
     if (settings->profile_is_explicit)
-        return "of the configuration";
+        return "from the configuration";
     if (!settings->profile_is_given)
-        return "since nothing names another";
-    return text_of_variable("AWS_DEFAULT_PROFILE") ? "of AWS_DEFAULT_PROFILE" : "of AWS_PROFILE";
+        return "since no other profile is selected";
+    return text_of_variable("AWS_DEFAULT_PROFILE") ? "from AWS_DEFAULT_PROFILE" : "from AWS_PROFILE";
 }
 
 static void check_profile(struct doctor *doctor, const struct settings *settings)
@@ -30,7 +30,7 @@ static void check_profile(struct doctor *doctor, const struct settings *settings
     bool is_there = settings_has_profile(settings, settings->profile);
     doctor_add(doctor, "profile", "ok",
                plugin_format(doctor->call, "%s, %s%s", settings->profile, source_of_profile(settings),
-                             is_there ? "" : "; it is in no file"),
+                             is_there ? "" : "; not defined in any file"),
                NULL);
 }
 
@@ -76,7 +76,7 @@ static const char *advice_for(const struct aws_reply *reply, const char *region)
     bool names_region = failure_is(reply->code, FAILURE_UNKNOWN_KEY) && aws_region_is_optional(region);
     if (names_region || reply->error.code != MEMORIES_DENIED)
         return reply->error.hint;
-    return "get new credentials where these came from, or name another profile (AWS_PROFILE)";
+    return "get new credentials from the same source, or select another profile (AWS_PROFILE)";
 }
 
 static int32_t check_identity(struct doctor *doctor, struct aws *aws, const char *region, bool *is_identified)
@@ -113,7 +113,8 @@ static int32_t examine(struct doctor *doctor, void *instance)
     const char *const files[] = { settings->config_file, settings->credentials_file };
     for (size_t i = 0; i < ARRAY_COUNT(files); i++)
         doctor_add(doctor, i ? "credentials file" : "config file", "ok",
-                   plugin_format(doctor->call, "%s%s", files[i], access(files[i], F_OK) ? " is not there" : ""), NULL);
+                   plugin_format(doctor->call, "%s%s", files[i], access(files[i], F_OK) ? " does not exist" : ""),
+                   NULL);
     const char *region = check_region(doctor, settings, aws->cloud.config);
     int32_t code = check_endpoints(doctor, settings, region);
     int32_t report_code = doctor_tell(doctor);

@@ -74,7 +74,7 @@ static void balancer_look(const struct snapshot *snapshot, const struct object *
     observed->outputs = object->outputs ? NULL : kind_outputs(object, balancer);
     if (observed->state == MEMORIES_STATE_BROKEN)
         plugin_log(snapshot->call, MEMORIES_LOG_WARNING, "AWS could not set up the load balancer: %s",
-                   reason ? reason : "it gives no reason");
+                   reason ? reason : "no reason is given");
 }
 
 static int balancer_compare(const struct snapshot *snapshot, const struct object *object, json_object *names)

@@ -123,9 +123,9 @@ static json_object *main_table_among(json_object *tables, const struct object *o
 
 static int32_t main_table_create(struct objects *objects)
 {
-    static const struct memories_error_detail hidden = { .size = sizeof hidden,
-                                                         .code = MEMORIES_TRANSIENT,
-                                                         .message = "the VPC's main route table is not shown yet" };
+    static const struct memories_error_detail hidden = {
+        .size = sizeof hidden, .code = MEMORIES_TRANSIENT, .message = "AWS does not list the VPC's main route table yet"
+    };
     struct object *object = &objects->items[0]; /* a deployment has one */
     AUTO_JSON json_object *parameters = json_object_new_object();
     AUTO_AWS_REPLY struct aws_reply reply = { 0 };

@@ -71,7 +71,7 @@ static bool modify(struct object_step *step, json_object *volume, json_object *w
 {
     int64_t size = json_get_int(wanted, "size", 0), iops = wanted_speed(wanted, "iops", GP3_IOPS);
     int64_t throughput = wanted_speed(wanted, "throughput", GP3_THROUGHPUT);
-    json_object *parameters = step_begin(step, "ModifyVolume", "modifies its disk");
+    json_object *parameters = step_begin(step, "ModifyVolume", "modifying the disk");
     step->take = take_modification;
     step->failed |= json_set_string(parameters, "VolumeId", json_get_string(volume, "volumeId")) |
                     json_set_string(parameters, "VolumeType", json_get_string(wanted, "type")) |
@@ -103,8 +103,8 @@ bool volume_next_step(struct object_step *step, const char *id, json_object *wan
     if (!is_wanted || age_ms < 0)
         return modify(step, volume, wanted);
     const char *reason = json_get_string(latest, "statusMessage");
-    object_fail_with(step->objects, step->object, MEMORIES_FAILED, "the disk is as it was: run the command again",
-                     "EC2 has failed to modify the volume %s: %s", id, reason ? reason : "it gives no reason");
+    object_fail_with(step->objects, step->object, MEMORIES_FAILED, "the disk is unchanged: run the command again",
+                     "EC2 failed to modify the volume %s: %s", id, reason ? reason : "no reason is given");
     return true;
 }
 
@@ -184,7 +184,7 @@ static bool mark_adopted(struct object_step *step)
     if (!json_get_bool(object->outputs, "adopted", false) || is_adopted(kind_find(step->snapshot, object)))
         return false;
 
-    json_object *parameters = step_begin(step, "CreateTags", "gets its tags");
+    json_object *parameters = step_begin(step, "CreateTags", "setting tags");
     step->failed |= volume_fill_adoption(parameters, object_text(object, "id"), step->objects->cloud->deployment,
                                          object->operation->key);
     return true;

@@ -182,8 +182,9 @@ static int32_t ask_quota(struct preparation *preparation, double *allowed)
         return plugin_host->fail(preparation->call, &failed->error);
     if (failed)
         preparation_note(preparation, "quota",
-                         "the quota " RULES_QUOTA " could not be looked at (%s): whether it is enough for the firewall "
-                         "shows when its rules are made",
+                         "the quota " RULES_QUOTA
+                         " could not be checked (%s): if it is too low for the firewall, creating the "
+                         "rules will fail",
                          failed->code ? failed->code : failed->error.message);
     json_object *answer = json_at(questions_items(questions_of(preparation), which), 0);
     *allowed = json_get_double(json_get_object(answer, "Quota"), "Value");
@@ -205,11 +206,11 @@ int32_t firewall_check(struct preparation *preparation)
     return plugin_fail(
         preparation->call, MEMORIES_QUOTA, "config.network.security.rules",
         plugin_format(preparation->call,
-                      "join blocks or ranges of ports, or ask for more: aws service-quotas "
+                      "merge address blocks or port ranges, or request a quota increase: aws service-quotas "
                       "request-service-quota-increase --service-code vpc --quota-code " RULES_QUOTA
                       " --desired-value %zu",
                       count),
-        "the firewall comes to %zu rules, one for each block and range of ports, and a security group of "
-        "this account takes %.0f (quota " RULES_QUOTA ")",
+        "the firewall needs %zu rules, one for each combination of address block and port range, but a security "
+        "group of this account allows %.0f (quota " RULES_QUOTA ")",
         count, allowed);
 }

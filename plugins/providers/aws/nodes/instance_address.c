@@ -36,7 +36,7 @@ int32_t instance_associate(struct objects *objects, struct object *object, struc
         return plugin_no_memory(objects->call);
     const struct aws_request request = { &aws_ec2, "AssociateAddress", parameters };
     AUTO_AWS_REPLY struct aws_reply reply = { 0 };
-    plugin_host->progress(objects->call, object->index, "gets its static address");
+    plugin_host->progress(objects->call, object->index, "assigning the static address");
     int32_t code = FIRST_FAILURE(objects_send(objects, &request, 1, &reply), denial_examine(objects, &request, &reply));
     if (!code && may_be_too_early(reply.code))
         object_fail_unsettled(objects, object, &reply.error);

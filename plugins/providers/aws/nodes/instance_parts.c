@@ -90,13 +90,14 @@ static bool attach_data_disk(struct object_step *step, json_object *instance)
     json_object *present = instance_data_disk(instance);
     if (id && json_says(present, "status", "attaching")) {
         plugin_host->progress(step->objects->call, step->object->index,
-                              "its data disk is attaching; if that lasts, detach it by force in the console");
+                              "the data disk is still attaching; if it stays in that state, force-detach it in the "
+                              "AWS console");
         return step_wait(step);
     }
     if (!id || present)
         return false;
 
-    json_object *parameters = begin_for_instance(step, "AttachVolume", "gets its data disk");
+    json_object *parameters = begin_for_instance(step, "AttachVolume", "attaching the data disk");
     step->take = take_attachment;
     step->failed |= json_fill(parameters, JSON_TEXT("VolumeId", id), JSON_TEXT("Device", USER_DATA_DEVICE));
     return true;
@@ -118,7 +119,7 @@ static bool set_groups(struct object_step *step, json_object *instance)
     json_object *wanted = json_get_array(step->object->inputs, "security_groups");
     if (has_groups(instance, wanted) || !is_modified(step->object->inputs, "security_groups"))
         return false;
-    json_object *parameters = begin_for_instance(step, "ModifyInstanceAttribute", "gets other security groups");
+    json_object *parameters = begin_for_instance(step, "ModifyInstanceAttribute", "changing the security groups");
     step->failed |= json_set(parameters, "GroupId", json_ref(wanted));
     return true;
 }
@@ -198,7 +199,7 @@ static bool role_awaits_stop(struct object_step *step)
 static bool set_profile(struct object_step *step, json_object *instance)
 {
     json_object *inputs = step->object->inputs, *present = find_association(step, "associated"), *parameters;
-    const char *wanted = json_get_string(inputs, "profile"), *progress = "gets another instance profile";
+    const char *wanted = json_get_string(inputs, "profile"), *progress = "changing the instance profile";
     if (!needs_profile(instance, inputs) || role_awaits_stop(step))
         return false;
     if (step_lacks_list(step, LIST_ASSOCIATIONS))
@@ -231,7 +232,8 @@ static bool set_hop_limit(struct object_step *step, json_object *instance)
     int wanted = instance_hop_limit(step->object->inputs);
     if (!is_modified(step->object->inputs, "profile") || !present || json_object_get_int(present) == wanted)
         return false;
-    json_object *parameters = begin_for_instance(step, "ModifyInstanceMetadataOptions", "gets another hop limit");
+    json_object *parameters =
+        begin_for_instance(step, "ModifyInstanceMetadataOptions", "changing the metadata hop limit");
     step->failed |= json_set_int(parameters, "HttpPutResponseHopLimit", wanted);
     return true;
 }

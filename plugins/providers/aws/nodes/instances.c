@@ -80,8 +80,8 @@ static void judge_start(struct objects *objects, struct object *object, struct o
     if (!is_awaited)
         return;
     int32_t result = code ? failure_of_reason(code) : MEMORIES_NO_MEMORY;
-    object_fail_with(objects, object, result, failure_hint(result, code), "it was started, and has stopped again: %s",
-                     reason);
+    object_fail_with(objects, object, result, failure_hint(result, code),
+                     "the instance was started, but stopped again: %s", reason);
 }
 
 /* ---- Update: switched off, told something else, switched on ---- */
@@ -116,7 +116,7 @@ static int32_t instance_advance(struct objects *objects, struct object *object, 
     bool as_wanted = instance_is_as_wanted(objects, object, observed, wanted);
     if (as_wanted && stopped == !on)
         return instance_associate(objects, object, observed);
-    plugin_host->progress(objects->call, object->index, !stopped ? "switches off" : "switches on");
+    plugin_host->progress(objects->call, object->index, !stopped ? "stopping" : "starting");
     if (!stopped)
         code = instances_ask(objects, "StopInstances", chosen, 1, &reply);
     else if (!as_wanted)
@@ -156,8 +156,9 @@ static void take_monitoring(struct objects *objects, bool on, struct object *con
 {
     if (error->code == MEMORIES_DENIED)
         plugin_log(objects->call, MEMORIES_LOG_WARNING, "%s: %s",
-                   on ? "alerts shorter than five minutes lack values, because detailed monitoring can't be turned on"
-                      : "AWS goes on billing detailed monitoring, because it can't be turned off",
+                   on ? "alerts with a duration below five minutes will lack data, because detailed monitoring can't "
+                        "be enabled"
+                      : "AWS continues to bill detailed monitoring, because it can't be disabled",
                    error->message);
     for (size_t i = 0; error->code && error->code != MEMORIES_DENIED && i < count; i++)
         object_fail(objects, chosen[i], error);
@@ -218,8 +219,8 @@ static void take_start(struct objects *objects, struct object *object, const str
 static void take_missing(struct objects *objects, struct object *object)
 {
     if (!object_may_be_hidden(objects, object))
-        object_fail_with(objects, object, MEMORIES_NOT_FOUND, "memories heal creates it again",
-                         "AWS does not know the instance %s", json_get_string(object->outputs, "instance_id"));
+        object_fail_with(objects, object, MEMORIES_NOT_FOUND, "recreate the node with: memories heal",
+                         "AWS can't find the instance %s", json_get_string(object->outputs, "instance_id"));
 }
 
 int32_t objects_power(struct objects *objects)

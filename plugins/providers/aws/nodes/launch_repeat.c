@@ -108,7 +108,7 @@ void launches_remember(struct memories_call *call, struct aws *aws, const struct
     int number = failed ? ENOMEM : aws->launches_file && count ? write_launches(aws) : 0;
     pthread_mutex_unlock(&aws->cloud.lock);
     if (number)
-        plugin_log(call, MEMORIES_LOG_WARNING, "the launches that are begun can't be kept: %s: %s",
+        plugin_log(call, MEMORIES_LOG_WARNING, "can't save the list of instance launches in progress: %s: %s",
                    aws->launches_file ? aws->launches_file : "memory", strerrordesc_np(number));
 }
 

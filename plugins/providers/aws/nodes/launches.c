@@ -90,12 +90,12 @@ static void adopt_launched(struct objects *objects, struct object *object, struc
         object_note_seen(objects, object);
         object_answer(objects, object, MEMORIES_STATE_PENDING, observed->outputs, 1);
     } else if (observed->is_promised) {
-        object_fail(
-            objects, object,
-            &(struct memories_error_detail){ .size = sizeof(struct memories_error_detail),
-                                             .code = MEMORIES_TRANSIENT,
-                                             .retry_after_ms = DOUBTS_LOOK_MS,
-                                             .message = "it was launched with others, and AWS does not show it yet" });
+        object_fail(objects, object,
+                    &(struct memories_error_detail){
+                        .size = sizeof(struct memories_error_detail),
+                        .code = MEMORIES_TRANSIENT,
+                        .retry_after_ms = DOUBTS_LOOK_MS,
+                        .message = "the instance was launched in a batch, and AWS does not list it yet" });
     } else if (!json_get(object->inputs, "address") && !launch_is_known(aws_of(objects), object)) {
         object_waits_for_doubt(objects, object);
     }
@@ -122,7 +122,7 @@ static void note_withdrawn(struct objects *objects, const struct launch *launch,
     for (size_t i = 0; i < launch->count; i++)
         image_note_withdrawn(objects->cloud, launch->nodes[i], image ? image : "");
     error->code = MEMORIES_CAPACITY;
-    error->hint = "name another image: `image: ami-…`";
+    error->hint = "set another image: `image: ami-…`";
 }
 
 static void take_refusal(struct objects *objects, const struct launch *launch, const struct aws_reply *reply)
@@ -133,7 +133,7 @@ static void take_refusal(struct objects *objects, const struct launch *launch, c
     if (error.code == MEMORIES_CAPACITY) {
         for (size_t i = 0; i < launch->count; i++)
             place_note_refused(objects->cloud, launch->nodes[i], launch->zone, type);
-        const char *message = plugin_format(objects->call, "%s has no capacity for %s now", launch->zone, type);
+        const char *message = plugin_format(objects->call, "%s currently has no capacity for %s", launch->zone, type);
         error.message = message ? message : error.message;
     }
     instance_explain_profile(launch->example->inputs, &error);
@@ -170,7 +170,8 @@ static void take_launch(struct objects *objects, const struct launch *launch, co
     }
     for (size_t i = 0; i < launch->count; i++)
         if (launch->members[i] && !launch->members[i]->answered)
-            object_fail_with(objects, launch->members[i], MEMORIES_TRANSIENT, NULL, "RunInstances did not name it");
+            object_fail_with(objects, launch->members[i], MEMORIES_TRANSIENT, NULL,
+                             "the response to RunInstances does not list this instance");
 }
 
 /* Forgets launches that have certainly created nothing: they need not be repeated exactly. */

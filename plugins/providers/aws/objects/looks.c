@@ -111,9 +111,10 @@ static int32_t check_account(struct objects *objects, const struct snapshot *sna
     const char *account = json_get_string(json_at(caller->items, 0), "Account");
     if (!account || !wanted || strcmp(account, wanted) != 0)
         return plugin_fail(objects->call, MEMORIES_DENIED, "AWS credentials",
-                           "use credentials of that account (AWS_PROFILE); who these are: memories doctor aws",
-                           "the deployment is in the account %s, and the credentials are of %s", wanted ? wanted : "?",
-                           account ? account : "none");
+                           "use credentials of the deployment's account (AWS_PROFILE); to see which identity is in "
+                           "use, run: memories doctor aws",
+                           "the deployment is in the account %s, but the credentials belong to %s",
+                           wanted ? wanted : "?", account ? account : "none");
     aws_note_account(aws_of(objects), account);
     return MEMORIES_OK;
 }

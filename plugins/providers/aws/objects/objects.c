@@ -28,7 +28,7 @@ static int32_t guess_region(struct objects *objects)
     if (objects->region)
         return MEMORIES_OK;
     return plugin_fail(objects->call, MEMORIES_INVALID, objects->items[0].operation->key, "set AWS_REGION",
-                       "nothing says in which region %s is", objects->items[0].operation->key);
+                       "the region of %s is unknown", objects->items[0].operation->key);
 }
 
 int32_t objects_open(struct objects *objects)
@@ -224,8 +224,8 @@ static void take_removal(struct objects *objects, struct object *object, const s
         return;
     }
     const char *holders = object_holders(objects, object);
-    error.message =
-        holders && *holders ? plugin_format(objects->call, "it is still in use by %s", holders) : "it is still in use";
+    error.message = holders && *holders ? plugin_format(objects->call, "the resource is still in use by %s", holders)
+                                        : "the resource is still in use";
     object_fail_in_use(objects, object, &error, IN_USE_POLL_MS);
 }
 

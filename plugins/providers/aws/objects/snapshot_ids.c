@@ -153,8 +153,8 @@ static void tell_disturbance(const struct snapshot *snapshot, struct aws *aws)
     pthread_mutex_unlock(&aws->cloud.lock);
     if (is_new)
         plugin_log(snapshot->call, MEMORIES_LOG_WARNING,
-                   "AWS can't tell of %zu instance%s now: what is on record of %s is left as it is", count,
-                   count == 1 ? "" : "s", count == 1 ? "it" : "them");
+                   "AWS can't report the state of %zu instance%s now: the stored state of %s is left unchanged", count,
+                   count == 1 ? "" : "s", count == 1 ? "that instance" : "those instances");
 }
 
 int32_t snapshot_add_by_id(struct snapshot *snapshot, struct aws *aws, const char *region, enum snapshot_list list,

@@ -64,7 +64,7 @@ static int32_t choose_own(struct preparation *preparation, json_object *chosen)
             continue;
         if (!find_block(subnets, network, &block))
             return plugin_fail(preparation->call, MEMORIES_INVALID, "config.network.cidr",
-                               "give the network a larger block, or its subnets smaller ones",
+                               "give the network a larger CIDR block, or give its subnets smaller blocks",
                                "the network has no free /%d for the load balancer in %s", AWS_BLOCK_BITS_MOST, zone);
         add_own(preparation, chosen, zone, block);
     }
@@ -97,7 +97,7 @@ static int32_t add_named(struct preparation *preparation, json_object *chosen, j
     const char *before = json_get_string(json_find(earlier_subnets(preparation), "zone", zone), "id");
     if (!text_equals(json_get_string(seen, "vpcId"), vpc))
         return plugin_fail(preparation->call, MEMORIES_INVALID, SUBNETS_WHERE, "choose subnets of that VPC",
-                           "%s is not in %s, which subnet_ids are in", id, vpc);
+                           "%s is not in %s, the VPC of subnet_ids", id, vpc);
     if (json_find(chosen, "zone", zone))
         return plugin_fail(preparation->call, MEMORIES_INVALID, SUBNETS_WHERE, "name one subnet for each zone",
                            "two of the subnets are in %s", zone);
@@ -105,7 +105,8 @@ static int32_t add_named(struct preparation *preparation, json_object *chosen, j
     if (before && strcmp(before, id) != 0 && was_internal == balancers_is_internal(preparation))
         return plugin_fail(
             preparation->call, MEMORIES_INVALID, SUBNETS_WHERE,
-            "keep that subnet; or turn network.load_balancer off and on again, which changes its address",
+            "keep that subnet, or remove network.load_balancer and add it again, which changes the load balancer's "
+            "address",
             "the load balancer is in %s, and can't move to another subnet of %s", before, zone);
     preparation->failed |= json_add_object(chosen, JSON_TEXT("id", id), JSON_TEXT("zone", zone),
                                            JSON_TEXT("cidr", json_get_string(seen, "cidrBlock")));
@@ -122,7 +123,9 @@ static int32_t choose_named(struct preparation *preparation, json_object *chosen
         const char *zone = json_get_string(subnet, "zone");
         if (!json_find(chosen, "zone", zone))
             code = plugin_fail(preparation->call, MEMORIES_INVALID, SUBNETS_WHERE, "add a subnet in that zone",
-                               "nodes may be in %s, where the load balancer would not reach them", zone);
+                               "nodes may be placed in %s, where the load balancer has no subnet and would not reach "
+                               "them",
+                               zone);
     }
     return code;
 }
@@ -134,7 +137,7 @@ static int32_t choose_among_nodes(struct preparation *preparation, json_object *
     json_object *subnets = json_get_array(preparation->choices, "subnets");
     if (!balancers_is_internal(preparation) && !preparation_has_public_nodes(preparation))
         return plugin_fail(preparation->call, MEMORIES_INVALID, "config.network.load_balancer",
-                           "name subnets with a route to an internet gateway in " SUBNETS_KEY ", or say internal: true",
+                           "name subnets with a route to an internet gateway in " SUBNETS_KEY ", or set internal: true",
                            "a public load balancer needs public subnets, and subnet_ids are for private nodes");
     preparation->failed |= json_add_all(chosen, earlier_subnets(preparation));
     json_each_string(ids, id) {
@@ -163,8 +166,8 @@ static void warn_if_closed(struct preparation *preparation, int64_t port, const 
         json_each(json_get_array(group, "ipPermissions"), permission)
             if (opens(permission, port))
                 return;
-    preparation_note(preparation, "config.security_group_ids", "none of the groups opens TCP port %d: open it for %s",
-                     (int)port, whom);
+    preparation_note(preparation, "config.security_group_ids",
+                     "none of the security groups opens TCP port %d: open the port for %s", (int)port, whom);
     preparation_stress_note(preparation);
 }
 
@@ -204,7 +207,8 @@ int32_t balancer_choose(struct preparation *preparation)
     json_object *was_internal = json_get(balancers_earlier(preparation), "internal");
     if (was_internal && json_object_get_boolean(was_internal) != balancers_is_internal(preparation)) {
         preparation_note(preparation, "config.network.load_balancer.internal",
-                         "the load balancer is replaced: its address changes, and for some minutes there is none");
+                         "the load balancer will be replaced: its address changes, and there is no load balancer for "
+                         "a few minutes");
         preparation_stress_note(preparation);
     }
     return MEMORIES_OK;

@@ -85,8 +85,9 @@ static int32_t read_image(struct preparation *preparation, json_object *images)
     json_object *image = json_at(questions_items(questions_of(preparation), ASK_IMAGE), 0);
     const char *root = json_get_string(image, "rootDeviceName"), *architecture = json_get_string(image, "architecture");
     if (!root || !architecture)
-        return plugin_fail(preparation->call, MEMORIES_INVALID, "config.image", "choose one with an EBS root volume",
-                           "the image %s has no root device", json_get_string(image, "imageId"));
+        return plugin_fail(preparation->call, MEMORIES_INVALID, "config.image",
+                           "choose an image with an EBS root volume", "the image %s has no root device",
+                           json_get_string(image, "imageId"));
     json_object *choice = json_set_new_object(images, architecture);
     int64_t size = 1;
     json_each(json_get_array(image, "blockDeviceMapping"), mapping) {
@@ -186,7 +187,7 @@ static void take_found(struct preparation *preparation, const char *architecture
     json_object *recorded = image_of_earlier(preparation, architecture);
     if (image_is_missed(preparation, recorded) && !text_equals(id_of(recorded), id_of(image)))
         preparation_note(preparation, "image",
-                         "%s can't be had any more: new nodes of %s get %s, those that are there keep theirs",
+                         "%s is no longer available: new %s nodes use %s, and existing nodes keep their image",
                          id_of(recorded), architecture, id_of(image));
     preparation->failed |= json_set(json_get_object(preparation->choices, "images"), architecture, json_ref(image));
 }
@@ -224,9 +225,9 @@ static int32_t check_data_disk(struct preparation *preparation, const struct dem
     if ((demand->has_data_disk || json_get(storage, "data_volume")) && json_find(volumes, "device", USER_DATA_DEVICE))
         return plugin_fail(
             preparation->call, MEMORIES_INVALID, "config.image",
-            "make the image without that disk; or leave data_volume out, and set hardware.storage.keep_data to false",
-            "the image %s brings a disk as " USER_DATA_DEVICE ", where the data volume of %s is to be", id_of(image),
-            demand->name);
+            "build the image without that disk, or remove data_volume and set hardware.storage.keep_data to false",
+            "the image %s includes a disk at " USER_DATA_DEVICE ", which is the device for the data volume of %s",
+            id_of(image), demand->name);
     return MEMORIES_OK;
 }
 
@@ -244,9 +245,9 @@ int32_t images_check(struct preparation *preparation)
         if (image)
             return plugin_fail(preparation->call, MEMORIES_INVALID, "config.image",
                                "choose an image of that architecture, or another instance_type",
-                               "the image %s is not for %s, which the %s of %s is", image, demand->architecture,
-                               demand->chosen_type, demand->name);
-        return plugin_fail(preparation->call, MEMORIES_NOT_FOUND, "config.image", "name an image: `image: ami-…`",
+                               "the image %s does not support %s, the architecture of the instance type %s of %s",
+                               image, demand->architecture, demand->chosen_type, demand->name);
+        return plugin_fail(preparation->call, MEMORIES_NOT_FOUND, "config.image", "set an image: `image: ami-…`",
                            "there is no image of %s for %s in %s", json_get_string(preparation->choices, "system"),
                            demand->architecture, preparation->region);
     }

@@ -97,7 +97,7 @@ int32_t machines_fail_question(struct preparation *preparation, enum aws_questio
     struct memories_error_detail error = list->error;
     error.where = where;
     if (list->code && !strcmp(list->code, "InvalidInstanceType"))
-        error.hint = "choose another instance_type, or give hardware instead";
+        error.hint = "choose another instance_type, or set hardware instead";
     return plugin_host->fail(preparation->call, &error);
 }
 
@@ -193,8 +193,8 @@ static int32_t choose_by_hardware(struct preparation *preparation, struct demand
         demand->chosen_type = machine_name(types[i]);
         if (!machine_repeats_choice(preparation, demand))
             preparation_note(preparation, preparation_where(preparation, demand),
-                             "%s is taken: a low-cost type of the %s with what the hardware asks for "
-                             "(it has %.0f vCPUs, %.0f MiB of memory%s)",
+                             "selected %s: a low-cost type of the %s that meets the hardware requirements (it has "
+                             "%.0f vCPUs, %.0f MiB of memory%s)",
                              demand->chosen_type, choice_of(preparation), machine_processors(types[i]),
                              machine_memory_mib(types[i]), json_count(machine_gpus(types[i])) ? ", GPUs" : "");
         return MEMORIES_OK;
@@ -202,8 +202,9 @@ static int32_t choose_by_hardware(struct preparation *preparation, struct demand
     if (!types)
         return plugin_no_memory(preparation->call);
     return plugin_fail(preparation->call, MEMORIES_INVALID, preparation_where(preparation, demand),
-                       plan_is_free(preparation) ? FREE_PLAN_HINT : "ask for less, or name an instance_type",
-                       "no type of the %s in %s has the hardware that is asked for", choice_of(preparation),
+                       plan_is_free(preparation) ? FREE_PLAN_HINT
+                                                 : "lower the hardware requirements, or set an instance_type",
+                       "no instance type of the %s in %s meets the hardware requirements", choice_of(preparation),
                        demand->zone ? demand->zone : preparation->region);
 }
 
@@ -217,7 +218,7 @@ static int32_t check_type(struct preparation *preparation, struct demand *demand
         return machine_refuse_hardware(preparation, demand, shortcoming);
     if (machine_is_new(demand) && !plan_allows(preparation, type))
         return plugin_fail(preparation->call, MEMORIES_QUOTA, preparation_where(preparation, demand), FREE_PLAN_HINT,
-                           "the account is on the free plan, which does not have %s", demand->type);
+                           "the account is on the free plan, which does not include %s", demand->type);
     demand->chosen_type = demand->type;
     if (machine_is_offered(preparation, demand->type, demand->zone))
         return MEMORIES_OK;
@@ -232,8 +233,8 @@ static void note_missing_metrics(struct preparation *preparation, const struct d
     bool wanted = json_has_string(metrics, "disk_io") || json_find(alerts, "type", "disk");
     if (wanted && json_get_bool(monitoring, "enabled", true) && json_says(type, "hypervisor", "xen"))
         preparation_note(preparation, preparation_where(preparation, demand),
-                         "EC2 measures no disks of a %s: there is no disk_io, and no alarm for it; types of the Nitro "
-                         "system have them",
+                         "EC2 has no disk metrics for a %s, so the metric disk_io and its alarm are unavailable; "
+                         "instance types of the Nitro system have these metrics",
                          demand->chosen_type);
 }
 

@@ -140,14 +140,15 @@ int32_t permissions_check(struct preparation *preparation)
     if (is_denied(questions_of(preparation), ASK_MAY_VOLUMES))
         return plugin_fail(preparation->call, MEMORIES_DENIED, "AWS permissions",
                            is_new ? POLICY_HINT VOLUME_ACTIONS
-                               "; or set hardware.storage.keep_data to false, and data are lost with their machine"
+                               "; or set hardware.storage.keep_data to false, in which case a node's data is lost "
+                               "with its machine"
                                   : POLICY_HINT VOLUME_ACTIONS,
-                           "%s, and these credentials are not authorized to perform ec2:DescribeVolumes",
-                           is_new ? "the nodes get data disks" : "the nodes' disks are modified in place");
+                           "%s, but these credentials are not authorized to perform ec2:DescribeVolumes",
+                           is_new ? "the nodes need data disks" : "the nodes' disks must be modified in place");
     if (is_denied(questions_of(preparation), ASK_MAY_PROFILES))
         return plugin_fail(preparation->call, MEMORIES_DENIED, "AWS permissions", POLICY_HINT PROFILE_ACTIONS,
-                           "the nodes get another instance profile in place, and these credentials are not authorized "
-                           "to perform ec2:DescribeIamInstanceProfileAssociations");
+                           "the nodes' instance profile must be changed in place, but these credentials are not "
+                           "authorized to perform ec2:DescribeIamInstanceProfileAssociations");
     return MEMORIES_OK;
 }
 

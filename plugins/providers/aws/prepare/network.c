@@ -39,7 +39,7 @@ static int32_t add_nat_range(struct preparation *preparation, struct ranges *ran
         return range->name ? MEMORIES_OK : plugin_no_memory(preparation->call);
     }
     return plugin_fail(preparation->call, MEMORIES_INVALID, "config.network.nat",
-                       "enable config.network.subnets.public, give a larger config.network.cidr, or say nat: false",
+                       "enable config.network.subnets.public, give a larger config.network.cidr, or set nat: false",
                        "the network has no free block for the subnet of the NAT gateway");
 }
 
@@ -248,7 +248,7 @@ static int32_t add_subnet(struct preparation *preparation, const struct ranges *
     if (!find_block(preparation, ranges, range, &block))
         return plugin_fail(preparation->call, MEMORIES_INVALID,
                            range->is_fixed ? "config.network.subnets" : "config.network.cidr",
-                           "give it a larger block, or name fewer zones",
+                           "use a larger CIDR block, or fewer zones",
                            "the block of the %s has too few addresses for the nodes of %s in one more zone (%s)",
                            range->is_fixed ? "subnet" : "network", range->name, zone);
     preparation->failed |= json_add_object(chosen_subnets(preparation), JSON_TEXT("key", key),
@@ -333,12 +333,12 @@ static int32_t check_existing(struct preparation *preparation)
             return plugin_fail(preparation->call, MEMORIES_INVALID, "config.subnet_ids", "choose subnets of one VPC",
                                "the subnets are not all in one VPC");
     if (wanted && vpc && strcmp(wanted, vpc) != 0)
-        return plugin_fail(preparation->call, MEMORIES_INVALID, "config.vpc_id", "correct it, or leave it out",
+        return plugin_fail(preparation->call, MEMORIES_INVALID, "config.vpc_id", "correct vpc_id, or remove it",
                            "the subnets are in %s", vpc);
     json_each_while(questions_items(questions_of(preparation), ASK_GROUPS), group, vpc)
         if (strcmp(json_get_string(group, "vpcId"), vpc) != 0)
             return plugin_fail(preparation->call, MEMORIES_INVALID, "config.security_group_ids",
-                               "choose security groups of that VPC", "%s is not in %s, which the subnets are in",
+                               "choose security groups of that VPC", "%s is not in %s, the VPC of the subnets",
                                json_get_string(group, "groupId"), vpc);
     return MEMORIES_OK;
 }
@@ -413,8 +413,7 @@ static int32_t add_node(struct preparation *preparation, json_object *nodes, con
     if (!address && demand->has_address)
         return plugin_fail(preparation->call, MEMORIES_INVALID, "config.network.subnets",
                            "give the subnet a larger block, or spread the nodes over more zones",
-                           "the addresses in %s (%s) are not enough for the nodes", zone,
-                           json_get_string(subnet, "cidr"));
+                           "%s (%s) has too few addresses for the nodes", zone, json_get_string(subnet, "cidr"));
     json_object *choice = json_set_new_object(nodes, demand->name);
     preparation->failed |= json_set_string(choice, "address", address);
     json_object *addresses = json_set_new_array(choice, "addresses");

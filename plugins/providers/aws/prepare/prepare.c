@@ -57,7 +57,7 @@ static const struct preparation_terms terms = {
     .hosts_kept_first = AWS_HOSTS_KEPT_FIRST,
     .hosts_kept_last = AWS_HOSTS_KEPT_LAST,
     .region_hint = "add `region: us-west-2` or another to the configuration, or set AWS_REGION",
-    .region_missing = "neither in the configuration, nor as AWS_REGION, nor in the profile",
+    .region_missing = "set it in the configuration, in AWS_REGION or in the AWS profile",
     .disks = &aws_disks,
     .image_key = "id",
     .region_of_zone = aws_region_of_zone,
@@ -125,8 +125,9 @@ static int32_t judge_caller(struct preparation *preparation)
     const char *account = json_get_string(caller, "Account"), *before = json_get_string(known, "account");
     if (before && account && strcmp(before, account) != 0)
         return plugin_fail(preparation->call, MEMORIES_DENIED, "AWS credentials",
-                           "use credentials of that account (AWS_PROFILE); who these are: memories doctor aws",
-                           "the deployment is in the account %s, and the credentials are of %s", before, account);
+                           "use credentials of the deployment's account (AWS_PROFILE); to see which identity is in "
+                           "use, run: memories doctor aws",
+                           "the deployment is in the account %s, but the credentials belong to %s", before, account);
     if (account)
         aws_note_account(aws_preparing(preparation), account);
     json_object *home = json_set_new_object(preparation->choices, "home");
@@ -144,7 +145,7 @@ static int32_t judge_marks(struct preparation *preparation)
         return code;
     return plugin_fail(preparation->call, MEMORIES_CONFLICT, preparation->cloud->deployment,
                        "run the command again: the new deployment gets another id",
-                       "there is a deployment %s in this account already, made elsewhere: %s %s has its mark",
+                       "a deployment %s, created elsewhere, already exists in this account: %s %s has its tag",
                        preparation->cloud->deployment, json_get_string(marked, "resourceType"),
                        json_get_string(marked, "resourceId"));
 }
@@ -170,8 +171,8 @@ static int32_t note_agent_policy(struct preparation *preparation)
     json_object *config = preparation->cloud->config;
     if (node_role_of(config, "iam_instance_profile") && aws_needs_agent(preparation->spec))
         preparation_note(preparation, archive_role_of(config) ? ARCHIVE_ROLE_WHERE : "config.iam_instance_profile",
-                         "an instance has one profile: logs and memory metrics reach CloudWatch only if its role has "
-                         "the policy CloudWatchAgentServerPolicy");
+                         "an instance can have only one instance profile: logs and memory metrics reach CloudWatch "
+                         "only if the profile's role has the policy CloudWatchAgentServerPolicy");
     return MEMORIES_OK;
 }
 
@@ -182,15 +183,16 @@ static int32_t check_existing(struct preparation *preparation)
     json_object *config = preparation->cloud->config;
     if (json_get_string(config, "vpc_id") && !json_get_array(config, "subnet_ids"))
         return plugin_fail(preparation->call, MEMORIES_UNSUPPORTED, "config.vpc_id", "add subnet_ids",
-                           "vpc_id alone is not enough: in a VPC that is not its own, memories makes no subnets");
+                           "vpc_id requires subnet_ids: memories does not create subnets in an existing VPC");
     if (json_get_array(config, "security_group_ids") && !json_get_array(config, "subnet_ids"))
         return plugin_fail(preparation->call, MEMORIES_INVALID, "config.security_group_ids",
                            "add subnet_ids of that VPC",
-                           "existing security groups belong to an existing VPC, and the nodes are to get a new one");
+                           "existing security groups belong to an existing VPC, but the nodes would be placed in a "
+                           "new VPC");
     if (json_get_array(config, "load_balancer_subnet_ids") && !json_get_array(config, "subnet_ids"))
         return plugin_fail(preparation->call, MEMORIES_INVALID, "config.load_balancer_subnet_ids",
-                           "add subnet_ids of that VPC, or leave it out",
-                           "existing subnets belong to an existing VPC, and the nodes are to get a new one");
+                           "add subnet_ids of that VPC, or remove this key",
+                           "existing subnets belong to an existing VPC, but the nodes would be placed in a new VPC");
     return MEMORIES_OK;
 }
 

@@ -36,7 +36,7 @@
 
 #define DEFAULT_INSTANCE_TYPE "t3.medium"
 
-#define POLICY_HINT "attach the present docs/providers/aws-policy.json, which adds "
+#define POLICY_HINT "attach the current docs/providers/aws-policy.json, which adds "
 
 /* The root device tells the two standard systems apart. */
 #define UBUNTU_ROOT_DEVICE "/dev/sda1"

@@ -139,15 +139,15 @@ static bool fits(struct preparation *preparation)
 static int32_t refuse(struct preparation *preparation, const char *quota, struct usage usage, double limit)
 {
     const char *otherwise = plugin_format(
-        preparation->call, "%sask for more: " RAISE_COMMAND "%s --desired-value %.0f --region %s",
-        usage.running > 0 ? "stop something, or " : "", quota, usage.running + usage.needed, preparation->region);
+        preparation->call, "%srequest a quota increase: " RAISE_COMMAND "%s --desired-value %.0f --region %s",
+        usage.running > 0 ? "stop other instances, or " : "", quota, usage.running + usage.needed, preparation->region);
     const char *hint;
     int32_t code = quota_hint(preparation, fits, machines_find_smaller, otherwise, &hint);
     if (code)
         return code;
     return plugin_fail(preparation->call, MEMORIES_QUOTA, "quota", hint,
-                       "the account may run %.0f vCPUs of these types in %s (quota %s), %.0f run, and the "
-                       "nodes need %.0f more",
+                       "the account may run %.0f vCPUs of these instance types in %s (quota %s), %.0f are in use, "
+                       "and the nodes need %.0f more",
                        limit, preparation->region, quota, usage.running, usage.needed);
 }
 
@@ -163,8 +163,7 @@ static int32_t check_quota(struct preparation *preparation, size_t which)
         return plugin_host->fail(preparation->call, &failed->error);
     if (failed) {
         preparation_note(preparation, "quota",
-                         "the quota %s could not be looked at (%s): whether it is enough shows when "
-                         "the nodes are launched",
+                         "the quota %s could not be checked (%s): if it is too low, launching the nodes will fail",
                          quota, failed->code ? failed->code : failed->error.message);
         return MEMORIES_OK;
     }
@@ -178,8 +177,8 @@ int32_t quotas_check(struct preparation *preparation)
     if (failed && snapshot_is_disturbed(failed)) {
         /* This happens while a zone is disturbed, and nodes can still be created in others. */
         preparation_note(preparation, "quota",
-                         "AWS can't tell what runs now (%s): whether the quotas are enough shows when the nodes are "
-                         "launched",
+                         "AWS can't list the running instances (%s): if the quotas are too low, launching the nodes "
+                         "will fail",
                          failed->code);
         return MEMORIES_OK;
     }

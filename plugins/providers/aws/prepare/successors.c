@@ -59,7 +59,7 @@ static int32_t check_key_pair(struct preparation *preparation, json_object *succ
     }
     return FIRST_FAILURE(machines_fail_question(preparation, ASK_KEY_PAIR, "config.key_name"),
                          plugin_fail(preparation->call, MEMORIES_INVALID, "config.key_name",
-                                     "choose one that this prints: aws ec2 describe-key-pairs",
+                                     "choose a key pair from the output of: aws ec2 describe-key-pairs",
                                      "there is no key pair %s in %s", name, preparation->region));
 }
 
@@ -123,8 +123,7 @@ static int32_t try_tagging(struct preparation *preparation, json_object *questio
                                      id, deployment);
     return plugin_fail(
         preparation->call, MEMORIES_DENIED, "AWS permissions", hint,
-        "an adopted volume gets tags, and these credentials are not authorized to perform ec2:CreateTags "
-        "on %s",
+        "an adopted volume must be tagged, but these credentials are not authorized to perform ec2:CreateTags on %s",
         id);
 }
 

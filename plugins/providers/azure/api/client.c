@@ -127,7 +127,7 @@ static void register_provider(struct memories_call *call, const struct azure_set
         reply->error.code = MEMORIES_THROTTLED; /* it will be registered within minutes, so the core goes on trying */
         reply->error.retry_after_ms = REGISTERING_MS;
         reply->error.message = plugin_format(call, "%s is being registered in the subscription", name);
-        reply->error.hint = "wait some minutes, and try again";
+        reply->error.hint = "wait a few minutes, and try again";
         if (!reply->error.message)
             reply->error = rest_out_of_memory();
     }
@@ -206,7 +206,8 @@ static const char *find_only(struct azure_client *client, struct memories_call *
         code = plugin_fail(call, MEMORIES_INVALID, "config.subscription_id",
                            "add `subscription_id: ID` to the configuration, set AZURE_SUBSCRIPTION_ID, or run: az "
                            "account set --subscription ID",
-                           "no Azure subscription is named, and the credentials can see %zu", json_count(list.items));
+                           "no Azure subscription is selected, and the credentials have access to %zu subscriptions",
+                           json_count(list.items));
     id = code ? NULL : plugin_copy(call, id);
     rest_lists_clear(&list, 1);
     LOCK_SCOPE(&client->common.lock);
@@ -220,7 +221,7 @@ static const char *check_subscription(struct memories_call *call, const char *id
 {
     if (!id[strspn(id, "0123456789abcdefABCDEF-")])
         return id;
-    plugin_fail(call, MEMORIES_INVALID, source, "see their ids with: az account list --output table",
+    plugin_fail(call, MEMORIES_INVALID, source, "list the subscription ids with: az account list --output table",
                 "\"%s\" is not the id of a subscription", id);
     return NULL;
 }

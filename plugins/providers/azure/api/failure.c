@@ -275,8 +275,10 @@ static const char *hint_of_registration(struct memories_call *call, const struct
 {
     const char *name = cut(call, complaint->message, "namespace '", '\'');
     name = name ? name : complaint->target ? complaint->target : "Microsoft.Compute";
-    return plugin_format(call, "register it, which takes some minutes: az provider register --namespace %s%s", name,
-                         option);
+    return plugin_format(call,
+                         "register the resource provider, which takes a few minutes: az provider register "
+                         "--namespace %s%s",
+                         name, option);
 }
 
 /* az keeps a token for each scope, so the command names the one that is asked for here. */
@@ -298,10 +300,10 @@ static const char *hint_of_denial(struct memories_call *call, const struct compl
     if (!action)
         action = cut(call, complaint->message, "perform action(s) '", '\'');
     return action ? plugin_format(call,
-                                  "a role of whoever asks needs the action %s, and a new role counts after some "
-                                  "minutes; what else is missing: memories doctor azure",
+                                  "the caller needs a role with the action %s, and a new role takes effect after a "
+                                  "few minutes; to list all missing actions, run: memories doctor azure",
                                   action)
-                  : "who is asking, and what they may not do: memories doctor azure";
+                  : "to see which identity is in use and which permissions it lacks, run: memories doctor azure";
 }
 
 static const char *hint_of(struct memories_call *call, const struct azure_failure_place *place,
@@ -311,28 +313,29 @@ static const char *hint_of(struct memories_call *call, const struct azure_failur
     if (!option)
         return NULL;
     if (says(complaint, "Change in disk property of VM of size"))
-        return "this vm_size changes disks only while it is deallocated: memories stop, then update, then start";
+        return "with this vm_size, disks can be changed only while the machine is deallocated: memories stop, then "
+               "update, then start";
     switch (kind) {
     case REASON_SERVICE_OFF:
         return hint_of_registration(call, complaint, option);
     case REASON_FEATURE:
-        return plugin_format(call, "see which features are on: az feature list%s --output table", option);
+        return plugin_format(call, "list the enabled features with: az feature list%s --output table", option);
     case REASON_LOCKED:
-        return plugin_format(call, "ask who has locked it, or remove the lock: az lock list%s", option);
+        return plugin_format(call, "ask the owner of the resource lock, or remove the lock: az lock list%s", option);
     case REASON_MFA:
         return azure_mfa_hint(call, place->audience, place->challenge);
     case REASON_POLICY:
-        return "a policy forbids it: ask who manages the subscription";
+        return "an Azure policy forbids this operation: ask the subscription's administrator";
     case REASON_SUBSCRIPTION:
         return "see which subscriptions you may use: az account list --output table";
     case REASON_CREDENTIALS:
-        return "look at the credentials with: memories doctor azure";
+        return "check the credentials with: memories doctor azure";
     case REASON_IMAGE:
-        return "choose an image that this prints: az vm image list --all --offer ubuntu-24_04-lts";
+        return "choose an image from the output of: az vm image list --all --offer ubuntu-24_04-lts";
     case REASON_NETWORK_QUOTA:
         return plugin_format(call,
-                             "delete what is not needed; limits and use: az network list-usages%s --output table "
-                             "--location REGION",
+                             "delete unused resources; to see limits and usage, run: az network list-usages%s "
+                             "--output table --location REGION",
                              option);
     default:
         break;
@@ -342,8 +345,8 @@ static const char *hint_of(struct memories_call *call, const struct azure_failur
         return hint_of_denial(call, complaint);
     case MEMORIES_QUOTA:
         return plugin_format(call,
-                             "delete what is not needed, or ask Microsoft for a higher quota; limits and use: az "
-                             "vm list-usage%s --output table --location REGION",
+                             "delete unused resources, or ask Microsoft for a higher quota; to see limits and usage, "
+                             "run: az vm list-usage%s --output table --location REGION",
                              option);
     case MEMORIES_CAPACITY:
         return "try again later, or choose another zone or vm_size";
@@ -412,7 +415,7 @@ struct memories_error_detail azure_operation_error(struct memories_call *call, j
     *reason = REASON_NONE;
     if (!has_failed(state))
         return (struct memories_error_detail){ .size = sizeof(struct memories_error_detail) };
-    const char *what = plugin_format(call, "%s ended in %s", id ? id : "the operation", state);
+    const char *what = plugin_format(call, "%s ended in the state %s", id ? id : "the operation", state);
     const struct azure_failure_place place = { .what = what ? what : "", .path = id };
     read_error(&complaint, json_get_object(document, "error"), 0);
     read_error(&complaint, json_get_object(properties, "error"), 0);

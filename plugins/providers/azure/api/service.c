@@ -76,8 +76,8 @@ static int32_t use_registered(struct memories_call *call, const struct azure_set
     return cloud->login && management
                ? MEMORIES_OK
                : plugin_fail(call, MEMORIES_INVALID, source,
-                             "choose AzureCloud, AzureUSGovernment or AzureChinaCloud, or make it known with: az cloud "
-                             "register",
+                             "choose AzureCloud, AzureUSGovernment or AzureChinaCloud, or register the cloud with: "
+                             "az cloud register",
                              "\"%s\" is not a cloud with a Resource Manager and a login endpoint", name);
 }
 
@@ -108,7 +108,7 @@ static int32_t check(struct memories_call *call, const char *source, const char 
     if (!*url)
         return MEMORIES_OK;
     if ((!url_read(*url).is_https && !url_is_loopback(*url)) || strpbrk(*url, "?#"))
-        return plugin_fail(call, MEMORIES_INVALID, source, "give it as https://host[:port]",
+        return plugin_fail(call, MEMORIES_INVALID, source, "use the form https://host[:port]",
                            "\"%s\" is not the https URL of a service", *url);
     while (length && (*url)[length - 1] == '/')
         length--;

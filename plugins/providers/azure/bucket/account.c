@@ -58,7 +58,7 @@ static int32_t check_name(struct memories_call *call, const struct storage_accou
     static const char hint[] = "add ?" ACCOUNT_OPTION "=NAME to the address, or set AZURE_STORAGE_ACCOUNT";
     const char *name = account->name;
     if (!name && (account->key || !account->endpoint))
-        return plugin_fail(call, MEMORIES_INVALID, NULL, hint, "no storage account is named");
+        return plugin_fail(call, MEMORIES_INVALID, NULL, hint, "no storage account is specified");
     if (name && (name[strspn(name, NAME_CHARACTERS)] || strlen(name) > NAME_LENGTH_MAX))
         return plugin_fail(call, MEMORIES_INVALID, NULL, hint,
                            "the name of a storage account has up to %d lower-case letters and digits", NAME_LENGTH_MAX);
@@ -95,7 +95,7 @@ static int32_t settle_signature(struct memories_call *call, struct storage_accou
         return MEMORIES_OK;
     return plugin_fail(call, MEMORIES_DENIED, NULL,
                        "set AZURE_STORAGE_SAS_TOKEN to the part of its URL after the \"?\"",
-                       "the shared access signature can't be read");
+                       "the shared access signature can't be parsed");
 }
 
 int32_t storage_account_find(struct azure *azure, struct memories_call *call, struct storage_account *account)

@@ -141,7 +141,7 @@ static int32_t sign(struct memories_call *call, const struct storage_account *ac
     size_t key_bytes;
     const void *key = plugin_base64_decode(call, account->key, strlen(account->key), BASE64_SPACES, &key_bytes);
     if (!key)
-        return plugin_fail(call, MEMORIES_DENIED, NULL, "see it with: az storage account keys list",
+        return plugin_fail(call, MEMORIES_DENIED, NULL, "get the key with: az storage account keys list",
                            "the key of the storage account %s is not base64", account->name);
     unsigned char digest[SHA256_BYTES];
     const char *text = canonical ? string_to_sign(call, message, canonical) : NULL;

@@ -61,13 +61,14 @@ static void read_listing(const struct cloud *cloud, struct memories_call *call, 
 static const char *hint_for(const struct bucket_request *request)
 {
     if (text_equals(request->reason, "ContainerNotFound"))
-        return "create it: az storage container create --account-name ACCOUNT --name CONTAINER --auth-mode login";
+        return "create the container: az storage container create --account-name ACCOUNT --name CONTAINER "
+               "--auth-mode login";
     if (text_equals(request->reason, "AuthorizationPermissionMismatch"))
         return "assign the role Storage Blob Data Contributor, which even an Owner lacks; a shared access signature "
                "needs the permissions rcwdl";
     if (request->response.status == 401 || request->response.status == 403)
         return "check that the key, the shared access signature or the login is valid for this storage account, and "
-               "that the account's firewall lets this machine in";
+               "that the account's firewall allows this machine";
     return NULL;
 }
 

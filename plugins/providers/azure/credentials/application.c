@@ -59,8 +59,8 @@ static int32_t from_family(const struct azure_search *search, const struct famil
     if (!application.tenant || !application.client) {
         const char *missing = application.tenant ? family->client : family->tenant;
         return plugin_fail(search->call, MEMORIES_DENIED, missing,
-                           plugin_format(search->call, "set it too, or unset %s", variable), "%s is set, and %s is not",
-                           variable, missing);
+                           plugin_format(search->call, "set the missing variable too, or unset %s", variable),
+                           "%s is set, and %s is not", variable, missing);
     }
     if (variable == family->certificate) {
         application.where = proof;

@@ -46,7 +46,7 @@ int32_t azure_credentials_from_az(const struct azure_search *search, struct acce
     AUTO_JSON json_object *document = json_tokener_parse(output);
     const char *token = json_get_string(document, "accessToken"), *tenant = json_get_string(document, "tenant");
     if (!token)
-        return plugin_fail(call, MEMORIES_DENIED, "az", "log in: az login", "az gave no access token");
+        return plugin_fail(call, MEMORIES_DENIED, "az", "log in: az login", "az returned no access token");
     *found = (struct access_token){ .text = plugin_format(call, "%s", token),
                                     .expires_ms = end_of(document),
                                     .source = "az's login",

@@ -81,7 +81,8 @@ static int32_t read_identity(struct memories_call *call, struct setting file, co
         return MEMORIES_OK;
     return plugin_fail(
         call, MEMORIES_DENIED, path,
-        "it has to hold both, as PEM or PKCS #12; a password goes into AZURE_CLIENT_CERTIFICATE_PASSWORD",
+        "the file must contain both the certificate and its key, as PEM or PKCS #12; put a password into "
+        "AZURE_CLIENT_CERTIFICATE_PASSWORD",
         "there is no certificate with its RSA key in %s%s%s", path, reason ? ": " : "", reason ? reason : "");
 }
 
@@ -136,7 +137,7 @@ int32_t azure_certificate_exchange(const struct azure_search *search, const stru
         code = exchange(search, application, &identity, &offset_ms, false, found);
     if (!code && !found->text) {
         plugin_log(search->call, MEMORIES_LOG_WARNING,
-                   "this machine's clock is %lld s off; a token is asked for by Microsoft's",
+                   "this machine's clock is off by %lld s; the token is requested with Microsoft's time instead",
                    (long long)(-offset_ms / 1000));
         code = exchange(search, application, &identity, &offset_ms, true, found);
     }

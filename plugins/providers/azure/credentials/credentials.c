@@ -19,7 +19,8 @@ static int32_t from_environment(const struct azure_search *search, struct access
         return MEMORIES_OK;
     if (token[strcspn(token, " \t\r\n")])
         return plugin_fail(search->call, MEMORIES_DENIED, "AZURE_ACCESS_TOKEN",
-                           "it has to hold a token and nothing else", "there is no access token in AZURE_ACCESS_TOKEN");
+                           "the variable must contain only the token",
+                           "there is no access token in AZURE_ACCESS_TOKEN");
     *found = (struct access_token){ .text = token, .source = "AZURE_ACCESS_TOKEN" };
     return MEMORIES_OK;
 }
@@ -78,7 +79,8 @@ int32_t azure_credentials_find(struct memories_call *call, const struct azure_se
     if (!code && !found->text)
         return plugin_fail(call, MEMORIES_DENIED, "Azure credentials",
                            "run: az login; or set AZURE_TENANT_ID, AZURE_CLIENT_ID and AZURE_CLIENT_SECRET",
-                           "no Azure credentials were found: not in the environment, of az or of a machine at Azure's");
+                           "no Azure credentials were found; searched the environment, the login of az, and the "
+                           "managed identity of an Azure machine");
     if (!code)
         describe(call, found);
     return code;

@@ -82,10 +82,11 @@ static int32_t refuse(struct memories_call *call, const struct memories_http_res
 {
     const char *text = json_get_string(document, "error_description");
     bool may_pass = response->status == 404 || response->status == 410 || response->status == 429;
-    return plugin_fail(call, may_pass || response->status >= 500 ? MEMORIES_TRANSIENT : MEMORIES_DENIED,
-                       "managed identity",
-                       "give the machine an identity: az vm identity assign; several: choose one by AZURE_CLIENT_ID",
-                       "the machine's managed identity gives no access token: %s", text ? text : "no reason is given");
+    return plugin_fail(
+        call, may_pass || response->status >= 500 ? MEMORIES_TRANSIENT : MEMORIES_DENIED, "managed identity",
+        "give the machine an identity: az vm identity assign; if it has several, select one with "
+        "AZURE_CLIENT_ID",
+        "the machine's managed identity returns no access token: %s", text ? text : "no reason is given");
 }
 
 /* The file that the agent names in "Basic realm=/var/opt/azcmagent/tokens/NAME.key". NULL: it is not one of the agent's
@@ -105,8 +106,9 @@ static int32_t answer_arc(struct memories_call *call, const char *url, const str
     const char *path = arc_key_file(*response);
     AUTO_FREE char *key = NULL;
     if (!path)
-        return plugin_fail(call, MEMORIES_DENIED, "IDENTITY_ENDPOINT", "unset it, or correct it",
-                           "what answers there as the agent of Azure Arc names no file of the agent's");
+        return plugin_fail(call, MEMORIES_DENIED, "IDENTITY_ENDPOINT", "unset or correct the variable",
+                           "the service at this endpoint responds as an Azure Arc agent, but does not name one of "
+                           "the agent's key files");
     int problem = file_read(path, &key);
     if (problem || strlen(key) > ARC_KEY_BYTES_MAX)
         return plugin_fail(call, MEMORIES_DENIED, path, "add your account to the group himds, and log in again",
@@ -126,8 +128,8 @@ int32_t azure_credentials_from_managed_identity(const struct azure_search *searc
         return MEMORIES_OK;
     bool gets_secret = endpoint && (text_of_variable("IDENTITY_HEADER") || is_arc());
     if (gets_secret && !may_have_secret(endpoint))
-        return plugin_fail(call, MEMORIES_DENIED, "IDENTITY_ENDPOINT", "unset it, or correct it",
-                           "IDENTITY_ENDPOINT is %s, and no secret is sent there", endpoint);
+        return plugin_fail(call, MEMORIES_DENIED, "IDENTITY_ENDPOINT", "unset or correct the variable",
+                           "IDENTITY_ENDPOINT is %s, which is not a trusted address for sending a secret", endpoint);
     const char *header, *url = compose(search, &header);
     const struct memories_http_response *response;
     const char *const headers[] = { header, NULL };

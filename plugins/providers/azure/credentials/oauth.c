@@ -18,17 +18,18 @@ static const struct {
     int number;
     const char *hint;
 } hints[] = {
-    { 7000215, "the secret's value is asked for, not its id; a new one: az ad app credential reset --id CLIENT_ID" },
-    { 7000222, "the secret has expired; a new one: az ad app credential reset --id CLIENT_ID" },
-    { 700016, "no such application is in this tenant: correct AZURE_CLIENT_ID or AZURE_TENANT_ID" },
+    { 7000215, "use the secret's value, not its id; to create a new secret, run: az ad app credential reset --id "
+               "CLIENT_ID" },
+    { 7000222, "the secret has expired; to create a new secret, run: az ad app credential reset --id CLIENT_ID" },
+    { 700016, "the application does not exist in this tenant: correct AZURE_CLIENT_ID or AZURE_TENANT_ID" },
     { 90002, "there is no such tenant: correct AZURE_TENANT_ID" },
     { 900023, "there is no such tenant: correct AZURE_TENANT_ID" },
-    { WRONG_TIME, "the assertion's time is over, or this machine's clock is wrong" },
-    { 700027,
-      "the application does not know this certificate: az ad app credential reset --id CLIENT_ID --cert @FILE" },
+    { WRONG_TIME, "the client assertion has expired, or this machine's clock is wrong" },
+    { 700027, "this certificate is not registered for the application: az ad app credential reset --id CLIENT_ID "
+              "--cert @FILE" },
     { 700211, "the application has no federated credential for this issuer: az ad app federated-credential create" },
     { 700213, "the application has no federated credential for this subject: az ad app federated-credential create" },
-    { 500011, "this tenant does not know the service: see AZURE_ENVIRONMENT and ARM_ENDPOINT" },
+    { 500011, "the requested service is unknown in this tenant: check AZURE_ENVIRONMENT and ARM_ENDPOINT" },
 };
 
 const char *azure_oauth_url(const struct azure_search *search, const char *tenant, const char *where)
@@ -36,7 +37,7 @@ const char *azure_oauth_url(const struct azure_search *search, const char *tenan
     static const char characters[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789.-";
     const char *url = NULL;
     if (tenant[strspn(tenant, characters)])
-        plugin_fail(search->call, MEMORIES_INVALID, where, "give its id, or one of its domains",
+        plugin_fail(search->call, MEMORIES_INVALID, where, "give the tenant's id, or one of its domains",
                     "\"%s\" is not the id of a tenant", tenant);
     else if (!(url = plugin_format(search->call, "%s/%s/oauth2/v2.0/token", search->cloud->login, tenant)))
         plugin_no_memory(search->call);
@@ -53,7 +54,7 @@ static const char *find_hint(json_object *document)
     for (size_t i = 0; i < ARRAY_COUNT(hints); i++)
         if (json_has_int(json_get_array(document, "error_codes"), hints[i].number))
             return hints[i].hint;
-    return "look at the credentials with: memories doctor azure";
+    return "check the credentials with: memories doctor azure";
 }
 
 /* Reports why there is no token: the error of the transport, or that of the endpoint. */
@@ -62,7 +63,7 @@ static int32_t refuse(struct memories_call *call, const char *url, const char *w
 {
     const char *name = json_get_string(document, "error"), *text = json_get_string(document, "error_description");
     struct memories_error_detail error =
-        url_refusal(call, response, where, plugin_format(call, "%s gave no access token", url));
+        url_refusal(call, response, where, plugin_format(call, "%s returned no access token", url));
     if (response->status == 429 || response->status >= 500 || (response->status && response->status < 300)) {
         error.code = response->status == 429 ? MEMORIES_THROTTLED : MEMORIES_TRANSIENT;
         error.retry_after_ms = header_retry_after_ms(response);

@@ -27,7 +27,7 @@ static const struct area {
     { "Microsoft.Resources", "deployments", "failed", "Contributor", false, NULL },
     { "Microsoft.ManagedIdentity", "managed_identity", "warning", "Managed Identity Operator", false, NULL },
     { "Microsoft.Features", "encryption at host", "warning", "Reader", false, NULL },
-    { "Microsoft.Authorization", "this look at actions", "warning", "Reader", false, NULL },
+    { "Microsoft.Authorization", "permission check", "warning", "Reader", false, NULL },
 };
 #define AREAS ARRAY_COUNT(areas)
 
@@ -75,13 +75,13 @@ static bool check_provider(const struct access *access, const struct area *area,
     if (!strcmp(state, "Registered"))
         doctor_add(access->doctor, name, "ok", "registered", NULL);
     else if (!strcmp(state, "Registering"))
-        doctor_add(access->doctor, name, "warning", "it is being registered", "wait some minutes");
+        doctor_add(access->doctor, name, "warning", "registration is in progress", "wait a few minutes");
     else
         doctor_add(access->doctor, name, area->status,
-                   plugin_format(call, "it is not registered in the subscription: no %s", area->use),
+                   plugin_format(call, "not registered in the subscription; required for: %s", area->use),
                    plugin_format(call,
-                                 "register it, which takes some minutes: az provider register --namespace %s "
-                                 "--subscription %s",
+                                 "register the resource provider, which takes a few minutes: az provider register "
+                                 "--namespace %s --subscription %s",
                                  area->name, access->subscription));
     return true;
 }
@@ -136,8 +136,8 @@ static const char *hint_of(const struct access *access, const struct area *area,
     const char *role = scope->is_whole || scope->is_group ? area->role : "Reader";
     return plugin_format(
         access->doctor->call,
-        "a role with them is given by: az role assignment create --assignee %s --role \"%s\" --scope %s", who, role,
-        scope->path);
+        "to assign a role with these actions, run: az role assignment create --assignee %s --role \"%s\" --scope %s",
+        who, role, scope->path);
 }
 
 static bool is_of_area(const struct area *area, const char *action)

@@ -25,7 +25,8 @@ static void check_endpoints(struct doctor *doctor, const struct azure_cloud *clo
         if (url)
             doctor_add(doctor, name, "ok", url, NULL);
         else
-            doctor_add(doctor, name, "warning", "it is not known: no logs", "name it in AZURE_LOG_ANALYTICS_ENDPOINT");
+            doctor_add(doctor, name, "warning", "the endpoint is unknown, so logs can't be read",
+                       "set the endpoint in AZURE_LOG_ANALYTICS_ENDPOINT");
     }
 }
 
@@ -36,7 +37,8 @@ static void check_mfa(struct doctor *doctor, const struct azure_cloud *cloud, co
     json_object *methods = json_get_array(claims, "amr");
     if (json_count(methods) && !json_has_string(methods, "mfa") &&
         !json_has_string(json_get_array(claims, "acrs"), "p1"))
-        doctor_add(doctor, "MFA", "warning", "you have signed in without it: Azure may refuse every change",
+        doctor_add(doctor, "MFA", "warning",
+                   "you signed in without multi-factor authentication: Azure may refuse every change",
                    azure_mfa_hint(doctor->call, cloud->services[AZURE_MANAGEMENT].audience, NULL));
 }
 
@@ -46,7 +48,7 @@ static int32_t check_identity(struct doctor *doctor, struct azure_client *client
     int32_t code = azure_client_token(client, doctor->call, AZURE_MANAGEMENT, NULL, identity);
     if (code)
         return code;
-    const char *who = identity->principal ? identity->principal : "the token does not tell whose it is";
+    const char *who = identity->principal ? identity->principal : "the token does not identify its owner";
     const char *where =
         identity->tenant ? plugin_format(doctor->call, "%s, of the tenant %s", who, identity->tenant) : who;
     doctor_add(doctor, "credentials", "ok", plugin_format(doctor->call, "of %s", identity->source), NULL);

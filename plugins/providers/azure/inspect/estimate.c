@@ -24,6 +24,6 @@ int32_t azure_estimate(void *instance, struct memories_call *call, const char *r
 {
     return calls_estimate(
         instance, call, request, add_kinds,
-        "one for each poll while something is not ready yet; when the deployment works, a list and one for "
-        "each node, whose secrets leave the user data");
+        "one call for each poll while a resource is not ready; once the deployment is running, one list call, and "
+        "one call for each node to remove the secrets from its user data");
 }

@@ -21,7 +21,8 @@
 static int32_t read_blob(struct memories_call *call, const char *url, struct console *console)
 {
     if (!url_read(url).is_https && !url_is_loopback(url))
-        return plugin_fail(call, MEMORIES_FAILED, NULL, NULL, "Azure's URL of the serial log is not one of HTTPS");
+        return plugin_fail(call, MEMORIES_FAILED, NULL, NULL,
+                           "Azure returned a URL for the serial log that does not use HTTPS");
     const struct memories_http_response *response;
     int32_t code = url_fetch(call, "GET", url, NULL, NULL, 0, &response);
     if (code || response->status == 404) /* nothing is written yet */
@@ -35,7 +36,7 @@ static int32_t read_blob(struct memories_call *call, const char *url, struct con
             .http_status = response->status,
             .message = "can't download the serial log from Azure Storage",
             .cause = response->error,
-            .hint = "the portal shows it under the virtual machine's Boot diagnostics",
+            .hint = "the Azure portal shows the log under the virtual machine's Boot diagnostics",
         };
     return MEMORIES_OK;
 }
@@ -186,6 +187,6 @@ int32_t azure_logs(void *instance, struct memories_call *call, const char *reque
     if (!reading.workspace)
         return follow_refuse_uncollected(call, "log_analytics");
     if (node && !reading.machine)
-        return plugin_fail(call, MEMORIES_NOT_FOUND, node, NULL, "the node %s has no machine now", node);
+        return plugin_fail(call, MEMORIES_NOT_FOUND, node, NULL, "the node %s currently has no virtual machine", node);
     return follow_logs(call, &source, document);
 }

@@ -85,8 +85,8 @@ static int32_t keep(struct objects *objects, struct object *object, const char *
     if (!id || !names)
         return plugin_no_memory(objects->call);
     plugin_log(objects->call, MEMORIES_LOG_WARNING,
-               "the resource group %s stays, because it holds what is not of this deployment: %s; delete all of it "
-               "with: az group delete --name %s",
+               "the resource group %s is kept, because it contains resources that do not belong to this deployment: "
+               "%s; to delete the group with all its resources, run: az group delete --name %s",
                rest_name(id), names, rest_name(id));
     int32_t code = objects_exchange(objects, &request, 1, &reply);
     if (!code && reply.error.code)

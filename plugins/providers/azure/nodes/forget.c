@@ -15,7 +15,7 @@ static int32_t compose(struct objects *objects, struct object *object, struct re
 {
     struct observed observed = { 0 };
     if (!object->seen) {
-        object_fail_with(objects, object, MEMORIES_NOT_FOUND, NULL, "Azure does not show it");
+        object_fail_with(objects, object, MEMORIES_NOT_FOUND, NULL, "Azure does not list the virtual machine");
         return MEMORIES_OK;
     }
     if (!machine_holds_secrets(object->seen)) {

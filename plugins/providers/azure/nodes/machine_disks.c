@@ -132,7 +132,8 @@ int machine_compare_disks(const struct object *object, const struct view *view, 
     AUTO_JSON json_object *speed = json_object_new_object();
     failed |= add_speed(&data, speed);
     if (json_first_entry(speed))
-        failed |= !difference_add(names, input, "its data disk has other iops or throughput");
+        failed |=
+            !difference_add(names, input, "the iops or throughput of its data disk differ from the configuration");
     return failed;
 }
 

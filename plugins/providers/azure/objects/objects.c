@@ -244,8 +244,9 @@ static void take_question(struct objects *objects, struct object *object, const 
         object_fail(objects, object, &reply->error);
     else if (!reply->error.code && !text_equals(owner, objects->cloud->deployment))
         object_fail_with(objects, object, MEMORIES_CONFLICT,
-                         "choose another name or another resource group in the configuration, or remove what has it",
-                         "in the resource group there is a %s %s already, which is not of this deployment",
+                         "choose another name or another resource group in the configuration, or remove the existing "
+                         "resource",
+                         "the resource group already contains a %s %s that does not belong to this deployment",
                          object->kind->provider, json_get_string(object->inputs, "name"));
 }
 

@@ -27,7 +27,7 @@ static int32_t check_ports(struct preparation *preparation)
     json_each(json_get_array(balancers_asked(preparation), "ports"), port)
         if (json_get_int(port, "port", 0) > PORT_MAX)
             return plugin_fail(preparation->call, MEMORIES_INVALID, WHERE ".ports", "choose another port",
-                               "a load balancer of Azure takes ports up to %d", PORT_MAX);
+                               "an Azure load balancer supports only ports up to %d", PORT_MAX);
     return MEMORIES_OK;
 }
 
@@ -46,12 +46,12 @@ static void note_way_out(struct preparation *preparation)
         return;
     if (json_get(preparation->cloud->config, "subnet_id"))
         preparation_note(preparation, WHERE,
-                         "behind a load balancer, nodes without a public address may lose Azure's default way to the "
-                         "internet: their subnet needs a NAT gateway or a route of its own");
+                         "behind a load balancer, nodes without a public address may lose Azure's default outbound "
+                         "internet access: their subnet needs a NAT gateway or its own route");
     else if (!json_get_bool(json_get_object(preparation->spec, "network"), "nat", false))
         preparation_note(preparation, WHERE,
-                         "Azure may let the members of a load balancer reach the internet, although network.nat is "
-                         "false");
+                         "Azure may allow the nodes behind a load balancer to reach the internet, although "
+                         "network.nat is false");
 }
 
 /* A new address is in all zones if the first member is in one. Azure can't change the zones of one that exists. */

@@ -81,12 +81,13 @@ static int32_t check_change(struct preparation *preparation, const struct demand
     if (azure_disk_is_convertible(present) && is_same_id(type, azure_disks.fast) &&
         !disk_type_is_sold(preparation, azure_disks.fast, demand->chosen_zone))
         return plugin_fail(preparation->call, MEMORIES_INVALID, where,
-                           "keep the type; where it is offered: az vm list-skus --resource-type disks --output table",
-                           "%s is not offered where the node is, in %s", type, preparation->region);
+                           "keep the current disk type; to see where a type is offered, run: az vm list-skus "
+                           "--resource-type disks --output table",
+                           "%s is not offered at the node's location in %s", type, preparation->region);
     if (azure_disk_is_convertible(present) && size <= ATTACHED_GROWTH_MAX_GB &&
         json_get_int(wanted, "size", 0) > ATTACHED_GROWTH_MAX_GB)
         return plugin_fail(preparation->call, MEMORIES_INVALID, where,
-                           "first change only its type, to PremiumV2_LRS; then let it grow",
+                           "first change only the disk's type, to PremiumV2_LRS; then increase its size",
                            "Azure can't grow an attached disk of type %s past %d GB", present, ATTACHED_GROWTH_MAX_GB);
     return MEMORIES_OK;
 }

@@ -37,7 +37,7 @@ static int32_t check_rename(struct preparation *preparation)
     for (size_t i = 0; json_get(preparation->cloud->config, "subnet_id") && i < preparation->count; i++)
         if (preparation->demands[i].earlier && !preparation->demands[i].has_address)
             return plugin_fail(preparation->call, MEMORIES_INVALID, "config.network.firewall_name",
-                               "keep the name, or deploy it as a new deployment",
+                               "keep the name, or create a new deployment",
                                "in an existing subnet, the node %s can't get a security group with another name",
                                preparation->demands[i].name);
     return MEMORIES_OK;
@@ -69,7 +69,8 @@ int32_t firewall_choose(struct preparation *preparation)
 static const struct public_key_fault *judge_key(const struct public_key *key)
 {
     static const struct public_key_fault not_taken = {
-        "is neither Ed25519 nor RSA of at least 2048 bits, which Azure takes", "create one with: ssh-keygen -t ed25519"
+        "is neither Ed25519 nor RSA of at least 2048 bits, the only types that Azure accepts",
+        "create a new key with: ssh-keygen -t ed25519"
     };
     return !strcmp(key->type, "ssh-ed25519") || key->bits >= RSA_BITS_LEAST ? NULL : &not_taken;
 }

@@ -27,13 +27,13 @@ int32_t identity_check(struct preparation *preparation)
     int32_t code = preparation_ask(preparation, &question, 1);
     if (!code && question.reason == REASON_NOT_FOUND)
         return plugin_fail(preparation->call, MEMORIES_INVALID, where,
-                           "choose one of those that this prints: az identity list --query [].id",
+                           "choose an identity from the output of: az identity list --query [].id",
                            "there is no managed identity %s", id);
     if (code || !question.answer || azure_permissions_allow(question.answer, ASSIGN_ACTION))
         return code;
     const char *hint = plugin_format(preparation->call,
-                                     "add it to your role, or run: az role assignment create --assignee WHO --role "
-                                     "\"Managed Identity Operator\" --scope %s",
+                                     "add the action to your role, or run: az role assignment create --assignee WHO "
+                                     "--role \"Managed Identity Operator\" --scope %s",
                                      id);
     return plugin_fail(preparation->call, MEMORIES_DENIED, where, hint,
                        "to give the nodes this identity, the credentials need the action " ASSIGN_ACTION);

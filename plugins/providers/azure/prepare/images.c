@@ -125,7 +125,7 @@ static int set_choice(struct preparation *preparation, size_t which, const char 
 static int32_t refuse_image(struct preparation *preparation, const char *asked)
 {
     return plugin_fail(preparation->call, MEMORIES_INVALID, "config.image",
-                       "choose one that this prints: az vm image list --all --offer ubuntu-24_04-lts",
+                       "choose an image from the output of: az vm image list --all --offer ubuntu-24_04-lts",
                        "there is no image %s in %s", asked, preparation->region);
 }
 
@@ -149,7 +149,8 @@ static int32_t choose_image(struct preparation *preparation, size_t which)
     }
     if (!split(preparation->call, asked, parts))
         return plugin_fail(preparation->call, MEMORIES_INVALID, "config.image",
-                           "write PUBLISHER:OFFER:SKU:VERSION, or the id of an image", "%s is not an image", asked);
+                           "write PUBLISHER:OFFER:SKU:VERSION, or the id of an image",
+                           "%s is not a valid image reference", asked);
     if (strcmp(parts[3], "latest") != 0)
         return choose_version(preparation, which, parts);
 
@@ -186,7 +187,8 @@ int32_t images_choose(struct preparation *preparation)
         else if (image_is_needed(preparation, name, false))
             code = choose_image(preparation, i);
         if (!code && image_is_missed(preparation, earlier) && !json_object_equal(earlier, json_get(images, name)))
-            preparation_note(preparation, "image", "%s can't be had any more: new nodes get the newest one of its kind",
+            preparation_note(preparation, "image",
+                             "%s is no longer available: new nodes use the newest version of that image",
                              image_label(preparation, earlier));
     }
     return code;

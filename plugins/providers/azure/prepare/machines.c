@@ -264,17 +264,17 @@ static const char *misfit(struct preparation *preparation, const struct demand *
         preparation->failed |= !disks;
         if (azure_disk_is_premium(json_get_string(json_get_object(disks, "root"), "type")) ||
             azure_disk_is_premium(json_get_string(json_get_object(disks, "data"), "type")))
-            return "takes no premium disks, only StandardSSD_LRS and Standard_LRS";
+            return "does not support premium disks, only StandardSSD_LRS and Standard_LRS";
     }
 
     bool is_kept = text_equals(json_get_string(demand->earlier, "vm_size"), name_of(size));
     if (!is_kept && generations && !strstr(generations, "V2") && !image_of_user(preparation->cloud->config))
-        return "boots only images of generation 1, and the usual image is of generation 2";
+        return "boots only generation 1 images, but the default image is generation 2";
 
     bool may_change = !is_kept || json_get(preparation->request, "former_config");
     if (may_change && has_ultra_disk(demand) && !takes_ultra(size, demand->zone))
-        return demand->zone && *demand->zone ? "takes no ultra disks in the node's zone"
-                                             : "takes no ultra disks in this region";
+        return demand->zone && *demand->zone ? "does not support ultra disks in the node's zone"
+                                             : "does not support ultra disks in this region";
     return NULL;
 }
 
@@ -453,13 +453,13 @@ static int32_t choose_by_hardware(struct preparation *preparation, struct demand
     }
     if (!best)
         return plugin_fail(preparation->call, MEMORIES_INVALID, preparation_where(preparation, demand),
-                           "ask for less, or name a vm_size", "no size in %s has the hardware that is asked for",
-                           preparation->region);
+                           "lower the hardware requirements, or set a vm_size",
+                           "no VM size in %s meets the hardware requirements", preparation->region);
     demand->chosen_type = name_of(best);
     if (!machine_repeats_choice(preparation, demand))
         preparation_note(
             preparation, preparation_where(preparation, demand),
-            "%s is taken: a low-cost size with what the hardware asks for (it has %.0f vCPUs, %g GiB of memory)",
+            "selected %s: a low-cost size that meets the hardware requirements (it has %.0f vCPUs, %g GiB of memory)",
             demand->chosen_type, size_number(best, "vCPUs"), size_number(best, "MemoryGB"));
     return MEMORIES_OK;
 }
@@ -468,7 +468,7 @@ static const char *hint_of_size(struct preparation *preparation, const struct de
                                 const char *otherwise)
 {
     const char *other = size ? size_alternative(preparation, demand, size) : NULL;
-    return other ? plugin_format(preparation->call, "say `vm_size: %s`, or %s", other, otherwise) : otherwise;
+    return other ? plugin_format(preparation->call, "set `vm_size: %s`, or %s", other, otherwise) : otherwise;
 }
 
 static int32_t check_size(struct preparation *preparation, struct demand *demand)
@@ -484,14 +484,14 @@ static int32_t check_size(struct preparation *preparation, struct demand *demand
     const char *why = misfit(preparation, demand, size);
     if (why)
         return plugin_fail(preparation->call, MEMORIES_INVALID, where,
-                           hint_of_size(preparation, demand, size, "leave vm_size out"), "%s %s", demand->type, why);
+                           hint_of_size(preparation, demand, size, "remove vm_size"), "%s %s", demand->type, why);
     const char *lack = shortcoming(preparation->call, size, demand->hardware);
     if (lack)
         return machine_refuse_hardware(preparation, demand, lack);
     demand->chosen_type = name_of(size);
     if (demand->zone && !is_sold(size, demand->zone))
         return plugin_fail(preparation->call, MEMORIES_INVALID, where,
-                           "choose another zone or vm_size, or leave zone out",
+                           "choose another zone or vm_size, or remove the key zone",
                            "%s is not offered in the zone %s of %s", demand->type, demand->zone, preparation->region);
     return MEMORIES_OK;
 }
@@ -526,7 +526,8 @@ int32_t zones_choose(struct preparation *preparation)
                 zones[count++] = zone;
         if (!demand->zone && json_count(own) && !is_sold_in_zones(size))
             preparation_note(preparation, preparation_where(preparation, demand),
-                             "it is in no zone: the subscription may use %s in %s only without one",
+                             "the node is not placed in an availability zone: the subscription may use %s in %s only "
+                             "without a zone",
                              demand->chosen_type, preparation->region);
     }
     return preparation_choose_zones(preparation, zones, count);

@@ -39,7 +39,8 @@ static int32_t take_existing(struct preparation *preparation, const char *id, js
         return code;
     if (!question.answer)
         return plugin_fail(preparation->call, MEMORIES_INVALID, "config.subnet_id",
-                           "choose one that this prints: az network vnet subnet list", "there is no subnet %s", id);
+                           "choose a subnet from the output of: az network vnet subnet list", "there is no subnet %s",
+                           id);
     json_object *properties = json_get_object(question.answer, "properties");
     json_object *prefixes = json_get_array(properties, "addressPrefixes");
     const char *cidr = json_get_string(properties, "addressPrefix");

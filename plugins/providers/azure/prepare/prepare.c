@@ -18,7 +18,8 @@ static int32_t check_region(struct memories_call *call, const char *region)
 {
     if (region[strspn(region, "abcdefghijklmnopqrstuvwxyz0123456789")] == '\0')
         return MEMORIES_OK;
-    return plugin_fail(call, MEMORIES_INVALID, "region", "write it as in: az account list-locations --query [].name",
+    return plugin_fail(call, MEMORIES_INVALID, "region",
+                       "use a name from the output of: az account list-locations --query [].name",
                        "%s is not a region of Azure", region);
 }
 
@@ -69,7 +70,7 @@ static const struct preparation_terms terms = {
     .image_key = "reference",
     .region_hint =
         "add `region: westus2` or another to the configuration, or run: az config set defaults.location=westus2",
-    .region_missing = "neither in the configuration, nor in az's",
+    .region_missing = "set it in the configuration or in the defaults of az",
     .successors = &azure_successors,
     .system_image = azure_system_image,
     .check_region = check_region,
@@ -88,9 +89,10 @@ static int32_t choose_subscription(struct preparation *preparation)
     if (!subscription)
         return MEMORIES_INVALID;
     if (before && strcasecmp(before, subscription) != 0)
-        return plugin_fail(preparation->call, MEMORIES_CONFLICT, "subscription_id",
-                           plugin_format(preparation->call, "say `subscription_id: %s`, or deploy another one", before),
-                           "the deployment is in the subscription %s, and %s names %s", before, source, subscription);
+        return plugin_fail(
+            preparation->call, MEMORIES_CONFLICT, "subscription_id",
+            plugin_format(preparation->call, "set `subscription_id: %s`, or create a new deployment", before),
+            "the deployment is in the subscription %s, but %s specifies %s", before, source, subscription);
     azure_preparing(preparation)->subscription = subscription;
     return calls_forget(preparation->cloud) ? plugin_no_memory(preparation->call) : MEMORIES_OK;
 }
@@ -105,14 +107,17 @@ static int32_t judge_group(struct preparation *preparation, const struct questio
     if (!asked || text_equals(owner, deployment))
         return plugin_fail(preparation->call, MEMORIES_CONFLICT, deployment,
                            "run the command again: the new deployment gets another id",
-                           "there is a resource group %s in this subscription already, made elsewhere",
+                           "a resource group %s, created elsewhere, already exists in this subscription",
                            json_get_string(question->answer, "name"));
     if (owner)
         return plugin_fail(preparation->call, MEMORIES_CONFLICT, "config.network.resource_group",
-                           "choose another name, or leave it out",
-                           "the resource group %s belongs to the deployment %s, and goes with it", asked, owner);
+                           "choose another name, or remove the key",
+                           "the resource group %s belongs to the deployment %s, and will be deleted with that "
+                           "deployment",
+                           asked, owner);
     preparation_note(preparation, "resource group",
-                     "%s exists already (in %s): only the objects of this deployment are changed and deleted in it",
+                     "%s already exists (in %s): in this resource group, only the deployment's own resources are "
+                     "changed and deleted",
                      asked, region ? region : "?");
     preparation->failed |= json_set_bool(home, "existing", true);
     return MEMORIES_OK;
@@ -171,8 +176,8 @@ static int32_t check_protocols(struct preparation *preparation)
     json_each(json_get_array(firewall, "rules"), rule)
         if (!azure_protocol(rule))
             return plugin_fail(preparation->call, MEMORIES_INVALID, "config.network.security.rules",
-                               "name tcp, udp, icmp, esp, ah or all",
-                               "the rule %s is for the IP protocol %s, and Azure can't let that in alone",
+                               "use tcp, udp, icmp, esp, ah or all",
+                               "the rule %s is for the IP protocol %s, which an Azure security rule can't select",
                                json_get_string(rule, "name"), json_get_string(rule, "protocol"));
     return MEMORIES_OK;
 }

@@ -87,8 +87,9 @@ static int32_t check_resize(struct preparation *preparation, const struct demand
     if (!controller)
         return MEMORIES_OK;
     return plugin_fail(preparation->call, MEMORIES_INVALID, preparation_where(preparation, demand),
-                       "choose a vm_size of the generation that it has, or deploy it as a new deployment",
-                       "its disks are attached by %s, which %s does not have", controller, demand->chosen_type);
+                       "choose a vm_size of the node's current generation, or create a new deployment",
+                       "the node's disks are attached through %s, which %s does not support", controller,
+                       demand->chosen_type);
 }
 
 /* A resize counts from the size that the machine has: after a refusal that is not the one that was chosen last. */
@@ -229,8 +230,8 @@ int32_t quotas_check(struct preparation *preparation)
     if (!shortage.usage)
         return MEMORIES_OK;
     const char *otherwise =
-        plugin_format(preparation->call, "%sask for more: " QUOTAS_PAGE,
-                      json_get_double(shortage.usage, "currentValue") > 0 ? "remove something, or " : "");
+        plugin_format(preparation->call, "%srequest a quota increase: " QUOTAS_PAGE,
+                      json_get_double(shortage.usage, "currentValue") > 0 ? "delete unused resources, or " : "");
     const char *hint;
     code = quota_hint(preparation, fits, find_size, otherwise, &hint);
     if (code)
@@ -288,7 +289,7 @@ int32_t quotas_examine(struct doctor *doctor, struct azure_client *client, const
     const struct memories_error_detail *error = lists[0].error.code ? &lists[0].error : &lists[1].error;
     if (!code && is_region_unknown(&lists[1])) {
         doctor_refuse_region(doctor, "Azure", region,
-                             "choose one of those that this prints: az account list-locations --query [].name");
+                             "choose a region from the output of: az account list-locations --query [].name");
     } else if (!code && error->code) {
         doctor_add_error(doctor, "quota", "warning", error, NULL);
     } else if (!code) {

@@ -32,7 +32,7 @@ static int32_t check_creation(struct preparation *preparation, json_object *succ
     for (size_t i = 0; !code && question.answer && i < ARRAY_COUNT(actions); i++)
         if (!azure_permissions_allow(question.answer, actions[i]))
             code = plugin_fail(preparation->call, MEMORIES_DENIED, "permissions",
-                               "add it to your role, as in docs/providers/azure-role.json",
+                               "add the action to your role, as in docs/providers/azure-role.json",
                                "to create a machine, the credentials need the action %s", actions[i]);
     return code;
 }
@@ -73,5 +73,5 @@ const struct successor_terms azure_successors = {
     .find_image = find_image,
     .check_creation = check_creation,
     .find_disk = find_disk,
-    .disk_hint = "give the name of a disk in the deployment's resource group, as this prints it: az disk list",
+    .disk_hint = "give the name of a disk in the deployment's resource group, from the output of: az disk list",
 };

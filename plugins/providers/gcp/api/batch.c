@@ -83,7 +83,7 @@ static struct memories_http_response read_part(struct memories_call *call, const
     const char *body = skip_head(part, from), *space = memchr(from, ' ', part->length - (size_t)(from - part->start));
     response.status = 0;
     response.error_code = MEMORIES_TRANSIENT;
-    response.error = "the reply to a batch of requests can't be read";
+    response.error = "the response to a batch of requests can't be parsed";
     if (strncmp(from, "HTTP/", 5) != 0 || !body || !space)
         return response;
     size_t length = part->length - (size_t)(body - part->start);
@@ -132,10 +132,11 @@ static void read_parts(struct memories_call *call, const struct memories_http_re
     const char *delimiter = whole->body_bytes ? delimiter_of(call, whole) : NULL;
     struct part part = { .start = delimiter ? strstr(whole->body, delimiter) : NULL };
     for (size_t i = 0; i < count; i++)
-        responses[i] = (struct memories_http_response){ .size = whole->size,
-                                                        .error_code = MEMORIES_TRANSIENT,
-                                                        .error = "it was left out of the reply to a batch of requests",
-                                                        .sent = 1 };
+        responses[i] =
+            (struct memories_http_response){ .size = whole->size,
+                                             .error_code = MEMORIES_TRANSIENT,
+                                             .error = "the request is missing from the response to its batch",
+                                             .sent = 1 };
     while (part.start && next_part(whole, delimiter, &part)) {
         const char *head_end = skip_head(&part, part.start);
         size_t number = head_end ? number_of(&part, head_end, count) : count;

@@ -85,7 +85,7 @@ const char *gcp_project(struct gcp_client *client, struct memories_call *call, c
         plugin_fail(call, MEMORIES_INVALID, "config.project_id",
                     "add `project_id: ID` to the configuration, set GOOGLE_CLOUD_PROJECT, or run: gcloud config set "
                     "project ID",
-                    "no Google Cloud project is named");
+                    "no Google Cloud project is specified");
     return project;
 }
 

@@ -254,11 +254,11 @@ static const char *hint_of_api(struct memories_call *call, const struct gcp_fail
 {
     const char *number = text_after(complaint->consumer, "projects/"), *project = number ? number : complaint->consumer;
     if (project && is_gcloud_s_own(project))
-        return "name a project that the requests count for: gcloud auth application-default set-quota-project PROJECT";
+        return "set a quota project for the requests: gcloud auth application-default set-quota-project PROJECT";
     project = project ? project : place->project;
     const char *service =
         complaint->service ? complaint->service : plugin_format(call, "%s.googleapis.com", place->service);
-    return plugin_format(call, "switch it on, and wait some minutes: gcloud services enable %s%s%s", service,
+    return plugin_format(call, "enable the API, and wait a few minutes: gcloud services enable %s%s%s", service,
                          project ? " --project=" : "", project ? project : "");
 }
 
@@ -269,7 +269,9 @@ static const char *hint_of_quota(struct memories_call *call, const struct gcp_fa
     const char *see = complaint->region ? plugin_format(call, "gcloud compute regions describe %s%s%s",
                                                         complaint->region, of, project)
                                         : plugin_format(call, "gcloud compute project-info describe%s%s", of, project);
-    return see ? plugin_format(call, "delete what is not needed, or ask Google for a higher quota; limits and use: %s",
+    return see ? plugin_format(call,
+                               "delete unused resources, or ask Google for a higher quota; to see limits and "
+                               "usage, run: %s",
                                see)
                : NULL;
 }
@@ -290,17 +292,18 @@ static const char *find_permission(struct memories_call *call, const struct comp
 static const char *hint_of_denial(struct memories_call *call, const struct complaint *complaint)
 {
     if (says(complaint, "requireOsLogin"))
-        return "the organisation demands OS Login, which ignores ssh_keys: leave ssh_keys out";
+        return "the organisation requires OS Login, which ignores ssh_keys: remove ssh_keys";
     if (says(complaint, "vmExternalIpAccess"))
-        return "the organisation forbids public addresses: say `network: {public_ip: false}`";
+        return "the organisation forbids public addresses: set `network: {public_ip: false}`";
     if (says(complaint, "constraints/"))
-        return "a policy of the organisation forbids it: ask its administrator to exempt the project";
+        return "an organisation policy forbids this operation: ask the organisation's administrator to exempt the "
+               "project";
     const char *permission = find_permission(call, complaint);
     return permission ? plugin_format(call,
-                                      "a role of whoever asks needs the permission %s; which others are missing: "
-                                      "memories doctor gcp",
+                                      "the caller needs a role with the permission %s; to list all missing "
+                                      "permissions, run: memories doctor gcp",
                                       permission)
-                      : "who is asking, and which permissions are missing: memories doctor gcp";
+                      : "to see which identity is in use and which permissions it lacks, run: memories doctor gcp";
 }
 
 static const char *hint_of(struct memories_call *call, const struct gcp_failure_place *place,
@@ -312,9 +315,9 @@ static const char *hint_of(struct memories_call *call, const struct gcp_failure_
     case REASON_BILLING:
         return "link a billing account to the project: gcloud billing projects link PROJECT --billing-account=ACCOUNT";
     case REASON_CREDENTIALS:
-        return "look at the credentials with: memories doctor gcp";
+        return "check the credentials with: memories doctor gcp";
     case REASON_QUOTA_PROJECT:
-        return "name a project that you may use: GOOGLE_CLOUD_QUOTA_PROJECT, or gcloud auth application-default "
+        return "set a quota project that you may use: GOOGLE_CLOUD_QUOTA_PROJECT, or gcloud auth application-default "
                "set-quota-project PROJECT";
     default:
         break;

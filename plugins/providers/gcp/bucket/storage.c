@@ -157,7 +157,8 @@ static void read_error(struct memories_call *call, struct bucket_request *reques
                               "set-service-account NAME --scopes=cloud-platform";
     else if (response->status == 403 && strstr(response->body, "storage.objects."))
         request->error.hint =
-            "grant the role roles/storage.objectUser on the bucket; who is asking: memories doctor gcp";
+            "grant the role roles/storage.objectUser on the bucket; to see which identity is in use, run: memories "
+            "doctor gcp";
 }
 
 /* The service may keep less than it got. The part is then sent again whole: bytes that it has are ignored. */
@@ -167,7 +168,8 @@ static void read_incomplete(struct bucket_request *request)
     if (kept && strtoll(kept, NULL, 10) == last_byte(request) && request->part < request->upload->part_count)
         request->outcome = BUCKET_DONE;
     else
-        bucket_fail(request, MEMORIES_TRANSIENT, "the service has not kept all of a part");
+        bucket_fail(request, MEMORIES_TRANSIENT,
+                    "the storage service stored only some of the bytes of an upload chunk");
 }
 
 static void read_objects(struct cloud *cloud, struct bucket_request *request, json_object *objects)

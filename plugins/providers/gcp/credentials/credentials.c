@@ -20,7 +20,7 @@ static int32_t take(const struct credential_search *search, const char *text, co
 {
     size_t length = strcspn(text, " \t\r\n");
     if (!length || text[length + strspn(text + length, " \t\r\n")])
-        return plugin_fail(search->call, MEMORIES_DENIED, source, "it has to hold a token and nothing else",
+        return plugin_fail(search->call, MEMORIES_DENIED, source, "provide only the token, without other text",
                            "there is no access token in %s", source);
     found->text = plugin_format(search->call, "%.*s", (int)length, text);
     found->source = plugin_format(search->call, "%s", source);
@@ -59,8 +59,9 @@ static int32_t from_file(const struct credential_search *search, struct setting 
     AUTO_JSON json_object *document = json_tokener_parse(text);
     if (json_object_is_type(document, json_type_object))
         return credentials_from_document(&here, document, found);
-    return plugin_fail(search->call, MEMORIES_DENIED, path.text, "get the file again from where it came from",
-                       "%s is not a file of Google credentials: it is no JSON object", path.text);
+    return plugin_fail(search->call, MEMORIES_DENIED, path.text,
+                       "get a new copy of the credentials file from its source",
+                       "%s is not a Google credentials file: it is not a JSON object", path.text);
 }
 
 static int32_t from_named_file(const struct credential_search *search, struct access_token *found)
@@ -98,9 +99,9 @@ int32_t gcp_credentials_find(struct memories_call *call, const struct gcp_settin
     if (!found->text)
         return plugin_fail(
             call, MEMORIES_DENIED, "Google Cloud credentials",
-            "run: gcloud auth application-default login; or name a file in GOOGLE_APPLICATION_CREDENTIALS",
-            "no Google Cloud credentials were found: not in the environment, in %s, of gcloud or of a "
-            "machine at Google's",
+            "run: gcloud auth application-default login; or set GOOGLE_APPLICATION_CREDENTIALS to a credentials file",
+            "no Google Cloud credentials were found; searched the environment, %s, the login of gcloud, and the "
+            "metadata server of a Google Cloud machine",
             settings->directory);
     if (quota_project)
         found->quota_project = quota_project;

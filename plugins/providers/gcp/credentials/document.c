@@ -11,7 +11,7 @@ const char *credential_member(const struct credential_search *search, json_objec
     const char *text = json_get_string(document, name);
     if (text && *text)
         return text;
-    plugin_fail(search->call, MEMORIES_DENIED, search->where, "get the file again from where it came from",
+    plugin_fail(search->call, MEMORIES_DENIED, search->where, "get a new copy of the credentials file from its source",
                 "the credentials in %s have no %s", search->where, name);
     return NULL;
 }
@@ -19,9 +19,10 @@ const char *credential_member(const struct credential_search *search, json_objec
 int32_t credential_wrong_url(const struct credential_search *search, const char *name, const char *url,
                              const char *wanted)
 {
-    return plugin_fail(search->call, MEMORIES_DENIED, search->where,
-                       plugin_format(search->call, "ask who gave you the file; expected is %s", wanted),
-                       "%s in %s is %s, and no credentials are sent there", name, search->where, url);
+    return plugin_fail(
+        search->call, MEMORIES_DENIED, search->where,
+        plugin_format(search->call, "ask the provider of the credentials file; the expected value is %s", wanted),
+        "%s in %s is %s, which is not a trusted address for sending credentials", name, search->where, url);
 }
 
 /* As Google's libraries have it: the file's universe has to be the one that is configured. */

@@ -41,7 +41,7 @@ static int32_t exchange(const struct credential_search *search, json_object *doc
         .client = document,
         .form = buffer_text(&form),
         .where = search->where,
-        .hint = "the identity pool has to accept this token: look at its provider's issuer, audience and condition",
+        .hint = "the identity pool must accept this token: check its provider's issuer, audience and condition",
     };
     return failed ? plugin_no_memory(search->call) : oauth_exchange(search->call, &request, NULL, found);
 }

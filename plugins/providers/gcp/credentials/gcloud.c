@@ -30,7 +30,7 @@ int32_t credentials_from_gcloud(const struct credential_search *search, struct a
     const char *token = json_get_string(credential, "access_token");
     if (!token)
         return plugin_fail(search->call, MEMORIES_DENIED, "gcloud", "log in: gcloud auth application-default login",
-                           "gcloud gave no access token for %s", account);
+                           "gcloud returned no access token for %s", account);
     *found = (struct access_token){ .text = plugin_format(search->call, "%s", token),
                                     .expires_ms = rfc3339_parse(json_get_string(credential, "token_expiry")),
                                     .source = "gcloud's login",

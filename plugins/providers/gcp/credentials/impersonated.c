@@ -22,8 +22,9 @@ int32_t credentials_from_impersonation(const struct credential_search *search, j
         return credential_wrong_url(search, "service_account_impersonation_url", url,
                                     "https://iamcredentials.googleapis.com/…");
     if (!source || ++inner.depth > DEPTH_MAX)
-        return plugin_fail(search->call, MEMORIES_DENIED, search->where, "get the file again from where it came from",
-                           source ? "the source_credentials in %s are nested too deep"
+        return plugin_fail(search->call, MEMORIES_DENIED, search->where,
+                           "get a new copy of the credentials file from its source",
+                           source ? "the source_credentials in %s are nested too deeply"
                                   : "the credentials in %s have no source_credentials",
                            search->where);
     int32_t code = credentials_from_document(&inner, source, found);

@@ -42,7 +42,7 @@ static int32_t post(struct memories_call *call, const char *url, const char *typ
 static int32_t refuse(struct memories_call *call, const char *url, const struct memories_http_response *response,
                       json_object *document, const char *where, const char *hint)
 {
-    const struct gcp_failure_place place = { .what = "no access token was given", .service = "iamcredentials" };
+    const struct gcp_failure_place place = { .what = "no access token was issued", .service = "iamcredentials" };
     unsigned reason;
     struct memories_error_detail error = { .size = sizeof error,
                                            .code = response->error_code,
@@ -54,9 +54,9 @@ static int32_t refuse(struct memories_call *call, const char *url, const struct 
         error.hint = error.code == MEMORIES_DENIED && reason != REASON_SERVICE_OFF ? hint : error.hint;
     } else if (response->status) {
         error.code = MEMORIES_TRANSIENT;
-        error.cause = "the answer has none";
+        error.cause = "the response contains no token";
     }
-    error.message = plugin_format(call, "%s gave no access token", url);
+    error.message = plugin_format(call, "%s returned no access token", url);
     error.where = where;
     return error.message ? plugin_host->fail(call, &error) : plugin_no_memory(call);
 }
@@ -118,7 +118,8 @@ int32_t oauth_impersonate(struct memories_call *call, const char *url, json_obje
     if (!token)
         return refuse(
             call, url, response, document, where,
-            "whoever impersonates a service account needs the role roles/iam.serviceAccountTokenCreator on it");
+            "to impersonate a service account, the caller needs the role roles/iam.serviceAccountTokenCreator on "
+            "that account");
     found->text = plugin_format(call, "%s", token);
     found->expires_ms = rfc3339_parse(json_get_string(document, "expireTime"));
     found->principal = oauth_impersonated(call, url);

@@ -32,7 +32,8 @@ static int32_t make_jwt(const struct credential_search *search, json_object *doc
                *id = json_get_string(document, "private_key_id");
     EVP_PKEY *key = pem ? read_key(pem) : NULL;
     if (!key)
-        return pem ? plugin_fail(search->call, MEMORIES_DENIED, search->where, "get a new key, or the file as it was",
+        return pem ? plugin_fail(search->call, MEMORIES_DENIED, search->where,
+                                 "create a new key, or restore the original key file",
                                  "the private_key in %s is not an RSA key", search->where)
                    : MEMORIES_DENIED;
     *jwt = jwt_sign(search->call, key, JWT_RS256, "kid", id, claims);
@@ -76,8 +77,9 @@ static int32_t exchange(const struct credential_search *search, json_object *doc
     const struct oauth_request request = { .url = url,
                                            .form = buffer_text(&form),
                                            .where = search->where,
-                                           .hint = "the key may have been deleted; a new one: gcloud iam "
-                                                   "service-accounts keys create FILE --iam-account=ACCOUNT" };
+                                           .hint =
+                                               "the key may have been deleted; to create a new key, run: gcloud iam "
+                                               "service-accounts keys create FILE --iam-account=ACCOUNT" };
     return oauth_exchange(search->call, &request, again ? NULL : clock_offset_ms, found);
 }
 
@@ -94,7 +96,8 @@ static int32_t exchange_by_any_clock(const struct credential_search *search, jso
     if (code || found->text)
         return code;
     plugin_log(search->call, MEMORIES_LOG_WARNING,
-               "this machine's clock is %lld s off; a token is asked for by Google's", (long long)(-offset_ms / 1000));
+               "this machine's clock is off by %lld s; the token is requested with Google's time instead",
+               (long long)(-offset_ms / 1000));
     return exchange(search, document, url, &offset_ms, true, found);
 }
 

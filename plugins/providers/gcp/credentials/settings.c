@@ -26,7 +26,7 @@ static int32_t find_configuration(struct gcp_settings *settings, struct memories
     const char *name = given ? given : text && *text ? text : "default";
     if (strchr(name, '/'))
         return plugin_fail(call, MEMORIES_INVALID, given ? "CLOUDSDK_ACTIVE_CONFIG_NAME" : path,
-                           "choose one of: gcloud config configurations list",
+                           "choose a configuration from the output of: gcloud config configurations list",
                            "\"%s\" is not the name of a gcloud configuration", name);
     settings->configuration = strdup(name);
     return settings->configuration ? MEMORIES_OK : plugin_no_memory(call);

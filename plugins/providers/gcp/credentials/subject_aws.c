@@ -30,7 +30,7 @@ static int32_t ask(const struct credential_search *search, const char *method, c
     if (response->status != 200)
         return plugin_fail(search->call, MEMORIES_DENIED, search->where,
                            "set AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_REGION, or run this on AWS",
-                           "%s tells nothing about an AWS instance: %s", url,
+                           "%s returns no AWS instance metadata: %s", url,
                            response->status ? plugin_format(search->call, "HTTP status %d", response->status)
                                             : response->error);
     *text = plugin_copy(search->call, response->body);
@@ -68,7 +68,7 @@ static int32_t read_keys(const struct credential_search *search, json_object *so
     AUTO_JSON json_object *keys = json_tokener_parse(text);
     const char *id = json_get_string(keys, "AccessKeyId"), *secret = json_get_string(keys, "SecretAccessKey");
     if (!id || !secret)
-        return plugin_fail(search->call, MEMORIES_DENIED, search->where, NULL, "%s gave no AWS credentials", url);
+        return plugin_fail(search->call, MEMORIES_DENIED, search->where, NULL, "%s returned no AWS credentials", url);
     caller->access_key_id = plugin_format(search->call, "%s", id);
     caller->secret_access_key = plugin_format(search->call, "%s", secret);
     caller->session_token = plugin_copy(search->call, json_get_string(keys, "Token"));
@@ -82,7 +82,7 @@ static int32_t read_region(const struct credential_search *search, json_object *
     const char *url = json_get_string(source, "region_url"), *zone = NULL;
     if (!url)
         return plugin_fail(search->call, MEMORIES_DENIED, search->where, "set AWS_REGION",
-                           "no AWS region is named for %s", search->where);
+                           "no AWS region is specified for %s", search->where);
     int32_t code = ask(search, "GET", url, header, &zone);
     if (code)
         return code;
@@ -172,8 +172,8 @@ int32_t subject_from_aws(const struct credential_search *search, json_object *do
     struct aws_caller caller;
     if (!json_says(source, "environment_id", "aws1") || !url)
         return plugin_fail(search->call, MEMORIES_UNSUPPORTED, search->where,
-                           "make it again with: gcloud iam workload-identity-pools create-cred-config … --aws",
-                           "%s does not describe an AWS environment that memories knows (aws1)", search->where);
+                           "recreate the file with: gcloud iam workload-identity-pools create-cred-config … --aws",
+                           "%s does not describe a supported AWS environment (aws1)", search->where);
     int32_t code = find_caller(search, source, &caller);
     if (code)
         return code;

@@ -70,7 +70,7 @@ static int32_t from_url(const struct credential_search *search, json_object *sou
     if (code || response->status == 200)
         return code ? code : take(search, source, response->body, url, subject);
     struct memories_error_detail error =
-        url_refusal(search->call, response, search->where, plugin_format(search->call, "%s gave no token", url));
+        url_refusal(search->call, response, search->where, plugin_format(search->call, "%s returned no token", url));
     return error.message ? plugin_host->fail(search->call, &error) : plugin_no_memory(search->call);
 }
 
@@ -89,10 +89,10 @@ static int32_t take_answer(const struct credential_search *search, const char *t
     if (is_kept && (!json_get_bool(answer, "success", false) || !expires_s || is_late))
         return MEMORIES_OK;
     if (!json_get_bool(answer, "success", false) || json_get_int(answer, "version", 0) > 1 || !token || is_late)
-        return plugin_fail(search->call, MEMORIES_DENIED, search->where, "run it by hand: it may say why",
-                           "%s gave no token%s%s", where,
+        return plugin_fail(search->call, MEMORIES_DENIED, search->where,
+                           "run the program manually to see its error message", "%s returned no token%s%s", where,
                            message   ? ": "
-                           : is_late ? ": it has expired"
+                           : is_late ? ": the token has expired"
                                      : "",
                            message ? message : "");
     *subject = plugin_format(search->call, "%s", token);
@@ -142,7 +142,7 @@ static int32_t from_program(const struct credential_search *search, json_object 
     if (!allowed || strcmp(allowed, "1") != 0)
         return plugin_fail(search->call, MEMORIES_DENIED, search->where,
                            "if you trust the file: export GOOGLE_EXTERNAL_ACCOUNT_ALLOW_EXECUTABLES=1",
-                           "%s wants to run a program, and that is not allowed", search->where);
+                           "%s requires running a program, which is not allowed", search->where);
     if (path && !file_read(path, &kept)) {
         int32_t code = take_answer(search, kept, true, path, subject);
         if (code || *subject)
@@ -174,5 +174,5 @@ int32_t subject_from_source(const struct credential_search *search, json_object 
         return from_url(search, source, url, subject);
     return plugin_fail(search->call, MEMORIES_UNSUPPORTED, search->where,
                        "use a credential_source with file, url or executable",
-                       "memories knows no way to the token that %s describes", search->where);
+                       "the token source described in %s is not supported", search->where);
 }

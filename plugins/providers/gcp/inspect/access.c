@@ -73,18 +73,18 @@ static const struct area {
     { "monitoring", "metrics and alerts", "warning", "roles/monitoring.editor", true },
     { "logging", "logs", "warning", "roles/logging.admin", true },
     { "iam", "service accounts for nodes", "warning",
-      "roles/iam.serviceAccountAdmin, and the same with roles/iam.serviceAccountUser", true },
+      "roles/iam.serviceAccountAdmin, and likewise with roles/iam.serviceAccountUser", true },
     { "resourcemanager", "roles for these accounts", "warning", "roles/resourcemanager.projectIamAdmin", true },
-    { "serviceusage", "look at services", "warning", "roles/serviceusage.serviceUsageViewer", false },
+    { "serviceusage", "check of enabled APIs", "warning", "roles/serviceusage.serviceUsageViewer", false },
     { STATIC_AREA, "network.static_ips", "warning", "roles/compute.admin", false },
     { BALANCER_AREA, "network.load_balancer", "warning", "roles/compute.admin", false },
-    { DISK_AREA, "new deployments with data that outlive their machines, larger or faster disks", "warning",
-      "roles/compute.admin", false },
-    { GPU_AREA, "other GPUs for an existing node", "warning", "roles/compute.admin", false },
+    { DISK_AREA, "new deployments with separate data disks, larger or faster disks", "warning", "roles/compute.admin",
+      false },
+    { GPU_AREA, "changing the GPUs of an existing node", "warning", "roles/compute.admin", false },
     { CUSTOM_AREA, "types such as n2-custom-4-8192", "warning", "roles/compute.admin", false },
-    { IMAGE_AREA, "images of the project's own", "warning", "roles/compute.imageUser", false },
-    { QUOTAS_AREA, "check of the quotas that hold for all regions", "warning", "roles/compute.viewer", false },
-    { CONSOLE_AREA, "console of a node that does not come up", "warning", "roles/compute.viewer", false },
+    { IMAGE_AREA, "the project's own images", "warning", "roles/compute.imageUser", false },
+    { QUOTAS_AREA, "check of the project-wide quotas", "warning", "roles/compute.viewer", false },
+    { CONSOLE_AREA, "console output of a node that fails to start", "warning", "roles/compute.viewer", false },
     { REPAIR_AREA, "repair of a node that was suspended, or whose data disk was detached", "warning",
       "roles/compute.admin", false },
     { BILLED_AREA, "credentials that name this project as their quota project", "warning",
@@ -126,9 +126,9 @@ static bool check_service(const struct access *access, const struct area *area, 
         doctor_add(access->doctor, name, "ok", "on", NULL);
     else
         doctor_add(access->doctor, name, area->status,
-                   plugin_format(call, "it is off in the project %s: no %s", access->project, area->use),
+                   plugin_format(call, "disabled in the project %s; required for: %s", access->project, area->use),
                    plugin_format(call,
-                                 "switch it on, and wait some minutes: gcloud services enable %s.googleapis.com "
+                                 "enable the API, and wait a few minutes: gcloud services enable %s.googleapis.com "
                                  "--project=%s",
                                  service_of(area), access->project));
     return true;
@@ -156,8 +156,8 @@ static const char *hint_of(const struct access *access, const struct area *area)
     const char *who = access->principal ? access->principal : "E-MAIL";
     bool is_service_account = strstr(who, ".gserviceaccount.com");
     return plugin_format(access->doctor->call,
-                         "a role with them is given by: gcloud projects add-iam-policy-binding %s --member=%s:%s "
-                         "--role=%s",
+                         "to grant a role with these permissions, run: gcloud projects add-iam-policy-binding %s "
+                         "--member=%s:%s --role=%s",
                          access->project, is_service_account ? "serviceAccount" : "user", who, area->role);
 }
 

@@ -215,7 +215,7 @@ static int32_t take_range(struct discovery *discovery, json_object *listed, stru
             code = plugin_host->fail(discovery->call, &lists[i].error);
         else if (json_count(lists[i].unreachable))
             code = plugin_fail(discovery->call, MEMORIES_TRANSIENT, "discover", "try again later",
-                               "Google Cloud could not look everywhere: %s",
+                               "Google Cloud could not list the resources in some locations: %s",
                                json_object_to_json_string(lists[i].unreachable));
     }
     return code;

@@ -14,7 +14,7 @@ static void check_configuration(struct doctor *doctor, const struct gcp_settings
 {
     doctor_add(doctor, "gcloud configuration", "ok",
                plugin_format(doctor->call, "%s, %s%s", settings->configuration, settings->file,
-                             access(settings->file, F_OK) ? " is not there" : ""),
+                             access(settings->file, F_OK) ? " does not exist" : ""),
                NULL);
 }
 
@@ -57,10 +57,11 @@ static int32_t check_identity(struct doctor *doctor, struct gcp_client *client, 
         return code;
     doctor_add(doctor, "credentials", "ok", plugin_format(doctor->call, "of %s", identity.source), NULL);
     *principal = identity.principal ? identity.principal : ask_principal(client, doctor->call);
-    doctor_add(doctor, "identity", "ok", *principal ? *principal : "Google does not tell whose the token is", NULL);
+    doctor_add(doctor, "identity", "ok", *principal ? *principal : "Google does not report the owner of the token",
+               NULL);
     if (identity.quota_project)
         doctor_add(doctor, "quota project", "ok",
-                   plugin_format(doctor->call, "requests count for %s", identity.quota_project), NULL);
+                   plugin_format(doctor->call, "requests count against the quota of %s", identity.quota_project), NULL);
     return doctor_tell(doctor);
 }
 

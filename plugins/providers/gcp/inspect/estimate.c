@@ -39,6 +39,6 @@ int32_t gcp_estimate(void *instance, struct memories_call *call, const char *req
 {
     return calls_estimate(
         instance, call, request, add_kinds,
-        "one for each further poll while something is not ready yet; when the deployment works, a list and one for "
-        "each node, whose secrets leave the metadata");
+        "one more call for each additional poll while a resource is not ready; once the deployment is running, one "
+        "list call, and one call for each node to remove the secrets from its metadata");
 }

@@ -163,6 +163,6 @@ int32_t gcp_logs(void *instance, struct memories_call *call, const char *request
     if (!reading.bucket)
         return follow_refuse_uncollected(call, "cloud_logging");
     if (node && !reading.instance)
-        return plugin_fail(call, MEMORIES_NOT_FOUND, node, NULL, "the node %s has no instance now", node);
+        return plugin_fail(call, MEMORIES_NOT_FOUND, node, NULL, "the node %s currently has no instance", node);
     return follow_logs(call, &source, document);
 }

@@ -155,7 +155,8 @@ static int firewall_compare(const struct object *object, json_object *seen, json
     int failed = 0;
     if (json_get(seen, "sourceTags") || json_get(seen, "sourceServiceAccounts"))
         failed =
-            json_set_bool(difference_add(names, NULL, "it admits instances by tag or account"), "opens_port", true);
+            json_set_bool(difference_add(names, NULL, "it allows traffic from instances by tag or service account"),
+                          "opens_port", true);
     return failed | compare_list(seen, "sourceRanges", object, "sources", names) |
            compare_list(seen, "allowed", object, "allowed", names);
 }

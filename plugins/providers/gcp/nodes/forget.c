@@ -21,7 +21,7 @@ static int32_t compose(struct objects *objects, struct object *object, struct re
     const char *node = node_of_key(object->operation->key), *data;
     json_object *items;
     if (!object->seen)
-        object_fail_with(objects, object, MEMORIES_NOT_FOUND, NULL, "Google Cloud does not show it");
+        object_fail_with(objects, object, MEMORIES_NOT_FOUND, NULL, "Google Cloud does not list the instance");
     else if (!text_equals(metadata_of(object->seen, USER_DATA_MARK), USER_DATA_HELD)) /* it was done before */
         object_answer_forgotten(objects, object, state_of(object->seen));
     if (object->answered)

@@ -97,7 +97,7 @@ static void note_refused(const struct objects *objects, const struct object *obj
         image_note_withdrawn(objects->cloud, node_of_key(object->operation->key),
                              json_get_string_or(object->inputs, "image", ""));
         error->code = MEMORIES_CAPACITY;
-        error->hint = "name another image, or its family: `image: projects/P/global/images/family/F`";
+        error->hint = "set another image, or an image family: `image: projects/P/global/images/family/F`";
     }
 }
 

@@ -76,7 +76,8 @@ static void take_list(const struct objects *objects, struct object *object, cons
     if (list->error.code)
         object_fail(objects, object, &list->error);
     else if (json_count(list->unreachable))
-        object_fail_with(objects, object, MEMORIES_TRANSIENT, NULL, "Google Cloud could not look everywhere for it");
+        object_fail_with(objects, object, MEMORIES_TRANSIENT, NULL,
+                         "Google Cloud could not search all locations for the resource");
 }
 
 /* A recorded object that no list has is asked for by its name. So it is found even if its description was changed, or

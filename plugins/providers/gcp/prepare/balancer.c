@@ -53,8 +53,8 @@ int32_t balancer_choose(struct preparation *preparation, json_object *taken)
         return MEMORIES_OK;
     if (ports > INTERNAL_PORTS_MAX)
         return plugin_fail(preparation->call, MEMORIES_INVALID, "config.network.load_balancer",
-                           "list those that need the balancer in config.network.load_balancer.ports",
-                           "an internal balancer of Google Cloud takes at most %d ports, and there are %zu",
+                           "list only the ports that need the load balancer in config.network.load_balancer.ports",
+                           "an internal Google Cloud load balancer supports at most %d ports, but %zu are configured",
                            INTERNAL_PORTS_MAX, ports);
     return balancers_choose_address(preparation, taken, "private_ip", choice);
 }

@@ -96,7 +96,7 @@ static int32_t refuse_pair(struct preparation *preparation, const struct demand 
                            const char *type)
 {
     bool holds_data = !strcmp(role, "data") && json_get_bool(demand->earlier, "data_disk", false);
-    const char *effect = holds_data        ? " for data_volume, which takes a new disk: make a backup first"
+    const char *effect = holds_data        ? " for data_volume, which requires a new disk: create a backup first"
                          : demand->earlier ? ", which replaces the node"
                                            : "";
     const char *hint = plugin_format(preparation->call, "choose a machine_type such as %s, or the disk type %s%s",
@@ -114,12 +114,13 @@ static int32_t check_change(struct preparation *preparation, const struct demand
     const char *where = preparation_where(preparation, demand);
     if (present && strcmp(present, type) != 0 && !strcmp(role, "data"))
         preparation_note(preparation, where,
-                         "Google Cloud can't change the type of a disk, so an empty %s takes the place of its %s: "
-                         "`memories backup` first, then update with --allow-data-loss, then `memories restore`",
+                         "Google Cloud can't change the type of a disk, so an empty %s disk replaces the node's %s "
+                         "disk: run `memories backup` first, then update with --allow-data-loss, then `memories "
+                         "restore`",
                          type, present);
     if (text_equals(present, "pd-extreme") && !strcmp(type, present) && disk_speed_differs(disk, earlier))
         return plugin_fail(preparation->call, MEMORIES_INVALID, where,
-                           "leave its iops as they were; the speed of a hyperdisk can be changed",
+                           "keep the previous iops; only the performance of a hyperdisk can be changed",
                            "Google Cloud can't change the iops of a %s disk of type pd-extreme", role);
     return MEMORIES_OK;
 }

@@ -52,18 +52,18 @@ static int32_t take_image(struct preparation *preparation, size_t which, const s
     const char *architecture = json_get_string(question->answer, "architecture");
     if (question->reason == REASON_NOT_FOUND)
         return plugin_fail(preparation->call, MEMORIES_INVALID, "config.image",
-                           "correct it, or leave it out for Ubuntu 24.04", "there is no image %s", asked);
+                           "correct the image, or remove the key to use Ubuntu 24.04", "there is no image %s", asked);
     if (question->error.code)
         return plugin_host->fail(preparation->call, &question->error);
     if (architecture && strcmp(architecture, architectures[which].googles) != 0)
         return plugin_fail(preparation->call, MEMORIES_INVALID, "config.image",
-                           "choose another image or machine_type, or leave image out",
+                           "choose another image or machine_type, or remove the key image",
                            "the image %s is for %s, and the nodes are %s", asked, architecture,
                            architectures[which].name);
     if (image_answer_is_withdrawn(question))
         return plugin_fail(preparation->call, MEMORIES_INVALID, "config.image",
-                           "name its family (projects/P/global/images/family/F), or leave image out",
-                           "the image %s is obsolete, and Google makes no machines from it", asked);
+                           "use the image's family (projects/P/global/images/family/F), or remove the key image",
+                           "the image %s is obsolete, and Google Cloud no longer creates machines from it", asked);
     if (strstr(asked, "projects/debian-cloud/"))
         preparation_note(preparation, "config.image", "%s may lack cloud-init, without which nothing runs on the nodes",
                          asked);
@@ -126,7 +126,8 @@ static int32_t choose_again(struct preparation *preparation, bool chosen[ARCHITE
         if (!image_answer_is_withdrawn(&questions[i]))
             continue;
         chosen[which[i]] = false;
-        preparation_note(preparation, "image", "%s can't be had any more: new nodes get the newest one of its kind",
+        preparation_note(preparation, "image",
+                         "%s is no longer available: new nodes use the newest version of that image",
                          questions[i].path);
     }
     return code;

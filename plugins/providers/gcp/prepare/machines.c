@@ -289,15 +289,15 @@ static int32_t choose_by_hardware(struct preparation *preparation, struct demand
     }
     if (!best)
         return plugin_fail(preparation->call, MEMORIES_INVALID, preparation_where(preparation, demand),
-                           "ask for less, or name a machine_type",
-                           "no machine type in %s has the hardware that is asked for",
+                           "lower the hardware requirements, or set a machine_type",
+                           "no machine type in %s meets the hardware requirements",
                            demand->zone ? demand->zone : preparation->region);
     demand->chosen_type = name_of(best);
     if (!machine_repeats_choice(preparation, demand))
         preparation_note(
             preparation, preparation_where(preparation, demand),
-            "%s is taken: a low-cost machine type with what the hardware asks for (it has %.0f vCPUs, %.0f "
-            "MiB of memory)",
+            "selected %s: a low-cost machine type that meets the hardware requirements (it has %.0f vCPUs, %.0f MiB "
+            "of memory)",
             demand->chosen_type, json_get_double(best, "guestCpus"), json_get_double(best, "memoryMb"));
     return MEMORIES_OK;
 }
@@ -347,7 +347,7 @@ int32_t machines_choose(struct preparation *preparation)
         struct demand *demand = &preparation->demands[i];
         if (demand->zone && !prepare_has_zone(preparation, demand->zone))
             return plugin_fail(preparation->call, MEMORIES_INVALID, preparation_where(preparation, demand),
-                               "choose another zone, or leave zone out", "%s is not a zone of the region %s",
+                               "choose another zone, or remove the key zone", "%s is not a zone of the region %s",
                                demand->zone, preparation->region);
         if (i && is_alike(demand, demand - 1)) {
             demand->chosen_type = demand[-1].chosen_type;

@@ -34,8 +34,9 @@ static void take_mtu(struct preparation *preparation, const char *where, const s
     preparation->failed |= json_set_int(preparation->choices, "mtu", mtu);
     if (network->answer && mtu < GCP_MTU && mtu_matters(preparation))
         preparation_note(preparation, where,
-                         "the network's MTU is %lld, and Docker assumes %d: the network of a swarm's services is made "
-                         "to fit, but those that you create need --opt com.docker.network.driver.mtu=%lld",
+                         "the network's MTU is %lld, but Docker assumes %d: the network of a swarm's services is "
+                         "adjusted automatically, but Docker networks that you create need --opt "
+                         "com.docker.network.driver.mtu=%lld",
                          (long long)mtu, GCP_MTU, (long long)mtu);
 }
 
@@ -104,8 +105,8 @@ static int32_t ask_named(struct preparation *preparation, struct question *quest
         return code ? code : answers_check(preparation, questions, *count);
     bool is_network = !strcmp(questions[0].action, "networks.get");
     return plugin_fail(preparation->call, MEMORIES_INVALID, is_network ? "config.vpc_network" : "config.subnetwork",
-                       is_network ? "choose one of those that this prints: gcloud compute networks list"
-                                  : "choose one of those that this prints: gcloud compute networks subnets list",
+                       is_network ? "choose a network from the output of: gcloud compute networks list"
+                                  : "choose a subnet from the output of: gcloud compute networks subnets list",
                        "there is no %s %s", is_network ? "network" : "subnet", questions[0].path);
 }
 
@@ -131,8 +132,8 @@ static int32_t take_existing(struct preparation *preparation, const char *path)
     const char *region = rest_name(json_get_string(seen, "region"));
     if (region && strcmp(region, preparation->region) != 0)
         return plugin_fail(preparation->call, MEMORIES_INVALID, "config.subnetwork",
-                           plugin_format(preparation->call, "say `region: %s`, or choose another subnet", region),
-                           "the subnet is in %s, and the nodes are to be in %s", region, preparation->region);
+                           plugin_format(preparation->call, "set `region: %s`, or choose another subnet", region),
+                           "the subnet is in %s, but the nodes are configured for %s", region, preparation->region);
     json_object *network = json_set_new_object(preparation->choices, "network");
     json_object *chosen = json_add_new_object(json_set_new_array(preparation->choices, "subnets"));
     const char *network_path = link_path(json_get_string(seen, "network"));
@@ -152,7 +153,7 @@ static int32_t ask_network(struct preparation *preparation, const char *path)
     int32_t code = ask_named(preparation, questions, &count);
     if (!code && json_get(questions[0].answer, "IPv4Range"))
         code = plugin_fail(preparation->call, MEMORIES_INVALID, "config.vpc_network", "choose another network",
-                           "the network %s is of the old kind, which has no subnets", path);
+                           "the network %s is a legacy network, which has no subnets", path);
     if (!code)
         take_mtu(preparation, "config.vpc_network", &questions[0]);
     own->foreign = preparation_keep(preparation, json_object_new_array());
@@ -209,8 +210,8 @@ static int32_t check_subnets_free(struct preparation *preparation)
         taker = find_taker(preparation, block);
         if (taker)
             return plugin_fail(preparation->call, MEMORIES_INVALID, "config.network.cidr",
-                               "give a block that is free in the network, or leave it out",
-                               "%s is not free: the network's subnet %s has some of it", cidr, taker);
+                               "give a CIDR block that is free in the network, or remove the key",
+                               "%s is not free: it overlaps the network's subnet %s", cidr, taker);
     }
     return MEMORIES_OK;
 }
@@ -219,7 +220,7 @@ static int32_t take_network(struct preparation *preparation, const char *path)
 {
     int32_t code = json_get_string(preparation->cloud->config, "subnetwork")
                        ? plugin_fail(preparation->call, MEMORIES_INVALID, "config.vpc_network",
-                                     "leave vpc_network out: the subnet says in which network it is",
+                                     "remove vpc_network: the subnet determines the network",
                                      "both a subnetwork and a vpc_network are given")
                        : ask_network(preparation, path);
     if (code)

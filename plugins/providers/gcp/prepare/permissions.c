@@ -56,7 +56,7 @@ static void add_disk_change(struct needs *needs, json_object *wanted, json_objec
     if (json_get_int(wanted, "size", 0) > json_get_int(present, "size", 0))
         NEED(needs, "a larger disk", "compute.disks.resize");
     if (disk_speed_differs(wanted, present) && json_get(present, "type"))
-        NEED(needs, "another speed of a disk", "compute.disks.get", "compute.disks.update");
+        NEED(needs, "changing a disk's performance", "compute.disks.get", "compute.disks.update");
     else if (disk_speed_differs(wanted, present))
         needs->may_change_speed = true;
 }
@@ -64,8 +64,7 @@ static void add_disk_change(struct needs *needs, json_object *wanted, json_objec
 static void add_node(struct needs *needs, const struct demand *demand, json_object *choice)
 {
     if (gets_data_disk(demand))
-        NEED(needs, "a data disk that outlives its machine", "compute.disks.get", "compute.disks.list",
-             "compute.disks.use");
+        NEED(needs, "a separate data disk", "compute.disks.get", "compute.disks.list", "compute.disks.use");
     json_each_member(json_get(demand->earlier, "disks"), role, present)
         add_disk_change(needs, json_get(json_get(choice, "disks"), role), present);
     if (json_get(demand->earlier, "architecture") && /* discovered choices tell neither that nor GPUs */
@@ -107,8 +106,9 @@ static int32_t refuse_missing(struct preparation *preparation, json_object *perm
         return plugin_no_memory(preparation->call);
     const char *hint = plugin_format(
         preparation->call,
-        "add them to your role: gcloud iam roles update memories --project=%s --add-permissions=%s%s", project, names,
-        preparation->earlier ? "" : "; or do without: `hardware: {storage: {keep_data: false}}`");
+        "add the permissions to your role: gcloud iam roles update memories --project=%s --add-permissions=%s%s",
+        project, names,
+        preparation->earlier ? "" : "; or deploy without data disks: `hardware: {storage: {keep_data: false}}`");
     return plugin_fail(preparation->call, MEMORIES_DENIED, "permissions", hint,
                        "%s needs permissions that the credentials lack in the project %s: %s", purpose, project, names);
 }
@@ -132,7 +132,8 @@ int32_t permissions_check(struct preparation *preparation)
     bool may_list = listing.reason != REASON_PERMISSION;
     if (!code && !may_list && needs.may_change_speed) {
         preparation_note(preparation, "permissions",
-                         "disks keep their present speed: another one needs compute.disks.get, .list and .update");
+                         "the disks keep their current performance settings: changing them requires "
+                         "compute.disks.get, .list and .update");
         preparation_stress_note(preparation);
     }
     if (code || !needs_any || (may_list && !preparation->earlier))

@@ -62,7 +62,7 @@ static const struct preparation_terms terms = {
     .is_regional = true,
     .image_key = "id",
     .region_hint = "add `region: us-west1` or another to the configuration, or set GOOGLE_REGION",
-    .region_missing = "neither in the configuration, nor as GOOGLE_REGION, nor in gcloud's configuration",
+    .region_missing = "set it in the configuration, in GOOGLE_REGION or in gcloud's configuration",
     .region_of_zone = region_of_zone,
     .successors = &gcp_successors,
     .system_image = gcp_system_image,
@@ -91,8 +91,8 @@ static int32_t choose_project(struct preparation *preparation)
         return MEMORIES_INVALID;
     if (before && strcmp(before, project) != 0)
         return plugin_fail(preparation->call, MEMORIES_CONFLICT, "project_id",
-                           plugin_format(preparation->call, "say `project_id: %s`, or deploy another one", before),
-                           "the deployment is in the project %s, and %s names %s", before, source, project);
+                           plugin_format(preparation->call, "set `project_id: %s`, or create a new deployment", before),
+                           "the deployment is in the project %s, but %s specifies %s", before, source, project);
     gcp_preparing(preparation)->project = project;
     preparation->failed |= json_fill(preparation->choices, JSON_OBJECT("home", JSON_TEXT("project", project),
                                                                        JSON_TEXT("region", preparation->region)));
@@ -109,15 +109,15 @@ static int32_t judge_networks(struct preparation *preparation, const struct ques
         if (text_equals(of, deployment))
             return plugin_fail(preparation->call, MEMORIES_CONFLICT, deployment,
                                "run the command again: the new deployment gets another id",
-                               "there is a deployment %s in this project already, made elsewhere: the network %s has "
-                               "its mark",
+                               "a deployment %s, created elsewhere, already exists in this project: the network %s "
+                               "is marked with its id",
                                deployment, own);
         if (text_equals(own, name))
             return plugin_fail(preparation->call, MEMORIES_CONFLICT, "config.network.vpc_name",
-                               "choose another name, or leave it out; to put nodes into a network that is there "
-                               "already, give config.subnetwork or config.vpc_network",
-                               "the project %s has a network %s already%s%s", gcp_preparing(preparation)->project, name,
-                               of ? ", of the deployment " : "", of ? of : "");
+                               "choose another name, or remove the key; to put nodes into an existing network, set "
+                               "config.subnetwork or config.vpc_network",
+                               "the project %s already has a network %s%s%s", gcp_preparing(preparation)->project, name,
+                               of ? ", which belongs to the deployment " : "", of ? of : "");
     }
     return MEMORIES_OK;
 }

@@ -36,7 +36,7 @@
 #include "plugins/common/cloud/prepare/ranges.h"
 #include "plugins/providers/gcp/gcp.h"
 
-#define REGION_HINT "choose one of those that this prints: gcloud compute regions list"
+#define REGION_HINT "choose a region from the output of: gcloud compute regions list"
 
 /* Google makes subnets of /8 to /29, and keeps the first two addresses and the last two of each. */
 #define GCP_BLOCK_BITS_LEAST 8

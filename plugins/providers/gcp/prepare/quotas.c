@@ -175,13 +175,12 @@ static json_object *find_quota(json_object *owner, const char *metric)
 static const char *remedy_for(const char *metric, bool is_used)
 {
     if (!strcmp(metric, "STATIC_ADDRESSES"))
-        return is_used ? "leave network.static_ips out, release addresses that nothing uses (gcloud compute addresses "
-                         "list), or "
-                       : "leave network.static_ips out, or ";
+        return is_used ? "remove network.static_ips, release unused addresses (gcloud compute addresses list), or "
+                       : "remove network.static_ips, or ";
     if (!is_used)
         return "";
-    return !strcmp(metric, "NETWORKS") ? "name an existing network in vpc_network, remove one, or "
-                                       : "remove something, or ";
+    return !strcmp(metric, "NETWORKS") ? "set vpc_network to an existing network, delete a network, or "
+                                       : "delete unused resources, or ";
 }
 
 struct shortage {
@@ -223,7 +222,7 @@ static int32_t refuse(struct preparation *preparation, const struct shortage *sh
 {
     const char *project = gcp_preparing(preparation)->project;
     const char *metric = json_get_string(shortage->quota, "metric");
-    const char *otherwise = plugin_format(preparation->call, "%sask for more: " QUOTAS_PAGE "?project=%s",
+    const char *otherwise = plugin_format(preparation->call, "%srequest a quota increase: " QUOTAS_PAGE "?project=%s",
                                           remedy_for(metric, json_get_double(shortage->quota, "usage") > 0), project);
     const char *hint;
     int32_t code =

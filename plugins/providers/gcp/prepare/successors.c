@@ -88,5 +88,6 @@ const struct successor_terms gcp_successors = {
     .find_image = find_image,
     .check_creation = check_creation,
     .find_disk = find_disk,
-    .disk_hint = "give the name of a disk in the node's project and zone, as this prints it: gcloud compute disks list",
+    .disk_hint = "give the name of a disk in the node's project and zone, from the output of: gcloud compute disks "
+                 "list",
 };

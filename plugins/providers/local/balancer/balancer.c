@@ -104,7 +104,7 @@ int32_t balancer_check_program(struct problem *problem)
         return 0;
     problem_set(problem, MEMORIES_UNSUPPORTED, "not installed on this machine: " BALANCER_PROGRAM);
     problem_cause(problem, "looked for in %s", search_path);
-    return problem_hint(problem, "install what is missing: apt-get install haproxy");
+    return problem_hint(problem, "install the missing program: apt-get install haproxy");
 }
 
 /* ---- Ports ---- */
@@ -112,13 +112,14 @@ int32_t balancer_check_program(struct problem *problem)
 static int32_t refuse_port(const char *address, uint16_t port, enum port_state state, struct problem *problem)
 {
     if (state == PORT_TAKEN) {
-        problem_set(problem, MEMORIES_CONFLICT, "port %u is taken on %s, the balancer's address", port, address);
+        problem_set(problem, MEMORIES_CONFLICT, "port %u is already in use on %s, the load balancer's address", port,
+                    address);
         return problem_hint(problem, "stop the program that listens there: ss -ltnp src %s:%u", address, port);
     }
     port_problem(problem, state, port);
-    return problem_hint(problem, "%s; or give the balancer another port, as in ports: [{port: %u, to: %u}]",
+    return problem_hint(problem, "%s; or give the load balancer another port, as in ports: [{port: %u, to: %u}]",
                         state == PORT_DENIED ? "run as root"
-                                             : "let that program listen on one address only (a workload: %a)",
+                                             : "make that program listen on one address only (in a workload, use %a)",
                         port == EXAMPLE_PORT ? EXAMPLE_PORT + 1u : EXAMPLE_PORT, port);
 }
 

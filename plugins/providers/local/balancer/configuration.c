@@ -40,7 +40,8 @@ static const char *word(const char *text, const char *allowed, struct problem *p
 {
     if (text && *text && !text[strspn(text, allowed)])
         return text;
-    problem_set(problem, MEMORIES_INVALID, "\"%s\" can't be part of the balancer's configuration", text ? text : "");
+    problem_set(problem, MEMORIES_INVALID, "\"%s\" is not valid in the load balancer's configuration",
+                text ? text : "");
     return "";
 }
 
@@ -67,7 +68,8 @@ static void write_steps(struct buffer *text, json_object *check, struct problem 
     json_each(json_get(check, "steps"), step) {
         json_each_member(step, verb, value)
             if (!gateway_add_step(text, verb, json_object_get_string(value)))
-                problem_set(problem, MEMORIES_INVALID, "the check of the primary has a wrong step \"%s\"", verb);
+                problem_set(problem, MEMORIES_INVALID, "the health check for the primary has an invalid step \"%s\"",
+                            verb);
     }
 }
 

@@ -47,8 +47,9 @@ static int32_t fail_with_log(const char *directory, int32_t code, const char *me
     AUTO_FREE char *log = text_format("%s/log/" BALANCER_PROGRAM ".log", directory);
     AUTO_FREE char *said = log ? local_file_last_lines(log, 3, NULL) : NULL;
     problem_set(problem, code, "%s", message);
-    problem_cause(problem, "%s", said ? said : "it has written nothing");
-    problem_hint(problem, "it needs version 2.6 or later (haproxy -v), and nobody else may listen on its ports");
+    problem_cause(problem, "%s", said ? said : "HAProxy's log is empty");
+    problem_hint(problem, "check that HAProxy is version 2.6 or later (haproxy -v), and that no other program "
+                          "listens on its ports");
     return code;
 }
 
@@ -75,9 +76,9 @@ static int32_t await_master(const char *directory, unsigned *failures, struct pr
         int64_t restarts = count_restarts(directory);
         first = first < 0 ? restarts : first;
         if (restarts > first + STARTS_MAX || !node_is_running(directory))
-            return fail_with_log(directory, MEMORIES_FAILED, "the balancer's HAProxy can't start", problem);
+            return fail_with_log(directory, MEMORIES_FAILED, "the load balancer's HAProxy can't start", problem);
         if (clock_monotonic_ms() > deadline_ms)
-            return fail_with_log(directory, MEMORIES_TIMEOUT, "the balancer's HAProxy does not answer", problem);
+            return fail_with_log(directory, MEMORIES_TIMEOUT, "the load balancer's HAProxy does not respond", problem);
         poll(NULL, 0, POLL_MS);
     }
     return 0;
@@ -97,10 +98,11 @@ int32_t balancer_reload(const char *directory, struct problem *problem)
         return problem->code;
     AUTO_FREE char *answer = tell_master(directory, "reload");
     if (!answer)
-        return fail_with_log(directory, MEMORIES_TRANSIENT, "the balancer's HAProxy has just ended", problem);
+        return fail_with_log(directory, MEMORIES_TRANSIENT, "the load balancer's HAProxy has just exited", problem);
     if (await_master(directory, &failures, problem) || !failures)
         return problem->code;
-    return fail_with_log(directory, MEMORIES_FAILED, "the balancer's HAProxy has refused the change", problem);
+    return fail_with_log(directory, MEMORIES_FAILED, "the load balancer's HAProxy rejected the new configuration",
+                         problem);
 }
 
 /* ---- The members ---- */
@@ -117,13 +119,13 @@ static bool describe_failure(const char *check, const char *code, char *text, si
     if (!strcmp(check, "INI") || strstr(check, "OK"))
         return false;
     if (!strcmp(check, "L7STS"))
-        snprintf(text, size, "it answers the health check with status %s", code);
+        snprintf(text, size, "its health check returns status %s", code);
     else if (strstr(check, "TOUT"))
-        snprintf(text, size, "it does not answer the health check in time");
+        snprintf(text, size, "its health check timed out");
     else if (!strcmp(check, "L4CON"))
-        snprintf(text, size, "it takes no connection for the health check");
+        snprintf(text, size, "it accepts no connection for the health check");
     else
-        snprintf(text, size, "its health check ends with %s", check);
+        snprintf(text, size, "its health check fails with %s", check);
     return true;
 }
 
@@ -170,11 +172,11 @@ const char *balancer_find_hang(const char *directory)
     struct problem error;
     AUTO_JSON json_object *status = node_status(directory, LOOK_TIMEOUT_S * 1000, &error);
     if (!status && error.code == MEMORIES_TIMEOUT)
-        return "its supervisor does not answer";
+        return "its supervisor does not respond";
     if (json_says(json_at(json_get_array(status, "services"), 0), "state", "halted"))
-        return "a signal has halted its HAProxy";
+        return "its HAProxy was suspended by a signal";
     bool is_late;
     free(ask((struct haproxy_request){ directory, STATS_SOCKET, "show version", .timeout_s = LOOK_TIMEOUT_S },
              &is_late));
-    return is_late ? "its HAProxy does not answer" : NULL;
+    return is_late ? "its HAProxy does not respond" : NULL;
 }

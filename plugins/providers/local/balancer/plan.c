@@ -30,8 +30,8 @@ static int note_shared_ports(json_object *notes, json_object *ports)
         int number = (int)json_get_int(port, "port", 0);
         if (number == json_get_int(port, "to", 0) && !text_equals(json_get_string(port, "scheme"), "https"))
             return notes_add(notes, WHERE,
-                             "with isolation: process the program of port %d must listen on its node's address (%%a), "
-                             "not on all addresses: the balancer has that port too",
+                             "with isolation: process, the program on port %d must listen on its node's address "
+                             "(%%a), not on all addresses, because the load balancer uses the same port",
                              number);
     }
     return 0;
@@ -63,8 +63,8 @@ int32_t balancer_check_sites(struct preparation *preparation)
         port_problem(problem, state, ports[i]);
         problem_where(problem, "config.network");
         if (state == PORT_DENIED)
-            problem_hint(problem, "a domain needs it: run as root, or allow it to all users with sysctl "
-                                  "net.ipv4.ip_unprivileged_port_start=80");
+            problem_hint(problem, "a domain requires this port: run as root, or allow all users to use it with "
+                                  "sysctl net.ipv4.ip_unprivileged_port_start=80");
         return problem->code;
     }
     return 0;

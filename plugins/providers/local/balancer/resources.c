@@ -112,7 +112,7 @@ json_object *member_outputs(json_object *record, json_object *seen, bool is_late
     const char *reason = json_get_string(member, "reason");
     if (!seen) {
         health = is_late ? "unknown" : "unhealthy";
-        reason = is_late ? "the balancer does not answer" : "the balancer does not run";
+        reason = is_late ? "the load balancer does not respond" : "the load balancer is not running";
     }
     return json_build(JSON_TEXT("node", node), JSON_TEXT("address", json_get_string(json_get(record, "members"), node)),
                       JSON_TEXT("health", health), JSON_TEXT("reason", reason));
@@ -143,7 +143,8 @@ static int32_t note_change(json_object *changes, const struct memories_operation
     if (!node && !stays) /* a "stray", which is deleted under its own key */
         return 0;
     if (!node)
-        return problem_set(problem, MEMORIES_INTERNAL, "\"%s\" is not a key of a member", operation->key);
+        return problem_set(problem, MEMORIES_INTERNAL, "\"%s\" is not a valid resource key for a load balancer member",
+                           operation->key);
     AUTO_JSON json_object *inputs = stays ? inputs_of(operation, problem) : NULL;
     if (!problem->code && json_set_string(changes, node, json_get_string(inputs, "address")))
         problem_no_memory(problem);

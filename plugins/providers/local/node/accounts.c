@@ -58,8 +58,9 @@ static unsigned choose_id(const struct accounts *accounts, const char *name)
 
 static int32_t refuse_without_id(const char *name, struct problem *error)
 {
-    problem_set(error, MEMORIES_FAILED, "no id from %u to %u is free for %s", FIRST_ID, FIRST_ID + ID_COUNT - 1, name);
-    return problem_hint(error, "create it on this machine");
+    problem_set(error, MEMORIES_FAILED, "no user or group id from %u to %u is free for %s", FIRST_ID,
+                FIRST_ID + ID_COUNT - 1, name);
+    return problem_hint(error, "create the account or group on this machine");
 }
 
 /* Adds either the accounts that are apart, or the other ones. */
@@ -109,7 +110,7 @@ static int32_t part_mounts(struct problem *error)
 {
     if (!unshare(CLONE_NEWNS) && !mount("none", "/", "none", MS_REC | MS_SLAVE, NULL))
         return MEMORIES_OK;
-    problem_set_errno(error, errno, "can't give the node the mounts that a service with a user needs");
+    problem_set_errno(error, errno, "can't set up the mounts that the node needs to run a service as another user");
     return problem_hint(error, "run as root on a machine that allows a mount namespace, or set user: root");
 }
 
@@ -262,7 +263,8 @@ static int32_t give_tree(const struct accounts *accounts, char *root, give_funct
         else if (!number && entry->fts_info != FTS_DP && give(accounts, entry))
             number = errno;
         if (number && !failed)
-            failed = problem_set_errno(error, number, "can't give %s to %s", entry->fts_path, accounts->items[0].name);
+            failed = problem_set_errno(error, number, "can't change the owner of %s to %s", entry->fts_path,
+                                       accounts->items[0].name);
     }
     fts_close(tree);
     return failed;

@@ -48,16 +48,19 @@ static int check_executable(const char *path)
 static void advise(struct problem *error, int number, const char *path)
 {
     if (number == EACCES || number == EPERM)
-        problem_hint(error, "allow it: chmod +x, or mode: \"0755\" where the configuration has the file");
+        problem_hint(error, "make the file executable: chmod +x, or set mode: \"0755\" on the file in the "
+                            "configuration");
     else if (number == E2BIG)
-        problem_hint(error,
-                     "its arguments and variables are too long: put the longest into a file of the configuration");
+        problem_hint(error, "the program's arguments and variables are too long: move the longest into a file of the "
+                            "configuration");
     else if (number == ENOEXEC)
-        problem_hint(error, "it is not a program for this machine; a script begins with a line such as #!/bin/sh");
+        problem_hint(error, "the file is not an executable for this machine; a script must begin with a line such as "
+                            "#!/bin/sh");
     else if (number == ENOENT && !access(path, F_OK))
-        problem_hint(error, "what its first line names after #! is not there, or ends with a carriage return");
+        problem_hint(error, "the interpreter after #! in the first line does not exist, or that line ends with a "
+                            "carriage return");
     else if (number == ENOENT || number == ENOTDIR)
-        problem_hint(error, "correct the path, or put the program there");
+        problem_hint(error, "correct the path, or put the program at that path");
 }
 
 char *child_find_program(const char *search_path, const char *name, const char *what, struct problem *error)
@@ -94,7 +97,7 @@ char *child_find_program(const char *search_path, const char *name, const char *
     problem_set_errno(error, reason, "%s: can't find the program %s", what, name);
     if (reason == ENOENT)
         problem_cause(error, "looked for in %s", search_path);
-    problem_hint(error, "install it, or give its full path");
+    problem_hint(error, "install the program, or give its full path");
     return NULL;
 }
 
@@ -214,7 +217,7 @@ pid_t child_start(const struct child_setup *setup, char *const *command, char *c
         return child;
     problem_set_errno(error, reason, "%s: can't execute %s%s%s", what, program, user ? " as " : "", user ? user : "");
     if (user && reason == EACCES)
-        problem_hint(error, "put it where this account can reach and execute it, or set user: root");
+        problem_hint(error, "put the program where this account can reach and execute it, or set user: root");
     else
         advise(error, reason, program);
     return -1;

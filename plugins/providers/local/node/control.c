@@ -21,7 +21,7 @@ int32_t control_open(struct control *control, int directory, const char *path, s
     int failed = control->listener < 0 || bind(control->listener, (struct sockaddr *)&address, sizeof address) ||
                  listen(control->listener, 64);
     umask(mask);
-    return failed ? problem_set_errno(error, errno, "can't make the control socket %s/" NODE_SOCKET_FILE, path)
+    return failed ? problem_set_errno(error, errno, "can't create the control socket %s/" NODE_SOCKET_FILE, path)
                   : MEMORIES_OK;
 }
 

@@ -96,7 +96,7 @@ static char **read_command(struct reader *reader, json_object *from, const char 
     for (size_t i = 0; i < count && !reader->failed; i++) {
         json_object *word = json_object_array_get_idx(from, i);
         if (!json_object_is_type(word, json_type_string))
-            wrong(reader, where, key, "a list of texts");
+            wrong(reader, where, key, "a list of strings");
         else
             command[i] = keep(reader, strdup(json_object_get_string(word)));
     }
@@ -125,7 +125,7 @@ static char **read_environment(struct reader *reader, json_object *from, const c
     char **environment = keep(reader, calloc(count + 1, sizeof *environment)), **next = environment;
     json_each_member(variables, name, value) {
         if (!*name || strchr(name, '=') || !json_object_is_type(value, json_type_string))
-            wrong(reader, where, "environment", "an object of variables and their texts");
+            wrong(reader, where, "environment", "an object of variables with string values");
         if (!reader->failed)
             *next++ = keep(reader, text_format("%s=%s", name, json_object_get_string(value)));
     }
@@ -279,7 +279,7 @@ static void read_isolation(struct reader *reader, json_object *from, struct node
 static void read_definition(struct reader *reader, json_object *from, struct node_definition *definition)
 {
     if (read_number(reader, from, "", "version", 0, INT32_MAX) != DEFINITION_VERSION)
-        wrong(reader, "", "version", "1, the only one that this memories-node knows");
+        wrong(reader, "", "version", "1, the only version that this memories-node supports");
     definition->deployment = read_text(reader, from, "", "deployment");
     definition->key = read_text(reader, from, "", "key");
     definition->name = read_text(reader, from, "", "name");
@@ -315,8 +315,8 @@ static char *read_own_file(int directory, const char *path, struct problem *erro
         return NULL;
     }
     if (!S_ISREG(info.st_mode) || info.st_uid != geteuid() || (info.st_mode & (S_IWGRP | S_IWOTH))) {
-        problem_set(error, MEMORIES_DENIED, "%s/" NODE_DEFINITION_FILE " can be written by others", path);
-        problem_hint(error, "it must be a file of your own with mode 0600");
+        problem_set(error, MEMORIES_DENIED, "%s/" NODE_DEFINITION_FILE " is writable by other users", path);
+        problem_hint(error, "the file must be owned by you and have mode 0600");
         return NULL;
     }
     char *content = fs_read(directory, NODE_DEFINITION_FILE, SIZE_MAX, NULL);

@@ -39,7 +39,7 @@ static pid_t ask_supervisor(const char *path, struct problem *error)
     AUTO_JSON json_object *status = node_status(path, STATUS_TIMEOUT_MS, error);
     pid_t pid = (pid_t)json_get_int(status, "pid", 0);
     if (status && pid <= 0)
-        problem_set(error, MEMORIES_INTERNAL, "the supervisor of %s does not tell its process id", path);
+        problem_set(error, MEMORIES_INTERNAL, "the supervisor of %s does not report its process id", path);
     return pid > 0 ? pid : 0;
 }
 
@@ -51,7 +51,7 @@ static int32_t hold_supervisor(const char *path, struct process *supervisor, str
         return error->code;
     /* The id is asked again, because another process could have it if the supervisor ended before it was held. */
     bool same = process_hold(supervisor, pid, 0) && supervisor->pidfd >= 0 && ask_supervisor(path, error) == pid;
-    return same ? MEMORIES_OK : problem_set(error, MEMORIES_CONFLICT, "the node in %s has just ended", path);
+    return same ? MEMORIES_OK : problem_set(error, MEMORIES_CONFLICT, "the node in %s has just stopped", path);
 }
 
 /* Enters the supervisor's namespaces. The next child of this process is in the node's process namespace, too. */

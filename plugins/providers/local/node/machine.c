@@ -29,22 +29,24 @@ static int32_t mount_root(const struct node_definition *definition, int director
     if (root < 0) {
         problem_set_errno(error, errno, "can't use the machine's root file system %s", definition->machine_root);
         return problem_hint(error,
-                            "what the machine has written needs that very tree: put it back, or replace the node");
+                            "the machine's own files depend on that exact root file system: restore it, or replace "
+                            "the node");
     }
     if ((mkdirat(directory, "machine", 0700) && errno != EEXIST) ||
         (mkdirat(directory, "machine/work", 0700) && errno != EEXIST) ||
         (mkdirat(directory, "machine/changes", 0755) && errno != EEXIST) ||
         fchmodat(directory, "machine/changes", 0755, 0) || mkdir(NODE_MACHINE_ROOT, 0755))
-        return problem_set_errno(error, errno, "can't make the directories of the machine in %s", path);
+        return problem_set_errno(error, errno, "can't create the directories of the machine in %s", path);
     snprintf(
         options, sizeof options,
         "lowerdir=/proc/self/fd/%d,upperdir=/proc/self/fd/%d/machine/changes,workdir=/proc/self/fd/%d/machine/work",
         root, directory, directory);
     if (!mount("overlay", NODE_MACHINE_ROOT, "overlay", 0, options))
         return MEMORIES_OK;
-    problem_set_errno(error, errno, "can't lay the machine's own files in %s over %s", path, definition->machine_root);
+    problem_set_errno(error, errno, "can't mount the machine's own files in %s as an overlay on %s", path,
+                      definition->machine_root);
     return problem_hint(
-        error, "the state directory must be on a disk whose file system an overlay can write to, such as ext4 or xfs");
+        error, "the state directory must be on a file system that supports a writable overlay, such as ext4 or xfs");
 }
 
 int32_t machine_furnish(const struct node_definition *definition, int directory, const char *path,
@@ -55,7 +57,7 @@ int32_t machine_furnish(const struct node_definition *definition, int directory,
         const char *source = SHORT_TEXT(64, "/proc/self/fd/%d/%s", directory, shares[i].directory);
         if (namespace_make_directories(shares[i].place) || chmod(source, shares[i].mode) ||
             mount(source, shares[i].place, "none", MS_BIND, NULL))
-            failed = problem_set_errno(error, errno, "can't give the machine the directory %s/%s", path,
+            failed = problem_set_errno(error, errno, "can't mount the directory %s/%s in the machine", path,
                                        shares[i].directory);
     }
     /* The log of the last boot is renamed, so that it is not taken for that of this one. */

@@ -153,7 +153,7 @@ static int32_t await_supervisor(pid_t pid, int answer, struct problem *error)
     }
     int status = 0;
     waitpid(pid, &status, 0);
-    problem_set(error, MEMORIES_FAILED, "the node's supervisor ended before it was up");
+    problem_set(error, MEMORIES_FAILED, "the node's supervisor exited during startup");
     return problem_cause(error, "%s", STATUS_TEXT(status));
 }
 
@@ -163,7 +163,7 @@ static int32_t fork_supervisor(struct launch *launch, struct problem *error)
 {
     int go[2], answer[2];
     if (pipe2(go, O_CLOEXEC) || pipe2(answer, O_CLOEXEC))
-        return problem_set_errno(error, errno, "can't make a pipe");
+        return problem_set_errno(error, errno, "can't create a pipe");
     pid_t pid = fork();
     if (pid < 0)
         return problem_set_errno(error, errno, "can't fork the node's supervisor");
@@ -193,7 +193,7 @@ static int32_t ask_holder(const struct launch *launch, bool *running, struct pro
     if (*running || (!status && error->code == MEMORIES_NOT_FOUND))
         return MEMORIES_OK;
     if (!status && error->code == MEMORIES_TIMEOUT) {
-        return problem_hint(error, "stop the node first, which ends a supervisor that hangs");
+        return problem_hint(error, "stop the node first, which kills a hung supervisor");
     }
     struct node_record record;
     struct process process;
@@ -203,7 +203,7 @@ static int32_t ask_holder(const struct launch *launch, bool *running, struct pro
     process_release(&process);
     if (ended)
         return MEMORIES_OK;
-    return problem_set(error, MEMORIES_BUSY, "the supervisor of %s is stopping and does not end", launch->path);
+    return problem_set(error, MEMORIES_BUSY, "the supervisor of %s is stopping, but does not exit", launch->path);
 }
 
 /* Tries to take the node's lock. *running: another supervisor runs the node. */
@@ -218,8 +218,8 @@ static int32_t become_alive(const struct launch *launch, bool *running, struct p
         if (failed || *running)
             return failed;
         if (clock_monotonic_ms() > deadline_ms)
-            return problem_set(error, MEMORIES_BUSY, "%s/" NODE_LOCK_FILE " is held, and not by a supervisor",
-                               launch->path);
+            return problem_set(error, MEMORIES_BUSY,
+                               "%s/" NODE_LOCK_FILE " is locked by a process that is not a supervisor", launch->path);
     }
     return MEMORIES_OK;
 }
@@ -273,7 +273,7 @@ static int32_t enter_namespaces(struct launch *launch, struct problem *error)
 {
     const struct node_definition *definition = &launch->definition;
     if (definition->holder && (launch->guard = holder_connect(definition->holder)) < 0)
-        return problem_set_errno(error, errno, "can't reach the holder of the network's namespaces, %s",
+        return problem_set_errno(error, errno, "can't reach the process that holds the network's namespaces, %s",
                                  definition->holder);
     if (definition->namespaces) {
         int32_t failed = namespaces_enter(definition, error);

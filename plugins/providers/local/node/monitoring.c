@@ -74,7 +74,7 @@ void monitoring_refresh(struct monitoring *monitoring, int directory, struct log
     json_object *wanted = json_get_object(definition, "monitoring"), *list = json_get_array(wanted, "alerts");
     struct alert *alerts = calloc(json_count(list) + 1, sizeof *alerts);
     if (!definition || !alerts) {
-        log_file_printf(log, "can't read which alerts are wanted: those from before stay");
+        log_file_printf(log, "can't read the alert configuration: keeping the previous alerts");
         free(alerts);
         return;
     }

@@ -40,9 +40,9 @@ int32_t namespaces_enter(const struct node_definition *definition, struct proble
     }
     if (!unshare(CLONE_NEWNS | CLONE_NEWUTS | CLONE_NEWIPC | CLONE_NEWPID | CLONE_NEWCGROUP))
         return MEMORIES_OK;
-    problem_set_errno(error, errno, "can't make the node's namespaces");
-    return problem_hint(error,
-                        "namespace isolation needs root, or a holder's user namespace; process isolation does not");
+    problem_set_errno(error, errno, "can't create the node's namespaces");
+    return problem_hint(error, "namespace isolation needs root, or the user namespace of memories-rootless; process "
+                               "isolation needs neither");
 }
 
 int namespace_make_directories(const char *path)
@@ -92,14 +92,14 @@ static void mount_etc(int directory, json_object *notes)
     for (size_t i = 0; i < ARRAY_COUNT(parts); i++)
         /* /etc gets this mode, so it must not depend on the umask. */
         if ((mkdirat(directory, parts[i], 0755) && errno != EEXIST) || fchmodat(directory, parts[i], 0755, 0)) {
-            add_note(notes, errno, "the node has no /etc of its own: can't make", parts[i]);
+            add_note(notes, errno, "the node has no private /etc: can't create", parts[i]);
             return;
         }
     const char *options =
         SHORT_TEXT(256, "lowerdir=/etc,upperdir=/proc/self/fd/%d/run/etc/changes,workdir=/proc/self/fd/%d/run/etc/work",
                    directory, directory);
     if (mount("overlay", "/etc", "overlay", MS_NOSUID | MS_NODEV, options))
-        add_note(notes, errno, "the node has no", "/etc of its own");
+        add_note(notes, errno, "the node has no", "private /etc");
 }
 
 #define LAYER "/proc/self/fd/%d/run/private.layer%s"
@@ -145,11 +145,11 @@ static int add_mount_points(char *const *paths, int directory, const char *node_
 static int32_t mount_private(char *const *paths, int directory, const char *node_path, struct problem *error)
 {
     if (paths && add_mount_points(paths, directory, node_path))
-        return problem_set_errno(error, errno, "can't make the places of the node's own directories");
+        return problem_set_errno(error, errno, "can't create the mount points for the node's private directories");
     for (; paths && *paths; paths++) {
         const char *source = SHORT_TEXT(PATH_MAX + 64, "/proc/self/fd/%d/run/private%s", directory, *paths);
         if (namespace_make_directories(source) || mount(source, *paths, "none", MS_BIND, NULL))
-            return problem_set_errno(error, errno, "can't give the node a %s of its own", *paths);
+            return problem_set_errno(error, errno, "can't give the node a private %s", *paths);
     }
     return MEMORIES_OK;
 }
@@ -250,7 +250,7 @@ int32_t namespaces_furnish(const struct node_definition *definition, const struc
                            const char *path, json_object *notes, struct problem *error)
 {
     if (mount("none", "/", "none", MS_REC | MS_PRIVATE, NULL))
-        return problem_set_errno(error, errno, "can't part the node's mounts from the machine's");
+        return problem_set_errno(error, errno, "can't separate the node's mounts from the host's mounts");
     int32_t failed = namespace_mount_run(directory, path, error);
     mount_etc(directory, notes);
     if (!failed)

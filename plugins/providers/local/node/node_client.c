@@ -215,7 +215,7 @@ static json_object *ask(const char *directory, const char *command, const char *
     if (answer)
         return answer;
     if (!line && errno == EAGAIN)
-        problem_set(error, MEMORIES_TIMEOUT, "the supervisor of %s has not answered within %u ms", directory,
+        problem_set(error, MEMORIES_TIMEOUT, "the supervisor of %s did not respond within %u ms", directory,
                     timeout_ms);
     else
         problem_set(error, MEMORIES_TRANSIENT, "the supervisor of %s is just starting or stopping", directory);
@@ -246,14 +246,15 @@ int32_t node_restart_service(const char *directory, const char *service, struct 
     if (refusal) {
         problem_set(error, MEMORIES_CONFLICT, "the supervisor of %s can't restart the service %s", directory, service);
         problem_cause(error, "%s", refusal);
-        return problem_hint(error, "if an earlier version has started the node, restart the whole node once");
+        return problem_hint(error, "if the node was started by an earlier version of memories, restart the whole "
+                                   "node once");
     }
     int64_t deadline_ms = clock_monotonic_ms() + json_get_int(answer, "stop_timeout_ms", 0) + KILL_TIMEOUT_MS;
     while (before >= 0 && count_restarts(directory, service) <= before) {
         if (!node_is_running(directory))
-            return problem_set(error, MEMORIES_CONFLICT, "the node in %s has just ended", directory);
+            return problem_set(error, MEMORIES_CONFLICT, "the node in %s has just stopped", directory);
         if (clock_monotonic_ms() > deadline_ms)
-            return problem_set(error, MEMORIES_TIMEOUT, "service %s of the node in %s does not end", service,
+            return problem_set(error, MEMORIES_TIMEOUT, "service %s of the node in %s does not exit", service,
                                directory);
         poll(NULL, 0, RESTART_POLL_MS);
     }
@@ -326,8 +327,8 @@ static void begin_stop(struct node_job *job, struct process *supervisor)
         if (clock_monotonic_ms() > deadline_ms) {
             job->result =
                 problem_set(&job->error, MEMORIES_FAILED, "the supervisor of %s can't be found", job->directory);
-            problem_hint(&job->error,
-                         "some process holds the file " NODE_LOCK_FILE " there: see `fuser -v`, end it, try again");
+            problem_hint(&job->error, "another process has locked the file " NODE_LOCK_FILE
+                                      " in that directory: find the process with `fuser -v`, stop it, and try again");
             return;
         }
         poll(NULL, 0, 1);
@@ -341,7 +342,7 @@ static void finish_stop(struct node_job *job, const struct process *supervisor, 
     if (process_kill(supervisor, SIGKILL) && errno != ESRCH)
         job->result = problem_set_errno(&job->error, errno, "can't kill the supervisor of %s", job->directory);
     else if (!process_wait(supervisor, clock_monotonic_ms() + KILL_TIMEOUT_MS))
-        job->result = problem_set(&job->error, MEMORIES_TIMEOUT, "the supervisor of %s does not end", job->directory);
+        job->result = problem_set(&job->error, MEMORIES_TIMEOUT, "the supervisor of %s does not exit", job->directory);
 }
 
 static void stop_some(struct node_job *nodes, size_t count, uint32_t timeout_ms)

@@ -54,7 +54,7 @@ static bool begin_start(struct starting *starting, struct node_job *job, const c
     *starting = (struct starting){ .job = job, .output = -1, .deadline_ms = clock_monotonic_ms() + START_TIMEOUT_MS };
     int output[2];
     if (pipe2(output, O_CLOEXEC)) {
-        job->result = problem_set_errno(&job->error, errno, "can't make a pipe");
+        job->result = problem_set_errno(&job->error, errno, "can't create a pipe");
         return false;
     }
     int number = spawn_launcher(program, job->directory, output[1], &starting->pid);
@@ -65,7 +65,8 @@ static bool begin_start(struct starting *starting, struct node_job *job, const c
     }
     close(output[0]);
     job->result = problem_set_errno(&job->error, number, "can't run %s", program);
-    problem_hint(&job->error, "it is part of memories: install it, or set MEMORIES_LIBEXEC_DIR to its directory");
+    problem_hint(&job->error, "the program is part of memories: install it, or set MEMORIES_LIBEXEC_DIR to its "
+                              "directory");
     return false;
 }
 
@@ -107,10 +108,11 @@ static void abandon_start(struct starting *starting)
     struct node_job *job = starting->job;
     kill(starting->pid, SIGKILL);
     reap_launcher(starting);
-    job->result = problem_set(&job->error, MEMORIES_TIMEOUT, "the supervisor of %s was not up after %d s",
+    job->result = problem_set(&job->error, MEMORIES_TIMEOUT, "the supervisor of %s did not start within %d s",
                               job->directory, START_TIMEOUT_MS / 1000);
     problem_hint(&job->error,
-                 "see log/supervisor.log there; another process may be starting or sweeping the same node");
+                 "see log/supervisor.log in that directory; another process may be starting or cleaning up the same "
+                 "node");
 }
 
 /* Reads more output. Only a sanitizer writes more than fits, and its first lines are enough. */

@@ -23,7 +23,7 @@ int32_t output_open(struct output *output, int directory, const char *name, cons
     *output = (struct output){ .read_end = -1, .write_end = -1, .log = { .fd = -1 } };
     int ends[2];
     if (pipe2(ends, O_CLOEXEC))
-        return problem_set_errno(error, errno, "can't make a pipe for the output of %s", name);
+        return problem_set_errno(error, errno, "can't create a pipe for the output of %s", name);
     output->read_end = ends[0];
     output->write_end = ends[1];
     fcntl(output->read_end, F_SETFL, O_NONBLOCK);

@@ -98,7 +98,7 @@ static void run_next_command(struct supervisor *supervisor)
     if (commands->next == supervisor->definition->command_count) {
         commands->state = COMMANDS_DONE;
         if (commands_note_set_up(supervisor->setup.directory))
-            log_file_printf(&supervisor->log, "can't make " NODE_SET_UP_MARK ": %s", strerror(errno));
+            log_file_printf(&supervisor->log, "can't create " NODE_SET_UP_MARK ": %s", strerror(errno));
         begin_services(supervisor);
         return;
     }
@@ -476,7 +476,7 @@ static void turn(struct supervisor *supervisor)
     if (polled[2].revents)
         output_drain(&supervisor->commands.output, false);
     if (polled[3].revents) {
-        log_file_printf(&supervisor->log, "the network is gone: its holder has ended");
+        log_file_printf(&supervisor->log, "the network is gone: the process that held its namespaces has exited");
         begin_stop(supervisor);
     }
     if (polled[4].revents)

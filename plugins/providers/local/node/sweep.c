@@ -135,8 +135,8 @@ int32_t sweep_processes(const char **directories, size_t count, int64_t deadline
         found = false;
         bool ended = kill_marked(directories, count, deadline_ms, &found);
         if (!ended || (found && clock_monotonic_ms() > deadline_ms)) {
-            problem_set(error, MEMORIES_TIMEOUT, "processes of the node in %s don't end", directories[0]);
-            problem_hint(error, "they are those with " NODE_MARK "=%s in their environment", directories[0]);
+            problem_set(error, MEMORIES_TIMEOUT, "processes of the node in %s do not exit", directories[0]);
+            problem_hint(error, "look for the processes with " NODE_MARK "=%s in their environment", directories[0]);
             return MEMORIES_TIMEOUT;
         }
     }
@@ -170,7 +170,7 @@ int32_t sweep_supervisor(int lock, const char *directory, int64_t deadline_ms, s
     bool ended = process_wait(&process, deadline_ms);
     process_release(&process);
     return ended ? MEMORIES_OK
-                 : problem_set(error, MEMORIES_TIMEOUT, "the supervisor of %s (process %d) does not end", directory,
+                 : problem_set(error, MEMORIES_TIMEOUT, "the supervisor of %s (process %d) does not exit", directory,
                                record.pid);
 }
 

@@ -49,8 +49,8 @@ int32_t holder_enter(const char *directory, struct problem *error)
     AUTO_FREE char *here = getcwd(NULL, 0);
     if (!hold_holder(directory, &holder)) {
         problem_set(error, MEMORIES_NOT_FOUND, "the deployment's network is gone: no process holds its namespaces");
-        problem_cause(error, "%s/" NODE_LOCK_FILE " is free", directory);
-        return problem_hint(error, "memories start makes the network again");
+        problem_cause(error, "%s/" NODE_LOCK_FILE " is not locked", directory);
+        return problem_hint(error, "recreate the network with: memories start");
     }
     int failed = setns(holder.pidfd, CLONE_NEWUSER | CLONE_NEWNS | CLONE_NEWNET);
     int number = errno;

@@ -59,9 +59,9 @@ static int32_t make_namespaces(const char *path, struct problem *error)
     snprintf(deployment, sizeof deployment, "%s", path);
     AUTO_FD int opened = open(dirname(deployment), O_PATH | O_DIRECTORY | O_CLOEXEC);
     if (unshare(CLONE_NEWNET | CLONE_NEWNS))
-        return problem_set_errno(error, errno, "can't make a network and a mount namespace");
+        return problem_set_errno(error, errno, "can't create a network namespace and a mount namespace");
     if (mount("none", "/", "none", MS_REC | MS_SLAVE, NULL))
-        return problem_set_errno(error, errno, "can't part the mounts from the machine's");
+        return problem_set_errno(error, errno, "can't separate the mounts from the host's mounts");
     return namespace_mount_run(opened, deployment, error);
 }
 
@@ -97,8 +97,9 @@ static int hold(const char *path, int directory, int ready)
 static int32_t write_record(int lock, pid_t pid, struct problem *error)
 {
     const struct node_record record = { .pid = pid, .start_time = process_start_time(pid) };
-    return node_record_write(lock, &record) ? problem_set_errno(error, errno, "can't write the holder's record")
-                                            : MEMORIES_OK;
+    return node_record_write(lock, &record)
+               ? problem_set_errno(error, errno, "can't write the record of the process that holds the namespaces")
+               : MEMORIES_OK;
 }
 
 static int start_holder(const char *path, int directory, int alive, int change)
@@ -106,7 +107,7 @@ static int start_holder(const char *path, int directory, int alive, int change)
     struct problem error;
     int go, ready[2];
     if (pipe2(ready, O_CLOEXEC)) {
-        problem_set_errno(&error, errno, "can't make a pipe");
+        problem_set_errno(&error, errno, "can't create a pipe");
         return complain(&error);
     }
     pid_t pid = userns_fork(&go, &error);
@@ -163,7 +164,7 @@ static int command_run(char **arguments)
     if (pid < 0)
         return complain(&error);
     if (!pid && unshare(CLONE_NEWNET | CLONE_NEWNS)) {
-        problem_set_errno(&error, errno, "can't make a network and a mount namespace");
+        problem_set_errno(&error, errno, "can't create a network namespace and a mount namespace");
         _exit(complain(&error));
     }
     if (!pid)

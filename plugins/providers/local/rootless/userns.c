@@ -70,7 +70,7 @@ static int32_t map_child(pid_t pid, int told, struct problem *error)
     if (read(told, &number, sizeof number) != (ssize_t)sizeof number)
         return problem_set(error, MEMORIES_FAILED, "the process for the user namespace has died");
     if (number)
-        return problem_set_errno(error, number, "can't make a user namespace");
+        return problem_set_errno(error, number, "can't create a user namespace");
     int32_t failed = map_ids("newuidmap", "/etc/subuid", pid, getuid(), error);
     return failed ? failed : map_ids("newgidmap", "/etc/subgid", pid, getgid(), error);
 }
@@ -79,7 +79,7 @@ pid_t userns_fork(int *go, struct problem *error)
 {
     int told[2], released[2];
     if (pipe2(told, O_CLOEXEC) || pipe2(released, O_CLOEXEC)) {
-        problem_set_errno(error, errno, "can't make a pipe");
+        problem_set_errno(error, errno, "can't create a pipe");
         return -1;
     }
     pid_t pid = fork();

@@ -179,7 +179,7 @@ START_TEST(errors_of_all_protocols_are_read)
         { &aws_ssm, MEMORIES_NOT_FOUND, "ParameterNotFound", "ParameterNotFound: m" },
         { &aws_cloudwatch, MEMORIES_QUOTA, "LimitExceeded", "LimitExceeded" },
         { &aws_ec2, MEMORIES_TRANSIENT, NULL, "HTTP status: 503" },
-        { &aws_ec2, MEMORIES_TRANSIENT, NULL, "6 bytes that are no XML" },
+        { &aws_ec2, MEMORIES_TRANSIENT, NULL, "6 bytes that can't be parsed as XML" },
         { &aws_ec2, MEMORIES_TRANSIENT, NULL, "connection refused" },
     };
     for (size_t i = 0; i < ARRAY_COUNT(wanted); i++) {
@@ -232,7 +232,7 @@ START_TEST(a_wrong_clock_is_set_right_once)
     aws_script(steps, 2);
     struct aws_reply reply = ask(&aws_ec2, 0);
     aws_replies_clear(&reply, 1);
-    ck_assert_ptr_nonnull(strstr(fake_call_log(call), "this machine's clock is -1504 s off"));
+    ck_assert_ptr_nonnull(strstr(fake_call_log(call), "this machine's clock is off by -1504 s"));
     aws_script(steps + 2, 1);
     reply = ask(&aws_ec2, 0);
     aws_replies_clear(&reply, 1);

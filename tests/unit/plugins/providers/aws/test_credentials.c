@@ -94,7 +94,7 @@ END_TEST
 START_TEST(half_of_the_keys_is_an_error)
 {
     setenv("AWS_ACCESS_KEY_ID", "ENVIRONMENT", 1);
-    expect_failure(NULL, MEMORIES_DENIED, "AWS_ACCESS_KEY_ID is given without AWS_SECRET_ACCESS_KEY", "both");
+    expect_failure(NULL, MEMORIES_DENIED, "AWS_ACCESS_KEY_ID is set without AWS_SECRET_ACCESS_KEY", "both");
 }
 END_TEST
 
@@ -133,7 +133,7 @@ END_TEST
 START_TEST(nothing_found_says_where_was_looked)
 {
     expect_failure(NULL, MEMORIES_DENIED,
-                   "no AWS credentials were found: not in the environment, in the profile default", "aws configure");
+                   "no AWS credentials were found; searched the environment, the profile default", "aws configure");
 }
 END_TEST
 
@@ -247,21 +247,21 @@ static const struct {
     const char *message, *hint;
 } bad_roles[] = {
     { "[profile dev]\nrole_arn = r\n", MEMORIES_DENIED, "has role_arn and neither source_profile nor credential_source",
-      "one of them" },
+      "exactly one of the two" },
     { "[profile dev]\nrole_arn = r\nsource_profile = a\ncredential_source = Environment\n", MEMORIES_DENIED,
-      "has both source_profile and credential_source", "one of them" },
+      "has both source_profile and credential_source", "exactly one of the two" },
     { "[profile dev]\nrole_arn = r\nsource_profile = gone\n", MEMORIES_DENIED,
-      "says source_profile = gone, which is not there", "add the profile" },
+      "sets source_profile = gone, which is not there", "add the profile" },
     { "[profile dev]\nrole_arn = r\nsource_profile = b\n[profile b]\nrole_arn = s\nsource_profile = dev\n",
-      MEMORIES_DENIED, "comes back to itself by its source_profile", "with credentials" },
+      MEMORIES_DENIED, "is part of a source_profile cycle", "with credentials" },
     { "[profile dev]\nrole_arn = r\nsource_profile = b\n[profile b]\nregion = c\n", MEMORIES_DENIED,
       "the profile b is a source_profile and has no credentials", "credential_process" },
     { "[profile dev]\nrole_arn = r\ncredential_source = Elsewhere\n", MEMORIES_DENIED,
-      "says credential_source = Elsewhere, which is not known", "Ec2InstanceMetadata" },
+      "sets credential_source = Elsewhere, which is not a known source", "Ec2InstanceMetadata" },
     { "[profile dev]\nrole_arn = r\ncredential_source = EcsContainer\n", MEMORIES_DENIED,
-      "says credential_source = EcsContainer, which has no credentials", "source_profile" },
+      "sets credential_source = EcsContainer, but that source has no credentials", "source_profile" },
     { BASE "[profile dev]\nrole_arn = r\nsource_profile = base\nmfa_serial = m\n", MEMORIES_UNSUPPORTED,
-      "wants a one-time password (mfa_serial = m)", "export-credentials" },
+      "requires a one-time password (mfa_serial = m)", "export-credentials" },
 };
 
 START_TEST(wrong_role_settings_are_told)

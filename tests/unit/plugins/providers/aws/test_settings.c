@@ -217,8 +217,8 @@ END_TEST
 static const struct {
     const char *region, *variable, *value, *message;
 } refused[] = {
-    { "us-west-2", "AWS_ENDPOINT_URL", "ftp://a", "the endpoint \"ftp://a\" is no URL of a service" },
-    { "us-west-2", "AWS_ENDPOINT_URL", "http://user@a", "the endpoint \"http://user@a\" is no URL of a service" },
+    { "us-west-2", "AWS_ENDPOINT_URL", "ftp://a", "the endpoint \"ftp://a\" is not a valid service URL" },
+    { "us-west-2", "AWS_ENDPOINT_URL", "http://user@a", "the endpoint \"http://user@a\" is not a valid service URL" },
     { "evil.com/", "AWS_ENDPOINT_URL", "", "\"evil.com/\" is not the name of an AWS region" },
 };
 

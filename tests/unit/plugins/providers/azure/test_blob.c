@@ -64,7 +64,7 @@ static const struct {
     /* Refused */
     { "AZURE_STORAGE_SERVICE_ENDPOINT", "http://acme.example", NULL, "not a plain https URL" },
     { "AZURE_STORAGE_KEY", "secret!", NULL, "not base64" },
-    { "AZURE_STORAGE_SAS_TOKEN", "https://acme.example/?sig=secret", NULL, "can't be read" },
+    { "AZURE_STORAGE_SAS_TOKEN", "https://acme.example/?sig=secret", NULL, "can't be parsed" },
 };
 
 START_TEST(settings_choose_endpoint_and_credentials)
@@ -87,7 +87,7 @@ START_TEST(the_endpoint_in_the_address_wins_but_gets_no_token_in_clear)
     ck_assert(json_says(ask(GET, &step, 1), "content", "YQ=="));
     json_set_string(azure.cloud.bucket.options, BUCKET_ENDPOINT, "http://far.example/acme");
     ask(GET, NULL, 0);
-    cloud_has(cloud_error()->message, "in clear");
+    cloud_has(cloud_error()->message, "unencrypted");
 }
 END_TEST
 

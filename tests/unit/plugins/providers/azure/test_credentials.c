@@ -107,7 +107,7 @@ START_TEST(a_token_says_whose_it_is)
     ck_assert_str_eq(found.tenant, "t9");
     ck_assert_int_eq(found.expires_ms, CLOUD_TEST_NOW_MS + 3600000);
     setenv("AZURE_ACCESS_TOKEN", "a\nX-Header: b", 1);
-    expect_failure(MEMORIES_DENIED, "there is no access token in AZURE_ACCESS_TOKEN", "nothing else");
+    expect_failure(MEMORIES_DENIED, "there is no access token in AZURE_ACCESS_TOKEN", "only the token");
 }
 END_TEST
 
@@ -142,7 +142,7 @@ START_TEST(a_refused_secret_says_why)
     static const struct cloud_step busy = { TOKENS, NULL, NULL, 503, "", { "retry-after: 3" } };
     name_application("AZURE_CLIENT_SECRET", "s3cret");
     cloud_script(&step, 1);
-    expect_failure(MEMORIES_DENIED, TOKENS " gave no access token", "the secret has expired");
+    expect_failure(MEMORIES_DENIED, TOKENS " returned no access token", "the secret has expired");
     ck_assert_str_eq(cloud_error()->cause, "AADSTS7000222: expired.");
     cloud_script(&busy, 1);
     ck_assert_int_eq(find(NULL), MEMORIES_TRANSIENT);
@@ -273,7 +273,7 @@ START_TEST(a_wrong_clock_is_set_right_once)
     expect("t1", "/app.pem");
     ck_assert_int_eq(endpoint.asked, 2);
     endpoint.ahead_ms = 7200000; /* it says one time and means another */
-    expect_failure(MEMORIES_DENIED, "gave no access token", "clock");
+    expect_failure(MEMORIES_DENIED, "returned no access token", "clock");
     ck_assert_int_eq(endpoint.asked, 4);
 }
 END_TEST
@@ -312,7 +312,7 @@ START_TEST(az_s_own_login_counts_when_there_is_one)
     ck_assert_int_eq(find("5a-$(x)"), 0);
     ck_assert_ptr_nonnull(strstr(found.text, "--subscription 5a-$(x)"));
     cloud_write("out", "");
-    expect_failure(MEMORIES_DENIED, "az gave no access token", "az login");
+    expect_failure(MEMORIES_DENIED, "az returned no access token", "az login");
     setenv("AZURE_TOKEN_CREDENTIALS", "prod", 1);
     expect_failure(MEMORIES_DENIED, "no Azure credentials", "az login");
 }
@@ -344,7 +344,7 @@ START_TEST(a_machine_has_a_managed_identity)
     expect("t1", "the machine's managed identity");
     ck_assert_int_eq(found.expires_ms, CLOUD_TEST_NOW_MS + 3600000);
     cloud_script(steps + 1, 1);
-    expect_failure(MEMORIES_DENIED, "managed identity gives no access token: x", "az vm identity assign");
+    expect_failure(MEMORIES_DENIED, "managed identity returns no access token: x", "az vm identity assign");
     for (size_t i = 2; i < ARRAY_COUNT(steps); i++) {
         cloud_script(steps + i, 1);
         expect_failure(MEMORIES_DENIED, "no Azure credentials were found", "az login");
@@ -382,14 +382,14 @@ START_TEST(the_agent_of_azure_arc_wants_the_content_of_its_file)
         snprintf(named, sizeof named, "www-authenticate: Basic realm=%s/%s", getenv("HOME"), others[i]);
         const struct cloud_step step = { ARC, NULL, NULL, 401, "", { named } };
         cloud_script(&step, 1);
-        expect_failure(MEMORIES_DENIED, "names no file of the agent's", "unset it");
+        expect_failure(MEMORIES_DENIED, "does not name one of the agent's key files", "unset or correct");
     }
     snprintf(named, sizeof named, "www-authenticate: Basic realm=%s/2.key", keys);
     const struct cloud_step step = { ARC, NULL, NULL, 401, "", { named } };
     cloud_script(&step, 1);
     expect_failure(MEMORIES_DENIED, "can't be read: No such file", "group himds");
     setenv("IDENTITY_ENDPOINT", "http://example.org/metadata", 1);
-    expect_failure(MEMORIES_DENIED, "no secret is sent there", "unset it");
+    expect_failure(MEMORIES_DENIED, "not a trusted address", "unset or correct");
 }
 END_TEST
 
@@ -412,7 +412,7 @@ START_TEST(containers_have_an_endpoint_of_their_own)
                                          "example.org" };
     for (size_t i = 0; i < ARRAY_COUNT(wrong); i++) {
         setenv("IDENTITY_ENDPOINT", wrong[i], 1);
-        expect_failure(MEMORIES_DENIED, "no secret is sent there", "correct it");
+        expect_failure(MEMORIES_DENIED, "not a trusted address", "unset or correct");
     }
 }
 END_TEST

@@ -48,7 +48,7 @@ START_TEST(all_is_well)
     cloud_has(report, "cloud: ok: AzureCloud\n");
     cloud_has(report, "endpoint Resource Manager: ok: https://management.azure.com\n");
     cloud_has(report, "credentials: ok: of AZURE_ACCESS_TOKEN\n");
-    cloud_has(report, "identity: ok: the token does not tell whose it is\n");
+    cloud_has(report, "identity: ok: the token does not identify its owner\n");
     cloud_has(report, "subscription: ok: 5a0f3c1e-0000-4000-8000-000000000001, of the configuration\n");
     cloud_has(report, "provider Microsoft.Insights: ok: registered\n");
     cloud_has(report, "actions of Microsoft.Compute: ok: all ");
@@ -80,11 +80,13 @@ START_TEST(what_is_missing_is_named)
     cloud_script_done();
     cloud_has(report, "region: warning: no default is set");
     cloud_has(report, "subscription's state: failed: Tests is PastDue; ");
-    cloud_has(report, "provider Microsoft.Compute: failed: it is not registered in the subscription: no deployments; ");
+    cloud_has(report, "provider Microsoft.Compute: failed: not registered in the subscription; required for: "
+                      "deployments; ");
     cloud_has(report, "az provider register --namespace Microsoft.Compute --subscription 5a0f3c1e-");
-    cloud_has(report, "provider Microsoft.Insights: warning: it is being registered; wait");
+    cloud_has(report, "provider Microsoft.Insights: warning: registration is in progress; wait");
     cloud_has(report,
-              "provider Microsoft.OperationalInsights: warning: it is not registered in the subscription: no logs; ");
+              "provider Microsoft.OperationalInsights: warning: not registered in the subscription; required for: "
+              "logs; ");
     cloud_has(report,
               "actions of Microsoft.Compute: failed: missing: Microsoft.Compute/virtualMachines/deallocate/action "
               "(1 of ");
@@ -157,7 +159,7 @@ START_TEST(what_was_found_before_the_end_is_told)
     setenv("ARM_ENDPOINT", "http://127.0.0.1:1", 1);
     const char *report = examine(NULL, MEMORIES_DENIED);
     cloud_has(report, "endpoint Resource Manager: ok: http://127.0.0.1:1\n");
-    cloud_has(report, "endpoint Log Analytics: warning: it is not known: no logs; ");
+    cloud_has(report, "endpoint Log Analytics: warning: the endpoint is unknown, so logs can't be read; ");
     ck_assert_ptr_null(strstr(report, "credentials"));
     ck_assert_ptr_nonnull(strstr(cloud_error()->message, "no Azure credentials were found"));
 }

@@ -55,7 +55,7 @@ START_TEST(each_part_has_its_own_answer)
     }
     ck_assert_int_eq(replies[2].error.code, MEMORIES_TRANSIENT);
     ck_assert_uint_eq(replies[2].error.effect, MEMORIES_EFFECT_UNKNOWN);
-    cloud_has(replies[2].error.cause, "left out of the reply");
+    cloud_has(replies[2].error.cause, "missing from the response");
     ck_assert_int_eq(replies[3].error.code, MEMORIES_NOT_FOUND);
     cloud_has(replies[3].error.message, "DELETE projects/p1/zones/z/instances/n3 was refused");
     rest_replies_clear(replies, COUNT);

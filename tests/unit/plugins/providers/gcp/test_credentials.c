@@ -85,7 +85,7 @@ END_TEST
 START_TEST(a_token_is_one_word)
 {
     setenv("GOOGLE_OAUTH_ACCESS_TOKEN", "a\nX-Header: b", 1);
-    expect_failure(MEMORIES_DENIED, "there is no access token in GOOGLE_OAUTH_ACCESS_TOKEN", "nothing else");
+    expect_failure(MEMORIES_DENIED, "there is no access token in GOOGLE_OAUTH_ACCESS_TOKEN", "only the token");
 }
 END_TEST
 
@@ -188,9 +188,9 @@ START_TEST(a_wrong_clock_is_set_right_once)
     fake_host_set_http(give_token, &endpoint);
     expect("t1", "key");
     ck_assert_int_eq(endpoint.asked, 2);
-    ck_assert_ptr_nonnull(strstr(fake_call_log(call), "clock is -3600 s off"));
+    ck_assert_ptr_nonnull(strstr(fake_call_log(call), "clock is off by -3600 s"));
     endpoint.ahead_ms = 7200000; /* it says one time and means another */
-    expect_failure(MEMORIES_DENIED, "gave no access token", "keys create");
+    expect_failure(MEMORIES_DENIED, "returned no access token", "keys create");
     ck_assert_int_eq(endpoint.asked, 4);
 }
 END_TEST
@@ -239,7 +239,7 @@ START_TEST(a_login_that_has_ended_is_told)
     };
     cloud_write(DEFAULT_FILE, USER(""));
     cloud_script(steps, ARRAY_COUNT(steps));
-    expect_failure(MEMORIES_DENIED, GOOGLE_TOKENS " gave no access token", "gcloud auth application-default login");
+    expect_failure(MEMORIES_DENIED, GOOGLE_TOKENS " returned no access token", "gcloud auth application-default login");
     ck_assert_str_eq(cloud_error()->cause, "invalid_grant: Token has been expired or revoked.");
 }
 END_TEST
@@ -351,7 +351,7 @@ START_TEST(a_program_may_print_the_token_when_it_is_allowed_to)
     expect("t2", "external");
     unsetenv("GOOGLE_EXTERNAL_ACCOUNT_ALLOW_EXECUTABLES");
     cloud_script(NULL, 0);
-    expect_failure(MEMORIES_DENIED, "wants to run a program, and that is not allowed", "ALLOW_EXECUTABLES=1");
+    expect_failure(MEMORIES_DENIED, "requires running a program, which is not allowed", "ALLOW_EXECUTABLES=1");
 }
 END_TEST
 
@@ -443,7 +443,7 @@ START_TEST(gcloud_s_configuration_can_name_it_too)
     unsetenv("CLOUDSDK_API_ENDPOINT_OVERRIDES_IAMCREDENTIALS");
     setenv("CLOUDSDK_AUTH_IMPERSONATE_SERVICE_ACCOUNT", "d", 1);
     cloud_script(steps + 1, 1);
-    expect_failure(MEMORIES_DENIED, "gave no access token", "roles/iam.serviceAccountTokenCreator");
+    expect_failure(MEMORIES_DENIED, "returned no access token", "roles/iam.serviceAccountTokenCreator");
 }
 END_TEST
 
@@ -514,8 +514,8 @@ static const struct {
     int32_t code;
     const char *message, *hint;
 } bad_files[] = {
-    { "", MEMORIES_DENIED, "is not a file of Google credentials", "get the file again" },
-    { "[]", MEMORIES_DENIED, "is not a file of Google credentials", "get the file again" },
+    { "", MEMORIES_DENIED, "is not a Google credentials file", "get a new copy" },
+    { "[]", MEMORIES_DENIED, "is not a Google credentials file", "get a new copy" },
     { "{}", MEMORIES_DENIED, "have no type", NULL },
     { "{\"type\": 1}", MEMORIES_DENIED, "have no type", NULL },
     { "{\"type\": \"gdch_service_account\"}", MEMORIES_UNSUPPORTED, "the type gdch_service_account", "gcloud auth" },
@@ -526,7 +526,9 @@ static const struct {
       "the private_key in ", NULL },
     { "{\"type\": \"service_account\", \"client_email\": \"a\", \"private_key\": \"x\", \"token_uri\":"
       " \"https://oauth2.googleapis.com.example.org/token\"}",
-      MEMORIES_DENIED, "is https://oauth2.googleapis.com.example.org/token, and no credentials are sent there",
+      MEMORIES_DENIED,
+      "is https://oauth2.googleapis.com.example.org/token, which is not a trusted address for "
+      "sending credentials",
       "https://oauth2.googleapis.com/token" },
     { "{\"type\": \"external_account\", \"audience\": \"a\", \"subject_token_type\": \"b\", \"token_url\":"
       " \"https://example.org/sts.googleapis.com\", \"credential_source\": {\"file\": \"/etc/passwd\"}}",
@@ -536,7 +538,8 @@ static const struct {
     { EXTERNAL("{\"url\": \"http://example.org/\"}", ""), MEMORIES_DENIED, "credential_source.url in ", "https://" },
     { EXTERNAL("{\"url\": \"https://a/\", \"headers\": {\"A\": \"b\\r\\nC: d\"}}", ""), MEMORIES_DENIED,
       "the headers of credential_source", NULL },
-    { EXTERNAL("{\"certificate\": {}}", ""), MEMORIES_UNSUPPORTED, "no way to the token", "file, url or executable" },
+    { EXTERNAL("{\"certificate\": {}}", ""), MEMORIES_UNSUPPORTED, "the token source described in",
+      "file, url or executable" },
     { EXTERNAL("{\"file\": \"HOME/nowhere\"}", ""), MEMORIES_FAILED, "can't read the token ", NULL },
     { "{\"type\": \"impersonated_service_account\", \"service_account_impersonation_url\": \"http://example.org/\"}",
       MEMORIES_DENIED, "service_account_impersonation_url in ", NULL },

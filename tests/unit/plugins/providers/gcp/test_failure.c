@@ -71,7 +71,7 @@ static const struct {
       NEW("PERMISSION_DENIED", "Permission monitoring.timeSeries.list denied (or the resource may not exist).", ""),
       MEMORIES_DENIED, "denied", "the permission monitoring.timeSeries.list;", REASON_PERMISSION },
     { 403, NEW("PERMISSION_DENIED", "No permission at www.example.org, compute.googleapis.com or a.b.c.d", ""),
-      MEMORIES_DENIED, "No permission", "who is asking", REASON_PERMISSION },
+      MEMORIES_DENIED, "No permission", "which identity is in use", REASON_PERMISSION },
     { 403,
       NEW("PERMISSION_DENIED", "Compute Engine API has not been used in project 12 before or it is disabled.",
           INFO("SERVICE_DISABLED", "\"service\": \"compute.googleapis.com\", \"consumer\": \"projects/12\"")),

@@ -229,7 +229,7 @@ START_TEST(traffic_follows_the_checks)
     begin_load();
     make_unwell(first);
     await_health(first, "unhealthy");
-    ck_assert_str_eq(member_output(first, "reason"), "it answers the health check with status 503");
+    ck_assert_str_eq(member_output(first, "reason"), "its health check returns status 503");
     ck_assert_int_eq(share_of(first), 0);
     make_unwell(second);
     await_health(second, "unhealthy");
@@ -242,7 +242,7 @@ START_TEST(traffic_follows_the_checks)
     ck_assert(echoes(kept));
 
     deployed_batch(&shop, SLOT_STOP, LOCAL_NODE_TYPE, MEMORIES_STATE_STOPPED);
-    wait_until(!strcmp(member_output(first, "reason"), "it takes no connection for the health check"));
+    wait_until(!strcmp(member_output(first, "reason"), "it accepts no connection for the health check"));
 }
 END_TEST
 
@@ -334,7 +334,7 @@ START_TEST(it_comes_back)
     deployed_batch(&shop, SLOT_STOP, LOCAL_BALANCER_TYPE, MEMORIES_STATE_STOPPED);
     ck_assert(!answers(18001));
     deployed_batch(&shop, SLOT_READ, LOCAL_MEMBER_TYPE, MEMORIES_STATE_READY);
-    ck_assert_str_eq(member_output("node1", "reason"), "the balancer does not run");
+    ck_assert_str_eq(member_output("node1", "reason"), "the load balancer is not running");
     plan(BOTH, FIRST);
     deployed_batch(&shop, SLOT_CREATE, LOCAL_MEMBER_TYPE, MEMORIES_STATE_READY);
     deployed_batch(&shop, SLOT_READ, LOCAL_BALANCER_TYPE, MEMORIES_STATE_STOPPED);
@@ -396,7 +396,7 @@ START_TEST(a_refused_reload_is_noticed)
     struct problem problem = { 0 };
     write_file(balancer_path("data/" BALANCER_CONFIGURATION_FILE), "nonsense\n");
     ck_assert_int_eq(balancer_reload(balancer_path(""), &problem), MEMORIES_FAILED);
-    ck_assert_str_eq(problem.message, "the balancer's HAProxy has refused the change");
+    ck_assert_str_eq(problem.message, "the load balancer's HAProxy rejected the new configuration");
     ck_assert(answers(18001));
     set_ports("'node1'", FIRST ", " SECOND);
     ck_assert(answers(18002));
@@ -422,7 +422,7 @@ START_TEST(a_taken_port_is_refused)
     plan("'node1'", FIRST ", " SECOND);
     AUTO_FD int stranger = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
     ck_assert(!bind(stranger, (const struct sockaddr *)&name, sizeof name) && !listen(stranger, 1));
-    AUTO_FREE char *message = text_format("port 18002 is taken on %s, the balancer's address", address);
+    AUTO_FREE char *message = text_format("port 18002 is already in use on %s, the load balancer's address", address);
     deployed_batch(&shop, SLOT_UPDATE, LOCAL_BALANCER_TYPE, FAILS);
     ck_assert_str_eq(deployed_error.message, message);
     ck_assert(answers(18001));
@@ -443,7 +443,7 @@ START_TEST(a_missing_haproxy_is_refused)
     open_shop(0);
     deployed_must_not_plan(&shop, spec, MEMORIES_UNSUPPORTED);
     ck_assert_str_eq(deployed_error.message, "not installed on this machine: haproxy");
-    ck_assert_str_eq(deployed_error.hint, "install what is missing: apt-get install haproxy");
+    ck_assert_str_eq(deployed_error.hint, "install the missing program: apt-get install haproxy");
 }
 END_TEST
 
@@ -460,7 +460,7 @@ START_TEST(an_haproxy_that_cannot_start_leaves_nothing)
     deployed_batch(&shop, SLOT_CREATE, LOCAL_BALANCER_TYPE, FAILS);
     setenv("PATH", path, 1);
     unlink(program);
-    ck_assert_str_eq(deployed_error.message, "the balancer's HAProxy can't start");
+    ck_assert_str_eq(deployed_error.message, "the load balancer's HAProxy can't start");
     ck_assert_ptr_nonnull(strstr(deployed_error.cause, "unknown keyword"));
     ck_assert(!file_exists(balancer_path("")));
 }

@@ -517,17 +517,17 @@ static const struct {
       "['no-such-program']}, "
       "{'name': 'other-package', 'commands': ['sh', 'no-such-tool']}]}}]}",
       MEMORIES_UNSUPPORTED, "not installed on this machine: no-such-program, no-such-tool", "",
-      "install what is missing: apt-get install no-such-package other-package" },
+      "install the missing programs: apt-get install no-such-package other-package" },
     { "{'nodes': [{'name': 'a', 'bootstrap': {'services': [{'name': 's', 'command': ['no-such-program']}]}}]}",
       MEMORIES_UNSUPPORTED, "not installed on this machine: no-such-program", "",
-      "install it, or name it by its whole path" },
+      "install the program, or give its full path" },
     { "{'nodes': [{'name': 'a', 'bootstrap': {'files': [{'path': '/etc/passwd', 'content': ''}]}}]}", MEMORIES_INVALID,
       "the file /etc/passwd is outside the node's directories", "node a",
-      "a local node's files begin with %c/, %d/ or %l/" },
+      "the paths of a local node's files must begin with %c/, %d/ or %l/" },
     { "{'nodes': [{'name': 'a', 'bootstrap': {'files': [{'path': '%c/../../x', 'content': ''}]}}]}", MEMORIES_INVALID,
       "the file %c/../../x is outside the node's directories", "node a",
-      "a local node's files begin with %c/, %d/ or %l/" },
-    { "{'nodes': [{'name': '../a', 'bootstrap': {}}]}", MEMORIES_INVALID, "\"../a\" can't be a node's name", "",
+      "the paths of a local node's files must begin with %c/, %d/ or %l/" },
+    { "{'nodes': [{'name': '../a', 'bootstrap': {}}]}", MEMORIES_INVALID, "\"../a\" is not a valid node name", "",
       "use up to 63 letters, digits, dots, dashes and underscores" },
 };
 
@@ -560,24 +560,24 @@ START_TEST(what_is_not_honoured_is_noted_at_its_key)
     static const struct {
         const char *where, *part;
     } expected[] = {
-        { "config.instance_type", "g4dn.xlarge is recorded, not honoured" },
-        { "config.region", "it is recorded, not honoured: every node is on this machine" },
-        { "config.hardware.cpu.architecture", "sparc is recorded" },
-        { "config.hardware.cpu.vcpus", "100000 CPUs are recorded" },
-        { "config.hardware.memory.ram", "16 GB are recorded" },
-        { "config.hardware.storage", "the disk is recorded" },
-        { "config.hardware.gpu", "GPUs are recorded" },
-        { "config.node_specs[0].instance_type", "small is recorded" },
-        { "config.node_specs[*].instance_type", "large is recorded" },
-        { "config.node_specs[*].zone", "it is recorded" },
-        { "config.network.cidr", "10.0.0.0/16 is recorded" },
-        { "config.network.subnets.public.cidr", "10.0.1.0/24 is recorded" },
-        { "config.network.security.rules", "firewall rules are recorded" },
-        { "config.monitoring.metrics", "the choice is recorded" },
-        { "config.logging.retention_days", "30 days are kept, but 30 MiB at most" },
+        { "config.instance_type", "g4dn.xlarge is ignored" },
+        { "config.region", "this key is ignored: every node is on this machine" },
+        { "config.hardware.cpu.architecture", "sparc is ignored" },
+        { "config.hardware.cpu.vcpus", "100000 CPUs is ignored" },
+        { "config.hardware.memory.ram", "16 GB is ignored" },
+        { "config.hardware.storage", "the disk settings are ignored" },
+        { "config.hardware.gpu", "the GPU settings are ignored" },
+        { "config.node_specs[0].instance_type", "small is ignored" },
+        { "config.node_specs[*].instance_type", "large is ignored" },
+        { "config.node_specs[*].zone", "this key is ignored" },
+        { "config.network.cidr", "10.0.0.0/16 is ignored" },
+        { "config.network.subnets.public.cidr", "10.0.1.0/24 is ignored" },
+        { "config.network.security.rules", "firewall rules are ignored" },
+        { "config.monitoring.metrics", "the selection is ignored" },
+        { "config.logging.retention_days", "30 days, up to 30 MiB" },
         { "config.logging.cloudwatch", "logs stay" },
         { "config.logging.log_analytics", "logs stay" },
-        { "config.scaling", "this topology adds and removes no nodes" },
+        { "config.scaling", "this topology does not add or remove nodes" },
     };
     struct deployed deployed;
     deployed_open(
@@ -604,7 +604,7 @@ START_TEST(what_is_not_honoured_is_noted_at_its_key)
                              "'target_cpu_utilization': 70}}");
     ck_assert_ptr_null(note_at(&deployed, "config.scaling"));
     ck_assert_uint_eq(json_count(deployed.notes), ARRAY_COUNT(expected));
-    ck_assert_ptr_nonnull(strstr(note_at(&deployed, "config.monitoring.enabled"), "metrics are kept"));
+    ck_assert_ptr_nonnull(strstr(note_at(&deployed, "config.monitoring.enabled"), "metrics are still collected"));
     deployed_close(&deployed);
 }
 END_TEST

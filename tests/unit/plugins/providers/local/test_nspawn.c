@@ -42,8 +42,8 @@ START_TEST(a_root_of_another_version_is_refused)
 {
     static const struct {
         const char *version, *message;
-    } roots[] = { { NULL, "there is no root file system for machines: " },
-                  { "x\n", "there is no root file system for machines: " },
+    } roots[] = { { NULL, "there is no root file system for machines in " },
+                  { "x\n", "there is no root file system for machines in " },
                   { "-1\n", " is too old: version -1, and not 1" },
                   { "2\n", " is too new: version 2, and not 1" } };
     setenv("MEMORIES_MACHINE_ROOT", path_of("root"), 1);
@@ -52,7 +52,8 @@ START_TEST(a_root_of_another_version_is_refused)
         struct problem problem = { 0 };
         if (roots[i].version)
             write_file("root/etc/memories-machine-root", roots[i].version);
-        AUTO_FREE char *hint = text_format("make it, as root: memories-machine-root %s", path_of("root"));
+        AUTO_FREE char *hint =
+            text_format("create the root file system, as root: memories-machine-root %s", path_of("root"));
         ck_assert_ptr_null(nspawn_root(&problem));
         ck_assert_ptr_nonnull(strstr(problem.message, path_of("root")));
         ck_assert_msg(strstr(problem.message, roots[i].message), "%s", problem.message);
@@ -101,8 +102,9 @@ START_TEST(what_is_missing_is_told_before_anything_is_made)
         "{'nodes': [{'name': 'a', 'bootstrap': {'packages': [{'name': 'nginx'}, {'name': 'memories-server'}]}}]}",
         MEMORIES_UNSUPPORTED);
     if (geteuid())
-        ck_assert_str_eq(problem.message, "machines need root");
-    ck_assert_str_eq(error->message, problem.code ? problem.message : "no packages for machines: nginx");
+        ck_assert_str_eq(problem.message, "isolation: machine requires root");
+    ck_assert_str_eq(error->message,
+                     problem.code ? problem.message : "the root file system for machines lacks these packages: nginx");
     ck_assert_str_eq(error->where, problem.code ? "config.isolation" : "");
     if (!problem.code)
         ck_assert_ptr_nonnull(strstr(error->hint, "memories-machine-root --package nginx "));

@@ -225,7 +225,7 @@ END_TEST
 static const struct {
     const char *rules, *message;
 } bad_firewalls[] = {
-    { "[{'protocol': 'gre'}]", "\"gre\" is not a protocol: tcp, udp, icmp, all and numbers are" },
+    { "[{'protocol': 'gre'}]", "\"gre\" is not a valid protocol: use tcp, udp, icmp, all or a protocol number" },
     { "[{'protocol': 'tcp', 'ports': ['70000']}]", "\"70000\" is neither a port nor a range of ports" },
     { "[{'protocol': 'tcp', 'ports': ['9-8']}]", "\"9-8\" is neither a port nor a range of ports" },
     { "[{'protocol': 'tcp', 'ports': ['80;drop']}]", "\"80;drop\" is neither a port nor a range of ports" },
@@ -279,7 +279,7 @@ START_TEST(a_claim_has_one_holder)
     ck_assert_int_eq(block_claim(claims, block, "one", &problem), 0);
     ck_assert_int_eq(block_claim(claims, block, "one", &problem), 0);
     ck_assert_int_eq(block_claim(claims, block, "two", &problem), MEMORIES_CONFLICT);
-    ck_assert_str_eq(problem.message, "another deployment holds the addresses 127.84.12.0/24");
+    ck_assert_str_eq(problem.message, "another deployment already uses the addresses 127.84.12.0/24");
     ck_assert_int_eq(block_release(claims, block, "two", &problem), 0);
     ck_assert_int_eq(block_claim(claims, block, "two", &problem), MEMORIES_CONFLICT);
     ck_assert_int_eq(block_release(claims, block, "one", &problem), 0);

@@ -89,10 +89,11 @@ static const struct {
       "usermod --add-subuids 100000-165535 ann; or run as root, or use isolation: process" },
     { NULL, "etc/subgid", "ann:100000:1000\n", true, "a range of 65536 subordinate ids for ann in /etc/subgid",
       "the largest range has 1000", "usermod --add-subgids 100000-165535 ann; or run as root" },
-    { NULL, "proc/sys/kernel/unprivileged_userns_clone", "0\n", false, "ordinary users may not make user namespaces",
-      "kernel.unprivileged_userns_clone is 0", "sysctl -w kernel.unprivileged_userns_clone=1; or run as root" },
+    { NULL, "proc/sys/kernel/unprivileged_userns_clone", "0\n", false,
+      "unprivileged users may not create user namespaces", "kernel.unprivileged_userns_clone is 0",
+      "sysctl -w kernel.unprivileged_userns_clone=1; or run as root" },
     { NULL, "proc/sys/kernel/unprivileged_userns_clone", "1\n", false, NULL, NULL, NULL },
-    { NULL, "proc/sys/user/max_user_namespaces", "0\n", true, "no user namespaces can be made",
+    { NULL, "proc/sys/user/max_user_namespaces", "0\n", true, "user namespaces can't be created",
       "user.max_user_namespaces is 0", "sysctl -w user.max_user_namespaces=" },
 };
 

@@ -97,7 +97,7 @@ static const struct verdict {
     { "userland", true, "without apt" },
     { "userland armhf", true, "32-bit (armhf)" },
     { "cpu armv7l", true, "its architecture is armv7l" },
-    { "systemd", true, "systemd does not run" },
+    { "systemd", true, "systemd is not running" },
     { "version python3 3.8.10", true, "Python 3.9" },
     { "version python3 3.10.12", false, NULL },
     { "version python3 3.14.2", false, NULL },
@@ -123,7 +123,7 @@ static const struct verdict {
     { "etcd data /var/lib/etcd", false, "has data in /var/lib/etcd" },
     { "dockerd runs docker.service", false, NULL },
     { "port tcp 80 nginx.service nginx", true, "port 80/tcp is taken by nginx (nginx.service)" },
-    { "port tcp 80 nginx.service nginx", true, "or run there: systemctl disable --now nginx.service" },
+    { "port tcp 80 nginx.service nginx", true, "or run on the host: systemctl disable --now nginx.service" },
     { "port tcp 80 docker.service docker-proxy", true, "or end that program" },
     { "web_server caddy.service", true, "caddy.service is enabled, and would take port 80 or 443 at the next boot" },
     { "port tcp 8080 nginx.service nginx", false, NULL },
@@ -207,7 +207,7 @@ START_TEST(a_silent_host_is_in_the_way_only_of_a_new_node)
     list[1].is_new = _i == 0;
     list[1].node = _i == 2 ? NULL : request;
     assert_verdict(_i == 0,
-                   _i == 2 ? "two (a spare): it does not answer" : "two: it does not answer (No route to host)");
+                   _i == 2 ? "two (a spare): it does not respond" : "two: it does not respond (No route to host)");
 }
 END_TEST
 
@@ -268,7 +268,7 @@ START_TEST(hosts_behind_one_address_default_to_their_own)
         list[i].access_address = "192.0.2.1";
         list[i].has_default_access = !(_i >> i & 1);
     }
-    assert_verdict(_i == 3, _i == 3 ? "two: it is reached at 192.0.2.1, as one is" : NULL);
+    assert_verdict(_i == 3, _i == 3 ? "two: the host has the same access address, 192.0.2.1, as one is" : NULL);
     for (int i = 0; i < 2; i++)
         ck_assert_str_eq(list[i].access_address, list[i].has_default_access ? list[i].address : "192.0.2.1");
 }

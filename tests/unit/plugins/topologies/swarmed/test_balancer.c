@@ -323,7 +323,8 @@ START_TEST(gateways_that_are_silent_let_no_further_task_go)
     fake_gateway.is_closed = true;
     expect_to_stay_at(swarmed->converge, "waiting for the new task of service web to work");
     swarmed_elapsed_ms = PATIENCE_MS;
-    ck_assert(strstr(swarmed_fails(swarmed->converge, MEMORIES_FAILED)->message, "does not answer: no answer in time"));
+    ck_assert(
+        strstr(swarmed_fails(swarmed->converge, MEMORIES_FAILED)->message, "does not respond: no answer in time"));
 }
 END_TEST
 

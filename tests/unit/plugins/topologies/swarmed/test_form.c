@@ -57,7 +57,7 @@ START_TEST(a_swarm_is_formed_step_by_step)
     expect_step("1 of 5 nodes are in the swarm; waiting for manager-2",
                 "load manager-2, load worker-1, load worker-2\njoin manager-2, join worker-1, join worker-2\n");
     expect_step("4 of 5 nodes are in the swarm; waiting for manager-3", "load manager-3\njoin manager-3\n");
-    ck_assert_str_eq(swarmed_waits(swarmed->converge), "3 services are made");
+    ck_assert_str_eq(swarmed_waits(swarmed->converge), "3 services are being created");
     const char *log = fake_swarm_log();
     ck_assert_ptr_eq(strstr(log, "load manager-1\nupdate swarm\ncreate secret "), log);
     ck_assert_pstr_eq(strstr(log, "network"),
@@ -1084,7 +1084,7 @@ START_TEST(a_service_is_restarted_once)
     static const char more[] = "'services':[{'name':'web','image':'web:1','replicas':3},{'name':'db','image':'db:1'}]";
     swarmed_open_formed(1, 2, two);
     swarmed_set_request("{'restart':{'service':'web','at':'2026-02-25T12:34:56.000Z'}}");
-    expect_wait("2 services are made");
+    expect_wait("2 services are being created");
     expect_log("update web\n");
     /* Docker has not begun: what runs is what is to be replaced. */
     expect_step("service web is being restarted: 2 of 2 tasks run", "");

@@ -313,7 +313,7 @@ static const struct {
     const char *members, *message;
 } bad_definitions[] = {
     { "'x': 1", "bootstrap is not an object" },
-    { "'version': 2, " SLEEPER, "version is not 1, the only one that this memories-node knows" },
+    { "'version': 2, " SLEEPER, "version is not 1, the only version that this memories-node supports" },
     { "'isolation': 'vm', " SLEEPER, "isolation is not process, namespace or machine" },
     { "'isolation': 'machine', " SLEEPER, "machine is not an object" },
     { "'isolation': 'machine', 'machine': {'root': 'x'}, " SLEEPER, "machine.root is not an absolute path" },
@@ -337,11 +337,11 @@ static const struct {
     { "'bootstrap': {'services': [{'name': 'x', 'command': []}]}",
       "bootstrap.services[0].command is not a program and its arguments" },
     { "'bootstrap': {'services': [{'name': 'x', 'command': ['x', 1]}]}",
-      "bootstrap.services[0].command is not a list of texts" },
+      "bootstrap.services[0].command is not a list of strings" },
     { "'bootstrap': {'services': [{'name': 'x', 'command': ['x'], 'restart': 'often'}]}",
       "bootstrap.services[0].restart is not always, on-failure or never" },
     { "'bootstrap': {'services': [{'name': 'x', 'command': ['x'], 'environment': {'a=b': 'c'}}]}",
-      "bootstrap.services[0].environment is not an object of variables and their texts" },
+      "bootstrap.services[0].environment is not an object of variables with string values" },
     { "'bootstrap': {'services': [{'name': 'x', 'command': ['x']}, {'name': 'x', 'command': ['x']}]}",
       "bootstrap.services[1].name is not different from the other services' names" },
     { "'bootstrap': {'commands': ['x']}", "bootstrap.commands[0] is not a program and its arguments" },
