@@ -89,7 +89,7 @@ static int add_plain_secret(json_object *value, void *secrets)
 static void plain_secrets(sqlite3_context *context, int count, sqlite3_value **values)
 {
     const char *text = (const char *)sqlite3_value_text(values[0]);
-    AUTO_JSON json_object *config = text ? json_parse(text, "a configuration on record", NULL) : NULL;
+    AUTO_JSON json_object *config = text ? json_parse(text, "a stored configuration", NULL) : NULL;
     AUTO_JSON json_object *secrets = json_object_new_object();
     AUTO_FREE char *found =
         secrets && !json_each_text(config, NULL, add_plain_secret, secrets) ? json_text(secrets) : NULL;

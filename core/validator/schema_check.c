@@ -230,7 +230,7 @@ static void check_pattern(struct checker *checker, const struct node *node, json
         return;
     const char *title = checker->words.title;
     AUTO_FREE char *what =
-        title ? text_format("is not a valid %s", title) : text_format("does not match %s", node->pattern_text);
+        title ? text_format("is not valid as the %s", title) : text_format("does not match %s", node->pattern_text);
     char *hint = words_hint(&checker->words);
     if (!hint && title)
         hint = text_format("it must match %s", node->pattern_text);

@@ -464,35 +464,35 @@ cases:
     text: |
       network: {vpc_name: 1st}
     expect:
-      - 'x.yaml:1: config.network.vpc_name: "1st" can''t be the network''s name'
+      - 'x.yaml:1: config.network.vpc_name: "1st" is not valid as the network''s name'
       - '  The name of the network on AWS and Google Cloud. The name starts with a letter and consists of letters, digits, hyphens, underscores and dots; for example "consensus-vpc"'
   - name: 'pattern: region'
     topology: standalone
     text: |
       region: us_west
     expect:
-      - 'x.yaml:1: config.region: "us_west" can''t be the region'
+      - 'x.yaml:1: config.region: "us_west" is not valid as the region'
       - '  The cloud region in which the nodes are created. A deployment cannot move to another region; for example "us-west-2"'
   - name: 'pattern: machine'
     topology: standalone
     text: |
       instance_type: t3 xlarge
     expect:
-      - 'x.yaml:1: config.instance_type: "t3 xlarge" can''t be the instance type'
+      - 'x.yaml:1: config.instance_type: "t3 xlarge" is not valid as the instance type'
       - '  The EC2 instance type of the nodes on AWS. The default is t3.medium, or a current-generation type that satisfies `hardware`; for example "t3.xlarge"'
   - name: 'pattern: project'
     topology: standalone
     text: |
       project_id: My Project
     expect:
-      - 'x.yaml:1: config.project_id: "My Project" can''t be the project'
+      - 'x.yaml:1: config.project_id: "My Project" is not valid as the project'
       - '  The id of the Google Cloud project that contains the resources and is billed for them. An id consists of lowercase letters, digits and hyphens, with the prefix DOMAIN: for a domain-scoped project; for example "my-project"'
   - name: 'pattern: log group'
     topology: standalone
     text: |
       logging: {cloudwatch: {log_group: 'a b'}}
     expect:
-      - 'x.yaml:1: config.logging.cloudwatch.log_group: "a b" can''t be the log group'
+      - 'x.yaml:1: config.logging.cloudwatch.log_group: "a b" is not valid as the log group'
       - '  The name of the log group, which consists of letters, digits and the characters . - _ / #. The default is /memories/ID; for example "/aws/standalone/instance"'
   - name: 'missing: id of a node'
     topology: consensus
@@ -842,7 +842,7 @@ cases:
         every: 0
         to: /var/backups
     expect:
-      - 'x.yaml:1: config.healing.after: "2min" can''t be the time before a node is healed'
+      - 'x.yaml:1: config.healing.after: "2min" is not valid as the time before a node is healed'
       - '  How long a node must have been failing before the agent heals it. Write a whole number followed by s, m, h or d, or a number of seconds; for example "90m"'
       - 'x.yaml:3: config.backup.every: must be at least 1, found 0'
       - '  Write a whole number followed by s, m, h or d, or a number of seconds; for example "90m"'
@@ -853,7 +853,7 @@ cases:
         webhook: chat.example.com/hooks/key
         mail: [-operator@example.com]
     expect:
-      - 'x.yaml:2: config.notify.webhook: the value can''t be the URL that gets each notification'
+      - 'x.yaml:2: config.notify.webhook: the value is not valid as the URL that gets each notification'
       - '  A URL that receives each notification as JSON. Give a URL that starts with https:// or http://, or secret:NAME; for example "secret:webhook"'
-      - 'x.yaml:3: config.notify.mail[0]: "-operator@example.com" can''t be the e-mail address'
+      - 'x.yaml:3: config.notify.mail[0]: "-operator@example.com" is not valid as the e-mail address'
       - '  for example "operator@example.com"'

@@ -195,13 +195,13 @@ messages:
     schema: {title: name of a node, pattern: '^[a-z]+$'}
     value: A1
     expect:
-      - 'v: "A1" is not a valid name of a node'
+      - 'v: "A1" is not valid as the name of a node'
       - '  it must match ^[a-z]+$'
   - name: 'pattern: with all'
     schema: {title: name of a node, description: Lower-case letters, examples: [alpha], pattern: '^[a-z]+$'}
     value: A1
     expect:
-      - 'v: "A1" is not a valid name of a node'
+      - 'v: "A1" is not valid as the name of a node'
       - '  Lower-case letters; for example "alpha"'
   - name: 'format: cidr, too many bits'
     schema: {format: cidr}

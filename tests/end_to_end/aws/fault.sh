@@ -63,7 +63,7 @@ aws_is state '{}'
 aws_steer settings '{"clock_offset_s": -259200}'
 aws_deploy 0 plain
 equal "$(printf '%s\n' "$err" | grep -c "this machine's clock is off by [0-9]* s; requests to AWS are signed with AWS's time instead")" 1
-contains "$err" "for provider aws, by which certificates are dated"
+contains "$err" "at provider aws; certificates are dated"
 if command -v openssl >/dev/null; then
     for certificate in "$MEMORIES_STATE_DIR"/secrets/*/nodes/*.crt; do
         begins=$(date -d "$(openssl x509 -noout -startdate -in "$certificate" | cut -d= -f2)" +%s)

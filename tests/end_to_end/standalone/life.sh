@@ -210,7 +210,7 @@ pid=$(pgrep -f "http.server --bind $address")
 echo kept >"/proc/$pid/cwd/file"
 kill -STOP "$pid"
 expect 0 memories status hangs
-contains "$out" "workload on node1 is suspended by a signal; $address:8124: the port is open, and nothing answers"
+contains "$out" "workload on node1 is suspended by a signal; $address:8124: the port is open, but nothing responds"
 expect 0 memories list
 contains "$(printf '%s\n' "$out" | grep hangs)" degraded
 expect 0 memories heal hangs

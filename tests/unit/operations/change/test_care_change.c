@@ -144,7 +144,7 @@ static const struct {
     { "{" HOOK "}", "https:///hook", "the webhook is not a URL" },
     { "{notify: {webhook: 'secret:not/a/name'}}", NULL, "the webhook is not a URL" },
     { "{healing: false}", "https://example.com", "the configuration does not refer to the secret hook" },
-    { "{healing: {after: 2min}}", NULL, "\"2min\" is not a valid time before a node is healed" },
+    { "{healing: {after: 2min}}", NULL, "\"2min\" is not valid as the time before a node is healed" },
     { "{backup: {every: 1h, to: /var/backups}}", NULL, "topology fake does not support backups" },
 };
 
