@@ -8,8 +8,8 @@
 
 #define SSH_FAILED 255 /* the exit code for ssh's own failures */
 
-#define LOGIN_RENTED_ADVICE "check the machine in the hosting provider's console, or replace its node with memories "
-"heal"
+#define LOGIN_RENTED_ADVICE \
+    "check the machine in the hosting provider's console, or replace its node with memories heal"
 
     struct login {
     const char *ssh;           /* the destination; NULL: this one is left out */
