@@ -11,7 +11,7 @@
 #define LOGIN_RENTED_ADVICE \
     "check the machine in the hosting provider's console, or replace its node with memories heal"
 
-    struct login {
+struct login {
     const char *ssh;           /* the destination; NULL: this one is left out */
     const char *script;        /* for root's sh */
     uint32_t timeout_ms;       /* 0: a minute */

@@ -48,15 +48,15 @@ static const char *condition_for_reading(const struct cluster *cluster, const st
 #define FIND_DATABASE                                                                     \
     "[ -s etcd/member/snap/db ] || { echo 'this member has no database' >&2; exit 1; }\n" \
     "snap=$(pwd -P)/etcd/member/snap && cd -P \"$snap\" || exit\n"                        \
-    "[ \"$(pwd -P)\" = \"$snap\" ] && [ ! -L db ] || "
-"{ echo 'the path of the database has a symbolic link' >&2; exit 1; }\n"
+    "[ \"$(pwd -P)\" = \"$snap\" ] && [ ! -L db ] || "                                    \
+    "{ echo 'the path of the database has a symbolic link' >&2; exit 1; }\n"              \
     "db() { dd if=db iflag=nofollow,nonblock,skip_bytes,count_bytes bs=1M status=none \"$@\"; }\n"
 
-    /* Prints the index of the last entry of the log that the database has, in hexadecimal; etcd's own tools would wait
-     * for the file's lock. It is the value of "consistent_index" in the bucket "meta", which is small, and so lies
-     * within a leaf of the root: the root's own page, or one directly below it. bolt.h has the structs behind the
-     * offsets. */
-    static const char progress_script[] = FIND_DATABASE
+/* Prints the index of the last entry of the log that the database has, in hexadecimal; etcd's own tools would wait
+ * for the file's lock. It is the value of "consistent_index" in the bucket "meta", which is small, and so lies
+ * within a leaf of the root: the root's own page, or one directly below it. bolt.h has the structs behind the
+ * offsets. */
+static const char progress_script[] = FIND_DATABASE
     "number() { db skip=$(($1)) count=$2 | od -An -tu$2 | tr -d ' '; }\n"
     "hex() { od -An -v -tx1 | tr -d ' \\n'; }\n"
     "page=$(number 24 4)\n"

@@ -146,14 +146,14 @@ int32_t postgres_publish_launcher(const struct postgres *cluster, const char **w
 /* ---- orders.c ---- */
 
 #define POSTGRES_ORDERS_KEY "/memories/orders"
-#define POSTGRES_LATER_PASSWORDS "the nodes have newer passwords than the stored deployment state; run: memories "
-"rotate %s --passwords"
+#define POSTGRES_LATER_PASSWORDS                                                      \
+    "the nodes have newer passwords than the stored deployment state; run: memories " \
+    "rotate %s --passwords"
 
-    /* The role by which a role's users log in during a rotation, and the reference to either's password. NULL: no
-     * memory.
-     */
-    const char *
-    postgres_stand_in(const struct postgres *cluster, const char *role);
+/* The role by which a role's users log in during a rotation, and the reference to either's password. NULL: no
+ * memory.
+ */
+const char *postgres_stand_in(const struct postgres *cluster, const char *role);
 const char *postgres_password(const struct postgres *cluster, const char *role, json_object *account);
 /* Sets *serial to that of the role's current password, if the orders in etcd have one. */
 int32_t postgres_find_serial(const struct postgres *cluster, const char *role, int64_t *serial);

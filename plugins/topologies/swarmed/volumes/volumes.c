@@ -16,14 +16,13 @@
 /* By then an engine has removed the containers of the tasks that it knows. */
 #define REMOVAL_MS 3000
 #define UNBOUND "service %s has a volume, but a new task may start on another node, where the volume is empty"
-#define SPLIT \
-    "each node has different files in the volumes of service %s: a task does not see the files that tasks on other "
-"nodes write"
+#define SPLIT                                                                                                        \
+    "each node has different files in the volumes of service %s: a task does not see the files that tasks on other " \
+    "nodes write"
 
-    /* ---- Where they are ---- */
+/* ---- Where they are ---- */
 
-    static int32_t
-    refuse_loose(struct memories_call *call, const char *deployment, const char *service, int count)
+static int32_t refuse_loose(struct memories_call *call, const char *deployment, const char *service, int count)
 {
     return plugin_fail(call, MEMORIES_CONFLICT, service,
                        plugin_format(call,
