@@ -52,10 +52,9 @@ static const char *condition_for_reading(const struct cluster *cluster, const st
     "{ echo 'the path of the database has a symbolic link' >&2; exit 1; }\n"              \
     "db() { dd if=db iflag=nofollow,nonblock,skip_bytes,count_bytes bs=1M status=none \"$@\"; }\n"
 
-/* Prints the index of the last entry of the log that the database has, in hexadecimal; etcd's own tools would wait
- * for the file's lock. It is the value of "consistent_index" in the bucket "meta", which is small, and so lies
- * within a leaf of the root: the root's own page, or one directly below it. bolt.h has the structs behind the
- * offsets. */
+/* Prints the index of the last entry of the log that the database has, in hexadecimal; etcd's own tools would wait for
+ * the file's lock. It is the value of "consistent_index" in the bucket "meta", which is small, and so lies within a
+ * leaf of the root: the root's own page, or one directly below it. bolt.h has the structs behind the offsets. */
 static const char progress_script[] = FIND_DATABASE
     "number() { db skip=$(($1)) count=$2 | od -An -tu$2 | tr -d ' '; }\n"
     "hex() { od -An -v -tx1 | tr -d ' \\n'; }\n"

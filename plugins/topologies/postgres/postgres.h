@@ -150,8 +150,7 @@ int32_t postgres_publish_launcher(const struct postgres *cluster, const char **w
     "the nodes have newer passwords than the stored deployment state; run: memories " \
     "rotate %s --passwords"
 
-/* The role by which a role's users log in during a rotation, and the reference to either's password. NULL: no
- * memory.
+/* The role by which a role's users log in during a rotation, and the reference to either's password. NULL: no memory.
  */
 const char *postgres_stand_in(const struct postgres *cluster, const char *role);
 const char *postgres_password(const struct postgres *cluster, const char *role, json_object *account);

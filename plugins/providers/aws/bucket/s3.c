@@ -167,13 +167,13 @@ static int32_t compose(struct cloud *cloud, struct memories_call *call, struct b
 #define PERMISSION_HINT                                                                                             \
     "docs/operating/team/places.md lists the required permissions; to see which identity is in use, run: memories " \
     "doctor aws"
-#define CREDENTIALS_HINT \
-    "check the credentials; to use other credentials for the bucket than for the nodes, add ?profile=NAME to the "
-"address"
+#define CREDENTIALS_HINT                                                                                           \
+    "check the credentials; to use other credentials for the bucket than for the nodes, add ?profile=NAME to the " \
+    "address"
 #define REGION_HINT "name the bucket's region in the address: ?region=NAME"
 
-    /* Those of which the HTTP status does not say enough. */
-    static const struct {
+/* Those of which the HTTP status does not say enough. */
+static const struct {
     const char *name;
     int32_t code;
     const char *hint;
