@@ -187,7 +187,7 @@ cases:
         manager_specs: {vm_size: x}
     expect:
       - 'x.yaml:1: config.node_specs: expected a list, found a mapping'
-      - '  The members, one each'
+      - '  The members of the cluster. Each entry has an `id`, and may contain machine keys that override those of `config`. Without this key, the cluster has `consensus.min_nodes` members named node1, node2 and so on'
   - name: 'type: text for a list'
     topology: standalone
     text: |
@@ -306,13 +306,14 @@ cases:
       consensus: {max_nodes: 9}
     expect:
       - 'x.yaml:1: config.consensus.max_nodes: must be at most 7, found 9'
-      - '  At most so many members'
+      - '  The maximum number of members. The default is 7'
   - name: 'range: a port beyond the last'
     topology: consensus
     text: |
       consensus: {client_port: 70000}
     expect:
       - 'x.yaml:1: config.consensus.client_port: must be at most 65535, found 70000'
+      - '  The port on which etcd accepts clients. To change it in a cluster with several members, stop the cluster first'
   - name: 'choice: architecture'
     topology: standalone
     text: |
@@ -502,7 +503,7 @@ cases:
         - machine_type: n2-standard-2
     expect:
       - 'x.yaml:3: config.node_specs[1]: the key `id` is missing'
-      - '  A DNS label; for example "node1"'
+      - '  The name of the member''s node. It must be a DNS label; for example "node1"'
   - name: 'missing: parts of a rule'
     topology: standalone
     text: |
@@ -806,7 +807,7 @@ cases:
       - 'x.yaml:5: config.services[0].ports[0]: expected a mapping, found "80:8080"'
       - '  for example {"published":8080,"target":80}'
       - 'x.yaml:6: config.services[0].env: expected a mapping, found a list'
-      - '  Environment variables; for example {"LOG_LEVEL":"info"}'
+      - '  The environment variables of the service. Values are passed exactly as written, including `{{ }}`. Each task also receives MEMORIES_NODE_NAME; for example {"LOG_LEVEL":"info"}'
   - name: 'all at once'
     topology: consensus
     text: |
@@ -828,7 +829,7 @@ cases:
       - 'x.yaml:4: config.node_specs[0].zone: expected a string, found a list'
       - '  The availability zone within the region. On Azure, the zones are "1", "2" and "3". By default, the nodes of each role are spread over three zones that offer the machine type; for example "us-west-2a"'
       - 'x.yaml:5: config.node_specs[1]: the key `id` is missing'
-      - '  A DNS label; for example "node1"'
+      - '  The name of the member''s node. It must be a DNS label; for example "node1"'
       - 'x.yaml:10: config.network.subnets.privat: `privat` is not a known key'
       - '  did you mean `private`?'
       - 'x.yaml:12: config.logging.level: expected "debug", "info", "warning" or "error", found "loud"'
