@@ -15,7 +15,7 @@ SEGMENT_BYTES = 16 * MIB
 SEGMENT_S = 600  # the limit for the transfer of one
 RESTORED = "memories.restored"  # among restored data: a random text, which tells them from those that they come from
 SEGMENT_FILE = r"([0-9A-F]{24})-([0-9a-f]{40})"  # pgBackRest appends the SHA-1 of the content
-TABLESPACES = "the database has tablespaces, so it can be restored only by hand: see docs/operating/archive-by-hand.md"
+TABLESPACES = "the database has tablespaces, so it can be restored only by hand: see docs/internals/archive-by-hand.md"
 
 
 class Mark(NamedTuple):

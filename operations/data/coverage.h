@@ -1,4 +1,4 @@
-/* coverage.h - which backups cover a set of data, and which key opens each (docs/operating/inventory.md) */
+/* coverage.h - which backups cover a set of data, and which key opens each (docs/internals/backups.md) */
 #ifndef OPERATIONS_DATA_COVERAGE_H
 #define OPERATIONS_DATA_COVERAGE_H
 

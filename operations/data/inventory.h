@@ -1,7 +1,7 @@
 /*
  * inventory.h - a deployment's data: where they are, which backups cover them, and which key opens each backup
  *
- * An inventory is an array of the items that docs/operating/inventory.md describes. It is derived whenever it is
+ * An inventory is an array of the items that docs/internals/backups.md describes. It is derived whenever it is
  * needed.
  */
 #ifndef OPERATIONS_DATA_INVENTORY_H

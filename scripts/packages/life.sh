@@ -205,7 +205,7 @@ triggers() {
 
 # The last release was built for /usr: its files get the places of the default prefix, and variables lead to them.
 from_usr_local() {
-    say "The packages take over from /usr/local, as install.md says"
+    say "The packages take over from /usr/local, as installing-from-source.md says"
     tar -C /release/installed -c . |
         tar -C /usr/local -x --transform 's,^\./lib/[^/]*-linux-[^/]*,./lib,;s,zsh/vendor-completions,zsh/site-functions,'
     ldconfig
@@ -219,7 +219,7 @@ from_usr_local() {
 
     get install --reinstall memories
     grep -q 'another installation in /usr/local' apt.log || fail "no warning of /usr/local"
-    sed -n '/^    cd \/usr\/local$/,/^$/p' /usr/share/doc/memories/operating/install.md | sed 's/sudo //' | sh -e
+    sed -n '/^    cd \/usr\/local$/,/^$/p' /usr/share/doc/memories/sdk/installing-from-source.md | sed 's/sudo //' | sh -e
     left=$(find /usr/local -ipath '*memories*')
     [ -z "$left" ] || fail "left of the last release: $left"
     hash -r

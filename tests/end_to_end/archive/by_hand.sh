@@ -1,5 +1,5 @@
 #!/bin/sh
-# The commands of docs/operating/archive-by-hand.md restore files, SQLite and PostgreSQL without memories.
+# The commands of docs/internals/archive-by-hand.md restore files, SQLite and PostgreSQL without memories.
 # shellcheck disable=SC2086 # $secrets are words
 . "$srcdir/tests/env.sh"
 . "$srcdir/tests/end_to_end/lib/archive.sh"
@@ -24,7 +24,7 @@ sql_of shop "COMMIT PREPARED 'order'"
 expect 0 memories delete shop --yes
 
 chmod 755 "$test_dir"
-sed -n "/^\`\`\`sh/,/^\`\`\`/ { /^\`/d; s,/srv/,$test_dir/,g; p; }" "$srcdir/docs/operating/archive-by-hand.md" >recipe
+sed -n "/^\`\`\`sh/,/^\`\`\`/ { /^\`/d; s,/srv/,$test_dir/,g; p; }" "$srcdir/docs/internals/archive-by-hand.md" >recipe
 stop_server() { [ ! -e "$test_dir/rescue/database/postmaster.pid" ] || kill -QUIT "$(head -n 1 "$test_dir/rescue/database/postmaster.pid")"; }
 at_exit stop_server
 expect 0 env HOME="$test_dir" bash -e recipe
