@@ -283,7 +283,7 @@ _FUNCTIONS: Dict[str, Tuple[Any, List[Any]]] = {
     "memories_backup": (c_void_p, [c_void_p, c_char_p, c_char_p, POINTER(BackupOptions), _ERROR]),
     "memories_backups_describe": (c_void_p, [c_void_p, c_char_p, POINTER(ArchiveOptions), _ERROR]),
     "memories_backups_list": _LOOK,
-    "an IPv6 address looks like fd00::1": (c_int, [c_void_p, c_char_p, c_char_p, _ERROR]),
+    "memories_backups_download": (c_int, [c_void_p, c_char_p, c_char_p, _ERROR]),
     "memories_backups_remove": (c_int, [c_void_p, c_char_p, _ERROR]),
     "memories_backups_open": (c_void_p, [c_void_p, c_char_p, c_char_p, POINTER(ArchiveOptions), _ERROR]),
     "memories_backup_file_open": (c_void_p, [c_void_p, c_char_p, _ERROR]),
