@@ -294,27 +294,27 @@ cases:
   - name: 'a tag'
     text: "a: !!binary aGk=\n"
     expect:
-      - 'file:1:4: tags (!!binary) are not supported in a configuration'
+      - 'file:1:4: YAML tags (!!binary) are not supported in a configuration'
       - '  remove the tag; put text that looks like a number in quotes'
   - name: 'a tag on a mapping'
     text: "a: !thing {b: 1}\n"
     expect:
-      - 'file:1:4: tags (!thing) are not supported in a configuration'
+      - 'file:1:4: YAML tags (!thing) are not supported in a configuration'
       - '  remove the tag; put text that looks like a number in quotes'
   - name: 'a tag on a list'
     text: "a: !!set [b]\n"
     expect:
-      - 'file:1:4: tags (!!set) are not supported in a configuration'
+      - 'file:1:4: YAML tags (!!set) are not supported in a configuration'
       - '  remove the tag; put text that looks like a number in quotes'
   - name: 'a tag on a key'
     text: "!!str a: 1\n"
     expect:
-      - 'file:1:1: tags (!!str) are not supported in a configuration'
+      - 'file:1:1: YAML tags (!!str) are not supported in a configuration'
       - '  remove the tag; put text that looks like a number in quotes'
   - name: 'an unknown alias'
     text: "a: *nothing\n"
     expect:
-      - 'file:1:4: *nothing is undefined: no earlier value has the anchor &nothing'
+      - 'file:1:4: the alias *nothing is undefined: no earlier value has the anchor &nothing'
       - '  text that begins with * needs quotes'
   - name: 'a star that is text'
     text: "a: *.example.org\n"
@@ -324,7 +324,7 @@ cases:
   - name: 'an alias of itself'
     text: "a: &x [1, *x]\n"
     expect:
-      - 'file:1:11: *x is undefined: no earlier value has the anchor &x'
+      - 'file:1:11: the alias *x is undefined: no earlier value has the anchor &x'
       - '  text that begins with * needs quotes'
   - name: 'a list as key'
     text: "[a, b]: 1\n"

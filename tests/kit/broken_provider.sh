@@ -5,7 +5,7 @@ template provider
 p=provider.c
 
 # Loading
-broken load 'it lacks operations that every provider has: create' $p 's/^    \.create = create,$//'
+broken load 'it lacks operations that every provider must have: create' $p 's/^    \.create = create,$//'
 broken load 'ended the process with exit code 3' $p 's/^    return memories_kit_plugin_host->result(call, description);/    exit(3);/'
 broken load 'signal 11' $p \
     's/= memories_kit_plugin_init,/= init,/' \

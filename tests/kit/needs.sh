@@ -34,7 +34,7 @@ login="$login const struct memories_command_result *result; host->run(call, runs
 waits='static int calls; if (!calls++) return host->result(call, "{\\"done\\": false}");'
 compile topology-pair "s/if (missing)/$login $waits &/"
 expect 1 memories deploy one.yaml
-contains "$err" "needs to run commands on its nodes, which provider paper can't run"
+contains "$err" "needs to run commands on its nodes, which provider paper does not support"
 
 echo "one that does without goes on; and what exists is only kept from updates"
 compile topology-pair "$(needs summary power) s/if (missing)/$login $waits &/"

@@ -16,7 +16,7 @@ deploy() {
 }
 
 deploy "$srcdir/examples/workloads/postgresql.yaml"
-case $err in *"not honoured"* | *"is ignored"*) fail "$err" ;; esac
+case $err in *"not honoured"* | *"has no effect"* | *"is ignored"*) fail "$err" ;; esac
 password=wrong
 refuses() { ! sql 'select 1' >"$test_dir/said" 2>&1 && grep -q "password authentication failed" "$test_dir/said"; }
 wait_until 20 refuses

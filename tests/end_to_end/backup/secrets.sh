@@ -52,7 +52,7 @@ echo "restore tells whose backup it is, and which secret has changed since"
 expect 0 memories update second --secret db-password
 expect 0 memories restore second "$plain"
 contains "$err" "$plain is a backup of another deployment"
-contains "$err" "is replaced by the backup of db of 20"
+contains "$err" "is replaced by the backup of db from 20"
 contains "$err" "the secret db-password had a different value when the backup was created"
 contains "$err" "memories deploy --from BACKUP --name NEW; memories show NEW --reveal db-password"
 expect 0 memories delete db second

@@ -176,7 +176,7 @@ wait_until 10 grep -qx "fifth old-token" "$began"
 # A deployment that has never worked has nothing to go back to.
 expect 1 memories --quiet deploy "$test_dir/broken.yaml" --name never --keep-on-failure
 expect 1 memories wait never --timeout 5m
-contains "$err" "will not be running: its last change failed"
+contains "$err" "will not become running: its last change failed"
 expect 0 memories wait never --for status=failed
 expect 1 memories --quiet update never "$test_dir/broken.yaml" --rollback
 contains "$err" "could not be rolled back to its last working configuration: "

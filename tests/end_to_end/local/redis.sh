@@ -92,5 +92,5 @@ wait_until 30 balancer_writes 4
 
 echo "a topology that names no tokens for it is refused"
 ! memories rotate app --passwords 2>refusal || fail "it is not refused"
-finds "the topology standalone does not say" <refusal
+finds "the topology standalone does not declare" <refusal
 expect 0 memories delete app

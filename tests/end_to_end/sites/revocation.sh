@@ -77,7 +77,7 @@ equal "$(acme_orders)" 1
 
 echo "a revocation"
 suggest "$first" -3600 -1800
-contains "$(status_after 70000 '.status + ": " + .warning')" "failing: the certificate authority requests that the certificate of shop.test replaced"
+contains "$(status_after 70000 '.status + ": " + .warning')" "failing: the certificate authority requests that the certificate of shop.test be replaced"
 is_replaced() { [ "$(served_id)" != "$first" ]; }
 wait_until 60 is_replaced
 wait_until 30 is_valid

@@ -149,9 +149,9 @@ expect 0 bob stop shop
 echo "a name that is taken on the other side"
 deploy_stopped
 expect 1 bob state push shop
-contains "$err" "$place has a deployment shop already"
+contains "$err" "$place already has a deployment shop"
 expect 1 bob state pull "$(memories state --json | jq -r '.deployments[].id')"
-contains "$err" "bob has a deployment shop already"
+contains "$err" "bob already has a deployment shop"
 expect 0 bob delete shop
 
 echo "rekey"

@@ -530,7 +530,7 @@ static const struct {
         { MEMORIES_STATE_READY, 0, NULL } },
       "" },
     { answers_badly,
-      { { 0, MEMORIES_INTERNAL, BATCH_DEFECT "answered for node/a with the unknown state 9" },
+      { { 0, MEMORIES_INTERNAL, BATCH_DEFECT "returned a result for node/a with the unknown state 9" },
         { 0, MEMORIES_INTERNAL, BATCH_DEFECT "returned invalid outputs for node/b: it is not a JSON object" },
         { 0, MEMORIES_INTERNAL, BATCH_DEFECT "reported an error without a complete struct memories_error_detail" } },
       "" },

@@ -333,7 +333,7 @@ START_TEST(ids_and_names_are_unique)
     AUTO_ERROR memories_error *id_error = NULL, *name_error = NULL;
     ck_assert_int_eq(insert(store, "a", "prod", NULL), 0);
     ck_assert_int_eq(insert(store, "a", NULL, &id_error), MEMORIES_CONFLICT);
-    ck_assert_str_eq(memories_error_message(id_error), "the id a is taken");
+    ck_assert_str_eq(memories_error_message(id_error), "the id a is already in use");
     ck_assert_int_eq(insert(store, "b", "prod", &name_error), MEMORIES_CONFLICT);
     ck_assert_str_eq(memories_error_message(name_error), "a deployment named prod already exists");
     ck_assert_int_eq(insert(store, "c", NULL, NULL), 0);

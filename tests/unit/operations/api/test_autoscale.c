@@ -340,7 +340,7 @@ START_TEST(what_is_missing_is_said)
     static const struct {
         const char *topology, *body, *what, *hint;
     } cases[] = {
-        { "fake", "{fake_nodes_max: 4}", "it has no target",
+        { "fake", "{fake_nodes_max: 4}", "it has no target CPU utilization",
           "set config.scaling.target_cpu_utilization (memories update)" },
         { "fake", "{" SCALING "}", "it has no maximum number of nodes",
           "set config.swarm.max_nodes (memories update)" },

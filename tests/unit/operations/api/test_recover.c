@@ -163,7 +163,7 @@ END_TEST
 START_TEST(wrong_ones_are_refused)
 {
     api_deploy("{fake_nodes: 1}");
-    AUTO_FREE char *message = text_format("%s is already recorded", api_id());
+    AUTO_FREE char *message = text_format("the deployment %s is already recorded", api_id());
     AUTO_FREE char *hint = text_format("inspect the deployment with: memories show %s", api_id());
     expect_refused(api_id(), "{fake_nodes: 1}", MEMORIES_CONFLICT, message, hint);
     expect_refused("fake-fake-20200101-000000", "{fake_nodes: 1}", MEMORIES_NOT_FOUND,

@@ -202,7 +202,8 @@ START_TEST(wrong_sizes_are_refused)
         uint32_t count;
         const char *message, *hint;
     } cases[] = {
-        { "worker", 3, "%s has no group of nodes \"worker\" that can be scaled", "topology fake scales: member, witness" },
+        { "worker", 3, "%s has no group of nodes \"worker\" that can be scaled",
+          "topology fake can scale these groups: member, witness" },
         { "member", 0, "must be at least 1, found 0", NULL },
         { "member", 2001, "must be at most 2000, found 2001", NULL },
     };

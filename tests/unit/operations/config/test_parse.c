@@ -206,7 +206,7 @@ START_TEST(too_large)
     AUTO_FREE char *tree = parse(most, strlen(most));
     AUTO_FREE char *found = parse(more, strlen(more));
     ck_assert_str_eq(tree, "{\"a\":1}");
-    ck_assert_str_eq(found, "file: it has 1048577 bytes; the limit is 1048576");
+    ck_assert_str_eq(found, "file: the configuration has 1048577 bytes; the limit is 1048576");
 }
 END_TEST
 

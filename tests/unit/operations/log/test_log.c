@@ -300,7 +300,7 @@ END_TEST
 START_TEST(ids_and_names_are_free_again_after_the_end)
 {
     struct log first = shop;
-    REFUSED(begin("id-2", "shop"), MEMORIES_CONFLICT, "\"shop\" already");
+    REFUSED(begin("id-2", "shop"), MEMORIES_CONFLICT, "already has a deployment \"shop\"");
     REFUSED(begin("id-1", "blog"), MEMORIES_CONFLICT, "\"id-1\" already");
     REFUSED(begin("id-2", "../x"), MEMORIES_INVALID, "not a valid name");
     shop = first;
@@ -330,7 +330,7 @@ START_TEST(a_log_that_never_began_is_swept_and_can_not_begin_then)
     fake.now_ms = DAY_MS + 1;
     OK(begin("id-3", NULL) || end(LOG_DELETED) || look("shop", NULL));
     ck_assert_uint_eq(fake_count(LAYOUT_FILES), 0);
-    REFUSED(log_begin(&slow, &position, text("a"), limits, &error), MEMORIES_BUSY, "meanwhile");
+    REFUSED(log_begin(&slow, &position, text("a"), limits, &error), MEMORIES_BUSY, "in the meantime");
 }
 END_TEST
 

@@ -672,7 +672,7 @@ START_TEST(a_word_means_one_deployment)
     add(bob, "fake", "fake-fake-2", "mine");
     failed_with(MEMORIES_CONFLICT, "mine");
     ck_assert_ptr_null(find(bob, "fake-"));
-    failed_with(MEMORIES_INVALID, "several deployments");
+    failed_with(MEMORIES_INVALID, "several deployment ids");
     AUTO_JSON json_object *shared = find(bob, "fake-f"), *own = find(bob, "fake-l");
     ck_assert_str_eq(record_id(shared), ID);
     ck_assert_str_eq(record_id(own), "fake-local-1");
@@ -1027,10 +1027,10 @@ START_TEST(the_team_reads_the_secrets_of_a_plain_backup_also_after_a_rekey)
     AUTO_JSON json_object *config = backup_secrets_config(bob, &file, &error);
     ck_assert_pstr_eq(json_get_string(config, "word"), "hunter2");
     ck_assert_ptr_null(backup_secrets_config(context, &file, &error));
-    failed_with(MEMORIES_DENIED, "can't be read here");
+    failed_with(MEMORIES_DENIED, "can't be decrypted with this state directory's key");
     json_object_object_del(header, "team_sealed");
     ck_assert_ptr_null(backup_secrets_config(bob, &file, &error));
-    failed_with(MEMORIES_DENIED, "can't be read here");
+    failed_with(MEMORIES_DENIED, "can't be decrypted with this state directory's key");
 }
 END_TEST
 
