@@ -201,7 +201,7 @@ def faster_disk(site):
     site.deploy(hardware={"storage": {"data_volume": {"size": 32, "type": "PremiumV2_LRS", "iops": 4000}}})
     disk = site.console.id_of(site.console.attached_disk())
     site.console.call("PATCH", disk, {"properties": {"diskIOPSReadWrite": 5000}})
-    only_drift(site, "iops is 5000 in place of 4000", opens_port=False)
+    only_drift(site, "iops is 5000 instead of 4000", opens_port=False)
     repair(site)
 
 

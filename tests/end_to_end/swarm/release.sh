@@ -114,7 +114,7 @@ journal_is "release-4 start-3"
 
 echo "a timeout ends the command"
 expect 1 memories update shop swarm.yaml --set workload.release_timeout_s=1
-contains "$err" "the release command did not end within 1 s"
+contains "$err" "the release command timed out after 1 s"
 equal "$(pick 'len(d)' "$(engine manager-1 /containers/json)")" 1
 journal_is "release-4"
 

@@ -95,7 +95,7 @@ START_TEST(a_command_that_runs_on_is_ended)
     host.monotonic_ms = hurrying_ms;
     ck_assert_int_eq(plugin_init(&host, call), MEMORIES_OK);
     ck_assert_int_eq(run(line, &output), MEMORIES_TIMEOUT);
-    ck_assert_str_eq(fake_call_error(call)->message, "the command did not end within 60 s");
+    ck_assert_str_eq(fake_call_error(call)->message, "the command timed out after 60 s");
     snprintf(line, sizeof line, "test ! -s %s || ! kill -0 $(cat %s) 2>/dev/null", path, path);
     ck_assert_int_eq(system(line), 0);
     unlink(path);
@@ -149,11 +149,12 @@ START_TEST(what_a_cloud_does_not_take_is_told)
     ck_assert_int_eq(fit(inputs, length - 1, false, &data, &length), MEMORIES_OK); /* the compact form */
     ck_assert_int_eq(fit(inputs, length - 1, false, &data, &count), MEMORIES_INVALID);
     AUTO_FREE char *message = NULL;
-    ck_assert_int_gt(asprintf(&message,
-                              "the node's user data (its first-boot configuration) is %zu bytes, and Cumulus takes "
-                              "%zu",
-                              length, length - 1),
-                     0);
+    ck_assert_int_gt(
+        asprintf(&message,
+                 "the node's user data (its first-boot configuration) is %zu bytes, but Cumulus accepts at most "
+                 "%zu",
+                 length, length - 1),
+        0);
     ck_assert_int_eq(strncmp(fake_call_error(call)->message, message, strlen(message)), 0);
     ck_assert_str_eq(fake_call_error(call)->where, "node/node1");
 }

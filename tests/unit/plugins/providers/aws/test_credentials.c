@@ -251,7 +251,7 @@ static const struct {
     { "[profile dev]\nrole_arn = r\nsource_profile = a\ncredential_source = Environment\n", MEMORIES_DENIED,
       "has both source_profile and credential_source", "exactly one of the two" },
     { "[profile dev]\nrole_arn = r\nsource_profile = gone\n", MEMORIES_DENIED,
-      "sets source_profile = gone, which is not there", "add the profile" },
+      "sets source_profile = gone, but that profile does not exist", "add the profile" },
     { "[profile dev]\nrole_arn = r\nsource_profile = b\n[profile b]\nrole_arn = s\nsource_profile = dev\n",
       MEMORIES_DENIED, "is part of a source_profile cycle", "with credentials" },
     { "[profile dev]\nrole_arn = r\nsource_profile = b\n[profile b]\nregion = c\n", MEMORIES_DENIED,

@@ -449,7 +449,8 @@ START_TEST(the_only_subscription_need_not_be_named)
     ck_assert_int_eq(azure_client_init(&provider.client, NULL), 0);
     cloud_script(&two, 1);
     ck_assert_ptr_null(azure_subscription(&provider.client, call, NULL));
-    ck_assert_str_eq(cloud_error()->message, "no Azure subscription is selected, and the credentials have access to 2");
+    ck_assert_str_eq(cloud_error()->message,
+                     "no Azure subscription is selected, and the credentials have access to 2 subscriptions");
     cloud_script(&one, 1);
     ck_assert_str_eq(azure_subscription(&provider.client, call, NULL), "7");
     expect_subscription("7", "the credentials"); /* without another request */

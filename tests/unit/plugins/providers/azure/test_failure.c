@@ -143,16 +143,16 @@ static const struct {
     { "{\"status\": \"InProgress\"}", 0, NULL, NULL },
     { "{}", 0, NULL, NULL },
     { "{\"status\": \"Failed\", \"error\": {\"code\": \"AllocationFailed\", \"message\": \"m\"}}", MEMORIES_CAPACITY,
-      "the operation ended in Failed", "AllocationFailed: m" },
+      "the operation ended in the state Failed", "AllocationFailed: m" },
     { "{\"id\": \"/d\", \"properties\": {\"provisioningState\": \"Failed\", \"error\": {\"code\": \"DeploymentFailed\","
       " \"message\": \"m\", \"details\": [{\"code\": \"QuotaExceeded\", \"message\": \"q\"}]}}}",
-      MEMORIES_QUOTA, "/d ended in Failed", "QuotaExceeded: q" },
+      MEMORIES_QUOTA, "/d ended in the state Failed", "QuotaExceeded: q" },
     { "{\"id\": \"/o\", \"properties\": {\"provisioningState\": \"Failed\", \"statusCode\": \"Conflict\","
       " \"statusMessage\": {\"status\": \"Failed\", \"error\": {\"code\": \"SubnetIsFull\", \"message\": \"s\"}}}}",
-      MEMORIES_QUOTA, "/o ended in Failed", "SubnetIsFull: s" },
+      MEMORIES_QUOTA, "/o ended in the state Failed", "SubnetIsFull: s" },
     { "{\"status\": \"Canceled\", \"error\": {\"code\": \"OperationPreempted\", \"message\": \"p\"}}",
-      MEMORIES_TRANSIENT, "the operation ended in Canceled", "OperationPreempted: p" },
-    { "{\"status\": \"Failed\"}", MEMORIES_FAILED, "the operation ended in Failed", "no reason is given" },
+      MEMORIES_TRANSIENT, "the operation ended in the state Canceled", "OperationPreempted: p" },
+    { "{\"status\": \"Failed\"}", MEMORIES_FAILED, "the operation ended in the state Failed", "no reason is given" },
 };
 
 START_TEST(operations_say_why_they_failed)

@@ -92,9 +92,9 @@ START_TEST(what_is_missing_is_named)
     const char *report = examine(NULL, 0);
     cloud_script_done();
     cloud_has(report, "region: warning: no default is set");
-    cloud_has(report, "service compute: failed: disabled in the project p1: no deployments; ");
+    cloud_has(report, "service compute: failed: disabled in the project p1; required for: deployments; ");
     cloud_has(report, "gcloud services enable compute.googleapis.com --project=p1\n");
-    cloud_has(report, "service logging: warning: disabled in the project p1: no logs; ");
+    cloud_has(report, "service logging: warning: disabled in the project p1; required for: logs; ");
     cloud_has(report, "missing: compute.routers.delete (1 of ");
     cloud_has(report, "gcloud projects add-iam-policy-binding p1 --member=serviceAccount:n@p1.iam.gserviceaccount.com "
                       "--role=roles/compute.admin\n");

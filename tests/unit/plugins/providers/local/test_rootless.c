@@ -324,7 +324,7 @@ START_TEST(the_relay_passes_everything_on)
     struct problem problem = { 0 }, ignored;
     ck_assert_int_ge(other, 0);
     ck_assert_int_ne(relays_set(directory, &node, ports, &problem), 0);
-    ck_assert_str_eq(problem.message, "can't listen on 127.0.0.2:8000, by which node1 is reached");
+    ck_assert_str_eq(problem.message, "can't listen on 127.0.0.2:8000, the access address of node1");
     rootless_directory_remove(directory, &ignored);
 }
 END_TEST
@@ -334,7 +334,7 @@ START_TEST(without_a_holder_nothing_is_relayed)
     AUTO_JSON json_object *ports = json_tokener_parse("[8000]");
     struct problem problem = { 0 };
     ck_assert_int_ne(relays_set("/nonexistent", &node, ports, &problem), 0);
-    ck_assert_msg(strstr(problem.message, "holder"), "%s", problem.message);
+    ck_assert_msg(strstr(problem.message, "the process that holds"), "%s", problem.message);
 }
 END_TEST
 

@@ -117,14 +117,14 @@ static const struct verdict {
     { "machine m0\nmemories-fact boot b0", true, "two: it is the same machine as one" },
     { "address 10.0.0.22", true, "{ssh: \"two\", address: 10.0.0.22}" },
     { "address ::1\nmemories-fact address 2001:db8::2", true, "{ssh: \"two\", address: 2001:db8::2}" },
-    { "etcd runs etcd.service", true, "another etcd runs there (etcd.service)" },
+    { "etcd runs etcd.service", true, "another etcd is running on the host (etcd.service)" },
     { "etcd runs memories_other-etcd.service", false, NULL },
     { "etcd enabled etcd.service", true, "starts at boot" },
     { "etcd data /var/lib/etcd", false, "has data in /var/lib/etcd" },
     { "dockerd runs docker.service", false, NULL },
     { "port tcp 80 nginx.service nginx", true, "port 80/tcp is taken by nginx (nginx.service)" },
     { "port tcp 80 nginx.service nginx", true, "or run on the host: systemctl disable --now nginx.service" },
-    { "port tcp 80 docker.service docker-proxy", true, "or end that program" },
+    { "port tcp 80 docker.service docker-proxy", true, "or stop that program" },
     { "web_server caddy.service", true, "caddy.service is enabled, and would take port 80 or 443 at the next boot" },
     { "port tcp 8080 nginx.service nginx", false, NULL },
     { "blocked 10.0.0.1 2380", true, "one: two can't reach 10.0.0.1:2380" },
@@ -268,7 +268,7 @@ START_TEST(hosts_behind_one_address_default_to_their_own)
         list[i].access_address = "192.0.2.1";
         list[i].has_default_access = !(_i >> i & 1);
     }
-    assert_verdict(_i == 3, _i == 3 ? "two: the host has the same access address, 192.0.2.1, as one is" : NULL);
+    assert_verdict(_i == 3, _i == 3 ? "two: the host has the same access address, 192.0.2.1, as one" : NULL);
     for (int i = 0; i < 2; i++)
         ck_assert_str_eq(list[i].access_address, list[i].has_default_access ? list[i].address : "192.0.2.1");
 }

@@ -102,7 +102,7 @@ static const char *outcome(int32_t code)
 static const char *const wrong_configs[][2] = {
     { CONFIG("'nodes':2"), "expected 3 to 7 nodes" },
     { CONFIG("'port':8008"), "port and patroni_port are both 8008" },
-    { CONFIG("'synchronous_standbys':3"), "3 nodes have 2 standbys, not 3" },
+    { CONFIG("'synchronous_standbys':3"), "a cluster of 3 nodes has only 2 standbys, but synchronous_standbys is 3" },
     { CONFIG("'parameters':{'fsync':false}"), "fsync can't be set: access, replication or durability depend on it" },
     { CONFIG("'parameters':{'FSYNC':false}"), "\"FSYNC\" is not a valid PostgreSQL parameter name" },
     { CONFIG("'parameters':{'work_mem':'1\\n2'}"), "the value has a line break" },
@@ -232,8 +232,8 @@ static const struct {
     const char *patronis[3];
     const char *request, *outcome, *change;
 } moves[] = {
-    { { WHOLE }, "'leaving':['node1']", "node1 to node3", SWITCH_TO_NODE3 },
-    { { WHOLE }, "'leaving':['node1'],'resting':true", "node1 to node3", SWITCH_TO_NODE3 },
+    { { WHOLE }, "'leaving':['node1']", "switching the primary from node1 to node3", SWITCH_TO_NODE3 },
+    { { WHOLE }, "'leaving':['node1'],'resting':true", "switching the primary from node1 to node3", SWITCH_TO_NODE3 },
     { { WHOLE }, "'leaving':['node1'],'check':true", "done", "" },
     { { WHOLE },
       "'leaving':['node1','node3']",
@@ -253,11 +253,11 @@ static const struct {
     { { NULL, ORPHAN(2, 800), ORPHAN(2, 900) }, "'leaving':['node1'],'check':true", "done", "" },
     { { NULL, ORPHAN(2, 800), ORPHAN(2, 900) },
       "'leaving':['node1']",
-      "node3" PROMOTED,
+      "promoting node3" PROMOTED,
       "POST /failover {\"candidate\":\"node3\"}" },
     { { NULL, ORPHAN(3, 800), ORPHAN(2, 900) },
       "'leaving':['node1']",
-      "node2" PROMOTED,
+      "promoting node2" PROMOTED,
       "POST /failover {\"candidate\":\"node2\"}" },
     { { NULL, ORPHAN(2, 800), NULL }, "'leaving':['node1']", "waiting for a primary", "" },
     { { NULL, ORPHAN(2, 800), NULL }, "'leaving':['node1','node3']", "waiting for a primary", "" },
@@ -268,7 +268,7 @@ static const struct {
     { { WHOLE }, ACTION("new", ""), "node3 is chosen as the new primary", "" },
     { { WHOLE }, ACTION("new", "'to':'node9'"), "\"node9\" is not a node of db", "" },
     { { PRIMARY, NULL, SYNCHRONOUS }, ACTION("new", "'to':'node2'"), "node2 is not healthy", "" },
-    { { WHOLE }, ACTION("old", ""), "node1 to node3", SWITCH_TO_NODE3 },
+    { { WHOLE }, ACTION("old", ""), "switching the primary from node1 to node3", SWITCH_TO_NODE3 },
     { { SYNCHRONOUS, NULL, LEADS(2, SENDER("node1", "sync")) }, ACTION("old", ""), "done", "" },
 };
 
@@ -309,7 +309,7 @@ static struct memories_command_result find_data(const struct memories_command *c
 static const char *const users[][2] = {
     { ACCOUNTS("") USER("shop", ""), "shop secret:token/superuser/shop" },
     { ACCOUNTS("") USER("postgres", ""), "db_postgres secret:token/superuser/db_postgres" },
-    { ACCOUNTS("") USER("blog", ""), "b uses the database blog already" },
+    { ACCOUNTS("") USER("blog", ""), "b already uses the database blog" },
     { ACCOUNTS("") USER("shop", ",'database':'blog'"), "blog secret:token/superuser/blog" },
     { ACCOUNTS("") USER("shop", ",'account':{'name':'blog'},'variables':['PGDATABASE']"),
       "shop secret:token/superuser/shop" },

@@ -124,7 +124,7 @@ START_TEST(a_gateway_that_does_not_serve_stops_the_update)
     open_balanced(1, SITE("first"));
     swarmed_plan(1, 1, SITE("second"));
     fake_gateway.refusal = "the key is too short";
-    expect_to_stay_at(swarmed->converge, "waiting for the new task of service " GATEWAY " to work");
+    expect_to_stay_at(swarmed->converge, "waiting for the new task of service " GATEWAY " to become healthy");
     swarmed_elapsed_ms = PATIENCE_MS;
     ck_assert_str_eq(swarmed_fails(swarmed->converge, MEMORIES_FAILED)->message,
                      "the update of service " GATEWAY
@@ -166,7 +166,7 @@ START_TEST(a_deaf_version_costs_one_task_and_never_the_last)
     open_balanced(1, _i ? WEB(1, 3) : WEB(1, 1));
     swarmed_plan(1, 1, _i ? WEB(2, 3) : WEB(2, 1));
     fake_gateway.broken_image = "web:2";
-    expect_to_stay_at(swarmed->converge, "waiting for the new task of service web to work");
+    expect_to_stay_at(swarmed->converge, "waiting for the new task of service web to become healthy");
     ck_assert_uint_eq(fake_gateway_working(), _i ? 2 : 1);
     swarmed_elapsed_ms = PATIENCE_MS;
     ck_assert_str_eq(swarmed_fails(swarmed->converge, MEMORIES_FAILED)->message,
@@ -184,7 +184,7 @@ START_TEST(two_fresh_tasks_in_a_slot_do_not_hold_an_update_up)
     open_balanced(1, WEB(1, 3));
     swarmed_plan(1, 1, WEB(2, 3));
     fake_gateway.broken_image = "web:2";
-    expect_to_stay_at(swarmed->converge, "waiting for the new task of service web to work");
+    expect_to_stay_at(swarmed->converge, "waiting for the new task of service web to become healthy");
     json_object *fresh = json_at(fake_swarm.tasks, json_count(fake_swarm.tasks) - 1), *twin = NULL;
     ck_assert(!json_set_int(fresh, "Slot", 9) && !json_object_deep_copy(fresh, &twin, NULL));
     ck_assert(!json_set_string(twin, "ID", "twin") && !json_add(fake_swarm.tasks, twin));
@@ -202,7 +202,7 @@ START_TEST(a_gateway_that_has_just_started_excuses_no_deaf_task)
     fake_gateway.starting = fake_engine("worker-1")->address;
     step(swarmed->converge);
     fake_gateway.starting = NULL;
-    expect_to_stay_at(swarmed->converge, "waiting for the new task of service web to work");
+    expect_to_stay_at(swarmed->converge, "waiting for the new task of service web to become healthy");
     ck_assert_uint_eq(fake_gateway_working(), _i ? 2 : 1);
 }
 END_TEST
@@ -212,7 +212,7 @@ static void interrupt_deaf_update(bool has_three)
     open_balanced(1, has_three ? WEB(1, 3) : WEB(1, 1));
     swarmed_plan(1, 1, has_three ? WEB(2, 3) : WEB(2, 1));
     fake_gateway.broken_image = "web:2";
-    expect_to_stay_at(swarmed->converge, "waiting for the new task of service web to work");
+    expect_to_stay_at(swarmed->converge, "waiting for the new task of service web to become healthy");
 }
 
 START_TEST(a_restart_or_other_replicas_after_an_interrupted_update_cost_no_further_task)
@@ -266,7 +266,7 @@ START_TEST(a_paused_update_goes_on_by_another_definition_when_its_task_works)
     interrupt_deaf_update(true);
     AUTO_JSON json_object *paused = json_ref(json_get(fake_service("web"), "Spec"));
     ck_assert(!json_set_string(json_get(fake_service("web"), "UpdateStatus"), "State", "paused"));
-    expect_to_stay_at(swarmed->converge, "waiting for the new task of service web to work");
+    expect_to_stay_at(swarmed->converge, "waiting for the new task of service web to become healthy");
     ck_assert_uint_eq(fake_gateway_working(), 2);
     fake_gateway.broken_image = NULL;
     swarmed_waits(swarmed->converge);
@@ -321,7 +321,7 @@ START_TEST(gateways_that_are_silent_let_no_further_task_go)
     swarmed_plan(1, 1, WEB(2, 3));
     step(swarmed->converge);
     fake_gateway.is_closed = true;
-    expect_to_stay_at(swarmed->converge, "waiting for the new task of service web to work");
+    expect_to_stay_at(swarmed->converge, "waiting for the new task of service web to become healthy");
     swarmed_elapsed_ms = PATIENCE_MS;
     ck_assert(
         strstr(swarmed_fails(swarmed->converge, MEMORIES_FAILED)->message, "does not respond: no answer in time"));
@@ -336,7 +336,7 @@ START_TEST(a_node_keeps_its_tasks_while_its_gateway_drains)
     swarmed_set_request(_i ? "{" BALANCER ",'leaving':['worker-1'],'resting':true}"
                            : "{" BALANCER ",'leaving':['worker-1']}");
     fake_engine("worker-1")->is_slow = true;
-    expect_to_stay_at(swarmed->release, "the gateway on worker-1 drains");
+    expect_to_stay_at(swarmed->release, "draining the gateway on worker-1");
     ck_assert_str_eq(json_get_string(json_get(fake_listed("worker-1"), "Spec"), "Availability"), "pause");
     fake_engine("worker-1")->is_slow = false;
     finish_with_working(swarmed->release, 2);
@@ -354,7 +354,7 @@ START_TEST(the_only_manager_rests_and_works_again)
     ck_assert(fake_engine("manager-1")->is_manager);
     swarmed_set_request("{" BALANCER "}");
     fake_swarm.is_split = true;
-    expect_to_stay_at(swarmed->converge, "waiting for the other nodes to reconnect to manager-1 again");
+    expect_to_stay_at(swarmed->converge, "waiting for the other nodes to reconnect to manager-1");
     ck_assert_uint_eq(fake_running(GATEWAY), 1);
     fake_swarm.is_split = false;
     finish_with_working(swarmed->converge, 2);
@@ -434,9 +434,10 @@ START_TEST(a_service_is_judged_by_its_own_site)
     finish_with_working(swarmed->converge, 1);
     swarmed_plan(1, 1, SITES(3, ""));
     fake_gateway.broken_image = "web:3";
-    expect_to_stay_at(swarmed->converge, "waiting for the new task of service web to work");
+    expect_to_stay_at(swarmed->converge, "waiting for the new task of service web to become healthy");
     swarmed_elapsed_ms = PATIENCE_MS;
-    ck_assert(strstr(swarmed_fails(swarmed->converge, MEMORIES_FAILED)->message, "the check of site a.test/web at"));
+    ck_assert(
+        strstr(swarmed_fails(swarmed->converge, MEMORIES_FAILED)->message, "the health check of site a.test/web at"));
 }
 END_TEST
 
@@ -466,7 +467,7 @@ START_TEST(memory_may_run_out)
     open_balanced(1, WEB(1, 2));
     swarmed_plan(1, 1, WEB(2, 2));
     fake_gateway.broken_image = "web:2";
-    expect_to_stay_at(swarmed->converge, "waiting for the new task of service web to work");
+    expect_to_stay_at(swarmed->converge, "waiting for the new task of service web to become healthy");
     if (_i)
         swarmed_set_request("{" BALANCER ",'leaving':['worker-1']}");
     fake_swarm.frozen = true;

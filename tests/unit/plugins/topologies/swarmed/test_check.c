@@ -124,7 +124,7 @@ START_TEST(the_engines_port_changes_only_while_they_are_off)
     swarmed_open_formed(1, 2, "");
     swarmed_set_check(1, 2, SWARM("'engine_port':2380"));
     ck_assert_str_eq(swarmed_fails(swarmed->converge, MEMORIES_UNSUPPORTED)->message,
-                     "the Docker engines listen on port 2376, and must all change to port 2380 all at once");
+                     "the Docker engines listen on port 2376, and must all change to port 2380 at the same time");
     switch_off();
     swarmed_call(swarmed->converge);
 }
@@ -169,7 +169,7 @@ START_TEST(an_image_that_is_nowhere_is_an_error)
     with_archive('c');
     swarmed_waits(swarmed->converge);
     ck_assert_ptr_nonnull(strstr(swarmed_fails(swarmed->converge, MEMORIES_NOT_FOUND)->message,
-                                 "neither the archive nor any node still has the image of service a any more"));
+                                 "neither the archive nor any node still has the image of service a ("));
 }
 END_TEST
 

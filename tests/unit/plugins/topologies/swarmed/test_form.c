@@ -271,7 +271,8 @@ START_TEST(tokens_that_are_not_told_are_waited_for)
     swarmed_open(1, 1, NO_SERVICES);
     expect_step("initializing the swarm on manager-1", "init manager-1\n");
     fake_swarm.electing = 1;
-    expect_step("asking manager-1: HTTP status 500: rpc error: code = Unknown desc = The swarm does not have a leader.",
+    expect_step("requesting the swarm's join tokens from manager-1: HTTP status 500: rpc error: code = Unknown desc = "
+                "The swarm does not have a leader.",
                 "");
     swarmed_until_done(swarmed->converge, 3);
 }
@@ -292,8 +293,8 @@ START_TEST(an_engine_that_is_too_old_is_an_error)
     swarmed_open(1, 1, NO_SERVICES);
     fake_engine("worker-1")->api = _i ? NULL : "1.40";
     expect_error(MEMORIES_UNSUPPORTED, "worker-1",
-                 _i ? "worker-1: its Docker engine has the API version of no version, and 1.41 is needed"
-                    : "worker-1: its Docker engine has the API version 1.40, and 1.41 is needed",
+                 _i ? "worker-1: its Docker engine has the API version (none), but 1.41 is required"
+                    : "worker-1: its Docker engine has the API version 1.40, but 1.41 is required",
                  "install docker.io 20.10 or newer on that node");
     expect_log("");
 }
@@ -373,7 +374,7 @@ START_TEST(entries_of_lost_nodes_are_waited_for_until_they_are_missed)
     expect_step("4 of 5 nodes are in the swarm; waiting for worker-1", "join worker-1\n");
     fake_swarm_pass();
     ck_assert(!json_set_string(json_get_object(former, "Status"), "State", "unknown"));
-    expect_step("waiting for the managers to notice that the previous worker-1", "");
+    expect_step("waiting for the managers to notice that the previous worker-1 is gone", "");
     ck_assert(!json_set_string(json_get_object(former, "Status"), "State", "down"));
     ck_assert_int_le(swarmed_until_done(swarmed->converge, 8), 5);
     ck_assert_uint_eq(fake_listed_count("worker-1"), 1);
@@ -474,7 +475,7 @@ START_TEST(a_manager_that_hangs_is_an_error_in_the_end)
     expect_error(MEMORIES_FAILED, "manager-2",
                  "manager-2 can't rejoin the swarm: its Docker engine is running, but the managers report the node "
                  "as down",
-                 "replace it with: memories heal swarmed-local-20260225-123456 --node manager-2");
+                 "replace the node with: memories heal swarmed-local-20260225-123456 --node manager-2");
     expect_log("");
 }
 END_TEST
@@ -518,11 +519,11 @@ START_TEST(an_engine_that_stays_silent_is_an_error_in_the_end)
     swarmed_waiting_ms = 119999;
     expect_wait("4 of 5 Docker engines respond; waiting for worker-2: connection reset");
     swarmed_waiting_ms = 120000;
-    expect_error(
-        MEMORIES_FAILED, "worker-2",
-        "the engine of worker-2 does not respond, although the node is running: connection refused",
-        "replace it with: memories heal swarmed-local-20260225-123456 --node worker-2; its last words: memories logs "
-        "swarmed-local-20260225-123456");
+    expect_error(MEMORIES_FAILED, "worker-2",
+                 "the Docker engine on worker-2 does not respond, although the node is running: connection refused",
+                 "replace the node with: memories heal swarmed-local-20260225-123456 --node worker-2; see its last log "
+                 "lines with: memories logs "
+                 "swarmed-local-20260225-123456");
     /* After a start all engines have to come up first. */
     swarmed_reason = "start";
     expect_wait("4 of 5 Docker engines respond; waiting for worker-2: connection reset");
@@ -553,10 +554,11 @@ START_TEST(an_only_manager_that_stays_silent_is_to_be_started_again)
     fake_engine("manager-1")->silence = "connection refused";
     expect_wait("1 of 2 Docker engines respond; waiting for manager-1: connection refused");
     swarmed_waiting_ms = 120000;
-    expect_error(MEMORIES_FAILED, "manager-1",
-                 "the engine of manager-1 does not respond, although the node is running: connection refused",
-                 "restart the deployment: memories stop swarmed-local-20260225-123456, then memories start "
-                 "swarmed-local-20260225-123456; its last words: memories logs swarmed-local-20260225-123456");
+    expect_error(
+        MEMORIES_FAILED, "manager-1",
+        "the Docker engine on manager-1 does not respond, although the node is running: connection refused",
+        "restart the deployment: memories stop swarmed-local-20260225-123456, then memories start "
+        "swarmed-local-20260225-123456; see the last log lines with: memories logs swarmed-local-20260225-123456");
 }
 END_TEST
 
@@ -717,7 +719,7 @@ START_TEST(the_builtin_image_says_how_it_is_made)
     expect_step("initializing the swarm on manager-1", "init manager-1\n");
     expect_error(MEMORIES_NOT_FOUND, path,
                  "the image archive of service memories-api can't be used: No such file or directory",
-                 "install it (apt-get install memories-server), or name another image");
+                 "install the missing package (apt-get install memories-server), or name another image");
 }
 END_TEST
 
@@ -805,8 +807,8 @@ START_TEST(a_service_ends_before_its_successor_gets_its_volume)
     swarmed_plan(1, 1,
                  _i ? WITH_DATA("'name':'db','placement':{'node':'worker-1'},'mode':'global'")
                     : WITH_DATA("'name':'sql','placement':{'node':'worker-1'}"));
-    expect_step("1 service is made", "remove db\n");
-    expect_step("waiting for the tasks on worker-1 to end", "");
+    expect_step("1 service is being created", "remove db\n");
+    expect_step("waiting for the tasks on worker-1 to stop", "");
     swarmed_until_done(swarmed->converge, 10);
     expect_log(_i ? "create volume data\ncreate db\n" : "create volume data\ncreate sql\n");
 }
@@ -837,7 +839,7 @@ START_TEST(docker_watches_a_new_version_for_as_long_as_is_asked)
     swarmed_until_done(swarmed->converge, 1);
     expect_log("");
     swarmed_plan(1, 2, "'services':[{'name':'web','image':'web:2'}]");
-    expect_wait("1 service is made");
+    expect_wait("1 service is being created");
     ck_assert_int_eq(json_get_int(member_of_service("web", "UpdateConfig"), "Monitor", 0), 30000000000);
     /* Docker has not begun yet. */
     swarmed_elapsed_ms = 100;
@@ -957,7 +959,7 @@ START_TEST(a_network_that_can_not_be_made_is_tried_again)
     fake_swarm_refuse("network memories", 500, "no leader");
     expect_step("creating the services' network: HTTP status 500: no leader", "network memories\n");
     fake_swarm_refuse("network memories", 409, "network with name memories already exists");
-    expect_step("1 service is made", "network memories\ncreate web\n");
+    expect_step("1 service is being created", "network memories\ncreate web\n");
 }
 END_TEST
 
@@ -968,7 +970,7 @@ START_TEST(encryption_is_another_network)
 {
     swarmed_open_formed(1, 1, ONE_SERVICE);
     swarmed_plan(1, 1, ENCRYPTED);
-    expect_step("1 service is made", "network memories-encrypted\nupdate web\n");
+    expect_step("1 service is being created", "network memories-encrypted\nupdate web\n");
     json_object *network = json_at(fake_swarm.networks, 1);
     ck_assert_str_eq(json_get_string(network, "Driver"), "overlay");
     ck_assert_str_eq(json_object_to_json_string_ext(json_get(network, "Options"), JSON_C_TO_STRING_PLAIN),
@@ -1014,7 +1016,7 @@ START_TEST(a_former_network_that_is_in_use_is_left_in_the_end)
     static const char used[] = "the services' previous network is still in use";
     swarmed_open_formed(1, 1, ONE_SERVICE);
     swarmed_plan(1, 1, ENCRYPTED);
-    expect_step("1 service is made", "network memories-encrypted\nupdate web\n");
+    expect_step("1 service is being created", "network memories-encrypted\nupdate web\n");
     while (strcmp(swarmed_waits(swarmed->converge), used) != 0) {
         fake_swarm_pass();
         fake_swarm_refuse("end network memories", 403, "network memories has active endpoints");
@@ -1044,7 +1046,7 @@ START_TEST(an_update_that_fails_is_an_error)
     fake_swarm.failing = "web";
     fake_swarm.failure = "starting container failed: exec: \"/web\": not found";
     swarmed_plan(1, 2, "'services':[{'name':'web','image':'web:2','replicas':2}]");
-    expect_step("1 service is made", "update web\n");
+    expect_step("1 service is being created", "update web\n");
     swarmed_elapsed_ms = 5000;
     expect_step("0 of 2 tasks of service web run", "");
     expect_error(
@@ -1111,7 +1113,7 @@ START_TEST(a_restart_that_fails_is_an_error)
     fake_swarm.failing = "web";
     fake_swarm.failure = "task: non-zero exit (1)";
     swarmed_set_request("{'restart':{'service':'web','at':'2026-02-25T12:34:56.000Z'}}");
-    expect_step("1 service is made", "update web\n");
+    expect_step("1 service is being created", "update web\n");
     swarmed_elapsed_ms = 5000;
     expect_step("0 of 2 tasks of service web run", "");
     const struct memories_error_detail *error = swarmed_fails(swarmed->converge, MEMORIES_FAILED);
@@ -1128,7 +1130,7 @@ START_TEST(a_service_that_always_fails_is_an_error_after_a_while)
     fake_swarm.failing = "web";
     fake_swarm.failure = "task: non-zero exit (1)";
     swarmed_plan(1, 2, ONE_SERVICE);
-    expect_step("1 service is made", "network memories\ncreate web\n");
+    expect_step("1 service is being created", "network memories\ncreate web\n");
     expect_step("0 of 2 tasks of service web run", "");
     swarmed_elapsed_ms = 30000;
     expect_step("0 of 2 tasks of service web run: task: non-zero exit (1)", "");
@@ -1161,7 +1163,7 @@ START_TEST(a_network_that_is_stuck_is_named_with_its_node)
     fake_swarm.failing = "web";
     fake_swarm.failure = "network sandbox join failed: error creating vxlan interface: file exists";
     swarmed_plan(1, 1, "'services':[{'name':'web','image':'web:1','replicas':1,'placement':{'node':'worker-1'}}]");
-    expect_step("1 service is made", "network memories\ncreate web\n");
+    expect_step("1 service is being created", "network memories\ncreate web\n");
     expect_step("0 of 1 tasks of service web run", "");
     swarmed_elapsed_ms = 30001;
     expect_error(
@@ -1179,7 +1181,7 @@ START_TEST(nodes_that_come_back_bring_failed_tasks)
     fake_swarm.failure = "task: non-zero exit (255)";
     swarmed_plan(1, 2, ONE_SERVICE);
     swarmed_reason = "start";
-    expect_step("1 service is made", "network memories\ncreate web\n");
+    expect_step("1 service is being created", "network memories\ncreate web\n");
     expect_step("0 of 2 tasks of service web run", "");
     swarmed_elapsed_ms = 120000;
     expect_step("0 of 2 tasks of service web run: task: non-zero exit (255)", "");
@@ -1199,7 +1201,7 @@ START_TEST(an_engine_that_was_restarted_may_miss_containers)
     char message[200];
     snprintf(message, sizeof message, "0 of 2 tasks of service web run: %s", fake_swarm.failure);
     swarmed_plan(1, 2, ONE_SERVICE);
-    expect_step("1 service is made", "network memories\ncreate web\n");
+    expect_step("1 service is being created", "network memories\ncreate web\n");
     expect_step("0 of 2 tasks of service web run", "");
     swarmed_elapsed_ms = 120000;
     expect_step(message, "");
@@ -1218,7 +1220,7 @@ START_TEST(a_node_that_is_not_available_is_waited_for)
     char message[200];
     snprintf(message, sizeof message, "0 of 2 tasks of service web run: %s", fake_swarm.failure);
     swarmed_plan(1, 2, ONE_SERVICE);
-    expect_step("1 service is made", "network memories\ncreate web\n");
+    expect_step("1 service is being created", "network memories\ncreate web\n");
     expect_step("0 of 2 tasks of service web run", "");
     swarmed_elapsed_ms = 120000;
     expect_step(message, "");
@@ -1237,7 +1239,7 @@ START_TEST(what_failed_before_an_update_does_not_fail_it)
     fake_swarm.failing = "web";
     fake_swarm.failure = "No such container: web.1";
     swarmed_plan(1, 2, ONE_SERVICE);
-    expect_step("1 service is made", "network memories\ncreate web\n");
+    expect_step("1 service is being created", "network memories\ncreate web\n");
     expect_step("0 of 2 tasks of service web run", "");
     expect_step("0 of 2 tasks of service web run: No such container: web.1", "");
     for (size_t i = 0; i < json_count(fake_swarm.tasks); i++)
@@ -1260,7 +1262,7 @@ START_TEST(the_time_that_nodes_took_to_come_is_not_the_services)
     fake_swarm.failing = "web";
     fake_swarm.failure = "task: non-zero exit (255)";
     swarmed_plan(1, 2, ONE_SERVICE);
-    expect_step("1 service is made", "network memories\ncreate web\n");
+    expect_step("1 service is being created", "network memories\ncreate web\n");
     fake_host_set_now(1772022926123);
     ck_assert(!json_set_string(fake_listed("worker-2"), "CreatedAt", "2026-02-25T12:34:56.123456789Z"));
     ck_assert(!json_set_string(fake_listed("worker-1"), "UpdatedAt", "2026-02-25T12:40:00.123456789Z"));
@@ -1357,7 +1359,7 @@ START_TEST(a_task_that_fails_is_not_scheduled_anew)
     fake_swarm.failing = "web";
     fake_swarm.failure = "task: non-zero exit (1)";
     swarmed_plan(1, 2, ONE_SERVICE);
-    expect_step("1 service is made", "network memories\ncreate web\n");
+    expect_step("1 service is being created", "network memories\ncreate web\n");
     fake_swarm_pass();
     swarmed_elapsed_ms = 20000;
     expect_step("0 of 2 tasks of service web run: task: non-zero exit (1)", "");

@@ -439,9 +439,10 @@ static const struct {
     bool uses_host;
     const char *key, *builder, *other, *refusal;
 } machines[] = {
-    { false, "Architecture", "\"x86_64\"", "\"aarch64\"", "for x86_64 as on manager-1, but worker-1 has aarch64" },
-    { true, "OperatingSystem", "\"Debian 12 (bookworm)\"", "\"Debian 13 (trixie)\"", "worker-1 has Debian 13" },
-    { true, "OperatingSystem", "\"Ubuntu 24.04.1 LTS\"", "\"Ubuntu 24.10\"", "worker-1 has Ubuntu 24.10" },
+    { false, "Architecture", "\"x86_64\"", "\"aarch64\"",
+      "for the architecture x86_64 of manager-1, but worker-1 has aarch64" },
+    { true, "OperatingSystem", "\"Debian 12 (bookworm)\"", "\"Debian 13 (trixie)\"", "worker-1 runs Debian 13" },
+    { true, "OperatingSystem", "\"Ubuntu 24.04.1 LTS\"", "\"Ubuntu 24.10\"", "worker-1 runs Ubuntu 24.10" },
     { true, "OperatingSystem", "\"Ubuntu 24.04.1 LTS\"", "\"Ubuntu 24.04 LTS\"", NULL },
     { false, "OperatingSystem", "\"Debian 12 (bookworm)\"", "\"Debian 13 (trixie)\"", NULL },
 };

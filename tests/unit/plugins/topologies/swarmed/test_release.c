@@ -76,11 +76,11 @@ START_TEST(others_take_over_before_a_node_is_emptied)
     swarmed_open_formed(1, 3, WEB(4));
     swarmed_plan(1, 1, WEB(4));
     swarmed_set_request("{'leaving':['worker-2','worker-3']}");
-    expect_step("moving service web: 2 of 4 tasks",
+    expect_step("moving service web to other nodes: 2 of 4 tasks",
                 "update web\nchange worker-2 pause marked, change worker-3 pause marked\n");
-    expect_step("moving service web: 2 of 4 tasks", ""); /* the new ones are being prepared */
+    expect_step("moving service web to other nodes: 2 of 4 tasks", ""); /* the new ones are being prepared */
     ck_assert_uint_eq(fake_running("web"), 6);
-    expect_step("0 of 2 nodes are drained and gone", "change worker-2 drain, change worker-3 drain\n");
+    expect_step("0 of 2 nodes are drained and removed", "change worker-2 drain, change worker-3 drain\n");
     ck_assert_uint_eq(fake_running("web"), 4);
     fake_swarm_pass();
     /* Emptied, they leave all at once, and what was raised for them goes down again. */
@@ -97,13 +97,13 @@ START_TEST(new_tasks_get_time_to_listen_unless_they_keep_ending)
     static const int64_t started_ms = 1772022896000;
     swarmed_open_formed(1, 1, WEB(2));
     swarmed_set_request("{'leaving':['worker-1']}");
-    expect_step("moving service web: 1 of 2 tasks", "update web\nchange worker-1 pause marked\n");
+    expect_step("moving service web to other nodes: 1 of 2 tasks", "update web\nchange worker-1 pause marked\n");
     fake_swarm_pass();
     json_object *newest = json_at(fake_swarm.tasks, json_count(fake_swarm.tasks) - 1);
     ck_assert(!json_set_string(json_get(newest, "Status"), "Timestamp", "2026-02-25T12:34:56Z"));
     swarmed_elapsed_ms = 5000;
     fake_host_set_now(started_ms + 1999);
-    expect_step("waiting for the new tasks of web to work", "");
+    expect_step("waiting for the new tasks of web to become healthy", "");
     if (_i) {
         json_object *ended = json_copy(newest);
         ck_assert(!json_set_string(json_get(ended, "Status"), "State", "failed"));
@@ -111,7 +111,7 @@ START_TEST(new_tasks_get_time_to_listen_unless_they_keep_ending)
     } else {
         fake_host_set_now(started_ms + 2000);
     }
-    expect_step("0 of 1 nodes are drained and gone", "change worker-1 drain\n");
+    expect_step("0 of 1 nodes are drained and removed", "change worker-1 drain\n");
 }
 END_TEST
 
@@ -203,7 +203,7 @@ START_TEST(one_slow_node_does_not_hold_up_the_others)
         fake_swarm_pass();
     }
     ck_assert(!json_get_bool(result, "done", true));
-    ck_assert_str_eq(json_get_string(result, "message"), "worker-2");
+    ck_assert_str_eq(json_get_string(result, "message"), "stopping the tasks on worker-2");
     ck_assert_str_eq(released(result), "worker-3");
     fake_engine("worker-2")->is_slow = false;
     release_all("web", 3);
@@ -271,7 +271,7 @@ START_TEST(a_node_that_does_not_get_empty_goes_in_the_end)
         ck_assert(!json_set_int(container_of("web"), "StopGracePeriod", 300000000000));
     fake_swarm_log();
     swarmed_waiting_ms = _i ? 59999 : 359999;
-    expect_step("worker-2", "");
+    expect_step("stopping the tasks on worker-2", "");
     swarmed_waiting_ms++;
     expect_done("worker-2", _i ? "new tokens\nforget worker-2\n" : "new tokens\nleave worker-2\nforget worker-2\n");
     ck_assert(!_i || fake_running("web") == 3);
@@ -285,8 +285,8 @@ START_TEST(what_is_refused_is_tried_again)
     swarmed_set_request("{'leaving':['worker-2']}");
     fake_swarm_refuse("change worker-2 pause marked", 500, "update out of sequence");
     expect_step("changing worker-2: HTTP status 500: update out of sequence", "change worker-2 pause marked\n");
-    expect_step("0 of 1 nodes are drained and gone", "change worker-2 pause marked\n");
-    expect_step("0 of 1 nodes are drained and gone", "change worker-2 drain\n");
+    expect_step("0 of 1 nodes are drained and removed", "change worker-2 pause marked\n");
+    expect_step("0 of 1 nodes are drained and removed", "change worker-2 drain\n");
     fake_swarm_refuse("forget worker-2", 500, "context deadline exceeded");
     expect_step("removing worker-2 from the swarm: HTTP status 500: context deadline exceeded",
                 "new tokens\nleave worker-2\nforget worker-2\n");
@@ -329,7 +329,7 @@ START_TEST(a_dead_manager_is_taken_out_first)
     fake_swarm_pass();
     swarmed_plan(2, 1, NO_SERVICES);
     swarmed_set_request("{'leaving':['manager-3']}");
-    expect_step("0 of 1 nodes are drained and gone", "change manager-3 worker pause marked\n");
+    expect_step("0 of 1 nodes are drained and removed", "change manager-3 worker pause marked\n");
     expect_done("manager-3", "new tokens\nforget manager-3\n");
 }
 END_TEST
@@ -377,11 +377,11 @@ START_TEST(a_manager_that_was_demoted_still_holds_up_the_next)
     swarmed_plan(3, 1, NO_SERVICES);
     swarmed_set_request("{'leaving':['manager-4','manager-5']}");
     fake_swarm.demotions_take = 3;
-    expect_step("0 of 2 nodes are drained and gone",
+    expect_step("0 of 2 nodes are drained and removed",
                 "change manager-4 worker pause marked, change manager-5 pause marked\n");
-    expect_step("0 of 2 nodes are drained and gone", "change manager-4 drain, change manager-5 drain\n");
-    expect_step("0 of 2 nodes are drained and gone", "");
-    expect_step("1 of 2 nodes are drained and gone",
+    expect_step("0 of 2 nodes are drained and removed", "change manager-4 drain, change manager-5 drain\n");
+    expect_step("0 of 2 nodes are drained and removed", "");
+    expect_step("1 of 2 nodes are drained and removed",
                 "change manager-5 worker\nnew tokens\nleave manager-4\nforget manager-4\n");
     release_all(NULL, 0);
 }

@@ -182,7 +182,7 @@ START_TEST(an_overdue_command_does_not_become_a_success)
 {
     start_job(WORKLOAD(""));
     node_time = OVERDUE;
-    expect_failure("did not end within 60 s");
+    expect_failure("timed out after 60 s");
     expect_only_resume_to_repeat();
 }
 END_TEST

@@ -262,7 +262,7 @@ START_TEST(an_engine_without_gossip_is_named_as_the_cause)
     swarmed_open_formed(1, 2, "");
     fake_server.state = "waiting: no route";
     fake_swarm.is_split = true;
-    expect_in(swarmed_waits(swarmed->converge), "on manager-1: its engine has not found the other nodes yet");
+    expect_in(swarmed_waits(swarmed->converge), "on manager-1: its Docker engine has not found the other nodes yet");
 }
 END_TEST
 

@@ -104,7 +104,7 @@ START_TEST(a_file_that_is_gone_or_shorter_is_named)
     tar_stream_add(&stream, &(struct tar_entry){ .name = "a", .kind = TAR_FILE, .path = path, .bytes = 1 });
     ck_assert_int_eq(tar_stream_digest(&stream, &digest), MEMORIES_FAILED);
     ck_assert_str_eq(fake_call_error(call)->where, path);
-    ck_assert_ptr_nonnull(strstr(fake_call_error(call)->message, _i ? "shorter" : strerror(ENOENT)));
+    ck_assert_ptr_nonnull(strstr(fake_call_error(call)->message, _i ? "truncated" : strerror(ENOENT)));
 }
 END_TEST
 
