@@ -8,12 +8,15 @@ cli_libcli_la_SOURCES = \
 	cli/configuration.c cli/configuration.h \
 	cli/confirm.c cli/confirm.h \
 	cli/help.c \
+	cli/infrastructure.h \
 	cli/interrupt.c \
 	cli/main.c \
 	cli/options.c \
 	cli/origin.c \
 	cli/passphrase.c cli/passphrase.h \
 	cli/progress.c cli/progress.h \
+	cli/progress_region.c cli/progress_region.h \
+	cli/progress_steps.c cli/progress_steps.h \
 	cli/project.c cli/project.h \
 	cli/report.c cli/report.h \
 	cli/suggest.c \
@@ -40,10 +43,13 @@ cli_libcli_la_SOURCES = \
 	cli/commands/scale.c \
 	cli/commands/services.c \
 	cli/commands/state.c \
+	cli/commands/status.c cli/commands/status.h \
+	cli/commands/status_summary.c \
 	cli/commands/trial.c \
 	cli/commands/work.c \
 	cli/completion/complete.c cli/completion/complete.h \
 	cli/completion/complete_set.c cli/completion/complete_set.h \
+	cli/terminal/form.c cli/terminal/form.h \
 	cli/terminal/moment.c \
 	cli/terminal/option_table.c cli/terminal/option_table.h \
 	cli/terminal/plot.c cli/terminal/plot.h \

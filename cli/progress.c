@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "cli/progress_region.h"
 #include "cli/terminal/screen.h"
 #include "cli/work.h"
 #include "common/base/array.h"
@@ -13,168 +14,13 @@
 #include "common/base/condition.h"
 #include "common/base/fnv.h"
 #include "common/base/json.h"
-#include "common/base/utf8.h"
 #include "common/product/wrap.h"
 
-enum { FRAME_MS = 100, LINE_MS = 1000, INDENT = 2, ELAPSED_BYTES = 32 };
+enum { FRAME_MS = 100, LINE_MS = 1000 };
+/* After this time in one phase, a wait is unusual, and its cause is shown. */
+enum { USUAL_WAIT_MS = 60000 };
 
-/* Copies a text that may be too long, without cutting a character. */
-static void copy_text(char *to, const char *from)
-{
-    size_t count = strlen(from ? from : "");
-    if (count >= PROGRESS_TEXT_MAX)
-        count = utf8_uncut_bytes(from, PROGRESS_TEXT_MAX - 1);
-    if (count)
-        memcpy(to, from, count);
-    to[count] = '\0';
-}
-
-static const char *elapsed_text(char text[ELAPSED_BYTES], int64_t ms)
-{
-    if (ms < 100)
-        return text_write(text, ELAPSED_BYTES, "%d ms", (int)ms);
-    if (ms < 60000)
-        return text_write(text, ELAPSED_BYTES, "%.1f s", (double)ms / 1000.0);
-    return text_write(text, ELAPSED_BYTES, "%d min %02d s", (int)(ms / 60000), (int)(ms / 1000 % 60));
-}
-#define ELAPSED(ms) elapsed_text((char[ELAPSED_BYTES]){ 0 }, ms)
-
-/* ---- The region ---- */
-
-/* The cells of a bar that are filled. */
-struct stretch {
-    unsigned from, to;
-};
-
-/* When all that can be counted is done and the work goes on, nobody knows for how long: a piece moves to and fro. */
-static struct stretch find_stretch(const struct progress *progress, unsigned width)
-{
-    if (progress->bytes_done < progress->bytes_total)
-        return (struct stretch){ 0, (unsigned)(width * progress->bytes_done / progress->bytes_total) };
-    if (progress->done < progress->total || progress->is_building)
-        return (struct stretch){ 0, (unsigned)(width * progress->fraction) };
-    unsigned length = width / 5, way = width - length, step = progress->spin % (2 * way);
-    unsigned from = step < way ? step : 2 * way - step;
-    return (struct stretch){ from, from + length };
-}
-
-static void print_cells(FILE *stream, unsigned count, enum colour colour, const char *cell)
-{
-    fputs(screen_colour(stderr, colour), stream);
-    for (unsigned i = 0; i < count; i++)
-        fputs(cell, stream);
-    fputs(screen_colour(stderr, COLOUR_NONE), stream);
-}
-
-static void print_bar(FILE *stream, unsigned width, struct stretch filled)
-{
-    const char *empty = screen_unicode() ? "─" : " ";
-    fputs(screen_unicode() ? "" : "[", stream);
-    print_cells(stream, filled.from, COLOUR_DIM, empty);
-    print_cells(stream, filled.to - filled.from, COLOUR_GREEN, screen_unicode() ? "━" : "=");
-    print_cells(stream, width - filled.to, COLOUR_DIM, empty);
-    fputs(screen_unicode() ? "" : "]", stream);
-}
-
-/* Draws spinner, phase, bar, count and time. On a narrow terminal the phase is cut. */
-static unsigned draw_head(struct progress *progress, FILE *stream, unsigned columns)
-{
-    static const char *const braille[] = { "⠋", "⠙", "⠹", "⠸", "⠼", "⠴", "⠦", "⠧", "⠇", "⠏" };
-    static const char *const ascii[] = { "|", "/", "-", "\\" };
-    bool has_count = progress->done < progress->total && !progress->bytes_total;
-    const char *count = has_count ? SHORT_TEXT(32, "  %u of %u", progress->done, progress->total) : "";
-    const char *tail = SHORT_TEXT(80, "%s  %s", count, ELAPSED(clock_monotonic_ms() - progress->began_ms));
-
-    unsigned bar = !(progress->total || progress->bytes_total || progress->is_building) || columns < 50 ? 0
-                   : columns < 70                                                                       ? 10
-                                                                                                        : 20;
-    unsigned bar_columns = bar ? bar + (screen_unicode() ? 2 : 4) : 0;
-    unsigned fixed = INDENT + bar_columns + text_columns(tail);
-    unsigned used = INDENT;
-    fputs(screen_colour(stderr, COLOUR_CYAN), stream);
-    fputs(screen_unicode() ? braille[progress->spin % 10] : ascii[progress->spin % 4], stream);
-    fputs(screen_colour(stderr, COLOUR_NONE), stream);
-    fputc(' ', stream);
-    used += text_fit(stream, progress->phase, columns > fixed ? columns - fixed : 0);
-    if (bar) {
-        fputs("  ", stream);
-        print_bar(stream, bar, find_stretch(progress, bar));
-        used += bar_columns;
-    }
-    return used + text_fit(stream, tail, columns > used ? columns - used : 0);
-}
-
-/* Whether the resource's key has to be printed before the text. */
-static bool needs_key(const char *key, const char *text)
-{
-    return key && *key && !strstr(text ? text : "", key);
-}
-
-static unsigned draw_indented(FILE *stream, const char *key, const char *text, unsigned columns)
-{
-    if (columns <= INDENT)
-        return 0;
-    text_pad(stream, INDENT);
-    unsigned used = INDENT;
-    if (needs_key(key, text)) {
-        used += text_fit(stream, key, columns - used);
-        used += text_fit(stream, ": ", columns - used);
-    }
-    return used + text_fit(stream, text, columns - used);
-}
-
-/* Moves the cursor to the beginning of the region and clears it. If the terminal has become narrower, its lines are
- * wrapped. */
-static void draw_erase(struct progress *progress, FILE *stream)
-{
-    unsigned columns = screen_columns(stderr), rows = 0;
-    for (unsigned i = 0; i < progress->drawn; i++)
-        rows += progress->drawn_columns[i] ? (progress->drawn_columns[i] + columns - 1) / columns : 1;
-    if (rows)
-        fprintf(stream, "\r\033[%uA\033[J", rows);
-    progress->drawn = 0;
-}
-
-static void draw_region(struct progress *progress, FILE *stream)
-{
-    /* one column less than the terminal has, because some terminals wrap a line that is full */
-    unsigned columns = screen_columns(stderr) - 1, rows = screen_rows(stderr);
-    progress->drawn_columns[progress->drawn++] = draw_head(progress, stream, columns);
-    fputc('\n', stream);
-    if (*progress->doing && progress->drawn + 1 < rows) {
-        progress->drawn_columns[progress->drawn++] = draw_indented(stream, "", progress->doing, columns);
-        fputc('\n', stream);
-    }
-    for (size_t i = 0; i < PROGRESS_SLOTS && progress->drawn + 1 < rows && progress->drawn <= PROGRESS_SLOTS; i++) {
-        const struct progress_slot *slot = &progress->slots[i];
-        if (!slot->used)
-            continue;
-        progress->drawn_columns[progress->drawn++] = draw_indented(stream, slot->key, slot->text, columns);
-        fputc('\n', stream);
-    }
-}
-
-/* Writes all changes of the screen at once, so that it does not flicker. line: printed above the region; may be NULL.
- */
-static void paint(struct progress *progress, const char *line, bool region)
-{
-    AUTO_FREE char *bytes = NULL;
-    size_t count = 0;
-    FILE *stream = open_memstream(&bytes, &count);
-    if (!stream)
-        return; /* without memory nothing is drawn, and the work goes on */
-    draw_erase(progress, stream);
-    if (line) {
-        /* lines of JSON stay whole */
-        wrap_text(stream, line, progress->json ? 0 : wrap_columns(stderr), WRAP_MESSAGE);
-        fputc('\n', stream);
-    }
-    if (region)
-        draw_region(progress, stream);
-    fclose(stream);
-    if (bytes)
-        fwrite(bytes, 1, count, stderr);
-}
+#define copy_text(to, from) text_copy_uncut(to, sizeof(to), from)
 
 /* The message about the first Ctrl-C, once; otherwise NULL. */
 static const char *interrupt_news(struct progress *progress)
@@ -213,6 +59,55 @@ static void put_line(struct progress *progress, const char *line, uint64_t gist,
     free(STEAL(progress->held));
 }
 
+/* ---- The causes of waits ---- */
+
+static bool is_general_progress(const struct memories_event *event)
+{
+    return event->kind == MEMORIES_EVENT_PROGRESS && !event->key && event->text;
+}
+
+/* "waiting for node1: Connection refused" without its cause, as a new string; NULL for other events. */
+static char *without_cause(const struct memories_event *event)
+{
+    if (!is_general_progress(event) || !text_begins_with(event->text, "waiting "))
+        return NULL;
+    const char *cause = strstr(event->text, ": ");
+    return cause ? strndup(event->text, (size_t)(cause - event->text)) : NULL;
+}
+
+static bool is_unusually_long(const struct progress *progress)
+{
+    return clock_monotonic_ms() - progress->phase_began_ms >= USUAL_WAIT_MS;
+}
+
+/* Returns what is shown in place of the event's text, as a new string; NULL if that is shown whole. */
+static char *withhold_cause(struct progress *progress, const struct memories_event *event)
+{
+    if (event->kind == MEMORIES_EVENT_PHASE)
+        progress->phase_began_ms = clock_monotonic_ms();
+    if (event->kind == MEMORIES_EVENT_PHASE || is_general_progress(event))
+        free(STEAL(progress->withheld));
+    if (!progress->has_thread || progress->verbose || is_unusually_long(progress))
+        return NULL;
+
+    /* A gateway's check fails until the program behind it has started. */
+    bool is_check = progress->live && is_general_progress(event) && text_equals(event->operation, "balance");
+    char *brief = is_check ? strdup("") : without_cause(event);
+    if (brief)
+        progress->withheld = strdup(event->text);
+    return brief;
+}
+
+/* The library does not repeat a cause that stays the same. */
+static void reveal_cause(struct progress *progress)
+{
+    AUTO_FREE char *text = STEAL(progress->withheld);
+    if (progress->live)
+        copy_text(progress->doing, text);
+    else
+        text_put_line(stderr, "", text);
+}
+
 /* ---- The thread ---- */
 
 /* On a terminal it draws the region. Otherwise it prints a line that had to wait, if no other one has come. */
@@ -221,14 +116,16 @@ static void *thread_main(void *user_data)
     struct progress *progress = user_data;
     LOCK_SCOPE(&progress->lock);
     for (; !progress->stop; progress->spin++) {
+        if (progress->withheld && is_unusually_long(progress))
+            reveal_cause(progress);
         if (progress->live)
-            paint(progress, interrupt_news(progress), true);
+            region_paint(progress, interrupt_news(progress), true);
         else if (progress->held && clock_monotonic_ms() - progress->last_line_ms >= LINE_MS)
             put_line(progress, progress->held, progress->held_gist, clock_monotonic_ms());
         condition_wait(&progress->wake, &progress->lock, FRAME_MS);
     }
     if (progress->live)
-        paint(progress, interrupt_news(progress), false);
+        region_paint(progress, interrupt_news(progress), false);
     return NULL;
 }
 
@@ -257,6 +154,19 @@ static void print_failures(struct progress *progress, const memories_error *erro
         if (failure && !has_reason(error, json_get_string(failure, "text")))
             wrap_printf(stderr, "%s\n", json_get_string(failure, "line"));
     json_replace(&progress->failures, NULL);
+}
+
+static bool is_in_error(const char *text, const memories_error *error)
+{
+    const char *cause = memories_error_cause(error);
+    return strstr(memories_error_message(error), text) || (cause && strstr(cause, text));
+}
+
+static void print_last_wait(struct progress *progress, const memories_error *error)
+{
+    AUTO_FREE char *text = STEAL(progress->withheld);
+    if (text && error && !progress->json && !is_in_error(text, error))
+        text_put_line(stderr, "last status: ", text);
 }
 
 /* ---- Beginning and end ---- */
@@ -307,12 +217,40 @@ void progress_begin(struct progress *progress, const char *title)
     progress->done = progress->total = 0;
     progress->told_count = 0;
     progress->title = title;
-    copy_text(progress->phase, title);
     /* Work that ends before the first line is due needs none. */
     progress->began_ms = progress->last_line_ms = clock_monotonic_ms();
+    progress->phase_began_ms = progress->began_ms;
+    progress->steps = (struct steps){ .began_ms = progress->began_ms };
     progress->has_thread = (progress->live || progress->plain) && start_thread(progress);
     if (!progress->has_thread)
         progress_lines(progress);
+}
+
+/* The call fails although its rollback works. A rollback that fails adds an error, or leaves work to be resumed. */
+static bool has_undone(const struct progress *progress, const memories_error *error)
+{
+    if (progress->steps.kind != STEP_UNDO || !error)
+        return false;
+    return !memories_error_next(error) && !memories_error_deployment_id(error);
+}
+
+static void print_last_step(struct progress *progress, bool success, const memories_error *error)
+{
+    int64_t now = clock_monotonic_ms();
+    AUTO_FREE char *line = steps_end(&progress->steps, success || has_undone(progress, error), now);
+    if (line)
+        fprintf(stderr, "%s\n", line);
+    if (!progress->steps.has_lines)
+        return;
+    if (success)
+        fprintf(stderr, "Finished in %s\n", ELAPSED(now - progress->began_ms));
+    fputc('\n', stderr);
+}
+
+static void print_count(const struct progress *progress)
+{
+    fprintf(stderr, "%u operation%s in %s\n", progress->done, progress->done == 1 ? "" : "s",
+            ELAPSED(clock_monotonic_ms() - progress->began_ms));
 }
 
 void progress_end(struct progress *progress, bool success, const memories_error *error)
@@ -327,11 +265,12 @@ void progress_end(struct progress *progress, bool success, const memories_error 
     }
     free(STEAL(progress->held)); /* the result of the work is printed instead */
     progress->running = false;
+    if (progress->live && !progress->json)
+        print_last_step(progress, success, error);
     print_failures(progress, error);
-    if (!success || !progress->total || progress->json || (!progress->live && !progress->plain))
-        return;
-    fprintf(stderr, "%u operation%s in %s\n", progress->done, progress->done == 1 ? "" : "s",
-            ELAPSED(clock_monotonic_ms() - progress->began_ms));
+    print_last_wait(progress, error);
+    if (success && progress->total && progress->plain)
+        print_count(progress);
 }
 
 /* ---- Events ---- */
@@ -360,12 +299,6 @@ static void follow(struct progress *progress, const struct memories_event *event
     copy_text(slot->text, event->text);
 }
 
-/* Whether the event says what an update is going to change. Such lines stay on the screen. */
-static bool tells_of_change(const struct memories_event *event)
-{
-    return event->kind == MEMORIES_EVENT_PHASE && event->operation && !strcmp(event->operation, "change");
-}
-
 static bool tells_of_loss(const struct memories_event *event)
 {
     return event->kind == MEMORIES_EVENT_WARNING && event->operation && !strcmp(event->operation, "loss");
@@ -386,20 +319,13 @@ static void note(struct progress *progress, const struct memories_event *event)
             copy_text(progress->doing, event->text);
         return;
     }
-    if (tells_of_change(event))
+    if (event_tells_of_change(event))
         return;
     if (event->kind == MEMORIES_EVENT_PHASE) {
         progress->is_building = false;
         progress->told_count = 0;
-        copy_text(progress->phase, event->text);
-        progress->doing[0] = '\0';
-        progress->gathering = event->operation && strcmp(event->operation, "converge") == 0;
+        copy_text(progress->doing, text_equals(event->text, progress->steps.name) ? "" : event->text);
         return;
-    }
-    if (event->kind == MEMORIES_EVENT_STARTED && progress->gathering) {
-        copy_text(progress->phase, progress->title);
-        progress->doing[0] = '\0';
-        progress->gathering = false;
     }
     if (event->kind == MEMORIES_EVENT_WARNING || event->kind == MEMORIES_EVENT_LOG)
         return;
@@ -407,6 +333,12 @@ static void note(struct progress *progress, const struct memories_event *event)
         follow(progress, event);
     else
         copy_text(progress->doing, event->text);
+}
+
+/* A rollback after a failure would only list the same changes backwards. */
+static bool tells_of_wanted_change(const struct progress *progress, const struct memories_event *event)
+{
+    return event_tells_of_change(event) && progress->steps.kind != STEP_UNDO;
 }
 
 /* Whether the event gets a line of its own. */
@@ -422,7 +354,7 @@ static bool worth_line(const struct progress *progress, const struct memories_ev
     case MEMORIES_EVENT_FAILED:
         return progress->live || progress->plain;
     case MEMORIES_EVENT_PHASE:
-        return progress->plain || (progress->live && (progress->verbose || tells_of_change(event)));
+        return progress->plain || (progress->live && (progress->verbose || tells_of_wanted_change(progress, event)));
     case MEMORIES_EVENT_STARTED:
         return (progress->live || progress->plain) && progress->verbose;
     default:
@@ -482,7 +414,7 @@ static void show(struct progress *progress, const struct memories_event *event)
         return;
     if (progress->json_events || (progress->json && warning)) {
         if (progress->live && progress->has_thread)
-            paint(progress, event->json, true);
+            region_paint(progress, event->json, true);
         else
             fprintf(stderr, "%s\n", event->json);
         return;
@@ -505,10 +437,20 @@ static void show(struct progress *progress, const struct memories_event *event)
         progress->held = STEAL(line);
         progress->held_gist = gist;
     } else if (progress->live && progress->has_thread) {
-        paint(progress, line, true);
+        region_paint(progress, line, true);
     } else {
         put_line(progress, line, gist, now);
     }
+}
+
+static void follow_steps(struct progress *progress, const struct memories_event *event)
+{
+    int64_t began_ms = progress->steps.began_ms;
+    AUTO_FREE char *line = steps_follow(&progress->steps, event, clock_monotonic_ms());
+    if (progress->steps.began_ms != began_ms)
+        progress->doing[0] = '\0';
+    if (line && !progress->json)
+        region_paint(progress, line, true);
 }
 
 void progress_event(const struct memories_event *event, void *user_data)
@@ -516,6 +458,12 @@ void progress_event(const struct memories_event *event, void *user_data)
     struct progress *progress = user_data;
     interrupt_repeat();
     LOCK_SCOPE(&progress->lock);
-    note(progress, event);
-    show(progress, event);
+    if (progress->live && progress->has_thread)
+        follow_steps(progress, event);
+
+    AUTO_FREE char *brief = withhold_cause(progress, event);
+    struct memories_event shown = *event;
+    shown.text = brief ? brief : event->text;
+    note(progress, &shown);
+    show(progress, &shown);
 }

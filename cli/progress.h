@@ -4,6 +4,9 @@
  * There are four ways, chosen at the start: a region at the bottom of a terminal that is drawn ten times a second;
  * plain lines, at most one a second and none twice; lines of JSON; or nothing. Notes are printed in each of them.
  *
+ * On a terminal each finished step leaves a line with its time (progress_steps.h). A node that is starting refuses
+ * connections, so the cause of a wait is shown only if the wait is unusually long, or if the call fails.
+ *
  * A failed operation is named at once. Its reason is printed at the end, unless the command's error has it too.
  *
  * The region consists of whole lines, with the visible cursor below it. So the terminal stays in order whatever else is
@@ -17,6 +20,8 @@
 #include <stdint.h>
 
 #include <memories/memories.h>
+
+#include "cli/progress_steps.h"
 
 enum { PROGRESS_SLOTS = 4, PROGRESS_TEXT_MAX = 160, PROGRESS_TOLD_MAX = 64 };
 
@@ -35,10 +40,10 @@ struct progress {
     uint64_t bytes_done, bytes_total; /* of a transfer that is going on, which the bar shows instead */
     double fraction;                  /* of the whole call */
     bool is_building;
-    const char *title; /* shown when there is no phase: the command's name */
-    char phase[PROGRESS_TEXT_MAX];
-    bool gathering; /* the phase ends when the next operation begins: the whole has to work before the next nodes are
-                       changed */
+    const char *title; /* shown before the first step: the command's name */
+    struct steps steps;
+    int64_t phase_began_ms;
+    char *withheld;                /* the last event's text, if its cause is not shown yet; owned */
     char doing[PROGRESS_TEXT_MAX]; /* what is being done, if it belongs to no operation */
     struct progress_slot slots[PROGRESS_SLOTS];
 

@@ -5,6 +5,7 @@
 #include <signal.h>
 #include <stdarg.h>
 #include <string.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 #include "cli/terminal/screen.h"
@@ -40,6 +41,14 @@ static int exit_code_of(const struct program *program, const memories_error *err
 #define ERROR_LEAD \
     SHORT_TEXT(64, "%smemories:%s ", screen_colour(stderr, COLOUR_RED), screen_colour(stderr, COLOUR_NONE))
 
+static void print_margin(FILE *stream)
+{
+    fputs("  ", stream);
+    if (screen_is_terminal(stream))
+        fprintf(stream, "%s%s%s ", screen_colour(stream, COLOUR_DIM), screen_unicode() ? "│" : "|",
+                screen_colour(stream, COLOUR_NONE));
+}
+
 void print_lines(FILE *stream, const char *lines)
 {
     while (lines && *lines) {
@@ -48,7 +57,8 @@ void print_lines(FILE *stream, const char *lines)
         if (!line)
             return;
         text_strip_colours(line);
-        text_put_after(stream, "  ", line);
+        print_margin(stream);
+        text_put(stream, line);
         fputc('\n', stream);
         lines += length + (lines[length] == '\n');
     }
@@ -111,7 +121,7 @@ static void print_next_steps(const memories_error *error)
     for (const memories_error *one = error; one; one = memories_error_next(one))
         if (memories_error_hint(one) && has_word(memories_error_hint(one), id))
             return;
-    wrap_printf(stderr, "  memories resume %s    finishes it\n", id);
+    wrap_printf(stderr, "  memories resume %s    continues the operation\n", id);
     wrap_printf(stderr, "  memories delete %s    deletes the deployment with all its data\n", id);
 }
 
@@ -163,9 +173,8 @@ int report_problem(const struct program *program, int exit_code, const char *hin
 
 int report_usage(const struct program *program, const char *format, ...)
 {
-    const char *hint = program->command
-                           ? SHORT_TEXT(80, "memories %s --help says how it is used", program->command->name)
-                           : "memories --help lists the commands";
+    const char *hint = program->command ? SHORT_TEXT(80, "for usage, run: memories %s --help", program->command->name)
+                                        : "for a list of commands, run: memories --help";
     return VARIADIC_RESULT(format, report_formatted, program, EXIT_USAGE, hint);
 }
 
@@ -211,7 +220,10 @@ static void print_label(FILE *out, const char *name)
     AUTO_FREE char *label = strdup(name);
     for (char *at = label; at && *at; at++) {
         bool begins = at == label || at[-1] == ' ';
-        *at = (char)(*at == '_' ? ' ' : begins && *at >= 'a' && *at <= 'z' ? *at - 'a' + 'A' : *at);
+        if (*at == '_')
+            *at = ' ';
+        else if (begins && *at >= 'a' && *at <= 'z')
+            *at = (char)(*at - 'a' + 'A');
     }
     text_put(out, label ? label : name);
 }
@@ -262,16 +274,24 @@ int print_table(const struct program *program, struct table *table)
 
 void print_other_fields(json_object *json, const char *const *known)
 {
+    print_other_fields_at(json, known, 0);
+}
+
+void print_other_fields_at(json_object *json, const char *const *known, unsigned margin)
+{
     json_each_member(json, name, value) {
         bool is_list = json_object_is_type(value, json_type_array);
         size_t count = is_list ? json_object_array_length(value) : 1;
         if (!value || !count || text_is_listed(name, known))
             continue;
         struct wrap wrap;
-        FILE *out = wrap_begin(&wrap, stdout, WRAP_MESSAGE);
+        FILE *out = wrap_begin(&wrap, stdout, MAX(margin, WRAP_MESSAGE));
+        unsigned used = text_columns(name) + 1;
         print_label(out, name);
+        fputc(':', out);
+        text_pad(out, used < margin ? margin - used : 1);
         for (size_t i = 0; i < count; i++) {
-            fputs(i ? ", " : ": ", out);
+            fputs(i ? ", " : "", out);
             print_value(out, is_list ? json_object_array_get_idx(value, i) : value);
         }
         fputc('\n', out);
@@ -373,16 +393,19 @@ json_object *document_read(const struct program *program, const char *text)
     if (tokener)
         json_tokener_free(tokener);
     if (!json)
-        report_problem(program, EXIT_FAILED, NULL, "cannot read the library's answer");
+        report_problem(program, EXIT_FAILED, NULL, "cannot parse the result of the memories library");
     return json;
 }
 
 int answer_read(const struct program *program, char *text, memories_error *error, json_object **answer)
 {
-    *answer = text ? document_read(program, text) : NULL;
-    int code = !text ? report_error(program, error) : *answer ? EXIT_OK : EXIT_FAILED;
+    *answer = NULL;
+    if (!text)
+        return report_error(program, error);
+
+    *answer = document_read(program, text);
     memories_free(text);
-    return code;
+    return *answer ? EXIT_OK : EXIT_FAILED;
 }
 
 json_object *document_take(char *text)

@@ -37,7 +37,7 @@ void print_unchecked_addresses(json_object *json);
 void print_dns_records(json_object *json);
 /* The real times of data that came from an archive, and what they lack. json: a deployment. */
 void print_restored(FILE *stream, json_object *json);
-/* Prints each line of a text, indented. */
+/* Prints each line of a program's output, indented. On a terminal a bar sets them apart from our own lines. */
 void print_lines(FILE *stream, const char *lines);
 /* Prints "status: name: text" and `tail` for a check of the doctor or a step of a trial; the status unless it is "ok".
  */
@@ -51,6 +51,8 @@ int print_table(const struct program *program, struct table *table);
 /* Prints a line such as "Primary Node: primary" for each member that is not in `known` (names, with NULL at the end).
  * These are fields of a plugin that this program does not know. */
 void print_other_fields(json_object *json, const char *const *known);
+/* The same with the values at this column. */
+void print_other_fields_at(json_object *json, const char *const *known, unsigned margin);
 
 /* Prints a document to standard output: indented on a terminal, otherwise on one line. Returns the exit code. */
 int print_json_object(const struct program *program, json_object *json);

@@ -3,11 +3,14 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "cli/command.h"
+#include "cli/infrastructure.h"
 #include "cli/report.h"
 #include "cli/terminal/screen.h"
+#include "cli/terminal/when.h"
 #include "cli/work.h"
 #include "common/base/array.h"
 #include "common/base/buffer.h"
@@ -31,6 +34,11 @@ struct printer {
     bool is_array;  /* the JSON is one array, and not an object a line */
     unsigned width; /* the length of the longest origin so far */
     bool first;     /* nothing was printed yet */
+    /* For a person who has not chosen a form: */
+    bool has_clock;       /* each line begins with its local time, if that is known */
+    bool omits_node;      /* the deployment has only one */
+    json_object *skipped; /* {name: true} of the infrastructure's logs that were left out; NULL: all are printed */
+    bool has_printed;
     /* Log by log: */
     bool has_met_service;
     struct source *sources;
@@ -59,6 +67,19 @@ static void print_object(struct printer *printer, const struct line *line)
     printer->first = false;
 }
 
+/* "12:34:56", and for another day than today "Feb 25 12:34:56". */
+static void print_clock(const char *rfc3339)
+{
+    time_t then = when_seconds(rfc3339), now = time(NULL);
+    struct tm local, today;
+    char text[32];
+    if (then < 0 || !localtime_r(&then, &local) || !localtime_r(&now, &today))
+        return;
+    bool is_today = local.tm_year == today.tm_year && local.tm_yday == today.tm_yday;
+    if (strftime(text, sizeof text, is_today ? "%T" : "%b %e %T", &local))
+        printf("%s%s%s ", screen_colour(stdout, COLOUR_DIM), text, screen_colour(stdout, COLOUR_NONE));
+}
+
 static void print_line(struct printer *printer, const struct line *line)
 {
     static const enum colour colours[] = { COLOUR_CYAN, COLOUR_YELLOW, COLOUR_GREEN, COLOUR_MAGENTA, COLOUR_BLUE };
@@ -66,6 +87,9 @@ static void print_line(struct printer *printer, const struct line *line)
         print_object(printer, line);
         return;
     }
+    printer->has_printed = true;
+    if (printer->has_clock && line->time)
+        print_clock(line->time);
     if (line->origin) {
         unsigned width = text_columns(line->origin);
         printer->width = MAX(printer->width, width);
@@ -97,21 +121,44 @@ static bool is_wanted_end(const struct printer *printer)
     return printer->failed || (printer->follow && interrupt_signal());
 }
 
+/* Notes a log that is left out, and returns whether this is one. */
+static bool skips(struct printer *printer, const char *log)
+{
+    if (!printer->skipped || !log || !is_infrastructure(log))
+        return false;
+    json_set_bool(printer->skipped, log, true);
+    return true;
+}
+
+/* Prints a line after its origin: "node1/etcd", without the parts that are the same for all lines. */
+static void print_with_origin(struct printer *printer, struct line line)
+{
+    if (skips(printer, line.log))
+        return;
+
+    bool has_node = !printer->node && !printer->omits_node;
+    bool has_log = line.log && !text_equals(printer->service, line.log);
+    const char *origin =
+        SHORT_TEXT(512, "%s%s%s", has_node ? line.node : "", has_node && has_log ? "/" : "", has_log ? line.log : "");
+    unsigned sum = 0;
+    for (const char *at = origin; *at; at++)
+        sum = sum * 31 + (unsigned char)*at;
+    line.origin = has_node || has_log ? origin : NULL;
+    line.hue = sum;
+    print_line(printer, &line);
+}
+
 /* ---- In the order of their times ---- */
 
-/* The origin is "node1/etcd", without the parts that the options have fixed. */
 static int on_line(const struct memories_log_line *given, void *user_data)
 {
     struct printer *printer = user_data;
     interrupt_repeat();
-    bool has_node = !printer->node, has_log = *given->log && !text_equals(printer->service, given->log);
-    const char *origin = SHORT_TEXT(512, "%s%s%s", has_node ? given->node : "", has_node && has_log ? "/" : "",
-                                    has_log ? given->log : "");
-    unsigned sum = 0;
-    for (const char *at = origin; *at; at++)
-        sum = sum * 31 + (unsigned char)*at;
-    print_line(printer, &(struct line){ given->timestamp, given->node, *given->log ? given->log : NULL,
-                                        has_node || has_log ? origin : NULL, sum, given->text, given->length });
+    print_with_origin(printer, (struct line){ .time = given->timestamp,
+                                              .node = given->node,
+                                              .log = text_or_null(given->log),
+                                              .text = given->text,
+                                              .length = given->length });
     return must_stop(printer);
 }
 
@@ -150,7 +197,8 @@ static struct source *source_of(struct printer *printer, const char *node)
         free(source.node);
         return NULL;
     }
-    printer->width = MAX(printer->width, text_columns(node));
+    if (!printer->omits_node)
+        printer->width = MAX(printer->width, text_columns(node));
     return &printer->sources[printer->last];
 }
 
@@ -158,8 +206,16 @@ static struct source *source_of(struct printer *printer, const char *node)
 static void release(struct printer *printer, struct source *source, size_t count)
 {
     struct buffer *held = &source->held;
-    print_line(printer, &(struct line){ NULL, source->node, source->log, printer->node ? NULL : source->node,
-                                        (size_t)(source - printer->sources), held->data ? held->data : "", count });
+    struct line line = { .node = source->node,
+                         .log = source->log,
+                         .origin = printer->node ? NULL : source->node,
+                         .hue = (size_t)(source - printer->sources),
+                         .text = held->data ? held->data : "",
+                         .length = count };
+    if (printer->has_clock)
+        print_with_origin(printer, line);
+    else
+        print_line(printer, &line);
     buffer_drop(held, count);
 }
 
@@ -170,7 +226,7 @@ static int on_log(const char *node, const char *bytes, size_t count, void *user_
     struct source *source = source_of(printer, node ? node : "");
     if (!source)
         return printer->failed = true;
-    char *header = printer->json || printer->service ? log_header_name(bytes, count) : NULL;
+    char *header = printer->json || printer->service || printer->has_clock ? log_header_name(bytes, count) : NULL;
     if (header) {
         free(source->log);
         source->log = header;
@@ -204,7 +260,8 @@ static void finish_sources(struct printer *printer, bool complete)
         free(source->log);
         buffer_clear(&source->held);
     }
-    free(printer->sources);
+    free(STEAL(printer->sources));
+    printer->source_count = 0;
     if (printer->is_array && (complete || !printer->first))
         puts(printer->first ? "[]" : "\n]");
 }
@@ -223,7 +280,7 @@ static int print_by_log(struct printer *printer, memories_error **error)
 {
     const struct program *program = printer->program;
     const char *id = program->settings.arguments[0];
-    if (!printer->node && !printer->json)
+    if (!printer->node && !printer->json && !printer->has_clock)
         learn_nodes(printer, program->context, id);
     if (printer->follow)
         interrupt_catch(program->context, NULL, NULL);
@@ -235,6 +292,75 @@ static int print_by_log(struct printer *printer, memories_error **error)
 
 /* ---- The command ---- */
 
+static bool needs_times(const struct program *program)
+{
+    return program_has(program, OPTION_SINCE) || program_has(program, OPTION_UNTIL) ||
+           program_has(program, OPTION_TIMESTAMPS) || program_has(program, OPTION_CONSOLE);
+}
+
+static bool wants_times(const struct printer *printer)
+{
+    const struct program *program = printer->program;
+    return needs_times(program) || printer->service || printer->has_clock || program_has(program, OPTION_JSON_LINES);
+}
+
+/* Returns the exit code. */
+static int print_logs(struct printer *printer)
+{
+    const struct program *program = printer->program;
+    memories_error *error = NULL;
+    int failed = wants_times(printer) ? print_by_time(printer, &error) : 0;
+    /* not all logs have times */
+    bool is_by_log = !wants_times(printer) || (failed == MEMORIES_UNSUPPORTED && !needs_times(program));
+    if (is_by_log) {
+        memories_error_free(STEAL(error));
+        failed = print_by_log(printer, &error);
+    }
+    if (failed && !is_wanted_end(printer))
+        return report_error(program, error);
+    memories_error_free(error);
+    if (is_by_log && printer->service && !printer->has_met_service && !printer->follow)
+        return report_problem(program, EXIT_FAILED, "omit --service to see all logs",
+                              "%s has no logs of a service \"%s\"", program->settings.arguments[0], printer->service);
+    return EXIT_OK;
+}
+
+/* The infrastructure's logs would push the application's lines off the screen, so they are only named. If the
+ * application has written nothing, they may tell why. */
+static int print_application_first(struct printer *printer)
+{
+    AUTO_JSON json_object *skipped = json_object_new_object();
+    printer->skipped = skipped;
+    int code = print_logs(printer);
+    printer->skipped = NULL;
+
+    AUTO_JSON json_object *names = json_keys(skipped);
+    if (code != EXIT_OK || !json_count(names))
+        return code;
+    if (!printer->has_printed)
+        return print_logs(printer);
+
+    json_sort_strings(names);
+    AUTO_FREE char *list = json_join(names, NULL, ", ", SIZE_MAX);
+    report_advice(printer->program, "\nOther logs: %s\nTo show a log, run: memories logs %s --service NAME",
+                  list ? list : "-", printer->program->settings.arguments[0]);
+    return EXIT_OK;
+}
+
+/* Reads from the record whether there is only one node, and how long the origins of its lines are. */
+static void learn_layout(struct printer *printer)
+{
+    const struct program *program = printer->program;
+    AUTO_JSON json_object *file =
+        document_of_config(memories_export(program->context, program->settings.arguments[0], NULL));
+    printer->omits_node = json_says(file, "topology", "standalone");
+    if (!printer->omits_node || printer->service)
+        return;
+
+    json_each_member(json_get(json_get(json_get(file, "config"), "workload"), "services"), name, service)
+        printer->width = MAX(printer->width, text_columns(name));
+}
+
 int run_logs(struct program *program)
 {
     struct printer printer = { .program = program,
@@ -244,23 +370,13 @@ int run_logs(struct program *program)
                                .follow = program_has(program, OPTION_LOG_FOLLOW),
                                .terminal = isatty(STDOUT_FILENO),
                                .first = true };
-    bool needs_times = program_has(program, OPTION_SINCE) || program_has(program, OPTION_UNTIL) ||
-                       program_has(program, OPTION_TIMESTAMPS) || program_has(program, OPTION_CONSOLE);
-    bool wants_times = needs_times || printer.service || program_has(program, OPTION_JSON_LINES);
-    printer.is_array = printer.json && !printer.follow && !wants_times;
-
-    memories_error *error = NULL;
-    int failed = wants_times ? print_by_time(&printer, &error) : 0;
-    bool is_by_log = !wants_times || (failed == MEMORIES_UNSUPPORTED && !needs_times); /* not all logs have times */
-    if (is_by_log) {
-        memories_error_free(STEAL(error));
-        failed = print_by_log(&printer, &error);
-    }
-    if (failed && !is_wanted_end(&printer))
-        return report_error(program, error);
-    memories_error_free(error);
-    if (is_by_log && printer.service && !printer.has_met_service && !printer.follow)
-        return report_problem(program, EXIT_FAILED, "leave out --service to see all logs",
-                              "%s has no logs of a service \"%s\"", program->settings.arguments[0], printer.service);
-    return EXIT_OK;
+    bool has_chosen_form =
+        printer.json || program_has(program, OPTION_TIMESTAMPS) || program_has(program, OPTION_CONSOLE);
+    printer.has_clock = printer.terminal && !has_chosen_form;
+    printer.is_array = printer.json && !printer.follow && !wants_times(&printer);
+    if (printer.has_clock)
+        learn_layout(&printer);
+    if (printer.has_clock && !printer.service && !printer.follow)
+        return print_application_first(&printer);
+    return print_logs(&printer);
 }

@@ -173,8 +173,8 @@ static void print_restarts(FILE *out, json_object *plan)
     for (size_t i = 0; restarts && i < json_object_array_length(restarts); i++) {
         json_object *restart = json_object_array_get_idx(restarts, i), *before = turn;
         json_object_object_get_ex(restart, "turn", &turn);
-        const char *lead = !i ? "restart " : json_object_equal(turn, before) ? ", " : ", then ";
-        text_put_after(out, lead, json_get_string(restart, "node"));
+        const char *separator = json_object_equal(turn, before) ? ", " : ", then ";
+        text_put_after(out, i ? separator : "restart ", json_get_string(restart, "node"));
     }
     if (turn)
         fputc('\n', out);
@@ -212,7 +212,7 @@ static void print_keys(json_object *plan)
 static void print_missing_protections(json_object *defaults)
 {
     json_each(json_get_array(defaults, "missing_protections"), rule)
-        text_format_line(stderr, NOTE_LEAD("note"), "with defaults: \"%s\", %s; \"%s\" prevents that",
+        text_format_line(stderr, NOTE_LEAD("note"), "with defaults: \"%s\", %s; defaults: \"%s\" prevents that",
                          json_get_string(defaults, "value"), json_get_string(rule, "text"),
                          json_get_string(rule, "since"));
 }
@@ -228,6 +228,19 @@ static void print_software_changes(json_object *plan)
             text_format_line(stderr, NOTE_LEAD("note"), "%s changes from %s to %s%s", name, from, to,
                              is_true(change, "is_downgrade") ? ", which needs --allow-downgrade" : "");
     }
+}
+
+/* In a pipe it is a note, because the lines of a plan stay as they are. */
+static void print_replaced_programs(json_object *plan)
+{
+    json_object *programs = json_get_array(plan, "replaced_programs");
+    AUTO_FREE char *names = json_count(programs) ? json_join(programs, NULL, ", ", SIZE_MAX) : NULL;
+    if (!names)
+        return;
+    FILE *stream = print_is_for_person() ? stdout : stderr;
+    text_format_line(stream, stream == stdout ? "" : NOTE_LEAD("note"),
+                     "the update replaces these programs on the nodes if this installation has another build: %s",
+                     names);
 }
 
 static void print_drift(FILE *out, json_object *plan)
@@ -269,7 +282,8 @@ static void print_heading(json_object *plan, size_t operations)
 {
     const char *id = json_get_string(plan, "deployment_id");
     bool changes = is_true(plan, "has_effect") || json_count(json_get(plan, "config_changes")) ||
-                   json_count(json_get(plan, "services")) || json_get(plan, "drift");
+                   json_count(json_get(plan, "services")) || json_get(plan, "drift") ||
+                   json_get(plan, "replaced_programs");
     if (operations || !print_is_for_person())
         printf("Plan for %s: %zu operation%s\n", id ? id : "-", operations, operations == 1 ? "" : "s");
     else
@@ -292,6 +306,7 @@ int print_plan(struct program *program, json_object *plan)
     print_changes(json_get_array(json_get(plan, "defaults"), "changes"), "change defaults: ", "");
     print_changes(json_get_array(plan, "settings"), "change ", "");
     print_services(plan);
+    print_replaced_programs(plan);
     struct wrap wrap;
     FILE *out = wrap_begin(&wrap, stdout, WRAP_MESSAGE);
     print_restarts(out, plan);
@@ -318,7 +333,7 @@ static int print_calls(struct program *program, json_object *plan)
 {
     json_object *estimate = json_get(plan, "calls"), *calls = json_get_array(estimate, "calls"), *total;
     if (!calls || !json_object_object_get_ex(estimate, "total", &total))
-        return report_problem(program, EXIT_FAILED, NULL, "the provider %s can't tell how many calls a plan takes",
+        return report_problem(program, EXIT_FAILED, NULL, "the provider %s can't estimate the number of API calls",
                               json_get_string(plan, "provider"));
     if (program_has(program, OPTION_JSON))
         return print_json_object(program, estimate);
@@ -353,7 +368,7 @@ static int require_deployment(struct program *program, const char *word)
     if (memories_error_code(error) != MEMORIES_NOT_FOUND)
         return report_error(program, error);
     memories_error_free(error);
-    return report_problem(program, EXIT_NOT_FOUND, "`memories list` shows the deployments that are there",
+    return report_problem(program, EXIT_NOT_FOUND, "`memories list` shows all deployments",
                           "there is neither a file nor a deployment \"%s\"", word);
 }
 
@@ -453,8 +468,10 @@ int run_export(struct program *program)
         return report_error(program, error);
     bool as_json = program_has(program, OPTION_JSON);
     char *text = as_json ? memories_config_json(config) : memories_config_yaml(config);
-    int code = !text ? report_no_memory(program) : as_json ? print_document(program, text, NULL) : EXIT_OK;
-    if (text && !as_json) {
+    if (!text)
+        return report_no_memory(program);
+    int code = as_json ? print_document(program, text, NULL) : EXIT_OK;
+    if (!as_json) {
         if (leaves_out(text))
             puts("# secret:ID/... stands for a value that this deployment has on record: update, plan and deploy put "
                  "it in.\n# With --reveal the values are printed, and the file can be deployed without this "

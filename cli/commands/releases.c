@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "cli/command.h"
+#include "cli/commands/status.h"
 #include "cli/report.h"
 #include "cli/terminal/table.h"
 #include "cli/terminal/when.h"
@@ -35,10 +36,23 @@ static char *describe(json_object *release)
     return buffer_take(&what);
 }
 
+char *release_commit_text(json_object *release)
+{
+    json_object *git = json_get(release, "git");
+    const char *commit = json_get_string(git, "commit");
+    if (!commit)
+        return NULL;
+    if (!json_get(git, "dirty"))
+        return text_format("%.7s (changes unknown)", commit);
+    return text_format("%.7s%s", commit, json_get_bool(git, "dirty", false) ? "-dirty" : "");
+}
+
 static void add_row(struct table *table, json_object *release, const char *label)
 {
     AUTO_FREE char *what = describe(release);
+    AUTO_FREE char *commit = print_is_for_person() ? release_commit_text(release) : NULL; /* a pipe's columns stay */
     table_add(table, label);
+    table_add(table, commit);
     TABLE_ADD_MEMBERS(table, release, "at", "actor");
     table_add(table, what);
 }
@@ -46,7 +60,7 @@ static void add_row(struct table *table, json_object *release, const char *label
 static int print_releases(struct program *program, json_object *answer)
 {
     json_object *releases = json_get_array(answer, "releases"), *untried = json_object_object_get(answer, "untried");
-    struct table *table = TABLE_NEW({ "RELEASE", "AT", "ACTOR", "WHAT" }, .may_fold = true);
+    struct table *table = TABLE_NEW({ "RELEASE", "COMMIT", "AT", "ACTOR", "WHAT" }, .may_fold = true);
     json_each(releases, release)
         add_row(table, release,
                 SHORT_TEXT(40, "%lld%s", (long long)json_get_int(release, "number", 0),
@@ -70,7 +84,7 @@ int run_rollback(struct program *program)
     memories_error *error = NULL;
     uint32_t number = 0;
     if (settings->argument_count > 1 && (!read_count(settings->arguments[1], &number) || !number))
-        return report_usage(program, "\"%s\" is not the number of a release", settings->arguments[1]);
+        return report_usage(program, "\"%s\" is not a release number", settings->arguments[1]);
     if (program_has(program, OPTION_DRY_RUN)) {
         char *text = memories_plan_roll_back(program->context, id, number, &error);
         return print_answer(program, text, error, print_plan);

@@ -65,7 +65,7 @@ static int print_services(struct program *program, json_object *services)
 {
     if (json_count(services))
         return services_print(program, services);
-    report_advice(program, "No services run on it.");
+    report_advice(program, "No services run on this deployment.");
     return EXIT_OK;
 }
 

@@ -192,13 +192,15 @@ static const char *resolve(const struct parts *parts, time_t wall, int64_t *us)
         if (seconds + tm.tm_gmtoff != wall || (is_abbreviated && strcasecmp(tm.tm_zone, parts->abbreviation) != 0))
             continue;
         if (is_found && *us / SECOND_US != seconds)
-            return "was twice, because the clocks were set back: add its offset, such as +02:00";
+            return "occurred twice, because the clocks were set back: add the UTC offset, such as +02:00";
         *us = seconds * SECOND_US + parts->fraction_us;
         is_found = true;
     }
-    return is_found         ? NULL
-           : is_abbreviated ? "has a word that was not this machine's zone then: write UTC, +01:00 or Europe/Berlin"
-                            : "never was, because the clocks were set forward";
+    if (is_found)
+        return NULL;
+    if (is_abbreviated)
+        return "names a time zone that this machine did not use on that date: write UTC, +01:00 or Europe/Berlin";
+    return "did not occur, because the clocks were set forward";
 }
 
 static const char *parse_parts(const char *at, time_t now, int64_t *us)
@@ -209,7 +211,7 @@ static const char *parse_parts(const char *at, time_t now, int64_t *us)
             continue;
         unsigned part = read_part(&at, &parts);
         if (!part || parts.given & part)
-            return strchr(parts.zone, '/') && !(parts.given & ZONE) ? "has a zone that is unknown here" : NOT_A_TIME;
+            return strchr(parts.zone, '/') && !(parts.given & ZONE) ? "names an unknown time zone" : NOT_A_TIME;
         parts.given |= part;
     }
     unsigned day = parts.given & (YEAR | MONTH | DAY | WEEKDAY | DAY_WORD);
@@ -235,7 +237,11 @@ const char *moment_parse(const char *text, int64_t now_us, int64_t *us)
 {
     bool is_read = parse_relative(strcmp(text, "now") ? text : "0s", now_us, us) || parse_epoch(text, us);
     const char *problem = is_read ? NULL : parse_parts(text, (time_t)(now_us / SECOND_US), us);
-    return problem ? problem : *us > now_us ? "is in the future" : *us < 0 ? "is before 1970" : NULL;
+    if (problem)
+        return problem;
+    if (*us > now_us)
+        return "is in the future";
+    return *us < 0 ? "is before 1970" : NULL;
 }
 
 /* ---- Writing ---- */
@@ -288,5 +294,16 @@ struct moment_text moment_duration(int64_t seconds)
     int length = snprintf(result.text, sizeof result.text, "%lld%c", (long long)seconds / unit->seconds, *unit->name);
     if (rest)
         snprintf(result.text + length, sizeof result.text - (size_t)length, " %d%c", rest, *unit[1].name);
+    return result;
+}
+
+struct moment_text moment_relative(const char *rfc3339, time_t now)
+{
+    struct moment_text result = { "at an unknown time" };
+    time_t then = rfc3339 ? when_seconds(rfc3339) : -1;
+    if (then > now)
+        snprintf(result.text, sizeof result.text, "in %.32s", moment_duration(then - now).text);
+    else if (then >= 0)
+        snprintf(result.text, sizeof result.text, "%.32s ago", moment_duration(now - then).text);
     return result;
 }

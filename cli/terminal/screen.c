@@ -10,6 +10,7 @@
 #include <unistd.h>
 #include <wchar.h>
 
+#include "common/base/utf8.h"
 #include "common/base/variadic.h"
 #include "common/product/wrap.h"
 
@@ -82,7 +83,8 @@ enum colour screen_status_colour(const char *status)
         { "unavailable", COLOUR_RED }, { "failed", COLOUR_RED },      { "broken", COLOUR_RED },
         { "no", COLOUR_RED },          { "stopped", COLOUR_DIM },     { "deleted", COLOUR_DIM },
         { "valid", COLOUR_GREEN },     { "failing", COLOUR_YELLOW },  { "expired", COLOUR_RED },
-        { "succeeded", COLOUR_GREEN },
+        { "succeeded", COLOUR_GREEN }, { "unknown", COLOUR_YELLOW },  { "warning", COLOUR_YELLOW },
+        { "starting", COLOUR_YELLOW }, { "waiting", COLOUR_YELLOW },
     };
     for (size_t i = 0; i < sizeof known / sizeof *known; i++)
         if (strcmp(known[i].status, status) == 0)
@@ -230,6 +232,16 @@ void text_put_output(FILE *stream, const char *bytes, size_t count)
     }
     if (coloured)
         fputs("\033[m", stream);
+}
+
+void text_copy_uncut(char *to, size_t bytes, const char *from)
+{
+    size_t count = strlen(from ? from : "");
+    if (count >= bytes)
+        count = utf8_uncut_bytes(from, bytes - 1);
+    if (count)
+        memcpy(to, from, count);
+    to[count] = '\0';
 }
 
 void text_pad(FILE *stream, unsigned count)

@@ -60,6 +60,8 @@ void text_format_line(FILE *stream, const char *lead, const char *format, ...) P
 void text_strip_colours(char *text);
 /* Writes the output of a program. Tabs and colours stay, all other control characters are removed. */
 void text_put_output(FILE *stream, const char *bytes, size_t count);
+/* Copies a text that may be too long for `bytes`, without cutting a character. NULL counts as "". */
+void text_copy_uncut(char *to, size_t bytes, const char *from);
 /* Writes `count` spaces. */
 void text_pad(FILE *stream, unsigned count);
 

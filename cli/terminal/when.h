@@ -44,5 +44,7 @@ struct moment_text moment_local(const char *rfc3339);
 struct moment_text moment_in_full(const char *rfc3339, int64_t now_us);
 /* "2h 5m" */
 struct moment_text moment_duration(int64_t seconds);
+/* "2h 5m ago" or "in 3d" for a time in RFC 3339; "at an unknown time" for NULL and other texts. */
+struct moment_text moment_relative(const char *rfc3339, time_t now);
 
 #endif

@@ -9,6 +9,7 @@
 #include "core/base/secret.h"
 #include "operations/blueprint/secret_values.h"
 #include "operations/blueprint/used.h"
+#include "operations/packing/packing.h"
 #include "operations/preview/differences.h"
 
 /* An origin is read with each record, so it has to stay small. */
@@ -112,6 +113,80 @@ int releases_last(const struct session *session, json_object **release, memories
     return *release ? 0 : MEMORIES_FAILED;
 }
 
+/* ---- The commit ---- */
+
+static json_object *application_of(json_object *design)
+{
+    return json_get(json_get(record_config(design), "workload"), "directory");
+}
+
+/* The commit of a design's files, if this call has packed them; or NULL. An update that fails goes back to others. */
+static json_object *packed_git(const struct session *session, json_object *design)
+{
+    const struct packing *packing = session->context->packing;
+    return packing && json_equal(packing->application, application_of(design)) ? packing->git : NULL;
+}
+
+/* A design that was not packed in this call has the files of the release that comes back, or those on record. */
+static int find_source(const struct session *session, const struct update *update, json_object **source,
+                       memories_error **error)
+{
+    if (update->restores)
+        return store_release_find(session->store, session->id, update->restores, source, error);
+    *source = releases_recorded(session->store, session->record, error);
+    return *source ? 0 : MEMORIES_FAILED;
+}
+
+static int inherit_git(const struct session *session, const struct update *update, json_object *design,
+                       json_object *origin, memories_error **error)
+{
+    AUTO_JSON json_object *source = NULL;
+    if (find_source(session, update, &source, error))
+        return MEMORIES_FAILED;
+
+    if (!json_equal(application_of(source), application_of(design)))
+        return 0;
+    json_object *git = json_get(json_get(source, "origin"), "git");
+    return json_set_optional_ref(origin, "git", git) ? error_no_memory(error) : 0;
+}
+
+static int add_git(const struct session *session, const struct update *update, json_object *design, json_object *origin,
+                   memories_error **error)
+{
+    json_object *git = packed_git(session, design);
+    if (!git)
+        return inherit_git(session, update, design, origin, error);
+    return json_set(origin, "git", json_ref(git)) ? error_no_memory(error) : 0;
+}
+
+static bool is_clean(json_object *git)
+{
+    return !json_get_bool(git, "dirty", true);
+}
+
+/* The origin of a release that stays. Its files may have been committed since they were shipped. New reference. */
+static json_object *keep_origin(const struct session *session, json_object *release, memories_error **error)
+{
+    AUTO_JSON json_object *origin = json_copy(json_get(release, "origin"));
+    json_object *git = packed_git(session, release);
+    bool is_committed_now = is_clean(git) && !is_clean(json_get(origin, "git"));
+    if (!origin || (is_committed_now && json_set(origin, "git", json_ref(git))))
+        return error_null(error);
+    return STEAL(origin);
+}
+
+int releases_put_first_origin(const struct session *session, json_object *record)
+{
+    json_object *git = packed_git(session, record);
+    if (!git)
+        return 0;
+
+    AUTO_JSON json_object *origin = new_origin(1, clock_now_ms(), store_actor(session->store), "deploy");
+    if (json_set(origin, "git", json_ref(git)))
+        return MEMORIES_NO_MEMORY;
+    return pending_put(record, record, PENDING_ORIGIN, STEAL(origin));
+}
+
 /* ---- The next one ---- */
 
 /* If no key differs, what a key names has changed, such as the image behind a tag. */
@@ -137,11 +212,13 @@ static json_object *origin_after(const struct session *session, const struct upd
 {
     /* To go back to the last release takes a scaling back, or a configuration that has not worked. */
     if (last && (update->restores == releases_number(last) || releases_are_same(last, design)))
-        return json_ref(json_get(last, "origin"));
+        return keep_origin(session, last, error);
     AUTO_JSON json_object *origin = new_origin(releases_number(last) + 1, clock_now_ms(), store_actor(session->store),
                                                update->restores ? "rollback" : "update");
     if (!origin || (update->restores && json_set_int(origin, "restores", update->restores)))
         return error_null(error);
+    if (add_git(session, update, design, origin, error))
+        return NULL;
     return last && add_changes(session, origin, last, design, error) ? NULL : STEAL(origin);
 }
 
@@ -179,4 +256,20 @@ json_object *releases_list(struct store *store, json_object *record, memories_er
                      ? json_set_bool(recorded, "current", true) || json_add(origins, json_ref(recorded))
                      : json_set(answer, "untried", json_ref(recorded));
     return failed ? error_null(error) : STEAL(answer);
+}
+
+int releases_report(const struct session *session, json_object *status, memories_error **error)
+{
+    AUTO_JSON json_object *list = releases_list(session->store, session->record, error);
+    if (!list)
+        return MEMORIES_FAILED;
+
+    json_object *releases = json_get(list, "releases");
+    if (!json_count(releases))
+        return 0;
+
+    static const char *const fields[] = { "number", "at", "actor", "git", NULL };
+    json_object *last = json_at(releases, json_count(releases) - 1);
+    json_object *current = json_set_new_object(status, "current_release");
+    return json_take_members(current, last, fields) ? error_no_memory(error) : 0;
 }

@@ -11,6 +11,7 @@
  *     "restores"      of a roll-back: the number of the release that it has brought back
  *     "changes"       [{"input", "text"}]: the first keys that differ from the last release; "more_changes": how many
  *                     are left out
+ *     "git"           {"commit", "dirty"} of the application's directory when it was packed, if known
  *     "scaled"        true if the numbers of nodes were changed since
  *
  * Scaling and healing make no release: they change the present one.
@@ -31,11 +32,16 @@ json_object *releases_recorded(struct store *store, json_object *record, memorie
  */
 int releases_last(const struct session *session, json_object **release, memories_error **error);
 
+/* Gives the record of a new deployment its origin, if there is a commit to keep. 0 or MEMORIES_NO_MEMORY. */
+int releases_put_first_origin(const struct session *session, json_object *record);
+
 /* The origin of the design that `update` is about to record. New reference. */
 json_object *releases_next_origin(const struct session *session, const struct update *update, json_object *design,
                                   memories_error **error);
 
 /* The answer of memories_releases. New reference. */
 json_object *releases_list(struct store *store, json_object *record, memories_error **error);
+/* Adds "current_release", the origin of the last release, to a status. */
+int releases_report(const struct session *session, json_object *status, memories_error **error);
 
 #endif

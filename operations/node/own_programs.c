@@ -122,6 +122,25 @@ int own_programs_add(const struct own_programs *programs, const char *node, json
 
 /* ---- Updates ---- */
 
+static int add_name(json_object *names, json_object *shipped)
+{
+    const char *program = json_get_string(shipped, "program");
+    return program ? json_set_bool(names, program, true) : 0;
+}
+
+json_object *own_programs_names(json_object *spec)
+{
+    AUTO_JSON json_object *names = json_object_new_object();
+    int failed = !names;
+    json_each_while(json_get_array(spec, "nodes"), node, !failed) {
+        json_object *shipment = shipment_of(node);
+        failed = add_name(names, shipment);
+        json_each_while(json_get_array(shipment, "files"), file, !failed)
+            failed = add_name(names, file);
+    }
+    return failed ? NULL : json_keys(names);
+}
+
 static bool are_shipped(json_object *record)
 {
     json_each(record_nodes(record), node) {

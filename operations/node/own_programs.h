@@ -26,6 +26,9 @@ void own_programs_close(struct own_programs *programs);
 /* Adds to the copy of a node's shipment those that it needs. 0 or MEMORIES_NO_MEMORY. */
 int own_programs_add(const struct own_programs *programs, const char *node, json_object *shipment);
 
+/* The names of those that the shipments of a spec's nodes have. New array; NULL without memory. */
+json_object *own_programs_names(json_object *spec);
+
 /* Both add to the `changes` of a record, and return 0 or MEMORIES_NO_MEMORY. The first is for changes with the spec of
  * a new configuration; the second, for when all nodes have their shipments. */
 int own_programs_begin_update(json_object *changes, json_object *record, bool replaces);

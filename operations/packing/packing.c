@@ -32,6 +32,7 @@
 /* A developer's own settings, which no release has shipped to a build. */
 #define LOCAL_ENV_FILES ".env\n.env.local\n.env.*.local\n"
 #define FILES_NAMED_MAX 12
+#define APPLICATION_KEY "config.workload.directory"
 #define ACME_ROOT_KEY "config.network.acme.root"
 #define ACME_ROOT_BYTES_MAX (1 << 20)
 
@@ -98,6 +99,8 @@ void packing_end(struct packing *packing)
         packed_free(packing->packed);
     }
     json_object_put(packing->sources);
+    json_object_put(packing->application);
+    json_object_put(packing->git);
     json_object_put(packing->secrets);
     secret_forms_clear(&packing->forms);
     json_object_put(packing->node_passwords);
@@ -314,6 +317,14 @@ static int check_acme_root(const char *path, memories_error **error)
     return MEMORIES_INVALID;
 }
 
+static void note_application(struct packing *packing, const char *path, const char *reference)
+{
+    if (packing->purpose == PACK_TO_LOOK || packing->application)
+        return;
+    packing->application = json_object_new_string(reference);
+    packing->git = git_commit_describe(path);
+}
+
 static int replace_path(struct packing *packing, const memories_config *config, json_object *place,
                         memories_error **error)
 {
@@ -334,6 +345,8 @@ static int replace_path(struct packing *packing, const memories_config *config, 
         packing->sources = json_object_new_object();
     if (!reference || (is_source && sources_note(packing->sources, json_get_string(place, "path"), path, reference)))
         return error_no_memory(error);
+    if (json_says(place, "path", APPLICATION_KEY))
+        note_application(packing, path, reference);
     return json_object_set_string(value, reference) ? 0 : error_no_memory(error);
 }
 

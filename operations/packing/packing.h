@@ -20,6 +20,8 @@ struct packing {
     struct intake *intake;     /* open from the first bundle that is kept; it holds off the sweeping */
     struct packed *packed;     /* the paths that have been read */
     json_object *sources;      /* of these, see sources.c; or NULL */
+    json_object *application;  /* the reference to the application's directory, if that is among them; or NULL */
+    json_object *git;          /* its git_commit_describe; or NULL */
     json_object *secrets;      /* {a secret's value or the configuration's text: its name}; or NULL */
     size_t secret_bytes;       /* a longer file has none of them, in any encoding */
     struct secret_forms forms; /* of the same secrets */
@@ -91,6 +93,12 @@ int sources_note(json_object *sources, const char *place, const char *path, cons
 int sources_merge(json_object *recorded, json_object *read, json_object **merged);
 /* Puts the path in place of each reference in a configuration whose file has changed. 0 or MEMORIES_NO_MEMORY. */
 int sources_put_changed(json_object *sources, json_object *config);
+
+/* ---- git_commit.c ---- */
+
+/* {"commit", "dirty": whether the directory has changed or untracked files, if that is known}. New reference; NULL if
+ * the directory is in no commit, or git can't tell. */
+json_object *git_commit_describe(const char *directory);
 
 /* ---- model_files.c: looks into the files that server.models names, which a topology can't do ---- */
 

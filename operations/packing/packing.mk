@@ -1,4 +1,5 @@
 operations_sources += \
+	%D%/git_commit.c \
 	%D%/model_files.c \
 	%D%/packing.c %D%/packing.h \
 	%D%/private_files.c \

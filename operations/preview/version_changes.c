@@ -10,6 +10,7 @@
 #include "operations/blueprint/used.h"
 #include "operations/bootstrap/shipment.h"
 #include "operations/bundle/bundle.h"
+#include "operations/node/own_programs.h"
 #include "operations/record/defaults.h"
 #include "operations/record/software.h"
 
@@ -156,10 +157,22 @@ static int add_software(const struct session *session, json_object *plan)
                          add_plugin(list, session->record, session->provider));
 }
 
+/* Only a node knows the bytes of its programs. They can differ if another installation has made the last update. */
+static int add_programs(const struct session *session, const struct blueprint *blueprint, json_object *plan)
+{
+    if (software_is_recorded(session->record, session->topology, session->provider))
+        return 0;
+
+    AUTO_JSON json_object *names = own_programs_names(blueprint->spec);
+    if (!names)
+        return MEMORIES_NO_MEMORY;
+    return json_count(names) ? json_set(plan, "replaced_programs", STEAL(names)) : 0;
+}
+
 int version_changes_add(const struct session *session, const struct blueprint *blueprint, json_object *plan)
 {
     int failed = add_defaults(session, blueprint, plan);
     if (failed || !session->record || blueprint->only_care)
         return failed;
-    return add_software(session, plan);
+    return FIRST_FAILURE(add_software(session, plan), add_programs(session, blueprint, plan));
 }

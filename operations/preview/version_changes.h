@@ -5,7 +5,8 @@
 #include "operations/config/rules.h"
 #include "operations/session/session.h"
 
-/* Adds "defaults" and "software_changes" to a plan, see memories-plan(1). 0 or MEMORIES_NO_MEMORY. */
+/* Adds "defaults", "software_changes" and "replaced_programs" to a plan, see memories-plan(1). 0 or
+ * MEMORIES_NO_MEMORY. */
 int version_changes_add(const struct session *session, const struct blueprint *blueprint, json_object *plan);
 
 /* Whether the two defaults differ in a rule that concerns this design. */

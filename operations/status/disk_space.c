@@ -35,6 +35,7 @@
 extern const char script_space[];
 /* Follows space.sh, which sets $data. A network file system may deny root what it allows the application. */
 static const char script_data[] =
+    "echo =memory $(sed -En 's/^Mem(Total|Available): *([0-9]+) kB$/\\2/p' /proc/meminfo 2>/dev/null)\n"
     "stat -f -c '=inodes %c %d' \"$data\" 2>/dev/null\n"
     "if [ ! -w \"$data\" ] && { [ -O \"$data\" ] || [ \"$(id -u)\" = 0 ]; }; then\n"
     "case $(stat -f -c %T \"$data\") in nfs* | cifs | smb* | fuse*) ;; *) echo =read-only ;; esac; fi\n"
@@ -227,6 +228,17 @@ static int add_disks(json_object *disks, const char *node, const char *output)
     return disk ? failed : json_add_object(disks, JSON_TEXT("node", node), JSON_TEXT("message", "unknown"));
 }
 
+/* The same script measures the memory, to save a login. */
+static int add_memory(json_object *status, const char *node, const char *output)
+{
+    const char *line = output ? strstr(output, "=memory ") : NULL;
+    long long size_kib, available_kib;
+    if (!line || sscanf(line, "=memory %15lld%*1[ ]%15lld", &size_kib, &available_kib) != 2 || size_kib <= 0)
+        return 0;
+    return json_add_object(json_ensure_array(status, "node_memory"), JSON_TEXT("node", node),
+                           JSON_INT("size_bytes", size_kib * 1024), JSON_INT("available_bytes", available_kib * 1024));
+}
+
 /* One warning for the low disks with one mount point, since a thousand nodes fill alike. */
 static int warn(json_object *status, json_object *low)
 {
@@ -318,7 +330,8 @@ int disk_space_report(struct disk_space *space, struct session *session, json_ob
     json_each_while(resources, resource, measures && !failed) {
         const char *node = resource_node(resource);
         const char *output = node ? output_of(space, session, resource, kept) : NULL;
-        failed = node && add_disks(json_ensure_array(status, "space"), node, output);
+        failed =
+            node && (add_disks(json_ensure_array(status, "space"), node, output) || add_memory(status, node, output));
         if (!failed && node && space->is_for_inventory)
             failed = is_remote ? outside_files_note(status, node, output)
                                : outside_files_glance(session, resources, node, status);

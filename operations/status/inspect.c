@@ -98,7 +98,9 @@ json_object *inspect_status_with(struct session *session, json_object *resources
     else
         failed = programs_judge_status(session, resources, programs, status, error);
     if (!failed && flags & INSPECT_UNITS)
-        failed = programs_judge_units(session, resources, extra, status, error);
+        failed = programs_judge_units(session, resources, extra, programs, status, error);
+    if (!failed && flags & INSPECT_OVERVIEW && overview_put_programs(session, programs, status))
+        failed = error_no_memory(error);
 
     unsigned data_flags = data_check_flags_of(flags) | disk_space_data_flags(extra, resources);
     if (!failed)

@@ -12,6 +12,7 @@ enum inspect_flags {
     INSPECT_AFTER_WORK = 1 << 3, /* the session has just brought the deployment to work */
     INSPECT_CAUSES = 1 << 4,     /* the topology may log in, as it may for a person with INSPECT_UNITS */
     INSPECT_PARTS = 1 << 5,      /* the topology also checks parts that need a login, such as a database */
+    INSPECT_OVERVIEW = 1 << 6,   /* the status also lists the programs that work */
 };
 /* The same document as of memories_status, without the certificates. New reference. */
 json_object *inspect_status(struct session *session, json_object *resources, unsigned flags, memories_error **error);

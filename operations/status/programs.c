@@ -262,14 +262,15 @@ json_object *programs_refresh(struct session *session, const struct units_extra 
 }
 
 int programs_judge_units(struct session *session, json_object *resources, const struct units_extra *extra,
-                         json_object *status, memories_error **error)
+                         json_object *all, json_object *status, memories_error **error)
 {
     if (!units_are_used(session))
         return 0;
     AUTO_JSON json_object *asked = json_object_new_array();
     AUTO_JSON json_object *programs = asked ? units_ask(session, resources, status, LINES_SHOWN, asked, extra) : NULL;
     if (!programs || json_add_all(asked, programs) || host_changes_report(status, session->id, asked) ||
-        due_restarts_warn(status, session->id, asked) || path_check(session, resources, programs, status))
+        due_restarts_warn(status, session->id, asked) || path_check(session, resources, programs, status) ||
+        json_add_all(all, programs))
         return error_no_memory(error);
     return programs_judge_status(session, resources, programs, status, error);
 }

@@ -49,9 +49,9 @@ bool program_lacks_disk_space(json_object *program);
 int programs_judge_status(struct session *session, json_object *resources, json_object *programs, json_object *status,
                           memories_error **error);
 
-/* The same with what the nodes' own systemd knows. */
+/* The same with what the nodes' own systemd knows. Adds the programs that it has judged to the array `all`. */
 int programs_judge_units(struct session *session, json_object *resources, const struct units_extra *extra,
-                         json_object *status, memories_error **error);
+                         json_object *all, json_object *status, memories_error **error);
 /* The programs of the nodes that are not healthy, as their own systemd knows them. New reference; NULL if they can't be
  * asked in this way. */
 json_object *programs_of_unhealthy_units(struct session *session, uint32_t lines);

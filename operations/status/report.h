@@ -33,6 +33,13 @@ int host_changes_report(json_object *status, const char *id, json_object *progra
 /* Adds "jobs", and their warnings, to the status of a deployment that has some. They say nothing of its health. */
 int jobs_report(struct session *session, json_object *resources, json_object *status, memories_error **error);
 
+/* ---- overview.c: what a status tells besides health. The functions return 0 or MEMORIES_NO_MEMORY. ---- */
+
+/* Adds "node_programs" if the deployment has one node: its planned services, each with its state in `programs`. */
+int overview_put_programs(const struct session *session, json_object *programs, json_object *status);
+/* Adds "deployment_name" and "client_endpoints". */
+int overview_put_identity(const struct session *session, json_object *status);
+
 /* ---- site_status.c: the sites' certificates, as all gateways have them (docs/operating/domains.md) ---- */
 
 /* Takes "certificates" out of the entries of gateways_ask, and returns them as one list: an item for each name where a

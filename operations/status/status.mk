@@ -9,6 +9,7 @@ operations_sources += \
 	%D%/jobs.c \
 	%D%/members.c \
 	%D%/outside_changes.c %D%/outside_changes.h \
+	%D%/overview.c \
 	%D%/path_check.c \
 	%D%/programs.c %D%/programs.h \
 	%D%/renewal_info.c \

@@ -5,6 +5,8 @@
  *
  *     missing, busy, refused   the call fails so
  *     several                  the configuration has three errors
+ *     starting, undone         a node refuses connections, and then works; or its update is rolled back
+ *     given-up                 the same wait ends with an error that lacks its cause
  *     slow                     100 operations in 1.5 seconds, or until the call is cancelled
  *     stubborn                 goes on for 1.5 seconds whatever happens
  *                              (both: or longer, see FAKE_HOLD)
@@ -201,6 +203,28 @@ static void looping(memories_context *context)
     }
 }
 
+static void await_node(memories_context *context)
+{
+    phase(context, "converge", "waiting until it is healthy");
+    fake_emit(context, (struct memories_event){ .kind = MEMORIES_EVENT_PROGRESS,
+                                                .operation = "converge",
+                                                .text = "waiting for node1: Connection refused" });
+    fake_nap_ms(700);
+    fake_nap_ms(700);
+}
+
+static int undone(memories_context *context, memories_error **error)
+{
+    phase(context, "change", "change size: 1 -> 2");
+    await_node(context);
+    phase(context, "roll back", "rolling back to release 1");
+    phase(context, "change", "change size: 2 -> 1");
+    phase(context, "converge", "waiting again");
+    error_set(error, MEMORIES_FAILED, "web has exited");
+    error_output(error, "no module named stripe");
+    return MEMORIES_FAILED;
+}
+
 int fake_play(memories_context *context, const char *scenario, memories_error **error)
 {
     context->began_ms = clock_monotonic_ms();
@@ -231,6 +255,12 @@ int fake_play(memories_context *context, const char *scenario, memories_error **
         error_deployment(error, ID);
         return MEMORIES_FAILED;
     }
+    if (!strcmp(scenario, "starting") || !strcmp(scenario, "given-up"))
+        await_node(context);
+    if (!strcmp(scenario, "given-up"))
+        return error_set(error, MEMORIES_FAILED, "node1 has failed");
+    if (!strcmp(scenario, "undone"))
+        return undone(context, error);
     if (!strcmp(scenario, "several"))
         return several(error);
     if (!strcmp(scenario, "slow") || !strcmp(scenario, "stubborn"))
@@ -982,6 +1012,8 @@ memories_cluster_status *memories_status(memories_context *context, const char *
                "\"message\":\"service memories-worker is degraded (4 of 5)\",\"address\":\"100.64.0.12:8000\","
                "\"members\":[{\"name\":\"manager-1\",\"role\":\"leader\",\"healthy\":true,"
                "\"address\":\"https://100.64.0.11:2376\"}]}";
+    if (getenv("FAKE_STATUS"))
+        text = getenv("FAKE_STATUS");
     if (!strcmp(id, "stopped"))
         text = "{\"deployment_id\":\"" ID "\",\"status\":\"stopped\",\"leader\":null,\"term\":null,"
                "\"committed_index\":null,\"applied_index\":null,\"members\":[]}";

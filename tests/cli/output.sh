@@ -96,7 +96,7 @@ memories-db      1         0        starting           -                    no s
 memories-worker  5         4        degraded (4 of 5)  100.64.0.12:8001     -"
 expect 0 "$m" services bare
 equal "$out" ""
-contains "$err" "No services run on it."
+contains "$err" "No services run on this deployment."
 
 # The program takes over: input, output and exit code are its own.
 expect 3 "$m" exec x -- sh -c 'echo "$0 $1"; cat; exit 3' -x --json
@@ -245,7 +245,7 @@ contains "$out" ": degraded"
 expect 0 "$m" list --status running --json
 expect 0 "$m" list --name "nothing-*"
 equal "$out" ""
-contains "$err" "no deployment matches"
+contains "$err" "No deployment matches"
 
 expect 0 "$m" plugins
 contains "$out" "/tmp/provider-bad.so: /tmp can be written by others
@@ -319,7 +319,7 @@ memories: config.node_spec: unknown key
 memories: config.region: expected a string, found 5"
 expect 1 "$m" deploy refused
 equal "$err" "memories: network: cannot create network: UnauthorizedOperation?]0;title?
-  memories resume consensus-local-20260225-123456    finishes it
+  memories resume consensus-local-20260225-123456    continues the operation
   memories delete consensus-local-20260225-123456    deletes the deployment with all its data"
 expect 1 "$m" deploy unhealed
 equal "$err" "memories: node1 is lost
@@ -327,7 +327,7 @@ equal "$err" "memories: node1 is lost
 expect 1 "$m" deploy halted
 equal "$err" "memories: command 2 failed
   all that it said is in /state/local/consensus-local-20260225-123456/nodes/node1/log/commands.log
-  memories resume consensus-local-20260225-123456    finishes it
+  memories resume consensus-local-20260225-123456    continues the operation
   memories delete consensus-local-20260225-123456    deletes the deployment with all its data"
 
 # Progress without a terminal: lines; --quiet leaves the warning only; --verbose tells everything.

@@ -1,5 +1,6 @@
 """terminal.py - runs the program on a pseudo-terminal and looks at what arrives there"""
 import fcntl
+import json
 import os
 import pty
 import re
@@ -16,7 +17,7 @@ import unicodedata
 program = sys.argv[1]
 INTERRUPT = b"\x03"
 TYPED, SCRIPT = "-mc", "-c"  # a shell with job control, as at a prompt, and one without
-NOTICE = "stopping after the operations under way"
+NOTICE = "stopping after the running operations"
 
 
 class Screen:
@@ -98,12 +99,12 @@ def check_region():
         text, code = run(["deploy", "slow"], columns, environment=environment)
         seconds = time.monotonic() - began
         assert code == 0
-        # Every frame fits; when all is done nothing is left of them.
-        head, result = text.split("100 operations in ")
+        # Every frame fits; when all is done only the line of the step is left.
+        head, result = text.split("Finished in ")
         assert "Status: running" in result
         screen = Screen(columns)
         screen.feed(head)
-        assert screen.text().strip() == "", screen.text()
+        assert re.fullmatch(r"[✓*] .*\d s\n", screen.text()), screen.text()
         assert 3 <= frames(head) <= 10 * seconds + 2, f"{frames(head)} frames in {seconds} seconds"
         if columns >= 60:
             assert re.search(r"creating .*\d+ of 100  \d\.\d s", head)
@@ -160,7 +161,7 @@ def check_interrupt():
 
     text, code = run(["deploy", "stubborn"], keys=[(" of 100", INTERRUPT), (NOTICE, INTERRUPT)])
     assert code == 130, code
-    assert "stopped at once" in text
+    assert "stopped immediately" in text
 
     text, code = run(["deploy", "slow"], keys=[("creating", INTERRUPT)], environment={"TERM": "dumb"})
     assert code == 6 and NOTICE in text, text
@@ -168,10 +169,10 @@ def check_interrupt():
     text, code = run(["deploy", "slow", "--events"], keys=[("{", INTERRUPT)])
     assert code == 6 and NOTICE not in text, text
 
-    text, code = run(["logs", "x", "--follow"], keys=[("more", INTERRUPT)])
+    text, code = run(["logs", "x", "--follow"], keys=[("first line", INTERRUPT)])
     assert code == 0, code
 
-    text, code = run(["logs", "x", "--follow"], keys=[("more", INTERRUPT)], environment={"NO_COLOR": "1"})
+    text, code = run(["logs", "x", "--follow"], keys=[("first line", INTERRUPT)], environment={"NO_COLOR": "1"})
     assert "\x1b" not in text
 
 
@@ -202,8 +203,8 @@ def check_folded():
         Screen(columns).feed(text)  # nothing wraps
         assert code == 0 and "no suitable node" in text, text
         assert ("\n  no suitable node" in text) == is_folded == ("MESSAGE" not in text), text
-    text, _ = run(["status", "x"], 40, environment={"NO_COLOR": "1"})
-    Screen(40).feed(text)
+    text, _ = run(["status", "x"], 44, environment={"NO_COLOR": "1"})
+    Screen(44).feed(text)
     assert "\n  no answer" in text, text
 
 
@@ -234,12 +235,78 @@ def check_results():
     """What would mislead a person is left to pipes."""
     for arguments, expected in ((["stop", "x"], "Stopped deployment consensus-local-20260225-123456\r\n"),
                                 (["start", "x"], "-123456: running\r\n"),
-                                (["status", "alone"], "Deployment ID: consensus-local-20260225-123456\r\nStatus:"),
-                                (["status", "stopped"], "Cluster Status:"),
+                                (["status", "alone"], " consensus-local-20260225-123456\r\n"),
                                 (["plan", "x"], "-123456: no changes\r\n"),
                                 (["plan", "swarm"], "-123456:\r\nchange service web: image")):
         text, code = run(arguments, 80)
         assert code == 0 and expected in text, text
+
+
+def screen_of(arguments, environment=None):
+    screen = Screen(80)
+    screen.feed(run(arguments, 80, 24, environment=environment)[0])
+    return screen.text()
+
+
+def check_steps():
+    """The cause of a usual wait is shown only if the command fails. A rollback is one step."""
+    for environment in {}, {"TERM": "dumb"}:
+        text, _ = run(["deploy", "starting"], 80, environment=environment)
+        assert "waiting for node1" in text and "refused" not in text, text
+        text, _ = run(["deploy", "given-up"], 80, environment=environment)
+        assert "last status: waiting for node1: Connection refused" in text, text
+    assert "refused" in run(["deploy", "starting", "--verbose"], 80)[0]
+    text = screen_of(["deploy", "starting"])
+    assert re.match(r"✓ waiting until it is healthy +\d+\.\d s\nFinished in ", text), text
+    text = screen_of(["deploy", "undone"])
+    assert re.fullmatch(r"change size: 1 -> 2\n✗ waiting until it is healthy +failed after .*\n"
+                        r"✓ rolling back to release 1 .*\n\nmemories: web has exited\n  │ no module named stripe\n",
+                        text), text
+
+
+def status_screen(**fields):
+    status = {"deployment_id": "shop-1", "status": "running", "members": [{"name": "node1", "healthy": True}], **fields}
+    return screen_of(["status", "x"], {"FAKE_STATUS": json.dumps(status)})
+
+
+def check_status_fits():
+    """A large site that works has at most 15 lines."""
+    programs = [{"name": f"worker{i}", "state": "running", "up_ms": 5000} for i in range(6)]
+    names = [{"name": f"{i}.example.org", "status": "valid", "valid_until": f"2030-0{i}-01T00:00:00Z"} for i in (3, 2)]
+    text = status_screen(
+        client_endpoints=["https://2.example.org"], node_programs=programs, sites=[{"by_name": names}],
+        current_release={"number": 3, "actor": "ann", "git": {"commit": "1a2b3c4d5e", "dirty": True}},
+        jobs=[{"name": f"job{i}", "state": "scheduled"} for i in range(5)],
+        health_conditions=[{"part": part, "state": "ok"} for part in ("database", "cache")],
+        archive={"address": "s3://teas/shop", "lags": False, "until": "2026-02-25T12:00:00Z", "at_risk_s": 12},
+        space=[{"node": "node1", "path": path, "size_bytes": 8 << 30, "free_bytes": 1 << 30, "used_percent": used}
+               for path, used in (("/", 20), ("/data", 80))],
+        node_memory=[{"node": "node1", "size_bytes": 4 << 30, "available_bytes": 1 << 30}])
+    assert len(text.splitlines()) <= 15, text
+    for expected in ("commit 1a2b3c4-dirty", "worker5", "job4", "Cache:       healthy", "s3://teas/shop is 12s behind",
+                     "2.example.org and 1 more, until 2030-02-01", "80 % used", "75 % used"):
+        assert expected in text, text
+
+
+def check_status_hides_nothing():
+    """Each problem is shown once, and what has not reported is unknown."""
+    text = status_screen(
+        status="degraded", message="web keeps exiting", warnings=["low disk space"], alerts=[{"message": "cpu is high"}],
+        members=[{"name": "node1", "healthy": False, "message": "no response"}], hung=["balancer"],
+        health_conditions=[{"part": "service", "state": "degraded", "message": "web keeps exiting"},
+                           {"part": "data", "state": "degraded", "message": "files are lost"}],
+        node_programs=[{"name": "web", "state": "running", "short_runs": 3}, {"name": "worker", "state": "unknown"},
+                       {"name": "memories-database", "state": "unknown"},
+                       {"name": "memories-gateway", "state": "failed"}],
+        jobs=[{"name": "clean", "state": "scheduled", "last": {"result": "failed"}}],
+        sites=[{"by_name": [{"name": "example.org", "status": "expired"}]}], archive={"address": "s3://teas"},
+        space=[{"node": "node1", "message": "unknown"}], not_backed_up=["/srv (node1)"])
+    for expected in ("web keeps exiting", "low disk space", "cpu is high", "no response", "files are lost", "balancer",
+                     "keeps exiting: web", "unknown: worker", "failed: memories-gateway", "failed: clean",
+                     "expired: example.org", "unknown: s3://teas", "missing for /srv", "Database:    unknown",
+                     "Disk:        unknown", "Memory:      unknown"):
+        assert text.count(expected) == 1, (expected, text)
+    assert "healthy" not in text, text
 
 
 def check_bar():
@@ -283,7 +350,7 @@ def check_heal():
     """A person is asked before a node is replaced that has the only copy of data."""
     for typed, expected, words in ((b"\n", 1, "nothing was replaced"), (b"yes\n", 0, "Healed deployment")):
         text, code = run(["heal", "x", "--node", "worker-1"], 200, keys=[("[y/N]", typed)])
-        assert code == expected and words in text and "worker-1 stores will be deleted: the volume db" in text, text
+        assert code == expected and words in text and "on worker-1 will be deleted: the volume db" in text, text
     for arguments in (["--node", "worker-1", "--yes"], ["--node", "worker-2"], []):
         text, code = run(["heal", "x"] + arguments)
         assert code == 0 and "[y/N]" not in text, (code, text)
@@ -310,7 +377,8 @@ def check_signal():
 
 
 for check in (check_region, check_narrowed, check_plain, check_lines_above, check_interrupt, check_autoscale,
-              check_list, check_folded, check_services, check_words, check_results, check_bar, check_delete,
+              check_list, check_folded, check_services, check_words, check_results, check_steps,
+              check_status_fits, check_status_hides_nothing, check_bar, check_delete,
               check_backup, check_heal, check_signal):
     check()
     print(f"ok: {check.__name__}")

@@ -163,7 +163,7 @@ expect 0 "$m" rollback echo 12 --allow-data-loss
 contains "$err" "release 12 flags 4"
 for number in 0 v2 1.5 4294967296; do
     expect 2 "$m" rollback echo "$number"
-    contains "$err" "is not the number of a release"
+    contains "$err" "is not a release number"
 done
 expect 0 "$m" rotate echo --ca --no-wait
 contains "$err" "rotate 1 flags 2"

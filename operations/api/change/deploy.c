@@ -20,6 +20,7 @@
 #include "operations/backup/surroundings.h"
 #include "operations/blueprint/rebuild.h"
 #include "operations/bootstrap/bootstrap.h"
+#include "operations/change/releases.h"
 #include "operations/config/config.h"
 #include "operations/logs/kept_logs.h"
 #include "operations/packing/packing.h"
@@ -278,6 +279,8 @@ static struct session *design_and_record(memories_context *context, memories_con
         AUTO_JSON json_object *record = blueprint_new_record(blueprint, session->id, config, "deploying");
         AUTO_ERROR memories_error *problem = NULL;
         int failed = record && !session_put_sources(session, record) ? 0 : error_no_memory(&problem);
+        if (!failed && releases_put_first_origin(session, record))
+            failed = error_no_memory(&problem);
         if (!failed)
             failed = archiver_put_takeover(record, record, flags, &problem);
         if (!failed && config->backup)

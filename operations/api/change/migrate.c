@@ -3,6 +3,7 @@
 #include "core/base/json.h"
 #include "operations/api/change/deploy.h"
 #include "operations/api/outcome.h"
+#include "operations/change/releases.h"
 #include "operations/config/config.h"
 #include "operations/converge/admit.h"
 #include "operations/migration/migration.h"
@@ -70,7 +71,7 @@ static char *carry_out(struct session *source, struct session *target, const mem
     }
 
     AUTO_JSON json_object *record = blueprint_new_record(design, target->id, config, "deploying");
-    if (!record || session_put_sources(target, record))
+    if (!record || session_put_sources(target, record) || releases_put_first_origin(target, record))
         return error_null(error);
 
     session_say_notes(target, design->notes);

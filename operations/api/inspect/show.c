@@ -10,6 +10,7 @@
 #include "operations/api/outcome.h"
 #include "operations/blueprint/given_secrets.h"
 #include "operations/blueprint/secret_values.h"
+#include "operations/change/releases.h"
 #include "operations/context/care_lock.h"
 #include "operations/context/unwell.h"
 #include "operations/converge/admit.h"
@@ -221,16 +222,18 @@ static json_object *gather_status(struct session *session, unsigned flags, memor
     if (!resources)
         return NULL;
 
-    AUTO_JSON json_object *status = assess_deployment(session, resources, INSPECT_UNITS | flags, &space, error);
+    flags |= INSPECT_UNITS | INSPECT_OVERVIEW;
+    AUTO_JSON json_object *status = assess_deployment(session, resources, flags, &space, error);
     if (!status)
         return NULL;
-    if (kept_report(session, resources, status) || add_work(status, session->record))
+    if (kept_report(session, resources, status) || add_work(status, session->record) ||
+        overview_put_identity(session, status))
         return error_null(error);
 
     int failed =
         FIRST_FAILURE(service_tail_report(session, status, error), given_secrets_report(session->record, status, error),
                       unattended_report(session, status, error), jobs_report(session, resources, status, error),
-                      inventory_report(session, resources, status, error));
+                      inventory_report(session, resources, status, error), releases_report(session, status, error));
     return failed ? NULL : STEAL(status);
 }
 

@@ -97,4 +97,4 @@ done
 expect 0 memories delete changes
 
 expect 1 memories plan --calls --provider local "$srcdir/examples/standalone.yaml"
-contains "$err" "the provider local can't tell how many calls a plan takes"
+contains "$err" "the provider local can't estimate the number of API calls"

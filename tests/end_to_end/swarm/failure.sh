@@ -135,7 +135,7 @@ third=$(pick 'next(r["outputs"]["private_address"] for r in d["resources"] if r.
     "$(memories show swarm --json)")
 lose manager-3
 way_to_third -I
-memories heal swarm >"$test_dir/heal" 2>&1 &
+memories heal swarm --verbose >"$test_dir/heal" 2>&1 &
 heal=$!
 breaks_off() { [ "$(pick "$listed.count('manager-3=')" "$(engine manager-1 /nodes)")" -ge 2 ]; }
 wait_until 60 breaks_off

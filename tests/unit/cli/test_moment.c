@@ -105,7 +105,7 @@ START_TEST(nothing_is_guessed)
     check("yesterday", "whole day");
     check("17:00", "future");
     check("2025-10-26 02:30", "twice");
-    check("2025-03-30 02:30", "never was");
+    check("2025-03-30 02:30", "did not occur");
     check("2025-02-29 12:00", "does not exist");
     check("Mon 2026-02-24 12:00", "does not exist");
     check("14:05 IST", "zone");
