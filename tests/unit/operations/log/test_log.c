@@ -301,7 +301,7 @@ START_TEST(ids_and_names_are_free_again_after_the_end)
 {
     struct log first = shop;
     REFUSED(begin("id-2", "shop"), MEMORIES_CONFLICT, "already has a deployment \"shop\"");
-    REFUSED(begin("id-1", "blog"), MEMORIES_CONFLICT, "\"id-1\" already");
+    REFUSED(begin("id-1", "blog"), MEMORIES_CONFLICT, "already has a deployment \"id-1\"");
     REFUSED(begin("id-2", "../x"), MEMORIES_INVALID, "not a valid name");
     shop = first;
     fill();
