@@ -117,7 +117,7 @@ class Manual(unittest.TestCase):
     def test_the_versions_of_programs_are_those_that_plan_checks(self):
         checked = re.findall(r'{ "(\w+)", "[^"]+", "[^"]+", "([\d.]*)", "([\d.]*)",',
                              (TOP / "plugins/providers/ssh/versions.c").read_text())
-        printed = re.findall(r"(?m)^\| (\w+) \| (any|[\d.]+) \| (any|[\d.]+) \|", prose(DOCS / "providers/ssh.md"))
+        printed = re.findall(r"(?m)^\| (\w+) \| (any|[\d.]+) \| (any|[\d.]+) \|", prose(DOCS / "internals/ssh.md"))
         self.assertGreater(len(checked), 10)
         self.assertEqual(printed, [tuple(word or "any" for word in row) for row in checked])
 

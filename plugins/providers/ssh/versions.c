@@ -6,7 +6,7 @@
 
 #include "sites.h"
 
-/* docs/providers/ssh.md has this table with the reasons, and tests/manual.py compares the two. */
+/* docs/internals/ssh.md has this table with the reasons, and tests/manual.py compares the two. */
 static const struct program {
     const char *title, *command, *package;
     const char *oldest, *newest_tried; /* "": any */
