@@ -197,7 +197,7 @@ cpu_utilization:
 expect 0 "$m" metrics x --plot --start 2026-02-24T00:00:00Z --end 2026-02-24T01:00:00Z --period 1m
 contains "$out" "┤"
 contains "$out" "lowest 10.5"
-contains "$out" "nothing was measured in this time"
+contains "$out" "no measurements in this period"
 LC_ALL=C expect 0 "$m" metrics x --plot --start 2026-02-24T00:00:00Z --end 2026-02-24T01:00:00Z --period 1m
 equal "$(printf %s "$out" | LC_ALL=C tr -d '\n -~')" ""
 
@@ -255,7 +255,7 @@ contains "$out" "/tmp/provider-bad.so: /tmp can be written by others
 expect 0 "$m" recover --provider local
 equal "$out" "DEPLOYMENT                       TYPE       RESOURCES  ON RECORD  NODES
 consensus-local-20260225-123456  consensus  3          no         node1 ready, node2 stopped"
-contains "$err" "put one on record with: memories recover DEPLOYMENT FILE"
+contains "$err" "add a deployment to this machine's state with: memories recover DEPLOYMENT FILE"
 expect 0 "$m" recover --provider local --set empty=1
 equal "$out" "No deployments were found."
 expect 0 "$m" recover x x
@@ -290,10 +290,10 @@ expect 4 "$m" events missing
 
 # A trial tells first what it makes and what that costs, and what it found in a file and here.
 expect 1 "$m" doctor local --trial
-contains "$err" "A trial makes the deployment trial-local, one node with: network (1), node (2).
-It stops, starts and changes it, and removes all of it again.
-It costs 0.12 EUR an hour at most.
-After 60 minutes at the latest it is removed."
+contains "$err" "The trial creates the deployment trial-local, one node with: network (1), node (2).
+The trial then stops, starts and updates the deployment, and finally deletes it.
+The trial costs at most 0.12 EUR per hour.
+The deployment is deleted after at most 60 minutes."
 expect 0 "$m" doctor local --trial --yes --report "$test_dir/found"
 equal "$out" "deploy: it works (0.0 s)"
 contains "$(cat "$test_dir/found")" '"well":true'
@@ -301,7 +301,7 @@ expect 1 "$m" doctor ill --trial --yes --report "$test_dir/found"
 equal "$out" "failed: deploy: no room (1.5 s)
   full
   go elsewhere
-Something is left. Remove it with: memories delete consensus-local-20260225-123456"
+Some resources remain. Delete them with: memories delete consensus-local-20260225-123456"
 expect 1 "$m" doctor ill --trial --yes --json
 contains "$out" '"remove_with"'
 

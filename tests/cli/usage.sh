@@ -19,7 +19,7 @@ wrong 'a command is needed'
 wrong 'unknown command "depoly": did you mean "deploy"?' depoly x
 wrong 'unknown command "ps": did you mean "list" or "services"?' ps
 wrong 'unknown command "destroy": did you mean "delete"?' destroy x
-wrong 'there is no command "ssh": did you mean "exec"?' help ssh
+wrong 'unknown command "ssh": did you mean "exec"?' help ssh
 wrong 'unknown command "launch": did you mean "init" or "deploy"?' launch
 wrong 'unknown command "frobnicate"' frobnicate
 wrong 'unknown option --bogus' --bogus list
@@ -39,7 +39,7 @@ wrong 'list: unexpected argument "x"' list x
 wrong 'deploy: unexpected argument "y"' deploy x y
 wrong 'schema needs TOPOLOGY PROVIDER' schema consensus
 wrong 'unknown option --follow' stop x --follow
-wrong 'there is no command "nothing"' help nothing
+wrong 'unknown command "nothing"' help nothing
 wrong '--start: "tomorrow" is not a time' metrics x --start tomorrow
 wrong '--end: "2026-02-30" is not a time' metrics x --end 2026-02-30
 wrong '--period: "0" is not a positive number of seconds' metrics x --period 0

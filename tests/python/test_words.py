@@ -30,6 +30,7 @@ OTHER_OPTIONS = {
     "interactive": "stdin and input of run_command",
 }
 FIXED_BY_THE_RECORD = {("update", "topology"), ("update", "provider")}
+READ_A_FILE = {"deploy", "plan", "validate", "update", "migrate", "recover"}
 ONLY_FOR_THE_EXIT_CODE = {("plan", "repair")}
 # Functions of the library that the package does not call, and the one by which it does the same.
 SAME_AS = {
@@ -88,6 +89,8 @@ class WordsTest(unittest.TestCase):
             self.assertIn("state-dir", options)
             for option in options:
                 if option in OTHER_OPTIONS or (command, option) in FIXED_BY_THE_RECORD | ONLY_FOR_THE_EXIT_CODE:
+                    continue
+                if option == "env" and command not in READ_A_FILE:  # it only selects the deployment of memories.yaml
                     continue
                 with self.subTest(command=command, option=option):
                     has_method = method_for(command, 1, [option]) != METHODS[command]

@@ -262,7 +262,7 @@ expect 3 memories update secret "$test_dir/secret.yaml" --secret "other=$test_di
 contains "$err" "the configuration does not refer to the secret other"
 expect 0 memories plan --deployment secret --set 'workload.environment[a.b]=1.10'
 expect 1 memories update secret --secret file=hunter2
-contains "$err" "--secret wants the path of a file behind file="
+contains "$err" "--secret file= must be followed by the path of a file"
 case $err in *hunter2*) fail "the secret is repeated: $err" ;; esac
 expect 0 memories delete secret
 
