@@ -165,6 +165,6 @@ int main(int argc, char **argv)
             code = run(&program);
     }
     settings_free(&program.settings);
-    project_clear(&program.project);
+    project_choice_clear(&program.project);
     return detail_exit_code(&program, argc, argv, print_finish(&program, code));
 }

@@ -380,7 +380,7 @@ int project_complete(struct program *program)
     return code;
 }
 
-void project_clear(struct project_choice *choice)
+void project_choice_clear(struct project_choice *choice)
 {
     free(choice->name);
     free(choice->backup_file);

@@ -17,6 +17,6 @@ bool project_serves(const struct command *command);
 /* Inserts the missing arguments, and reports the deployment that was chosen. Replaces `deploy` with `update` if that
  * deployment exists. Returns the exit code; errors have been printed. */
 int project_complete(struct program *program);
-void project_clear(struct project_choice *choice);
+void project_choice_clear(struct project_choice *choice);
 
 #endif
