@@ -166,6 +166,7 @@ cases:
         nat: 1
     expect:
       - 'x.yaml:2: config.network.nat: expected true or false, found 1'
+      - '  Whether nodes without a public address reach the internet through NAT. If false, their image must already contain everything that they need'
   - name: 'type: list for a mapping'
     topology: standalone
     text: |
@@ -676,7 +677,7 @@ cases:
         quorum_size: 1
     expect:
       - 'x.yaml:3: config.consensus.quorum_size: expected 2, the majority of 3 members, found 1: Raft decides by majority; with a smaller quorum, the two sides of a network partition could make conflicting decisions'
-      - '  set quorum_size to 2, or leave it out'
+      - '  set quorum_size to 2, or remove the key'
   - name: 'more at least than at most'
     topology: consensus
     text: |
@@ -846,7 +847,7 @@ cases:
       - 'x.yaml:1: config.healing.after: "2min" is not valid as the time before a node is healed'
       - '  How long a node must have been failing before the agent heals it. Write a whole number followed by s, m, h or d, or a number of seconds; for example "90m"'
       - 'x.yaml:3: config.backup.every: must be at least 1, found 0'
-      - '  Write a whole number followed by s, m, h or d, or a number of seconds; for example "90m"'
+      - '  The interval between scheduled backups. Write a whole number followed by s, m, h or d, or a number of seconds; for example "90m"'
   - name: 'agent: a webhook is not repeated, and an address can''t be an option of sendmail'
     topology: standalone
     text: |
