@@ -39,7 +39,7 @@ printf '[profile dev]\nregion = us-east-1\nendpoint_url = %s\n' "$aws_url" >"$HO
     contains "$out" "credentials: of profile dev of $HOME/.aws/credentials"
 )
 expect 0 memories doctor aws --set profile=dev
-contains "$out" "profile: dev, of the configuration"
+contains "$out" "profile: dev, from the configuration"
 expect 1 memories doctor aws --set profile=nobody
 contains "$out" "failed: config.profile: there is no profile \"nobody\""
 

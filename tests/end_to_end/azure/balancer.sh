@@ -123,7 +123,7 @@ expect 0 memories plan --deployment "$id" "$test_dir/guest.yaml"
 case $out in *balancer* | *member/*) fail "to be changed: $out" ;; esac
 swarm other 1 'public_ip: false, load_balancer: {drain_s: 0, internal: true, ports: [{port: 81, to: 80}]}' "subnet_id: $subnet"
 recover_from "$test_dir/other.yaml"
-contains "$err" "balancer: ports is not"
+contains "$err" "balancer: ports differs from the configuration"
 expect 0 memories delete "$id"
 MEMORIES_STATE_DIR=$first_state
 cloud_gone web

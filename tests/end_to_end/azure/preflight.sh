@@ -22,7 +22,7 @@ ultra='hardware: {storage: {data_volume: {size: 8, type: UltraSSD_LRS}}}'
 refused "vm_size: Standard_B2s, $ultra" 'does not support ultra disks in this region' 'vm_size: Standard_D2s_v5'
 refused "vm_size: Standard_D2s_v5, zone: '1', $ultra" "does not support ultra disks in the node's zone"
 refused 'ssh_keys: [ecdsa-sha2-nistp256 AAAAE2VjZHNhLXNoYTItbmlzdHAyNTYAAAAIbmlzdHAyNTYAAABBBBo90wMpNF670bfwHWqyNLCUkyOKsvP6IrbMDmiplZCaJp9TECN8Uk0UiL4ayn1kfy+PbZ/pF5YoQADZJQdoay0=]' \
-    'config.ssh_keys[0]: the key is neither Ed25519 nor RSA of at least 2048 bits'
+    'config.ssh_keys[0]: the SSH key is neither Ed25519 nor RSA of at least 2048 bits'
 refused 'ssh_keys: [ssh-rsa AAAA me]' 'the SSH key is truncated or damaged'
 echo '{topology: standalone, provider: azure}' >"$test_dir/bad.yaml"
 expect 0 memories plan "$test_dir/bad.yaml" --set 'network.location=West Europe'

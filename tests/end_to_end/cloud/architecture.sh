@@ -28,7 +28,7 @@ arm='hardware: {cpu: {architecture: arm64}}'
 echo "what needs no cloud"
 for provider in aws gcp azure; do
     swarm 3 validate $provider "$arm"
-    contains "$err" "service memories-api, which comes with memories, is for x86_64 CPUs, and manager-1 is arm64"
+    contains "$err" "service memories-api, which is included with memories, is for x86_64 CPUs, and manager-1 is arm64"
     swarm 0 validate $provider "$arm, $(web arm)"
     swarm 3 validate $provider "$(web arm)"
     contains "$err" "config.services[0].image_archive: the image of service web is for arm64 CPUs"
@@ -106,7 +106,7 @@ sh "$srcdir/server/image.sh" --haproxy-of-node "$test_dir/arm64/memories-server"
     memories-server:1 >"$test_dir/id"
 archive memories-gateway-slim amd64
 swarm 3 validate aws "$arm, $balanced"
-contains "$err" "service memories-gateway, which comes with memories, is for x86_64 CPUs, and manager-1 is arm64"
+contains "$err" "service memories-gateway, which is included with memories, is for x86_64 CPUs, and manager-1 is arm64"
 sh "$srcdir/server/image.sh" --haproxy-of-node "$test_dir/arm64/memories-gateway" \
     "$test_dir/arm64/memories-gateway-slim.tar" memories-gateway-slim:1
 swarm 0 validate aws "$arm, $balanced"
@@ -115,7 +115,7 @@ swarm 0 validate azure 'vm_size: Standard_D2ps_v5'
 swarm 3 validate aws "$mixed"
 contains "$err" "use the same CPU architecture for all nodes"
 swarm 3 validate aws "$arm, $with_models"
-contains "$err" "service memories-worker, which comes with memories, is for x86_64 CPUs, and worker-1 is arm64"
+contains "$err" "service memories-worker, which is included with memories, is for x86_64 CPUs, and worker-1 is arm64"
 program arm64/memories-worker/memories-worker '\267'
 swarm 0 validate aws "$arm, $with_models"
 one 0 standalone "$arm, $with_models"

@@ -131,7 +131,7 @@ cloud_is 'rules[:2]' "[('10.0.63.251', '80'), ('10.0.63.251', '81')]"
 recovers guest
 shop outside true "subnetwork: $subnet,"
 record_again "$test_dir/outside.yaml"
-contains "$err" "balancer: internal is not"
+contains "$err" "balancer: internal differs from the configuration"
 expect 0 memories delete "$id"
 cloud_steer remove '["taken"]'
 MEMORIES_STATE_DIR=$host_state

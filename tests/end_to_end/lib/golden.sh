@@ -15,7 +15,7 @@ golden() {
         file=$srcdir/tests/golden/$golden_cloud/$(basename "$config" .yaml).resources.json
         expect 0 memories plan --resources "$config"
         made=$(printf '%s\n' "$out" | sed -E "s/(standalone|consensus|swarmed)-$golden_cloud-[0-9]{8}-[0-9]{6}/ID/g
-            s/(memories-[a-z]*-[a-z0-9-]*)-[0-9a-f]{8}\"/\\1-HASH\"/g; s/ssh-ed25519 [^ ]* nobody/KEY/g" | join_empty)
+            s/(memories-[a-z]*-[a-z0-9-]*)-[0-9a-f]{8}\"/\\1-HASH\"/g; s/ssh-ed25519 [^ ]* nobody/KEY/g; s/memories-[0-9a-f]{16}\\b/memories-HASH/g" | join_empty)
         if [ -n "${UPDATE_GOLDEN:-}" ]; then
             printf '%s\n' "$made" >"$file"
         elif [ "$made" != "$(join_empty <"$file")" ]; then
