@@ -64,7 +64,7 @@ void packing_sweep(memories_context *context)
     if (!context->store || !sweep_bundles(context->state_dir, find_needed, context, &problem))
         return;
     AUTO_FREE char *reason = error_reason(problem);
-    AUTO_FREE char *text = reason ? text_format("files of earlier versions are left: %s", reason) : NULL;
+    AUTO_FREE char *text = reason ? text_format("files of earlier versions could not be removed: %s", reason) : NULL;
     context_say(context, MEMORIES_EVENT_WARNING, NULL, "sweep", text);
 }
 
@@ -144,11 +144,11 @@ static int check_reference(struct packing *packing, const memories_config *confi
     if (!failed && (may_be_directory || manifest_is_single_file(&manifest)))
         return 0;
     AUTO_FREE char *reason =
-        failed ? error_reason(problem) : text_format("the bundle %.12s is not that of a file", digest);
+        failed ? error_reason(problem) : text_format("the bundle %.12s is not a single file", digest);
     if (!reason)
         return error_no_memory(error);
     error_set(error, MEMORIES_INVALID, "%s", reason);
-    error_hint(error, "write the path of the file%s in its place", may_be_directory ? " or directory" : "");
+    error_hint(error, "write the path of the file%s instead", may_be_directory ? " or directory" : "");
     return MEMORIES_INVALID;
 }
 
@@ -175,7 +175,8 @@ static void warn_of_links(memories_context *context, const char *path, const str
         if (link_needs_this_machine(&manifest->entries[i], top) && !count++)
             first = &manifest->entries[i];
     AUTO_FREE char *text =
-        first ? text_format("links are kept as they are, and %zu in %s will lead nowhere on a node, such as %s -> %s",
+        first ? text_format("symbolic links are shipped unchanged, and %zu in %s will be broken on a node, such as "
+                            "%s -> %s",
                             count, path, first->path, first->target)
               : NULL;
     context_say(context, MEMORIES_EVENT_WARNING, NULL, "pack", text);
@@ -208,9 +209,10 @@ static bool is_withheld(const char *path, const struct stat *info, void *user_da
 
 static void warn_of_withheld(const struct selection *selection)
 {
-    static const char note[] = "not shipped, because they may hold secrets: %s; if a program needs one, add a line "
-                               "such as !/.env to %s/" IGNORE_FILE " (the same without ! ends this note)%s";
-    const char *rule = selection->withholds_settings ? "; defaults: \"1.0\" withholds fewer files" : "";
+    static const char note[] =
+        "not shipped, because they may contain secrets: %s; if a program needs one of these "
+        "files, add a line such as !/.env to %s/" IGNORE_FILE " (the same line without ! suppresses this note)%s";
+    const char *rule = selection->withholds_settings ? "; defaults: \"1.0\" excludes fewer files" : "";
     json_object *files = selection->withheld;
     AUTO_FREE char *names = json_count(files) ? json_join(files, NULL, ", ", FILES_NAMED_MAX) : NULL;
     AUTO_FREE char *text = names ? text_format(note, names, selection->top, rule) : NULL;
@@ -220,8 +222,8 @@ static void warn_of_withheld(const struct selection *selection)
 static void warn_of_shipped(const struct selection *selection)
 {
     static const char note[] =
-        "shipped unencrypted because of defaults: \"1.0\", although they may hold secrets: %s; "
-        "to leave one out, add a line such as /.env to %s/" IGNORE_FILE " (!/.env ships it without this note)";
+        "shipped unencrypted because of defaults: \"1.0\", although they may contain secrets: %s; to exclude a file, "
+        "add a line such as /.env to %s/" IGNORE_FILE " (!/.env ships it without this note)";
     json_object *files = selection->shipped;
     AUTO_FREE char *names = json_count(files) ? json_join(files, NULL, ", ", FILES_NAMED_MAX) : NULL;
     AUTO_FREE char *text = names ? text_format(note, names, selection->top) : NULL;
@@ -231,8 +233,8 @@ static void warn_of_shipped(const struct selection *selection)
 static void warn_of_suspects(const struct selection *selection)
 {
     static const char note[] =
-        "shipped, although they may hold secrets from before a recovery or an upgrade: %s; "
-        "to leave one out, add a line /NAME to %s/" IGNORE_FILE " (!/NAME ships it without this note)";
+        "shipped, although they may contain secrets from before a recovery or an upgrade: %s; to exclude a file, add "
+        "a line /NAME to %s/" IGNORE_FILE " (!/NAME ships it without this note)";
     json_object *files = selection->suspects;
     AUTO_FREE char *names = json_count(files) ? json_join(files, NULL, ", ", FILES_NAMED_MAX) : NULL;
     AUTO_FREE char *text = names ? text_format(note, names, selection->top) : NULL;
@@ -312,8 +314,10 @@ static int check_acme_root(const char *path, memories_error **error)
     if (!has_key && strstr(text, "-----BEGIN CERTIFICATE-----"))
         return 0;
     error_set(error, MEMORIES_INVALID, "%s %s", path,
-              has_key ? "has a private key, which would be copied to the nodes" : "is not a certificate in PEM");
-    error_hint(error, "name a file with only the authority's certificate: openssl x509 -in FILE -out root.pem");
+              has_key ? "contains a private key, which would be copied to the nodes"
+                      : "is not a certificate in PEM format");
+    error_hint(error, "specify a file with only the certificate authority's certificate: openssl x509 -in FILE -out "
+                      "root.pem");
     return MEMORIES_INVALID;
 }
 

@@ -197,7 +197,7 @@ static void examine_name(struct diagnosis *diagnosis)
                                                   json_get_string(metadata, "name"))
                                     : text_format("rename it to what it is");
     add_problem(diagnosis, load_failure_name(LOAD_NAME_MISMATCH),
-                "its file is not called provider-NAME.so or topology-NAME.so", hint);
+                "its file is not named provider-NAME.so or topology-NAME.so", hint);
 }
 
 static void examine_object(struct diagnosis *diagnosis)

@@ -20,7 +20,7 @@ for verb in validate plan deploy; do
     expect 3 memories $verb one.yaml
     contains "$err" "needs \`enter\`, but provider paper can't run commands on its nodes"
     contains "$err" "needs \`joins\`"
-    echo "$err" | finds 'use a provider that has it: .*local'
+    echo "$err" | finds 'use a provider that has this feature: .*local'
 done
 equal "$(memories list --json)" '[]'
 expect 0 memories validate one.yaml --provider local

@@ -18,7 +18,7 @@ await_event "made the backup $(file_of 1)"
 contains "$(memories status "$id")" "Last Backup: 2"
 await_event "keep a copy of $MEMORIES_STATE_DIR/memories.key too"
 expect 2 memories backup one vault:one.backup
-contains "$err" "this value looks like a URL"
+contains "$err" "neither a file nor a supported URL"
 
 echo "a restart makes none, and a long downtime makes one"
 on_day 0

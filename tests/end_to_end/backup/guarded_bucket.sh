@@ -67,7 +67,7 @@ echo "without that room nothing stops"
 leave_room 3
 (cd "$objects" && seq -f earlier-%g 1000 | xargs touch) # the backup is not on the first page of its folder
 refuses_restore
-refuses s3://bucket/backups/thursday.backup "the state directory $MEMORIES_STATE_DIR does not have enough disk space for the backup"
+refuses s3://bucket/backups/thursday.backup "the state directory $MEMORIES_STATE_DIR does not have enough disk space for a temporary copy of the backup"
 wait_until 20 has_started 5
 expect 0 memories stop one
 expect 1 memories backup one s3://bucket/backups/thursday.backup

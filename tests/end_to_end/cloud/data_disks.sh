@@ -50,7 +50,7 @@ equal "$(objects disk/)" "$disks"
 
 # With a new disk it is a new member, and gets the data from the others.
 expect 0 memories heal group --node node3 --new-disk
-echo "$err" | lacks "former machine's key"
+echo "$err" | lacks "removed machine's key"
 await_healthy 3 group
 different "$(members)" "$founders" "node3 has joined anew"
 equal "$(client get colour --print-value-only)" green

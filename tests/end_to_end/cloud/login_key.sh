@@ -38,7 +38,7 @@ deployed() {
 recovered() {
     rm -r "$MEMORIES_STATE_DIR"
     expect 0 memories recover "$id" "$test_dir/one.yaml"
-    echo "$out$err" | lacks "is not what the configuration says"
+    echo "$out$err" | lacks "differs from the configuration"
 }
 refused() {
     expect 1 memories backup "$id" "$test_dir/backup"

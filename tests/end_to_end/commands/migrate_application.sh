@@ -55,7 +55,7 @@ echo "a swarm of which one of its own services fails the check is not called run
 expect 0 memories migrate plain swarm.yaml --set workload.keep=null --set 'network.load_balancer={hold_s: 2, ports: [81]}' \
     --set 'services=[{name: deaf, image: memories-server, ports: [{published: 81, target: 9}]}]'
 contains "$out" "Status: degraded"
-echo "$err" | lacks "serves again"
+echo "$err" | lacks "is serving again"
 expect 0 memories delete plain
 expect 0 memories delete plain-previous
 

@@ -37,7 +37,7 @@ follow_to dist-upgrade >"$test_dir/upgrade.log"
 equal "$(on_host 1 cut -d . -f 1 /etc/debian_version)" 13
 stand_in_for_pypi 1 /var/lib/mirror/trixie
 follow_to status
-echo "$out" | lacks 'restart is due'
+echo "$out" | lacks 'restart is required'
 follow_to update
 equal "$(orders)" "$saved"
 expect 0 memories status shop

@@ -164,7 +164,7 @@ replace_host() {
     bob "memories backups s3://bucket/shop $secrets"
     contains "$out" Restorable:
     bob 'memories delete shop --forget'
-    echo "$err" | finds 'the secrets that it may know: .*archive-keys'
+    echo "$err" | finds 'the secrets that the machine may know: .*archive-keys'
     cdn_origin 2
     bob 'ssh admin@web2.example.org sudo true'
     bob "memories deploy --from s3://bucket/shop --take-over-archive --set 'hosts=[admin@web2.example.org]' $secrets"

@@ -27,7 +27,7 @@ validate_root() {
 }
 cat own.crt own.key >root.pem
 expect 3 validate_root root.pem
-contains "$err" "has a private key"
+contains "$err" "contains a private key"
 openssl x509 -in own.crt -outform DER -out root.der
 expect 3 validate_root root.der
 contains "$err" "not a certificate in PEM"
