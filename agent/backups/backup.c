@@ -99,7 +99,8 @@ static bool is_ready(struct visit *visit)
     bool is_off = strcmp(recorded, "running") == 0;
     if (readiness == BACKUP_IMPOSSIBLE)
         incident_begin(visit_subject(visit), visit->duty,
-                       "no backup is made while the status is %s (they go on after: memories %s %s)",
+                       "scheduled backups are paused while the deployment's status is %s (they continue after: "
+                       "memories %s %s)",
                        is_off ? "stopped" : recorded, is_off ? "start" : "resume", visit->id);
     return false;
 }
@@ -110,8 +111,8 @@ static bool disk_answers(const struct visit *visit, const char *directory)
     enum disk_answer answer = stall_probe(directory);
     if (answer == DISK_STALLED)
         incident_begin(visit_subject(visit), DIRECTORY_INCIDENT,
-                       "no backup can be made, copied or tested: the disk of %s has not answered for %s (check it, or "
-                       "its server)",
+                       "can't create, copy or test backups: the disk of %s has not responded for %s (check the disk "
+                       "or its file server)",
                        directory, clock_duration_text(STALL_MS).text);
     return answer == DISK_ANSWERS;
 }
@@ -129,7 +130,7 @@ bool backups_are_reachable(const struct visit *visit)
         return true;
     }
     if (!*visit->is_ending)
-        incident_begin(visit_subject(visit), DIRECTORY_INCIDENT, "no backup can be made, copied or tested: %s",
+        incident_begin(visit_subject(visit), DIRECTORY_INCIDENT, "can't create, copy or test backups: %s",
                        why ? why : "out of memory");
     return false;
 }
@@ -174,7 +175,8 @@ static void name_by_content(const struct visit *visit, struct draft *draft, bool
     AUTO_FREE char *path =
         series_path(draft->directory, visit->record, draft->number, draft->began_ms, is_empty, losses);
     if (!path || rename(draft->path, path) != 0) {
-        log_line(LOG_WARNING, visit->id, "can't rename %s by what it has: %s", draft->path, strerror(errno));
+        log_line(LOG_WARNING, visit->id, "can't rename the backup %s to reflect its contents: %s", draft->path,
+                 strerror(errno));
         return;
     }
     fs_sync_name(path);
@@ -300,20 +302,20 @@ static void end_act(struct visit *visit, const struct draft *draft, const struct
 {
     const char *why = making->why ? making->why : "out of memory";
     if (making->end == MAKING_DONE && exists) {
-        act_succeed(visit, "made the backup %s", draft->path);
+        act_succeed(visit, "created the backup %s", draft->path);
         act_forget(visit);
         tell_what_to_keep(visit, json_get_array(making->result, "keep"));
         report_omissions(visit, making->result);
     } else if (making->end == MAKING_DONE) {
-        act_fail(visit, "%s is gone as soon as it was written", draft->path);
+        act_fail(visit, "the backup %s disappeared right after it was written", draft->path);
     } else if (making->end == MAKING_CALLED_OFF) {
         act_postpone(visit, why);
     } else if (exists) {
-        incident_begin(visit_subject(visit), visit->duty, "the agent has failed in %s: %s", visit->reason, why);
-        act_succeed(visit, "made the backup %s, and then failed: %s", draft->path, why);
+        incident_begin(visit_subject(visit), visit->duty, "the agent failed while %s: %s", visit->reason, why);
+        act_succeed(visit, "created the backup %s, and then failed: %s", draft->path, why);
         act_start_over(visit); /* the next one is due by its time, not by a backoff */
     } else if (making->end == MAKING_FAILED && was_disturbed(visit)) {
-        act_postpone(visit, "somebody else works on the deployment");
+        act_postpone(visit, "another process is working on the deployment");
     } else {
         act_fail(visit, "%s", why);
     }
@@ -323,7 +325,7 @@ static void write_backup(struct visit *visit, struct draft *draft)
 {
     json_object *wish = backups_wish(visit);
     json_set_string(visit->state, "writing", draft->path);
-    if (!act_begin(visit, "making the backup that is due every %s",
+    if (!act_begin(visit, "creating the backup that is due every %s",
                    clock_duration_text(json_get_int(wish, "every_s", 0) * SECOND_MS).text))
         return;
     AUTO_MAKING struct making making = { .directory = draft->directory,
@@ -350,7 +352,7 @@ static void back_up(struct visit *visit)
         return;
     AUTO_FREE char *why = NULL;
     if (!can_take_backup(visit, draft.directory, &why) || !choose_name(visit, &draft, &why))
-        incident_begin(visit_subject(visit), visit->duty, "no backup can be made: %s", why ? why : "out of memory");
+        incident_begin(visit_subject(visit), visit->duty, "can't create a backup: %s", why ? why : "out of memory");
     else if (is_ready(visit))
         write_backup(visit, &draft);
     free(draft.path);

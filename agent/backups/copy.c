@@ -56,15 +56,16 @@ static char *explain(const char *program, const struct command_result *result, i
 {
     switch (result->end) {
     case COMMAND_NOT_STARTED:
-        return text_format("can't run %s: %s (install it in the agent's PATH, or give backup.copy its absolute path)",
+        return text_format("can't run %s: %s (install the program in the agent's PATH, or use its absolute path in "
+                           "backup.copy)",
                            program, strerror(result->number));
     case COMMAND_LATE:
-        return text_format("%s was ended after %s (if it needs longer, raise backup.copy_timeout)", program,
+        return text_format("%s timed out after %s (if the copy needs longer, raise backup.copy_timeout)", program,
                            clock_duration_text(limit_ms).text);
     case COMMAND_SIGNALLED:
-        return text_format("%s was ended by signal %d", program, result->number);
+        return text_format("%s was terminated by signal %d", program, result->number);
     default:
-        return text_format("%s has exited with %d", program, result->number);
+        return text_format("%s exited with code %d", program, result->number);
     }
 }
 
@@ -90,7 +91,7 @@ static bool hand_over(struct visit *visit, const struct series_file *file, const
     }
     json_fill(backups_done(visit), JSON_INT("copied_ms", clock_ms()), JSON_INT("copied_number", file->number),
               JSON_INT("sent_number", file->number));
-    act_succeed(visit, "copied %s with %s, as backup.copy asks", file->path, words[0]);
+    act_succeed(visit, "copied %s with %s, as configured in backup.copy", file->path, words[0]);
     report_forget(visit);
     return true;
 }
@@ -105,7 +106,7 @@ static char *download(const struct visit *visit, const char *url, const char *di
     int failed = path ? fs_make_directory(directory, 0700, FS_SYNC_NAME, NULL) : ENOMEM;
     if (!failed && memories_backups_download(visit->context, url, path, &error) == 0)
         return STEAL(path);
-    *why = failed ? text_format("can't make %s: %s", directory, strerror(failed)) : text_of_error(error);
+    *why = failed ? text_format("can't create %s: %s", directory, strerror(failed)) : text_of_error(error);
     return NULL;
 }
 
@@ -155,7 +156,8 @@ static void copy_missing(struct visit *visit, json_object *done)
             return;
     }
     if (json_get_int(done, "copied_number", 0) < last)
-        visit_remark(visit, "%s is not copied, because it is gone", json_get_string(done, "last_file"));
+        visit_remark(visit, "the backup %s is not copied, because it no longer exists",
+                     json_get_string(done, "last_file"));
     json_set_int(done, "copied_number", last);
 }
 

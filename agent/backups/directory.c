@@ -30,7 +30,7 @@ bool directory_claim(const char *directory, char **why)
 {
     int failed = FIRST_FAILURE(fs_make_directory(directory, 0700, FS_SYNC_NAME, NULL), mark(directory));
     if (failed)
-        *why = text_format("can't write into %s: %s (let the agent's user do that, or change backup.to)", directory,
+        *why = text_format("can't write to %s: %s (give the agent's user write access, or change backup.to)", directory,
                            strerror(failed));
     return !failed;
 }
@@ -43,14 +43,14 @@ bool directory_is_marked(const char *directory, char **why)
     if (access(marker, F_OK) == 0)
         return true;
     if (errno != ENOENT)
-        *why = text_format("can't look into %s: %s", directory, strerror(errno));
+        *why = text_format("can't read the directory %s: %s", directory, strerror(errno));
     else if (access(directory, F_OK) != 0)
-        *why = text_format("%s is not there (mount its disk; if it was removed, create it again, and in it the empty "
-                           "file " BACKUPS_MARKER ")",
+        *why = text_format("the backup directory %s is missing (mount its disk; if the directory was removed, create "
+                           "it again with the empty file " BACKUPS_MARKER ")",
                            directory);
     else
-        *why = text_format("%s is not the directory that has got the earlier backups (mount its disk; if it is meant "
-                           "to be a new one, create the empty file %s)",
+        *why = text_format("%s is not the directory that received the earlier backups (mount its disk; to use it as "
+                           "a new backup directory, create the empty file %s)",
                            directory, marker);
     return false;
 }

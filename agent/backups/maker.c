@@ -93,7 +93,7 @@ int maker_main(const char *id)
     signal(SIGPIPE, SIG_IGN);
     AUTO_JSON json_object *order = fcntl(ANSWER_FD, F_SETFD, FD_CLOEXEC) ? NULL : json_object_from_fd(STDIN_FILENO);
     if (json_get_int(order, "parent", 0) != getppid() || ftruncate(STDIN_FILENO, 0) != 0) {
-        log_line(LOG_ERR, NULL, MAKER_OPTION " is only for the agent itself; make a backup with: memories backup");
+        log_line(LOG_ERR, NULL, MAKER_OPTION " is for the agent's internal use; create a backup with: memories backup");
         return EXIT_USAGE;
     }
     const struct settings settings = { .state_dir = json_get_string(order, "state_dir"),
@@ -195,17 +195,18 @@ static enum making_end attend(struct maker *maker, int64_t limit_ms, const atomi
 static char *explain(const struct visit *visit, const struct making *making, json_object *answer, int status)
 {
     if (making->end == MAKING_STALLED)
-        return text_format("the disk of %s has stopped answering (check it, or its server)", making->directory);
+        return text_format("the disk of %s has stopped responding (check the disk or its file server)",
+                           making->directory);
     if (making->end == MAKING_LATE)
-        return text_format("it was broken off after %s, and gets twice as long next time (if it hangs, memories backup "
-                           "%s FILE shows where)",
+        return text_format("the backup timed out after %s, and the next attempt gets twice as long (to see where it "
+                           "hangs, run: memories backup %s FILE)",
                            clock_duration_text(making->limit_ms).text, visit->id);
     if (json_get_string(answer, "why"))
         return strdup(json_get_string(answer, "why"));
     if (making->end == MAKING_CALLED_OFF)
         return strdup(*visit->why_ending);
-    return WIFSIGNALED(status) ? text_format("its process was ended by signal %d", WTERMSIG(status))
-                               : text_format("its process has exited with %d", WEXITSTATUS(status));
+    return WIFSIGNALED(status) ? text_format("the backup process was terminated by signal %d", WTERMSIG(status))
+                               : text_format("the backup process exited with code %d", WEXITSTATUS(status));
 }
 
 void maker_run(const struct visit *visit, struct making *making)

@@ -44,10 +44,11 @@ static void note_proven(struct visit *visit, const struct replica *replica)
     }
     act_succeed_silently(visit);
 
-    const char *result = "it was restored on this machine, and worked";
+    const char *result = "the backup was restored on this machine, and the restored deployment worked";
     if (replica->has_only_data)
         result =
-            "its data were restored on this machine, without the application, whose runtime or image is in no backup";
+            "the backup's data was restored on this machine; the application was not started, because backups don't "
+            "contain its runtime or image";
     visit_remark_about(visit, MEMORIES_REMARK_RESTORE_TEST, replica->path, "tested %s: %s", replica->path, result);
     report_forget(visit);
 }
@@ -103,7 +104,7 @@ static bool is_gone(struct visit *visit)
         return false;
     int64_t number = json_get_int(backups_done(visit), "last_number", 0);
     if (number != json_get_int(visit->state, "gone_number", 0))
-        visit_remark(visit, "%s gets no restore test, because it is gone", path);
+        visit_remark(visit, "the restore test of %s is skipped, because the backup no longer exists", path);
     json_set_int(visit->state, "gone_number", number);
     return true;
 }

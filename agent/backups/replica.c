@@ -161,7 +161,7 @@ static char *reason_of(const memories_error *error)
 
 static const char *what_is_known(const struct replica *replica)
 {
-    return replica->archived ? "" : "the file is whole, but ";
+    return replica->archived ? "" : "the backup file is intact, but ";
 }
 
 static void explain_unplanned(struct replica *replica, const memories_error *error)
@@ -172,9 +172,9 @@ static void explain_unplanned(struct replica *replica, const memories_error *err
     }
     AUTO_FREE char *reason = reason_of(error);
     if (reason)
-        replica->why = text_format("%sthis machine can't isolate a second copy of its programs: "
-                                   "%s (correct that; or choose a weaker backup.prove_isolation, if such a copy does "
-                                   "no harm; or set backup.prove_every to false)",
+        replica->why = text_format("%sthis machine can't isolate a test copy of the deployment's programs: %s (fix "
+                                   "the cause; or choose a weaker backup.prove_isolation, if a second copy does no "
+                                   "harm; or set backup.prove_every to false)",
                                    what_is_known(replica), reason);
 }
 
@@ -187,8 +187,8 @@ static bool can_run_here(struct replica *replica, memories_context *context, con
     if (error)
         explain_unplanned(replica, error);
     if (count > NODES_MAX)
-        replica->why = text_format("%sit has %zu nodes, and a restore test starts at most %d (restore it "
-                                   "now and then yourself, and set backup.prove_every to false)",
+        replica->why = text_format("%sthe deployment has %zu nodes, and a restore test starts at most %d (test "
+                                   "restores manually from time to time, and set backup.prove_every to false)",
                                    what_is_known(replica), count, NODES_MAX);
     return plan && count <= NODES_MAX;
 }
@@ -206,8 +206,8 @@ bool replica_deploy(struct replica *replica, memories_context *context)
         return true;
     AUTO_FREE char *reason = reason_of(error);
     if (reason)
-        replica->why = text_format("it does not work on this machine: %s (\"Restore tests\" in backup.md of the "
-                                   "documentation says how to look into it)",
+        replica->why = text_format("the restored deployment does not work on this machine: %s (to investigate, see "
+                                   "\"Restore tests\" in docs/operating/backup.md)",
                                    reason);
     const char *output = memories_error_output(error);
     replica->output = output ? strdup(output) : NULL;

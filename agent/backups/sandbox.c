@@ -96,8 +96,8 @@ static bool clear(const struct settings *settings)
         return true;
     }
     incident_begin(agent, INCIDENT,
-                   "can't remove what a restore test has left: %s (delete what `memories list --state-dir %s` "
-                   "shows, and then that directory)",
+                   "can't clean up after a restore test: %s (delete the deployments that `memories list --state-dir "
+                   "%s` shows, and then that directory)",
                    why ? why : "out of memory", directory);
     return false;
 }
@@ -174,7 +174,7 @@ struct sandbox *sandbox_open(const struct settings *settings, const atomic_bool 
     if (!directory || !sandbox)
         return NULL;
     if (!clear(settings)) {
-        *why = text_format("what an earlier restore test has left in %s can't be removed", directory);
+        *why = text_format("can't remove the files that an earlier restore test left in %s", directory);
         return NULL;
     }
     sandbox->settings = settings;

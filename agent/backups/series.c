@@ -133,8 +133,8 @@ bool series_remove(memories_context *context, const struct series_file *file, ch
     if (path_is_url(file->path) ? memories_backups_remove(context, file->path, &error) == 0
                                 : unlink(file->path) == 0 || errno == ENOENT)
         return true;
-    *why =
-        error ? text_of_error(error) : text_format("%s (remove it, or let the agent's user do that)", strerror(errno));
+    *why = error ? text_of_error(error)
+                 : text_format("%s (remove the file, or allow the agent's user to remove it)", strerror(errno));
     return false;
 }
 

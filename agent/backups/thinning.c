@@ -112,8 +112,8 @@ static void tell_of_lost_data(const struct visit *visit, const struct series *se
         incident_end(visit_subject(visit), EMPTY_INCIDENT);
     else
         incident_begin(visit_subject(visit), EMPTY_INCIDENT,
-                       "the new backup has no data, unlike earlier ones, which are kept (if the data are lost, bring "
-                       "them back with: memories restore %s %s)",
+                       "the new backup contains no data, unlike earlier backups, which are kept (if data was lost, "
+                       "restore it with: memories restore %s %s)",
                        visit->id, series->files[end - 1].path);
 }
 
@@ -126,8 +126,8 @@ static void tell_of_shrinking(const struct visit *visit, const struct series *se
     else
         incident_begin(
             visit_subject(visit), SMALLER_INCIDENT,
-            "the new backup has %lld bytes, less than half of the one before, which is kept (if data are lost, bring "
-            "them back with: memories restore %s %s)",
+            "the new backup has %lld bytes, less than half the size of the previous backup, which is kept (if data "
+            "was lost, restore it with: memories restore %s %s)",
             (long long)newest->bytes, visit->id, before->path);
 }
 
@@ -152,7 +152,7 @@ static void remove_files(const struct visit *visit, const struct series *series,
     if (!has_failed)
         incident_end(visit_subject(visit), REMOVAL_INCIDENT);
     if (removed)
-        visit_remark(visit, "removed %zu old backup%s, since a new one is whole; %zu left", removed,
+        visit_remark(visit, "removed %zu old backup%s after a new backup was completed; %zu left", removed,
                      removed == 1 ? "" : "s", series->count - removed);
 }
 
@@ -164,7 +164,7 @@ void thinning_run(struct visit *visit, json_object *result)
     AUTO_FREE char *why = NULL;
     bool failed = directory && !series_read(&series, visit->context, directory, visit->record, &why);
     if (failed && !*visit->is_ending)
-        incident_begin(visit_subject(visit), REMOVAL_INCIDENT, "can't look for old backups: %s",
+        incident_begin(visit_subject(visit), REMOVAL_INCIDENT, "can't list old backups: %s",
                        why ? why : "out of memory");
     if (failed || !drop_strangers(visit, &series))
         return;

@@ -17,7 +17,7 @@ static enum outcome deliver(json_object *order)
         return webhook_send(url, key, body, timeout_ms);
     if (body && timeout_ms > 0 && address)
         return sendmail_run(address, body, timeout_ms);
-    puts(COURIER_PROGRAM " has got no order; it is only meant to be run by memories agent");
+    puts(COURIER_PROGRAM " received no request; this program is only meant to be run by memories agent");
     return OUTCOME_FAILED;
 }
 

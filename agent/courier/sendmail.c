@@ -47,7 +47,7 @@ static enum outcome judge_status(int status, int output)
         return OUTCOME_DELIVERED;
     char said[REASON_BYTES_MAX / 2] = "";
     bool has_said = pread(output, said, sizeof said - 1, 0) > 0;
-    printf("sendmail has ended with %s %d%s%.*s\n", WIFEXITED(status) ? "code" : "signal",
+    printf("sendmail ended with %s %d%s%.*s\n", WIFEXITED(status) ? "code" : "signal",
            WIFEXITED(status) ? WEXITSTATUS(status) : WTERMSIG(status), has_said ? ": " : "", (int)strcspn(said, "\n"),
            said);
     return WIFEXITED(status) && WEXITSTATUS(status) == EX_NOUSER ? OUTCOME_REFUSED : OUTCOME_FAILED;
@@ -64,11 +64,12 @@ enum outcome sendmail_run(const char *address, const char *mail, int timeout_ms)
     pid_t pid = 0;
     int status = 0, failed = output < 0 ? errno : start(address, input, output, &pid);
     if (failed == ENOENT)
-        puts("there is no program sendmail; install one, such as that of msmtp-mta, exim4 or postfix");
+        puts("the program sendmail was not found; install a package that provides it, such as msmtp-mta, exim4 or "
+             "postfix");
     else if (failed)
         printf("can't run sendmail: %s\n", strerror(failed));
     else if (!await_end(pid, &child, timeout_ms, &status))
-        printf("sendmail has not ended within %g s\n", timeout_ms / 1000.0);
+        printf("sendmail timed out after %g s\n", timeout_ms / 1000.0);
     else
         return judge_status(status, output);
     return OUTCOME_FAILED;

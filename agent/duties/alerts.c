@@ -50,7 +50,8 @@ static void tell(struct visit *visit, const char *key, json_object *rules, json_
     json_each(rules, rule) {
         subject.addresses = json_get_array(rule, "notify");
         if (others)
-            incident_begin(subject, key, "%s; so it was on %zu more node%s", message, others, others > 1 ? "s" : "");
+            incident_begin(subject, key, "%s; the same occurred on %zu more node%s", message, others,
+                           others > 1 ? "s" : "");
         else
             incident_begin(subject, key, "%s", message);
     }
@@ -84,7 +85,8 @@ static json_object *ask_metrics(struct visit *visit)
     const char *why = error ? failure : json_get_string(answer, "warning");
     enum verdict verdict = condition_judge(&unwatched, visit->state, why != NULL, visit->now_ms);
     if (verdict == VERDICT_TROUBLE)
-        incident_begin(visit_subject(visit), unwatched.name, "not all of monitoring.alerts can be watched: %s", why);
+        incident_begin(visit_subject(visit), unwatched.name, "some alerts in monitoring.alerts can't be evaluated: %s",
+                       why);
     if (verdict == VERDICT_FINE)
         incident_end(visit_subject(visit), unwatched.name);
     return answer;
@@ -102,7 +104,7 @@ static void forget_others(struct visit *visit, json_object *wanted, const char *
 void alerts_run(struct visit *visit)
 {
     if (!visit_has_goal(visit, "running"))
-        forget_others(visit, NULL, "the deployment is no longer meant to run");
+        forget_others(visit, NULL, "the deployment is no longer supposed to be running");
     AUTO_JSON json_object *wanted = visit->status ? group_by_key(json_get_array(visit->care, "alerts")) : NULL;
     bool needs_metrics = json_get_bool(visit->care, "alerts_need_metrics", false);
     if (!wanted || (needs_metrics && json_set_bool(wanted, unwatched.name, true)))

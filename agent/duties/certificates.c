@@ -45,7 +45,7 @@ static bool may_renew(const struct visit *visit, bool have_ended)
 static bool renew(struct visit *visit, const char *end, bool have_ended)
 {
     if (!may_renew(visit, have_ended) ||
-        !act_begin(visit, "renewing the certificates, which %s at %s", have_ended ? "have ended" : "end", end))
+        !act_begin(visit, "renewing the certificates, which %s at %s", have_ended ? "expired" : "expire", end))
         return false;
     memories_error *error = NULL;
     /* After a start the topology has more patience, which nodes need that are all restarted at once. */
@@ -71,5 +71,5 @@ void certificates_run(struct visit *visit)
     }
     const char *warning = json_get_string(certificates, "warning");
     if (!renew(visit, json_get_string(certificates, "valid_until"), days_left < 0) && warning)
-        incident_begin(visit_subject(visit), END_INCIDENT, "a renewal is overdue: %s", warning);
+        incident_begin(visit_subject(visit), END_INCIDENT, "a certificate renewal is overdue: %s", warning);
 }

@@ -48,8 +48,8 @@ static void tell_of_quota(struct visit *visit, const struct room *room)
     if (room->used_bytes * 100 >= room->limit_bytes * NEAR_PERCENT)
         incident_begin(
             visit_subject(visit), QUOTA_INCIDENT,
-            "keys and their old revisions take %.1f MiB, and there is room for %.1f MiB (`memories status %s` says "
-            "what helps)",
+            "keys and their old revisions use %.1f MiB of the available %.1f MiB (`memories status %s` shows how to "
+            "free space)",
             mib(room->used_bytes), mib(room->limit_bytes), visit->id);
     else if (room->used_bytes * 100 < room->limit_bytes * CLEAR_PERCENT)
         incident_end(visit_subject(visit), QUOTA_INCIDENT);
@@ -58,7 +58,7 @@ static void tell_of_quota(struct visit *visit, const struct room *room)
 static bool begin(struct visit *visit, const struct room *room)
 {
     if (room->is_full)
-        return act_begin(visit, "defragmenting, because the cluster is full and takes no writes");
+        return act_begin(visit, "defragmenting, because the cluster is full and rejects writes");
     return act_begin(visit, "defragmenting, because a database of %.1f MiB has %.1f MiB in use; the quota is %.1f MiB",
                      mib(room->size_bytes), mib(room->used_bytes), mib(room->quota_bytes));
 }

@@ -29,12 +29,12 @@ void disk_run(struct visit *visit)
     if (free_bytes < least_bytes)
         incident_begin(
             agent, visit->duty,
-            "the disk of %s is nearly full: %ju of %ju MiB are free; free some space, since no deployment can be "
-            "changed or healed on a full one",
+            "the disk of %s is nearly full: %ju of %ju MiB are free; free some space, because deployments can't be "
+            "changed or healed when this disk is full",
             directory, (uintmax_t)(free_bytes / MIB), (uintmax_t)(all_bytes / MIB));
     else if (disk.f_favail < least_files)
-        incident_begin(agent, visit->duty, "the disk of %s has inodes for only %ju more files; remove some", directory,
-                       (uintmax_t)disk.f_favail);
+        incident_begin(agent, visit->duty, "the disk of %s has inodes for only %ju more files; remove some files",
+                       directory, (uintmax_t)disk.f_favail);
     else if (free_bytes >= RELIEF_FACTOR * least_bytes && disk.f_favail >= RELIEF_FACTOR * least_files)
         incident_end(agent, visit->duty);
 }

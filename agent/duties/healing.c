@@ -181,7 +181,7 @@ static bool start_others(struct visit *visit, const struct triage *triage, int64
         part && !triage->count && !triage->census.is_untried && !json_says(visit->record, "status", "failed");
     if (condition_judge(&down, visit->state, is_down, visit->now_ms) != VERDICT_TROUBLE ||
         !act_begin(visit, "%s %s, which has %s for %s", off ? "starting" : "restarting", part,
-                   off ? "been off" : "not answered",
+                   off ? "been off" : "not responded",
                    clock_duration_text(visit->now_ms - condition_since_ms(&down, visit->state)).text))
         return is_down;
     memories_error *error = NULL;
@@ -213,8 +213,8 @@ static void resume(struct visit *visit, const struct triage *triage)
 {
     bool is_replacing = json_get_bool(visit->state, "is_replacing", false);
     int64_t left = json_get_int(visit->state, "resumes_left", 0);
-    const char *reason = is_replacing ? "going on with a replacement that has failed"
-                                      : "completing the healing, since all nodes work again";
+    const char *reason =
+        is_replacing ? "continuing a failed node replacement" : "completing the healing, since all nodes work again";
     if (!left || !can_resume(visit, triage) || !act_begin(visit, "%s", reason))
         return;
     memories_error *error = NULL;
@@ -263,7 +263,7 @@ void healing_run(struct visit *visit)
 {
     json_object *healing = json_get(visit->care, "healing");
     if (!visit_has_goal(visit, "running") || (visit->care && !healing)) {
-        forget_all(visit, healing ? "the deployment is no longer meant to run" : "healing is switched off");
+        forget_all(visit, healing ? "the deployment is no longer supposed to be running" : "healing is disabled");
         return;
     }
     if (!healing || !can_judge(visit)) {

@@ -44,19 +44,19 @@ static void judge_status(struct visit *visit)
     const char *status = visit_status_word(visit->status), *message = json_get_string(visit->status, "message");
     int64_t lasted_ms = judge(visit, &unwell, status && strcmp(status, "running") != 0);
     if (lasted_ms)
-        incident_begin(visit_subject(visit), unwell.name, "it has not been well for %s, and is %s%s%s",
+        incident_begin(visit_subject(visit), unwell.name, "the deployment has been unhealthy for %s, and is %s%s%s",
                        clock_duration_text(lasted_ms).text, status, message ? ": " : "", message ? message : "");
     /* Of a deployment that is down it is no news. */
     json_object *lag = conditions_find(visit->status, PART_ARCHIVE, CONDITION_DEGRADED);
     if (text_equals(status, "running") && judge(visit, &lagging, lag))
         incident_begin(visit_subject(visit), lagging.name, "%s",
-                       json_get_string_or(lag, "message", "the archive lags"));
+                       json_get_string_or(lag, "message", "the backup archive is behind"));
 }
 
 void health_run(struct visit *visit)
 {
     if (!visit_has_goal(visit, "running")) {
-        incidents_dismiss(visit_subject(visit), "health/", NULL, "the deployment is no longer meant to run");
+        incidents_dismiss(visit_subject(visit), "health/", NULL, "the deployment is no longer supposed to be running");
         json_object_object_del(visit->state, unwell.name);
         json_object_object_del(visit->state, unknown.name);
         json_object_object_del(visit->state, lagging.name);
@@ -72,7 +72,7 @@ void health_run(struct visit *visit)
     AUTO_FREE char *why = lasted_ms ? text_of_error(visit->error) : NULL;
     if (why)
         incident_begin(visit_subject(visit), unknown.name,
-                       "its status has not been known for %s, so it is not healed: %s",
+                       "the deployment's status has been unknown for %s, so the agent does not heal it: %s",
                        clock_duration_text(lasted_ms).text, why);
     if (visit->status)
         judge_status(visit);

@@ -18,7 +18,8 @@ static void judge_silence(struct visit *visit, json_object *jobs)
     enum verdict verdict = condition_judge(&silent, visit->state, is_silent, visit->now_ms);
     if (verdict == VERDICT_TROUBLE)
         incident_begin(visit_subject(visit), silent.name,
-                       "it is unknown whether the jobs run; `memories status %s` says why", visit->id);
+                       "the agent can't determine whether the scheduled jobs run; `memories status %s` shows why",
+                       visit->id);
     if (verdict == VERDICT_FINE)
         incident_end(visit_subject(visit), silent.name);
 }
@@ -40,6 +41,6 @@ void jobs_run(struct visit *visit)
             incident_end(visit_subject(visit), key);
     }
     incidents_dismiss(visit_subject(visit), PREFIX, kept,
-                      runs ? "the job was removed" : "the deployment is no longer meant to run");
+                      runs ? "the job was removed" : "the deployment is no longer supposed to be running");
     judge_silence(visit, jobs);
 }

@@ -47,7 +47,7 @@ static void judge_own_work(struct visit *visit, json_object *holder, int64_t las
     const char *word = visit_status_word(status);
     if (!text_equals(word, "running"))
         incident_begin(visit_subject(visit), UNWELL_KEY,
-                       "it is %s, and the agent has been %s for %s (see memories status %s)",
+                       "the deployment is %s, and the agent has been %s for %s (see memories status %s)",
                        word ? word : "in an unknown state", json_get_string(holder, "reason"),
                        clock_duration_text(lasted_ms).text, visit->id);
 }
@@ -70,8 +70,9 @@ void long_work_run(struct visit *visit)
         judge_own_work(visit, holder, lasted_ms);
     if (lasted_ms >= LONGEST_USUAL_MS)
         incident_begin(visit_subject(visit), KEY,
-                       "process %" PRId64 " of %s@%s has worked on it for %s, and meanwhile it is neither healed nor "
-                       "backed up; see memories events %s, and end that process if it hangs",
+                       "process %" PRId64
+                       " of %s@%s has been working on the deployment for %s, which blocks healing and "
+                       "backups; see memories events %s, and stop that process if it hangs",
                        json_get_int(holder, "pid", 0), json_get_string(holder, "user"), json_get_string(holder, "host"),
                        clock_duration_text(lasted_ms).text, visit->id);
 }

@@ -28,8 +28,9 @@ static void report_open(struct visit *visit, json_object *changes)
         incident_end(visit_subject(visit), OPEN_INCIDENT);
     else if (text)
         incident_begin(visit_subject(visit), OPEN_INCIDENT,
-                       "a port was opened outside of memories: %sto close it, run: memories update %s --repair", text,
-                       visit->id);
+                       "a firewall port was opened outside of memories: %sto close the port, run: memories update %s "
+                       "--repair",
+                       text, visit->id);
 }
 
 static void report_unknown(struct visit *visit, const memories_error *error)

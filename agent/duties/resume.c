@@ -57,8 +57,8 @@ static bool note_failure(struct visit *visit)
         if (json_says(event, "event", "failed"))
             error = json_get(event, "detail");
     const char *message = json_get_string(error, "message"), *cause = json_get_string(error, "cause");
-    AUTO_FREE char *text =
-        text_format("%s%s%s", message ? message : "its events tell why", cause ? ": " : "", cause ? cause : "");
+    AUTO_FREE char *text = text_format("%s%s%s", message ? message : "the deployment's events show why",
+                                       cause ? ": " : "", cause ? cause : "");
     return events && text && !json_set_string(visit->state, "failure", text) &&
            !json_set_bool(visit->state, "is_retryable", json_get_bool(error, "retryable", false));
 }
@@ -114,10 +114,10 @@ static struct unfinished_work describe(const struct visit *visit, enum work_end 
 
 static void tell_failure(const struct visit *visit, struct resume_decision decision)
 {
-    incident_begin(visit_subject(visit), visit->duty, "the last %s has failed: %s; %s: memories resume %s",
+    incident_begin(visit_subject(visit), visit->duty, "the last %s failed: %s; %s: memories resume %s",
                    name_of_work(visit), json_get_string(visit->state, "failure"),
-                   decision.step == RESUME_AFTER_GRACE ? "the agent may try again for some hours, as you can with"
-                                                       : "remove the cause, and go on with",
+                   decision.step == RESUME_AFTER_GRACE ? "the agent may retry for some hours, or you can retry with"
+                                                       : "fix the cause, and continue with",
                    visit->id);
 }
 
@@ -125,11 +125,13 @@ static void announce(const struct visit *visit, const struct unfinished_work *wo
 {
     if (work->is_deletion)
         incident_begin(visit_subject(visit), visit->duty,
-                       "its deletion was interrupted; the agent will finish it at %s, so rescue before then what "
-                       "you need, or finish it now with: memories delete %s",
+                       "the deletion of the deployment was interrupted, and the agent will finish it at %s; save any "
+                       "data that you need before then, or finish the deletion now with: memories delete %s",
                        clock_time_text(visit->now_ms + grace_ms).text, visit->id);
     else
-        visit_remark(visit, "the last %s is not finished; the agent will go on in %s, unless a command comes first",
+        visit_remark(visit,
+                     "the last %s is not finished; the agent will resume it in %s, unless another command "
+                     "runs first",
                      name_of_work(visit), clock_duration_text(grace_ms).text);
 }
 
@@ -137,12 +139,12 @@ static void resume(struct visit *visit, const struct unfinished_work *work)
 {
     static const char *const ends[] = {
         [WORK_INTERRUPTED] = "was interrupted",
-        [WORK_UNWATCHED] = "nobody has waited for",
-        [WORK_FAILED] = "has failed",
+        [WORK_UNWATCHED] = "no command waited for",
+        [WORK_FAILED] = "failed",
     };
     /* The agent always waits for its own work, unless it is killed. */
     enum work_end end = work->is_own && work->end == WORK_UNWATCHED ? WORK_INTERRUPTED : work->end;
-    if (!act_begin(visit, "resuming %s %s, which %s", work->is_own ? "its own" : "the last", name_of_work(visit),
+    if (!act_begin(visit, "resuming %s %s, which %s", work->is_own ? "the agent's" : "the last", name_of_work(visit),
                    ends[end]))
         return;
     memories_error *error = NULL;

@@ -56,7 +56,7 @@ struct load_text {
 static struct load_text describe_load(json_object *decision)
 {
     struct load_text load;
-    snprintf(load.text, sizeof load.text, "the load is %.1f %% and its target %g %%",
+    snprintf(load.text, sizeof load.text, "the load is %.1f %% and the target is %g %%",
              json_get_double(decision, "utilization"), json_get_double(decision, "target"));
     return load;
 }
@@ -95,8 +95,8 @@ static void note_blindness(struct visit *visit, const memories_error *error)
     if (code == MEMORIES_CANCELLED || (!is_lasting && !visit_has_lasted(visit, "blind_ms", BLIND_MS)))
         return;
     AUTO_FREE char *why = error ? text_of_error(error) : NULL;
-    incident_begin(visit_subject(visit), LOAD_INCIDENT, "the number of nodes does not follow the load: %s",
-                   why ? why : "the provider has no values of it (look with: memories metrics)");
+    incident_begin(visit_subject(visit), LOAD_INCIDENT, "autoscaling is not working: %s",
+                   why ? why : "the provider reports no values for the load metric (check with: memories metrics)");
 }
 
 static void stay(struct visit *visit, json_object *decision)

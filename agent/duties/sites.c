@@ -41,7 +41,7 @@ void sites_run(struct visit *visit)
         judge_site(visit, site, key, waiting);
     }
     incidents_dismiss(visit_subject(visit), PREFIX, kept,
-                      runs ? "the site was removed" : "the deployment is no longer meant to run");
+                      runs ? "the site was removed" : "the deployment is no longer supposed to be running");
     json_object_object_del(visit->state, "waiting");
     if (json_object_object_length(waiting))
         json_set(visit->state, "waiting", STEAL(waiting));

@@ -24,5 +24,6 @@ void space_run(struct visit *visit)
     if (is_over && runs)
         incident_end(visit_subject(visit), visit->duty);
     else if (is_over)
-        incidents_dismiss(visit_subject(visit), visit->duty, NULL, "the deployment is no longer meant to run");
+        incidents_dismiss(visit_subject(visit), visit->duty, NULL,
+                          "the deployment is no longer supposed to be running");
 }

@@ -53,7 +53,7 @@ static bool begin_after_reboot(struct visit *visit)
         json_set_int(visit->state, "reboot_revision", revision);
         act_start_over(visit);
     }
-    return act_begin(visit, "starting the nodes, which ran before this machine was restarted");
+    return act_begin(visit, "starting the nodes, which were running before this machine was restarted");
 }
 
 static bool begin_healing(struct visit *visit)

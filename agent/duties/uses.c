@@ -26,7 +26,8 @@ void uses_run(struct visit *visit)
             incident_end(visit_subject(visit), key);
     }
     incidents_dismiss(visit_subject(visit), PREFIX, kept,
-                      runs ? "it is not used any more" : "the deployment is no longer meant to run");
+                      runs ? "the other deployment is no longer used"
+                           : "the deployment is no longer supposed to be running");
 }
 
 void admission_run(struct visit *visit)
@@ -34,7 +35,8 @@ void admission_run(struct visit *visit)
     const char *name = json_get_string(json_find_true(json_get(visit->status, "uses"), "shut_out"), "name");
     if (!name && (visit->status || !visit_has_goal(visit, "running")))
         act_forget(visit);
-    if (!name || !visit_is_settled(visit) || !act_begin(visit, "opening the firewall of %s to the nodes", name))
+    if (!name || !visit_is_settled(visit) ||
+        !act_begin(visit, "opening the firewall of %s to this deployment's nodes", name))
         return;
     memories_error *error = NULL;
     memories_deployment_free(memories_resume(visit->context, visit->id, 0, &error));

@@ -22,9 +22,9 @@ static const struct {
     [FOUND_WAITING] = { GROUP_DOUBTFUL, "without its program" },
     [FOUND_OUTDATED] = { GROUP_DOUBTFUL, "crashing" },
     [FOUND_UNTRIED] = { GROUP_DOUBTFUL, "unhealthy" },
-    [FOUND_SEEN_BY_PEERS] = { GROUP_DOUBTFUL, "out of reach" },
+    [FOUND_SEEN_BY_PEERS] = { GROUP_DOUBTFUL, "unreachable" },
     [FOUND_WITHOUT_MAJORITY] = { GROUP_DOUBTFUL, "unhealthy" },
-    [FOUND_UNREACHED] = { GROUP_DOUBTFUL, "out of reach" },
+    [FOUND_UNREACHED] = { GROUP_DOUBTFUL, "unreachable" },
 };
 
 enum finding_group group_of(enum finding finding)

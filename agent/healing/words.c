@@ -17,31 +17,41 @@ static const struct {
     bool names_node; /* the command has --node */
 } refusals[DECISION_COUNT] = {
     [DECISION_UNREACHED] = { "healing/unreached",
-                             "the provider calls the machines well, so it may be this machine that is cut off",
-                             "see why with `memories status`, and on a cloud let a new address of this machine in with",
+                             "the provider reports the machines as healthy, so the agent's machine may have lost its "
+                             "connection",
+                             "find the cause with `memories status`; on a cloud, if this machine's address has "
+                             "changed, allow the new address with",
                              "update", false },
     [DECISION_SEEN_BY_PEERS] = { "healing/seen-by-peers",
-                                 "the other members have no complaint, so the fault may lie on the way from this "
-                                 "machine",
-                                 "if the way is free, restart it with", "restart", true },
-    [DECISION_NO_MAJORITY] = { "healing/no-majority", "no majority of the members works, or can be reached from here",
-                               "see what can be done with", "status", false },
-    [DECISION_NEEDED] = { "healing/needed", "the cluster would lose its majority meanwhile",
-                          "if it may pause, restart it with", "restart", true },
-    [DECISION_ONLY_COPY] = { "healing/only-copy", "a new node would lack data of which no other one has a copy",
-                             "to give them up, or before `memories restore`, replace it with", "heal", true },
-    [DECISION_UNSAVED] = { "healing/unsaved", "a restart may end the last copy of data that are lost",
-                           "save them as `memories status` says, and then restart it with", "restart", true },
-    [DECISION_NO_HELP] = { "healing/no-help", "what the agent may do has not helped", "look for the cause with", "logs",
+                                 "the other cluster members report no problem, so the fault may be in the network "
+                                 "path from the agent's machine",
+                                 "if the network works, restart the node with", "restart", true },
+    [DECISION_NO_MAJORITY] = { "healing/no-majority",
+                               "no majority of the cluster members is working and reachable from the agent's "
+                               "machine",
+                               "see the recovery options with", "status", false },
+    [DECISION_NEEDED] = { "healing/needed", "the cluster would lose its majority during the repair",
+                          "if an interruption is acceptable, restart the node with", "restart", true },
+    [DECISION_ONLY_COPY] = { "healing/only-copy",
+                             "replacing the node would lose data of which no other node has a copy",
+                             "to discard that data, or before `memories restore`, replace the node with", "heal",
+                             true },
+    [DECISION_UNSAVED] = { "healing/unsaved", "a restart may destroy the last copy of data that is otherwise lost",
+                           "save the data as `memories status` describes, and then restart the node with", "restart",
                            true },
-    [DECISION_ENDED] = { "healing/ended", "a program has ended that is not to be started again",
-                         "see why with `memories logs`, and run it again with", "restart", true },
-    [DECISION_UNSTARTED] = { "healing/waiting", "a program waits for its files, or for a command that comes before it",
-                             "see which with `memories status`, and go on with", "resume", false },
+    [DECISION_NO_HELP] = { "healing/no-help", "the repairs that the agent is allowed to make have not helped",
+                           "look for the cause with", "logs", true },
+    [DECISION_ENDED] = { "healing/ended", "a program has exited and is not configured to restart",
+                         "find the cause with `memories logs`, and start the program again with", "restart", true },
+    [DECISION_UNSTARTED] = { "healing/waiting",
+                             "a program is waiting for its files, or for a command that must run first",
+                             "see the details with `memories status`, and continue with", "resume", false },
     [DECISION_UNTRIED] = { "healing/untried", "the last update has not worked yet, and may be the cause",
-                           "correct it, or go back with", "update --rollback", false },
-    [DECISION_OUTDATED] = { "healing/outdated", "its system has changed below the build or the database",
-                            "a restart can't help; see what does with", "status", false },
+                           "correct the update, or roll back with", "update --rollback", false },
+    [DECISION_OUTDATED] = { "healing/outdated",
+                            "the node's operating system has changed since the build or the database was "
+                            "created",
+                            "a restart can't help; see the remedy with", "status", false },
 };
 
 const char *refusal_key(enum decision refusal)

@@ -76,12 +76,12 @@ static int look_after(const struct settings *settings, const struct options *opt
         post_stop();
         return EXIT_FAILURE;
     }
-    log_line(LOG_INFO, NULL, "looking after the deployments of %s", settings->state_dir);
+    log_line(LOG_INFO, NULL, "managing the deployments of %s", settings->state_dir);
     readiness_tell(&watchers.systemd);
     sandbox_start(settings);
     enum schedule_end end = schedule_run(settings, context, end_fd, tell_watchers, &watchers);
     if (end == SCHEDULE_ABANDONED) {
-        log_line(LOG_WARNING, NULL, "ended, without waiting any longer for work on backups that hangs");
+        log_line(LOG_WARNING, NULL, "exiting without waiting any longer for a backup task that hangs");
         _exit(EXIT_SUCCESS);
     }
     web_stop();

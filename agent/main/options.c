@@ -16,8 +16,8 @@
 #include "common/product/commit.h"
 #include "common/service/program/text_file.h"
 
-static const char usage[] = "Usage: memories agent [OPTION...]\n"
-                            "Looks after the deployments of a state directory: see memories-agent(1).\n";
+static const char usage[] = "Usage: memories agent [OPTION...]\nMonitors, heals and backs up the deployments of a "
+                            "state directory: see memories-agent(1).\n";
 
 /* A unit has another working directory. The end of an option's name tells whether its value is a path. */
 static bool add_option(json_object *words, const char *name, const char *value)
@@ -56,7 +56,7 @@ static void read_listen(struct options *options)
     if (wrong)
         wrong_usage("--listen %s: %s", options->listen, wrong);
     if (options->link && (options->listen || options->installs || options->uninstalls))
-        wrong_usage("--link asks an agent that already runs: give it in a command of its own");
+        wrong_usage("--link queries an agent that is already running: run it as a separate command");
 }
 
 static void check_mail_addresses(const struct option_values *addresses)
@@ -75,7 +75,9 @@ static bool is_url(const char *text, const char *scheme)
 static char *read_url(const char *option, const char *path)
 {
     if (path && (is_url(path, "https://") || is_url(path, "http://")))
-        wrong_usage("%s takes the name of a file that has the URL, since others can read a command line", option);
+        wrong_usage("%s requires the name of a file that contains the URL, because other users can read a command "
+                    "line",
+                    option);
     char *url = NULL;
     struct problem problem;
     int failed = path ? text_file_read_token(option, path, &url, &problem) : 0;
@@ -110,9 +112,9 @@ void options_read(struct options *options, int count, char **arguments)
     options->webhook = read_url("--webhook-file", options->webhook_file);
     options->heartbeat = read_url("--heartbeat-file", options->heartbeat_file);
     if (options->installs && options->uninstalls)
-        wrong_usage("--install and --uninstall exclude each other");
+        wrong_usage("--install and --uninstall can't be used together");
     if (options->installs && !list_for_unit(options, &line)) {
-        perror("memories-agent: can't find out the paths for the unit");
+        perror("memories-agent: can't determine the paths for the systemd unit");
         exit(EXIT_FAILURE);
     }
 }

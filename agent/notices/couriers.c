@@ -134,7 +134,8 @@ enum outcome courier_finish(struct courier *courier, char reason[static REASON_B
         reason[length] = '\0';
         reason[strcspn(reason, "\n")] = '\0';
     } else {
-        snprintf(reason, REASON_BYTES_MAX, COURIER_PROGRAM " has ended without a reason (wait status %d)", status);
+        snprintf(reason, REASON_BYTES_MAX, COURIER_PROGRAM " exited without reporting a reason (wait status %d)",
+                 status);
     }
     int code = WIFEXITED(status) ? WEXITSTATUS(status) : OUTCOME_FAILED;
     return code == OUTCOME_DELIVERED || code == OUTCOME_REFUSED ? (enum outcome)code : OUTCOME_FAILED;

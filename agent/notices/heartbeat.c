@@ -18,7 +18,7 @@
 static void count_failure(struct heartbeat *heartbeat, const char *reason)
 {
     if (++heartbeat->failures == 1)
-        log_line(LOG_WARNING, NULL, "can't send the heartbeat: %s; it will be tried again", reason);
+        log_line(LOG_WARNING, NULL, "can't send the heartbeat: %s; the agent will retry", reason);
     if (heartbeat->failures >= FAILURES_REPORTED)
         incident_begin((struct subject){ 0 }, KEY, "can't send the heartbeat to the URL of --heartbeat-file: %s",
                        reason);
@@ -51,7 +51,7 @@ int64_t heartbeat_advance(struct heartbeat *heartbeat, bool is_well)
     if (failed)
         count_failure(heartbeat, strerror(failed));
     if (!heartbeat->url) /* a former agent may have had one */
-        incidents_dismiss((struct subject){ 0 }, KEY, NULL, "it is no longer asked for");
+        incidents_dismiss((struct subject){ 0 }, KEY, NULL, "the heartbeat is no longer configured");
     return every_ms;
 }
 

@@ -83,7 +83,7 @@ static json_object *read_document(void)
     AUTO_FREE char *text = ledger_read(&book.ledger);
     if (!text && errno != ENOENT)
         log_line(LOG_WARNING, NULL, "can't read %s.*: %s; open incidents will be reported again", book.ledger.path,
-                 errno == EBADMSG ? "they are damaged" : strerror(errno));
+                 errno == EBADMSG ? "the files are damaged" : strerror(errno));
     return text ? json_tokener_parse(text) : json_object_new_object();
 }
 
@@ -96,7 +96,7 @@ bool incidents_open(const struct settings *settings)
     book.outbox = json_ensure_array(book.document, "outbox");
     book.open = book.outbox ? json_ensure_object(book.document, "open") : NULL;
     if (!book.open) {
-        log_line(LOG_ERR, NULL, "can't keep incidents: %s", strerror(errno));
+        log_line(LOG_ERR, NULL, "can't store incidents: %s", strerror(errno));
         incidents_close();
         return false;
     }
@@ -341,7 +341,7 @@ void incidents_settle(const char *id, const char *route, bool is_delivered)
     book.has_changed = true;
     json_each_member(book.open, name, incident)
         if (key && strcmp(json_get_string(incident, "key"), key) == 0 && (is_delivered || !is_waited_for(route)))
-            end(name, is_delivered ? NULL : "the notifications were given up");
+            end(name, is_delivered ? NULL : "the undelivered notifications were discarded");
     leave();
 }
 

@@ -20,8 +20,8 @@ static void drop(json_object *outbox, size_t index)
 {
     json_object *notice = json_object_array_get_idx(outbox, index);
     AUTO_FREE char *line = notice_line(notice);
-    log_line(LOG_ERR, json_get_string(notice, "deployment_id"), "too many notifications wait; this one is given up: %s",
-             line ? line : "");
+    log_line(LOG_ERR, json_get_string(notice, "deployment_id"),
+             "too many notifications are queued; discarding this notification: %s", line ? line : "");
     json_object_array_del_idx(outbox, index, 1);
 }
 

@@ -87,13 +87,13 @@ static void conclude(const char *route, json_object *delivery, enum outcome outc
     AUTO_FREE char *text = whom ? text_format("can't send notifications to %s: %s", whom, reason) : NULL;
     const char *words = text ? text : reason;
     if (outcome == OUTCOME_REFUSED || (failures_of(route) >= FAILURES_GIVEN_UP && is_too_old(notice))) {
-        log_line(LOG_ERR, deployment, "%s; one is given up", words);
+        log_line(LOG_ERR, deployment, "%s; discarding one notification", words);
         incidents_settle(id, route, false);
         return;
     }
     count_failure(route);
     if (failures_of(route) == 1)
-        log_line(LOG_WARNING, deployment, "%s; it will be tried again", words);
+        log_line(LOG_WARNING, deployment, "%s; the agent will retry", words);
     if (failures_of(route) == FAILURES_REPORTED && strcmp(route, ROUTE_EVENTS) != 0)
         incidents_report_route(route, notice, words);
 }
@@ -142,7 +142,8 @@ static void send_courier(const char *route, json_object *delivery)
         return;
     errand_clear(errand);
     char reason[REASON_BYTES_MAX];
-    snprintf(reason, sizeof reason, "can't run " COURIER_PROGRAM ", which lies beside the agent: %s", strerror(failed));
+    snprintf(reason, sizeof reason, "can't run " COURIER_PROGRAM ", which is expected in the agent's directory: %s",
+             strerror(failed));
     conclude(route, delivery, OUTCOME_FAILED, reason);
 }
 
@@ -153,11 +154,11 @@ static void deliver(const char *route, json_object *delivery)
     if (strcmp(route, ROUTE_EVENTS) == 0)
         conclude(route, delivery, remarks_deliver(&post.remarks, json_get(delivery, "notice"), reason), reason);
     else if (address && !mime_is_address(address))
-        conclude(route, delivery, OUTCOME_REFUSED, "it is not an address like operator@example.com");
+        conclude(route, delivery, OUTCOME_REFUSED, "the recipient is not an address like operator@example.com");
     else if (address || json_get_string(delivery, "url"))
         send_courier(route, delivery);
     else if (json_object_object_get_ex(delivery, "url", NULL))
-        conclude(route, delivery, OUTCOME_REFUSED, "its URL is no longer known");
+        conclude(route, delivery, OUTCOME_REFUSED, "the webhook's URL is no longer known");
 }
 
 /* ---- The thread ---- */
@@ -212,7 +213,7 @@ static bool await(int64_t until_ms)
 static bool take_over(void)
 {
     if (!receipts_lock(post.receipts))
-        log_line(LOG_INFO, NULL, "waiting for notifications that the former agent has sent off");
+        log_line(LOG_INFO, NULL, "waiting for notifications that the previous agent process is still sending");
     while (!receipts_lock(post.receipts))
         if (!await(clock_monotonic_ms() + SHORTEST_PAUSE_MS))
             return false;

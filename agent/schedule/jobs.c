@@ -134,7 +134,7 @@ bool jobs_end(struct jobs *jobs)
         if (!jobs->running_counts[LANE_HEALTH] && clock_monotonic_ms() >= until_ms)
             return false;
         for (struct job *job = jobs->running; job; job = job->next) {
-            job_call_off(job, "the agent ends");
+            job_call_off(job, "the agent is shutting down");
             memories_cancel(job->context);
         }
         poll(NULL, 0, CANCEL_AGAIN_MS);

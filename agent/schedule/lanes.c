@@ -214,7 +214,7 @@ static bool stands_by(enum lane lane, const struct visit *visit, struct lane_mem
     memory->stands_by = is_other;
     if (lane == LANE_HEALTH)
         log_line(LOG_INFO, visit->id, "%s: %s", is_other ? "standing by" : "taking over",
-                 is_other ? memories_error_message(error) : "no other agent looks after it any more");
+                 is_other ? memories_error_message(error) : "no other agent manages the deployment any more");
     if (is_other)
         incidents_dismiss(visit_subject(visit), "", NULL, "another agent has taken over");
     return is_other;

@@ -156,7 +156,7 @@ static bool read_records(struct schedule *schedule)
     char *text = memories_records(schedule->context, &error);
     if (!text) {
         AUTO_FREE char *why = text_of_error(error);
-        incident_begin(agent, "store", "no deployment is looked after: %s", why ? why : "out of memory");
+        incident_begin(agent, "store", "the agent can't manage any deployment: %s", why ? why : "out of memory");
         return false;
     }
     incident_end(agent, "store");
@@ -196,8 +196,8 @@ static void note_stuck(struct schedule *schedule, const struct deployment *deplo
     AUTO_FREE char *key = text_format(LANE_STUCK_KEY "%s", lane_name(job->lane));
     if (key && deployment->record && !json_get(deployment->record, "holder"))
         incident_begin((struct subject){ .record = deployment->record }, key,
-                       "the agent's pass for %s has not ended for %s, and no other begins (look for a disk or a "
-                       "program that hangs, or restart the agent)",
+                       "the agent's pass for %s has been running for %s, and blocks the next pass (look for a disk "
+                       "or a program that hangs, or restart the agent)",
                        lane_name(job->lane), clock_duration_text(clock_monotonic_ms() - job->began_ms).text);
 }
 
@@ -279,7 +279,7 @@ enum schedule_end schedule_run(const struct settings *settings, memories_context
     AUTO_FD int wake_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
     struct schedule schedule = { .settings = settings, .context = context };
     if (wake_fd < 0 || !(schedule.jobs = jobs_new(settings, wake_fd))) {
-        log_line(LOG_ERR, NULL, "can't begin: %s", strerror(errno));
+        log_line(LOG_ERR, NULL, "can't start the agent: %s", strerror(errno));
         return SCHEDULE_FAILED;
     }
     struct pollfd waits[] = { { .fd = end_fd, .events = POLLIN }, { .fd = wake_fd, .events = POLLIN } };

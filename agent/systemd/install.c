@@ -26,7 +26,7 @@ static bool read_file(const struct unit *unit, char **text)
     if (text_file_read(unit->path, text, &problem))
         return complain("can't read %s: %s", unit->path, problem.message);
     return unit_text_is_generated(*text) ||
-           complain("%s masks the unit, or was not written by --install\nIt is left as it is; move it away first.",
+           complain("%s masks the unit, or was not written by --install\nThe file was not changed; move it away first.",
                     unit->path);
 }
 
@@ -91,7 +91,7 @@ static bool compose(struct installation *installation, const struct settings *se
     installation->withheld = json_object_new_array();
     AUTO_JSON json_object *command = command_of(settings, options);
     if (!command || !environment_sort(environ, variables, installation->withheld))
-        return complain("can't find out the paths for the unit: %s", strerror(errno));
+        return complain("can't determine the paths for the systemd unit: %s", strerror(errno));
     installation->text = unit_text(&installation->unit, command, variables);
     return installation->text != NULL;
 }
@@ -139,7 +139,7 @@ static bool bring_back_former(const struct installation *installation)
 static void go_back(const struct installation *installation)
 {
     if (installation->former_text ? bring_back_former(installation) : take_away(&installation->unit))
-        fputs(installation->former_text ? "The former unit is back.\n" : "Nothing is installed.\n", stderr);
+        fputs(installation->former_text ? "The previous unit was restored.\n" : "Nothing is installed.\n", stderr);
 }
 
 static void tell_withheld(const struct installation *installation)
@@ -149,8 +149,8 @@ static void tell_withheld(const struct installation *installation)
     json_each_string(installation->withheld, name)
         buffer_printf(&names, " %s", name);
     if (names.data)
-        complain("warning: the unit does not get what may be a secret:%s\nIf the agent needs that, write lines "
-                 "NAME=VALUE to %s, with mode 0600, and run: systemctl%s restart %s",
+        complain("warning: these variables may contain secrets, and are not written to the unit:%s\nIf the agent "
+                 "needs them, write lines NAME=VALUE to %s, with mode 0600, and run: systemctl%s restart %s",
                  names.data, unit->environment_path, manager_option(unit), unit->name);
 }
 
@@ -167,7 +167,7 @@ int install_unit(const struct settings *settings, json_object *options)
         go_back(&installation);
         return EXIT_FAILURE;
     }
-    wrap_printf(stdout, "%s %s\nThe agent looks after the deployments of %s.\nIts log: journalctl %s %s\n",
+    wrap_printf(stdout, "%s %s\nThe agent manages the deployments of %s.\nIts log: journalctl %s %s\n",
                 installation.former_text ? "Replaced" : "Installed", unit->path, settings->state_dir,
                 unit->is_system ? "--unit" : "--user-unit", unit->name);
     if (!unit->is_system && !manager_lingers() && manager_enable_lingering())
@@ -190,7 +190,7 @@ int uninstall_unit(const struct settings *settings)
     }
     if (!manager_check(&unit) || !take_away(&unit))
         return EXIT_FAILURE;
-    wrap_printf(stdout, "Removed %s\nThe deployments go on running, but nobody looks after them.\n", unit.path);
+    wrap_printf(stdout, "Removed %s\nThe deployments keep running, but no agent manages them.\n", unit.path);
     if (access(unit.environment_path, F_OK) == 0)
         wrap_printf(stdout, "Your %s is left as it is.\n", unit.environment_path);
     return EXIT_SUCCESS;

@@ -54,16 +54,16 @@ bool manager_check(const struct unit *unit)
     struct output output;
     if (systemctl(unit, "show", "--property=Version", &output) && strstr(output.line, "Version="))
         return true;
-    return complain("%s does not answer: %s\n%sWithout systemd, have your service manager run: memories agent",
+    return complain("%s does not respond: %s\n%sWithout systemd, have your service manager run: memories agent",
                     unit->is_system ? "systemd" : "this user's systemd", output.line,
-                    unit->is_system ? "" : "It needs a login as this user, not su or sudo.\n");
+                    unit->is_system ? "" : "Log in directly as this user, not through su or sudo.\n");
 }
 
 bool manager_do(const struct unit *unit, const char *verb, const char *argument)
 {
     struct output output;
     return systemctl(unit, verb, argument, &output) ||
-           complain("`systemctl%s %s` has failed: %s", manager_option(unit), verb, output.line);
+           complain("`systemctl%s %s` failed: %s", manager_option(unit), verb, output.line);
 }
 
 bool manager_try(const struct unit *unit, const char *verb, const char *argument)
@@ -89,7 +89,8 @@ bool manager_restart(const struct unit *unit)
     struct output output, logged;
     time_t began = time(NULL);
     return systemctl(unit, "restart", unit->name, &output) ||
-           complain("the unit's agent does not start: %s", find_last_error(began, &logged) ? logged.line : output.line);
+           complain("the agent failed to start in its systemd unit: %s",
+                    find_last_error(began, &logged) ? logged.line : output.line);
 }
 
 static bool loginctl(const char *verb, const char *option, struct output *output)

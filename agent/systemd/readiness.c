@@ -66,7 +66,7 @@ void readiness_close(struct readiness *readiness)
 void readiness_tell(const struct readiness *readiness)
 {
     if (readiness->fd >= 0 && !say(readiness, "READY=1", 0))
-        log_line(LOG_WARNING, NULL, "can't tell systemd that the agent has started: %s", strerror(errno));
+        log_line(LOG_WARNING, NULL, "can't notify systemd that the agent has started: %s", strerror(errno));
 }
 
 int64_t readiness_feed_watchdog(struct readiness *readiness)

@@ -38,7 +38,7 @@ bool unit_init(struct unit *unit, const char *state_dir)
     const struct passwd *account = getpwuid(geteuid());
     const char *home = account ? account->pw_dir : absolute_variable("HOME");
     if (!home)
-        return complain("this user has no home directory for a unit; set HOME");
+        return complain("this user has no home directory in which to install the systemd unit; set HOME");
     AUTO_FREE char *name = unit->state_dir ? name_of(unit->state_dir, home) : NULL;
     const char *chosen = unit->is_system ? "/etc" : absolute_variable("XDG_CONFIG_HOME");
     AUTO_FREE char *directory = chosen ? strdup(chosen) : text_format("%s/.config", home);
@@ -126,14 +126,15 @@ static void refuse(const char *value)
     AUTO_FREE char *shown = utf8_repair(value);
     if (shown)
         text_make_line(shown, strlen(shown));
-    complain("a unit can't have \"%s\": it has a control character or is not UTF-8; choose another value",
+    complain("a systemd unit can't contain \"%s\": the value has a control character or is not UTF-8; choose another "
+             "value",
              shown ? shown : "");
 }
 
 char *unit_text(const struct unit *unit, json_object *command, json_object *variables)
 {
     if (strpbrk(json_string_at(command, 0), "\"'\\")) {
-        complain("systemd runs no program with quotes or backslashes in its path, such as %s; install memories "
+        complain("systemd can't run a program with quotes or backslashes in its path, such as %s; install memories "
                  "somewhere else",
                  json_string_at(command, 0));
         return NULL;

@@ -100,7 +100,7 @@ void act_fail(struct visit *visit, const char *format, ...)
     AUTO_FREE char *why = VARIADIC_TEXT(format);
     log_line(LOG_ERR, visit->id, "%s; the next attempt is in %s", why ? why : "out of memory",
              clock_duration_text(pause_ms(visit)).text);
-    incident_begin(visit_subject(visit), visit->duty, "the agent has failed in %s: %s", visit->reason,
+    incident_begin(visit_subject(visit), visit->duty, "the agent failed while %s: %s", visit->reason,
                    why ? why : "out of memory");
     finish(visit, ACT_FAILED);
 }

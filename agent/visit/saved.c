@@ -35,7 +35,7 @@ static json_object *read_document(const struct saved *saved, const char *id)
     AUTO_JSON json_object *document = json_object_from_file(saved->path);
     if (json_object_is_type(document, json_type_object))
         return STEAL(document);
-    log_line(LOG_WARNING, id, "%s is damaged or can't be read; going on without it", saved->path);
+    log_line(LOG_WARNING, id, "%s is damaged or can't be read; continuing without it", saved->path);
     return json_object_new_object();
 }
 
@@ -70,7 +70,8 @@ void saved_write(struct saved *saved, const char *id)
     set_text(saved, STEAL(text));
     int failed = file_replace(saved->path, saved->text);
     if (failed && !saved->is_unwritten)
-        log_line(LOG_WARNING, id, "can't write %s: %s; it is kept in memory meanwhile", saved->path, strerror(failed));
+        log_line(LOG_WARNING, id, "can't write %s: %s; the state is kept in memory meanwhile", saved->path,
+                 strerror(failed));
     saved->is_unwritten = failed != 0;
 }
 

@@ -45,12 +45,12 @@ static int create_token(const char *path, struct problem *problem)
 static int read_token(const char *path, char **token, struct problem *problem)
 {
     if (text_file_read_token("the token", path, token, problem))
-        return FAIL(problem, "%s; remove the file and restart the agent for a new one", problem->message);
+        return FAIL(problem, "%s; remove the file and restart the agent to generate a new token", problem->message);
     if (strlen(*token) >= TOKEN_LENGTH_LEAST && !(*token)[strspn(*token, TOKEN_CHARACTERS)])
         return 0;
     return FAIL(problem,
-                "the token %s: expected at least %d letters, digits and - . _ ~ + / =; remove the file and restart the "
-                "agent for a new one",
+                "the token %s: expected at least %d letters, digits and - . _ ~ + / =; remove the file and restart "
+                "the agent to generate a new token",
                 path, TOKEN_LENGTH_LEAST);
 }
 
@@ -67,7 +67,10 @@ static int add_token(const struct settings *settings, const char *name, const ch
         tokens_add_secret(tokens, name, secret, problem))
         return problem->status;
     if (tokens->count == index)
-        return FAIL(problem, "the token %s: it is the same as the page's; remove the file for a new one", path);
+        return FAIL(problem,
+                    "the token %s is the same as the status page's token; remove the file to generate a new "
+                    "token",
+                    path);
     tokens->items[index].right = RIGHT_READ;
     snprintf(tokens->items[index].space, sizeof tokens->items[index].space, "%s", space);
     return 0;
@@ -84,7 +87,8 @@ int access_check_page(struct request *request)
     if (request->has_all_spaces)
         return 0;
     return problem_set(&request->problem, 403, "insufficient_right",
-                       "this token only opens /metrics; `memories agent --link` prints a link with the page's");
+                       "this token is only valid for /metrics; `memories agent --link` prints a link with the token "
+                       "for the status page");
 }
 
 /* ---- The link ---- */
@@ -123,7 +127,7 @@ static int print_link(const struct settings *settings, struct problem *problem)
     if (!url_path || !token_path)
         return problem_no_memory(problem);
     if (!is_announced(url_path))
-        return FAIL(problem, "no agent serves a page for %s; start one with `memories agent --listen PORT`",
+        return FAIL(problem, "no agent serves a status page for %s; start an agent with `memories agent --listen PORT`",
                     settings->state_dir);
     if (text_file_read_token("the address", url_path, &url, problem) || read_token(token_path, &token, problem))
         return problem->status;

@@ -168,37 +168,44 @@ static void add_sites(const struct family *family, struct buffer *text, json_obj
 }
 
 static const struct family families[] = {
-    { "memories_deployment_info", "Always 1, with the topology and the provider.", .add = add_info },
-    { "memories_deployment_status", "Always 1, with the status.", .add = add_status },
+    { "memories_deployment_info", "Always 1; the labels give the topology and the provider.", .add = add_info },
+    { "memories_deployment_status", "Always 1; a label gives the status.", .add = add_status },
     { "memories_deployment_up",
-      "1 if all was well at the last reconcile pass, else 0; only for those that are meant to run.", .add = add_up },
-    { "memories_deployment_busy", "1 while the agent or somebody else works on it, else 0.", .add = add_busy },
+      "1 if the deployment was healthy at the last reconcile pass, else 0; only for deployments that should be "
+      "running.",
+      .add = add_up },
+    { "memories_deployment_busy", "1 while the agent or another process works on the deployment, else 0.",
+      .add = add_busy },
     { "memories_deployment_visited_timestamp_seconds", "Time of the last reconcile pass.", add_time, "", "seen_ms" },
-    { "memories_deployment_nodes", "Its nodes.", add_count, "", "member_count" },
-    { "memories_deployment_healthy_nodes", "Its nodes that are healthy.", add_count, "", "healthy_count" },
-    { "memories_deployment_incidents", "Its incidents that are open, with its alerts.", .add = add_incidents },
+    { "memories_deployment_nodes", "Number of nodes in the deployment.", add_count, "", "member_count" },
+    { "memories_deployment_healthy_nodes", "Number of healthy nodes in the deployment.", add_count, "",
+      "healthy_count" },
+    { "memories_deployment_incidents", "Number of open incidents of the deployment, including alerts.",
+      .add = add_incidents },
     { "memories_deployment_attempts", "Actions of a controller that have not helped yet.", .add = add_attempts },
     { "memories_node_healthy", "1 if the node is healthy, else 0.", add_each, "/seen/members", "healthy" },
-    { "memories_node_disk_free_bytes", "What services can still write to a file system.", add_each, "/seen/space",
+    { "memories_node_disk_free_bytes", "Space that services can still use on a file system.", add_each, "/seen/space",
       "free_bytes" },
-    { "memories_node_disk_used_percent", "How full it is, in bytes or else in inodes.", add_each, "/seen/space",
-      "used_percent" },
-    { "memories_service_replicas", "Tasks that the service is to have.", add_each, "/seen/services", "replicas" },
-    { "memories_service_running_replicas", "Tasks of the service that run.", add_each, "/seen/services", "running" },
-    { "memories_certificates_expiry_timestamp_seconds", "Time at which the first certificate ends.",
+    { "memories_node_disk_used_percent", "How full a file system is, in bytes or else in inodes.", add_each,
+      "/seen/space", "used_percent" },
+    { "memories_service_replicas", "Desired number of tasks of the service.", add_each, "/seen/services", "replicas" },
+    { "memories_service_running_replicas", "Number of running tasks of the service.", add_each, "/seen/services",
+      "running" },
+    { "memories_certificates_expiry_timestamp_seconds", "Time at which the first certificate expires.",
       .add = add_expiry },
     { "memories_site_certificate_healthy", "1 if the site has a valid certificate and no renewal fails, else 0.",
       .add = add_sites },
-    { "memories_site_certificate_expiry_timestamp_seconds", "Time at which it ends.", add_sites, .key = "valid_until" },
+    { "memories_site_certificate_expiry_timestamp_seconds", "Time at which the site's certificate expires.", add_sites,
+      .key = "valid_until" },
     { "memories_backup_timestamp_seconds", "Time of the agent's last backup.", add_time, "/duties/backup", "last_ms" },
-    { "memories_backup_size_bytes", "Size of that backup.", add_count, "/duties/backup", "last_bytes" },
+    { "memories_backup_size_bytes", "Size of the agent's last backup.", add_count, "/duties/backup", "last_bytes" },
     { "memories_backup_proven_timestamp_seconds", "Time of the last restore test that passed.", add_time,
       "/duties/backup", "proven_ms" },
-    { "memories_backup_copied_timestamp_seconds", "Time of the last copy elsewhere.", add_time, "/duties/backup",
-      "copied_ms" },
-    { "memories_archive_at_risk_seconds", "How much of the latest writes the archive lacks.", add_count,
+    { "memories_backup_copied_timestamp_seconds", "Time at which a backup was last copied to another location.",
+      add_time, "/duties/backup", "copied_ms" },
+    { "memories_archive_at_risk_seconds", "How far the backup archive is behind the latest writes.", add_count,
       "/seen/archive", "at_risk_s" },
-    { "memories_archive_proven_timestamp_seconds", "Time of its last restore test that passed.", add_time,
+    { "memories_archive_proven_timestamp_seconds", "Time of the archive's last restore test that passed.", add_time,
       "/duties/archive_proof", "proven_ms" },
 };
 
@@ -212,7 +219,7 @@ static void add_gauge(struct buffer *text, const char *name, const char *help, i
 
 void metrics_write(struct buffer *text, json_object *entries, json_object *incidents)
 {
-    add_heading(text, "memories_agent_info", "Always 1, with the version.");
+    add_heading(text, "memories_agent_info", "Always 1; a label gives the version.");
     buffer_printf(text, "memories_agent_info{version=\"%s\"} 1\n", memories_version());
     add_gauge(text, "memories_agent_deployments", "Deployments in the state directory.", (int64_t)json_count(entries));
     add_gauge(text, "memories_agent_incidents", "Open incidents that are not about one deployment.",

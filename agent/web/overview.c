@@ -34,7 +34,9 @@ int overview_judge(json_object *entry)
 json_object *overview_read(const char *id, struct problem *problem)
 {
     if (!board_has_records()) {
-        problem_set(problem, 503, "starting", "the agent has not read the records yet; if this lasts, see its log");
+        problem_set(problem, 503, "starting",
+                    "the agent has not read the deployment records yet; if this persists, see the "
+                    "agent's log");
         return NULL;
     }
     AUTO_JSON json_object *entries = board_read(id);

@@ -42,7 +42,8 @@ const char *web_read_address(const char *text, struct endpoint *address)
     if (!whole || !endpoint_parse(whole, address))
         return "expected PORT or ADDRESS:PORT, such as 9470 or [::1]:9470";
     if (!endpoint_is_loopback(address))
-        return "the page has no TLS, so it is served on loopback only; from another machine, reach it with ssh -L";
+        return "the status page has no TLS, so it is served on loopback only; from another machine, reach it with "
+               "ssh -L";
     if (address->family == AF_UNSPEC)
         *address = (struct endpoint){ .host = DEFAULT_HOST, .family = AF_INET, .port = address->port };
     if (is_any_port)
@@ -77,7 +78,7 @@ static int serve(int listener, struct problem *problem)
     if (!failed)
         return 0;
     service_stop(STEAL(web.service));
-    return FAIL(problem, "can't serve: %s", strerror(failed));
+    return FAIL(problem, "can't serve the status page: %s", strerror(failed));
 }
 
 static int start(const struct settings *settings, const struct endpoint *address, struct problem *problem)
@@ -95,7 +96,8 @@ static int start(const struct settings *settings, const struct endpoint *address
     char url[sizeof address->host + sizeof "http://[]:65535/"];
     snprintf(url, sizeof url, address->family == AF_INET6 ? "http://[%s]:%ld/" : "http://%s:%ld/", address->host, port);
     web.address_fd = access_announce(settings, url);
-    log_line(LOG_INFO, NULL, "the page is at %s, and `memories agent --link` prints its link with the token", url);
+    log_line(LOG_INFO, NULL, "the status page is at %s; `memories agent --link` prints a link that includes the token",
+             url);
     return 0;
 }
 

@@ -25,7 +25,8 @@ static void load_file(struct certificate_store *store, int directory, const char
     AUTO_FREE char *text = fs_read(directory, name, RECORD_BYTES_MAX, &length);
     struct record *record = text ? record_read(text, length) : NULL;
     if (!record || strncmp(record->id, name, RECORD_ID_LENGTH))
-        acme_log(name, "its file in %s is ignored: %s", store->path, text ? "it is damaged" : strerror(errno));
+        acme_log(name, "the certificate file in %s is ignored: %s", store->path,
+                 text ? "the file is damaged" : strerror(errno));
     else if (!certificate_store_find_id(store, record->id))
         add(store, STEAL(record));
     record_free(record);

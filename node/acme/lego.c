@@ -106,7 +106,8 @@ bool lego_find(struct lego *lego, const atomic_int *cancel, struct diagnosis *di
     lego->major_version = find_version(&run, lego->program);
     if (lego->major_version != 4 && lego->major_version != 5)
         return diagnosis_set(diagnosis, CAUSE_CLIENT,
-                             "the node's lego is neither version 4 nor 5: install one of these, or upgrade memories");
+                             "the ACME client lego on the node is neither version 4 nor 5: install one of these "
+                             "versions, or upgrade memories");
     return true;
 }
 
@@ -146,20 +147,23 @@ static void explain_refusal(const char *error, struct diagnosis *diagnosis)
         const char *meaning;
     } refusals[] = {
         { "connection", CAUSE_PORT,
-          "can't reach port 80: open it to the whole internet, in every firewall on the way" },
-        { "dns", CAUSE_DNS, "can't look up the name: check the domain's public name servers" },
-        { "unauthorized", CAUSE_AUTHORITY, "refuses: check that no other server answers at port 80 of the name" },
-        { "caa", CAUSE_AUTHORITY, "refuses: allow it in the domain's CAA records" },
-        { "rateLimited", CAUSE_AUTHORITY, "refuses for now, because one of its rate limits is reached" },
-        { "invalidContact", CAUSE_AUTHORITY, "refuses the mail address: set network.acme.email" },
-        { "rejectedIdentifier", CAUSE_AUTHORITY, "does not issue for such a name: use one of a domain that you own" },
-        { "serverInternal", CAUSE_AUTHORITY, "is out of order, and will be asked again" },
+          "can't reach port 80: open the port to the whole internet, in every firewall in front of the node" },
+        { "dns", CAUSE_DNS, "can't resolve the domain name: check the domain's public name servers" },
+        { "unauthorized", CAUSE_AUTHORITY,
+          "could not validate the domain: check that no other server responds on port 80 "
+          "of the domain" },
+        { "caa", CAUSE_AUTHORITY, "is not allowed to issue for the domain: allow it in the domain's CAA records" },
+        { "rateLimited", CAUSE_AUTHORITY, "refuses the order for now, because one of its rate limits was reached" },
+        { "invalidContact", CAUSE_AUTHORITY, "rejects the email address: set network.acme.email" },
+        { "rejectedIdentifier", CAUSE_AUTHORITY,
+          "does not issue certificates for such a name: use a name in a domain that you own" },
+        { "serverInternal", CAUSE_AUTHORITY, "is unavailable, and the order will be retried" },
         { "", CAUSE_AUTHORITY, "refuses" },
     };
     size_t i = 0;
     while (strncmp(error, refusals[i].type, strlen(refusals[i].type)))
         i++;
-    diagnosis_set(diagnosis, refusals[i].cause, "the certificate authority %s. It says: %s", refusals[i].meaning,
+    diagnosis_set(diagnosis, refusals[i].cause, "the certificate authority %s. Its response: %s", refusals[i].meaning,
                   error);
 }
 
@@ -168,8 +172,8 @@ enum outcome lego_judge_failure(const char *output, struct diagnosis *diagnosis)
     const char *entry = find_last_entry(output), *error = strstr(entry, ERROR_TYPE);
     if (strstr(entry, "requires External Account Binding") || strstr(entry, ERROR_TYPE "externalAccountRequired"))
         diagnosis_set(diagnosis, CAUSE_AUTHORITY,
-                      "the certificate authority demands external account binding, which is not supported: "
-                      "choose another network.acme.directory, or give the site a `certificate`");
+                      "the certificate authority requires external account binding, which is not supported: choose "
+                      "another network.acme.directory, or give the site a `certificate`");
     else if (error)
         explain_refusal(error + strlen(ERROR_TYPE), diagnosis);
     else if (strstr(entry, "x509: "))
@@ -183,8 +187,7 @@ enum outcome lego_judge_failure(const char *output, struct diagnosis *diagnosis)
                       "that the node may connect to it. lego says: %s",
                       entry);
     else
-        diagnosis_set(diagnosis, CAUSE_AUTHORITY, "the order at the certificate authority has failed. lego says: %s",
-                      entry);
+        diagnosis_set(diagnosis, CAUSE_AUTHORITY, "the certificate order failed. lego says: %s", entry);
     bool is_refused = strstr(entry, "acme: error: 4") && !strstr(entry, "badNonce");
     if (strstr(output, VALIDATED))
         return is_refused ? OUTCOME_REFUSED : OUTCOME_UNKNOWN;
@@ -313,10 +316,11 @@ static enum outcome judge_run(const struct run *run, struct diagnosis *diagnosis
         diagnosis_set(diagnosis, CAUSE_AUTHORITY, "the certificate authority has not finished the order within %d s",
                       (int)(run->timeout_ms / 1000));
     else if (*run->cancel || !strcmp(run->result.how, "signal 15")) /* systemd sends it to all of a unit at once */
-        diagnosis_set(diagnosis, CAUSE_CLIENT, "a gateway was stopped during the order, which will be repeated");
+        diagnosis_set(diagnosis, CAUSE_CLIENT,
+                      "a gateway was stopped during the certificate order, which will be retried");
     else if (run->result.code != 1)
         diagnosis_set(diagnosis, CAUSE_CLIENT,
-                      "lego has ended without a certificate (%s): check the node's memory and disk space",
+                      "the ACME client lego exited without a certificate (%s): check the node's memory and disk space",
                       describe_end(run));
     bool has_told_all = !run->output.failed && run->output.length < OUTPUT_BYTES_MAX;
     return has_told_all && run->result.end != CHILD_WELL ? outcome : OUTCOME_UNKNOWN;

@@ -33,7 +33,7 @@ static bool advance(struct get_target *target, struct pollfd *polled, const char
     const char *flaw = count ? reply_take(reply, piece, (size_t)count) : reply_take_end(reply);
     target->is_malformed = count && (flaw || reply->body.length > body_bytes_max);
     if (flaw || target->is_malformed || !buffer_text(&reply->body))
-        return give_up(target, flaw ? flaw : "its answer is too long");
+        return give_up(target, flaw ? flaw : "the response is too long");
     target->is_answered = reply->part == REPLY_WHOLE;
     return count && !target->is_answered;
 }
@@ -50,7 +50,7 @@ void parallel_get_run(struct parallel_get *get)
     for (size_t i = 0; i < get->count; i++) {
         struct get_target *target = &get->targets[i];
         polled[i] = (struct pollfd){ .fd = socket_connect_stream(target->address, target->port), .events = POLLOUT };
-        target->failure = polled[i].fd < 0 ? strerrordesc_np(errno) : "no answer in time";
+        target->failure = polled[i].fd < 0 ? strerrordesc_np(errno) : "timed out";
         open += polled[i].fd >= 0;
     }
     int64_t deadline_ms = clock_monotonic_ms() + get->timeout_ms;

@@ -66,14 +66,14 @@ static void advise(const struct check *check, const char *name, const struct add
     const char *type = has_only_ipv6(check) ? "AAAA" : "A";
     int status = result->status = worst ? worst->reply.status : 0;
     AUTO_BUFFER struct buffer listed = { 0 };
-    char alias[DNS_NAME_BYTES + 32] = "", seen[64] = "gives no answer from here";
+    char alias[DNS_NAME_BYTES + 32] = "", seen[64] = "does not respond to the node";
     for (size_t i = 0; i < addresses->count && i <= LISTED_MAX; i++)
         buffer_printf(&listed, "%s%s", i ? ", " : "", i < LISTED_MAX ? addresses->items[i] : "...");
     const char *wanted = listed.length ? listed.data : "the deployment's public address";
     if (*found->canonical_name)
         snprintf(alias, sizeof alias, " (a CNAME for %s)", found->canonical_name);
     if (status)
-        snprintf(seen, sizeof seen, "%s with HTTP %d", status / 100 == 3 ? "redirects" : "answers", status);
+        snprintf(seen, sizeof seen, "%s with HTTP %d", status / 100 == 3 ? "redirects" : "responds", status);
     if (!worst)
         diagnosis_set(&result->obstacle, CAUSE_DNS,
                       "%s%s has no %s record in DNS: create %s %s record that points to %s", name, alias, type,
@@ -83,17 +83,18 @@ static void advise(const struct check *check, const char *name, const struct add
                       "%s has an AAAA record for %s, whose port 80 %s, and the certificate "
                       "authority prefers IPv6: unless that is a CDN, %scorrect or delete that record",
                       name, worst->address, seen,
-                      result->leads_here ? "" : "stop any other server at that port and let it pass the firewall, or ");
+                      result->leads_here ? ""
+                                         : "stop any other server on that port and open the port in the firewall, or ");
     else if (result->finding == FOUND_WRONG)
         diagnosis_set(&result->obstacle, CAUSE_DNS,
-                      "%s%s points to %s, but should point to %s: change its DNS record, "
-                      "for another server %s",
+                      "%s%s points to %s, but should point to %s: change its DNS record, because another server %s",
                       name, alias, worst->address, wanted, seen);
     else
         diagnosis_set(
             &result->obstacle, CAUSE_DNS,
-            "%s%s points to %s, whose port 80 %s. The certificate authority may get "
-            "through, and is asked all the same. Unless that is a CDN or a router in front, point the name to %s",
+            "%s%s points to %s, whose port 80 %s. The certificate is ordered anyway, because the certificate "
+            "authority may be able to connect. Unless that address is a CDN or a router in front of the node, point "
+            "the name to %s",
             name, alias, worst->address, seen, wanted);
 }
 
@@ -144,8 +145,8 @@ struct preflight preflight_run(const struct acme_settings *settings, const char 
         check.resolver = lookup_system_resolver(cancel);
     if (!lookup_both(&check.resolver, name, &cached)) {
         diagnosis_set(&result.obstacle, CAUSE_DNS,
-                      "the DNS server %s port %u does not answer for %s, or fails: check the domain's name "
-                      "servers, or name another server in network.acme.resolver",
+                      "the DNS server %s port %u does not respond or returns an error for %s: check the domain's "
+                      "name servers, or set another server in network.acme.resolver",
                       check.resolver.servers[0].host, check.resolver.servers[0].port, name);
         return result;
     }

@@ -62,7 +62,7 @@ static void unlock(const struct work *work)
 static void log_chain(const struct work *work, const char *origin)
 {
     const char *end = CLOCK_TEXT(work->record->orders.lifetime.validity.not_after * 1000, false);
-    acme_log(work->wanted->names.items[0], "has come from %s, and ends %s", origin, end);
+    acme_log(work->wanted->names.items[0], "received from %s; expires %s", origin, end);
 }
 
 /* ---- The record, the peers and DNS ---- */
@@ -72,7 +72,8 @@ static bool write_record(struct work *work, const struct record *record)
     int error = certificate_store_save(work->settings->state, record);
     work->disk_failure = (struct diagnosis){ 0 };
     return !error || diagnosis_set(&work->disk_failure, CAUSE_CLIENT,
-                                   "can't write in %s on the node: %s. It orders no certificate until it can",
+                                   "can't write to %s on the node: %s. No certificate is ordered until the directory "
+                                   "is writable",
                                    work->settings->state, strerror(error));
 }
 
@@ -233,7 +234,8 @@ static bool begin_attempt(struct work *work, struct attempt attempt)
     struct record draft = *work->record;
     unlock(work);
     attempts_note(&draft.orders.attempts, attempt);
-    diagnosis_set(&draft.orders.failure, CAUSE_CLIENT, "a gateway has died during the order, which will be repeated");
+    diagnosis_set(&draft.orders.failure, CAUSE_CLIENT,
+                  "a gateway crashed during the certificate order, which will be retried");
     if (!write_record(work, &draft))
         return false;
 
@@ -268,7 +270,7 @@ static void end_attempt(struct work *work, struct attempt attempt, struct order_
 
     save(work);
     if (result->chain)
-        log_chain(work, "the authority");
+        log_chain(work, "the certificate authority");
 }
 
 static void order(struct work *work, const struct lego *lego, const char *request)
@@ -290,7 +292,7 @@ static void order(struct work *work, const struct lego *lego, const char *reques
     if (chain && !order_state_set_chain(&result, chain, work->record->key, now_s())) {
         attempt.outcome = OUTCOME_UNKNOWN;
         diagnosis_set(&result.failure, CAUSE_AUTHORITY,
-                      "the certificate authority has sent a chain that is broken, or for another key");
+                      "the certificate authority sent a certificate chain that is invalid or belongs to another key");
     }
 
     end_attempt(work, attempt, &result, are_refused);
@@ -316,7 +318,8 @@ static bool find_client(struct work *work, struct lego *lego, char **request)
     work->client_failure = (struct diagnosis){ 0 };
     if (!*request || !x509_request_fits(*request, work->wanted->key))
         return diagnosis_set(&work->client_failure, CAUSE_CLIENT,
-                             "the site's request is not for its key: `memories rotate` replaces both");
+                             "the site's certificate signing request does not match its key: `memories rotate` "
+                             "replaces both");
     return lego_find(lego, &work->renewer->cancel, &work->client_failure);
 }
 
@@ -364,8 +367,8 @@ static bool may_order(struct work *work)
 
     if (!work->rank.heard && rollout_left_s(work) <= 0)
         diagnosis_set(&work->order_failure, CAUSE_CLIENT,
-                      "no other gateway answers, and this one takes its certificate from "
-                      "them: start them, and let the nodes reach each other at port %d",
+                      "this gateway gets its certificate from the other gateways, but none of them responds: start "
+                      "them, and allow the nodes to reach each other on port %d",
                       GATEWAY_CHECK_PORT);
     return false;
 }
@@ -379,8 +382,8 @@ static bool is_backoff_over(struct work *work, const struct attempts *attempts)
 
     if (!work->status.failures)
         diagnosis_set(&work->order_failure, CAUSE_AUTHORITY,
-                      "these names were ordered so often lately that the next order "
-                      "waits, to stay below the certificate authority's rate limits");
+                      "certificates for these names were ordered too often recently, so the next order is delayed to "
+                      "stay below the certificate authority's rate limits");
     wait_until(work, MAX(retry, rate_limit));
     return false;
 }

@@ -77,7 +77,7 @@ static const struct form thumbprint_form = { is_thumbprint, "the thumbprint of t
 static const struct form peer_key_form = { is_peer_key, "at least 16 characters" };
 static const struct form endpoint_form = { is_endpoint, "HOST:PORT" };
 static const struct form host_form = { is_host, "an address or a name" };
-static const struct form name_form = { endpoint_is_host, "a name of DNS" };
+static const struct form name_form = { endpoint_is_host, "a DNS name" };
 
 static int read_text(struct reading *reading, const struct json_member *member, const struct form *form,
                      const char **text)
@@ -96,7 +96,7 @@ static int read_file(struct reading *reading, const struct json_member *member, 
     if (read_text(reading, member, &path_form, &path))
         return reading->problem->status;
     if (text_file_read(path, &content, &cause))
-        return problem_invalid(reading->problem, member->name, "can't read its file: %s", cause.message);
+        return problem_invalid(reading->problem, member->name, "can't read the file: %s", cause.message);
     size_t length = strlen(content);
     while (length && strchr(" \t\r\n", content[length - 1]))
         length--;

@@ -104,7 +104,7 @@ class AzurePlace(BucketPlace):
         try:
             key = parse_xml(answer.content(operation), "UserDelegationKey")
         except ValueError:
-            raise Failure(f"can't {operation}: the answer has none") from None
+            raise Failure(f"can't {operation}: the response contains no key") from None
         return delegation_sas(key, f"/blob/{self.account}/{self.bucket}", start, expiry), DELEGATION_USE_S
 
     def credential(self) -> str:

@@ -142,15 +142,15 @@ class HttpsClient:
         try:
             return self.insist(request)
         except socket.timeout:
-            problem = "it gets no answer"
+            problem = "the server does not respond"
         except ssl.SSLCertVerificationError as error:
-            problem = f"its certificate is not trusted: {error.verify_message}"
+            problem = f"the server's certificate is not trusted: {error.verify_message}"
         except OSError as error:
             problem = error.strerror or "the connection was closed"
         except (ValueError, http.client.InvalidURL):  # their texts quote the request
             problem = "the address or the keys have invalid characters"
         except http.client.HTTPException:
-            problem = "the answer is incomplete"
+            problem = "the response is incomplete"
         raise Failure(f"can't {operation} at {self.host}: {problem}")
 
 
@@ -212,7 +212,7 @@ class BucketPlace(Place):
 
     def refuse_endpoint(self) -> None:
         if self.keys.has("ENDPOINT", "AZURE_STORAGE_SERVICE_ENDPOINT"):
-            raise Refusal(os.EX_NOINPUT, f"an archive at {self.url.scheme}:// can't have another endpoint")
+            raise Refusal(os.EX_NOINPUT, f"an archive at {self.url.scheme}:// does not support a custom endpoint")
 
     def repository_variables(self, restic_bucket: str, **pgbackrest_options: str) -> dict[str, str]:
         options = {"storage_ca_file": self.authorities_file, **pgbackrest_options}
@@ -254,9 +254,9 @@ class BucketPlace(Place):
             try:
                 keys, following = self.parse_page(answer.content(operation))
             except ValueError:
-                raise Failure(f"can't {operation}: the answer is not a complete listing") from None
+                raise Failure(f"can't {operation}: the response is not a complete listing") from None
             if following and following == cursor:
-                raise Failure(f"can't {operation}: the service repeats a page")
+                raise Failure(f"can't {operation}: the storage service returned the same page of the listing twice")
 
             for key in keys:
                 if key.startswith(start) and not key.endswith("/"):

@@ -68,7 +68,7 @@ def read_catalog(repository: Repository) -> Settings:
         if "generation" in catalog:
             return catalog
 
-    advice = "bring back an earlier version of catalog/, or see archive-by-hand.md of the documentation"
+    advice = "restore an earlier version of catalog/, or see docs/internals/archive-by-hand.md"
     if catalog:
         raise Failure(f"the archive at {repository.address} has lost both copies of its catalog; {advice}")
     raise Refusal(os.EX_NOPERM, f"the archive at {repository.address} is encrypted with another passphrase. "
@@ -104,7 +104,7 @@ class CatalogWriter:
     def replace_previous(self, name: str, text: bytes) -> None:
         """Releases that know only format 1 read catalog/GENERATION, and stop at its format."""
         if self.repository.objects.get(name) != text:
-            raise Failure(f"the archive does not return {name} as it was written")
+            raise Failure(f"the archive returned different content for {name} than was written")
 
         notice = self.repository.objects.cipher("-e", json.dumps({"format": FORMAT}).encode())
         self.repository.place.put(f"catalog/{self.catalog['generation']}", notice)

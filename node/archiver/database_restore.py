@@ -66,7 +66,8 @@ class DatabaseRestore:
         commits = reader.commits(self.server, begin, self.window.after.position)
         stop, is_certain = find_stop(commits, self.window, self.moment, begin == self.window.before.position)
         if not is_certain:
-            self.outcome.lacks([f"commits after {as_time(stop.at)} can't be dated, as after a change of the clock"])
+            self.outcome.lacks([f"the time of commits after {as_time(stop.at)} can't be determined, for example "
+                                "because the clock was changed"])
         return max(begin, stop.position)
 
     def note_result(self, backup: Settings) -> None:
@@ -100,7 +101,8 @@ class DatabaseRestore:
 
     def dump_seed(self) -> None:
         """Standbys can't clone the data of an earlier major version, so the cluster loads them like a backup."""
-        say(f"the data of PostgreSQL {self.log['version']} are upgraded by a dump, without settings of ALTER SYSTEM")
+        say(f"the data of PostgreSQL {self.log['version']} is upgraded by dump and restore; settings made with ALTER "
+            "SYSTEM are not kept")
         seed = Path(self.layout["seed"])
         with seed.open("wb") as file:
             self.server.dump(file)
@@ -131,7 +133,7 @@ class DatabaseRestore:
             return False
 
         for table in backup.get("damaged_tables", []):
-            say(f"the base backup had damaged pages of {table}; check the data with `memories status --verify`")
+            say(f"the base backup had damaged pages in {table}; check the data with `memories status --verify`")
         return True
 
     def restore_whole(self) -> bool:
@@ -143,7 +145,8 @@ class DatabaseRestore:
             return False
 
         last = as_time(time_before(self.repository, self.log, gap))
-        self.outcome.lacks([f"the database's log is lost at {lsn_of(gap)}, and with it the commits after about {last}"])
+        self.outcome.lacks([f"the database's write-ahead log is missing at {lsn_of(gap)}, so the commits after about "
+                            f"{last} are lost"])
         backups = [backup for backup in self.candidates() if backup["label"] not in self.unreadable
                    and backup["end"] // SEGMENT_BYTES <= gap // SEGMENT_BYTES]
         return any(self.try_backup(backup, gap) for backup in backups)
@@ -155,12 +158,12 @@ class DatabaseRestore:
 
         if self.restore_whole() or self.restore_until_gap():
             for reason in self.unreadable.values():
-                say(f"{reason}, so an earlier one was used")
+                say(f"{reason}, so an earlier base backup was used")
             if "seed" in self.layout:
                 self.finish_seed()
             return
 
-        reason = next(iter(self.unreadable.values()), "no base backup leads to that moment")
+        reason = next(iter(self.unreadable.values()), "no base backup can be recovered to that point in time")
         if "seed" in self.layout:
             raise Failure(reason)
         self.outcome.lacks([f"the whole database is missing: {reason}"])

@@ -22,11 +22,12 @@ def lacks_kept_path() -> bool:
 def find_emptied(home: Path) -> str:
     """The reason, or "". Not while a backup's hook may have written a dump, which is not among the data."""
     if lacks_kept_path():
-        return f"a path of workload.keep was lost. Restore it, or accept that by deleting %d/{KEPT_LIST}"
+        return f"a path of workload.keep was lost. Restore the path, or accept the loss by deleting %d/{KEPT_LIST}"
 
     if has_visible_files():
         with suppress(OSError):
             (home / "had-files").touch()
     elif (home / "had-files").exists():
-        return "all visible files of the data directory are gone. Restore them, or accept that by creating one"
+        return ("all visible files of the data directory are gone. Restore them, or accept the loss by creating a "
+                "file there")
     return ""

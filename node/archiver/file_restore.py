@@ -54,7 +54,7 @@ class FileRestore:
 
         index = find_period(snapshots, self.moment, "the files", self.outcome)
         if index is None and snapshots[0]["at"] > self.part["from"] + 15:
-            self.outcome.lacks([f"its earliest files are from {as_time(snapshots[0]['at'])}"])
+            self.outcome.lacks([f"the archive's earliest files are from {as_time(snapshots[0]['at'])}"])
         if index and snapshots[index]["ended"] > self.moment:
             return index - 1
         return index or 0
@@ -63,7 +63,7 @@ class FileRestore:
         remove_tree(self.side)
         try:
             lost = restore_snapshot(self.repository, snapshot["id"], self.side / "base", self.keys)
-            reason = "its list of files is lost"
+            reason = "the snapshot's list of files is lost"
             if not any(Path(self.part["root"]).is_relative_to(path) for path in lost):
                 self.tree.note_lost(lost)
                 return True
@@ -71,7 +71,7 @@ class FileRestore:
             reason = str(failure)[:300]
 
         self.outcome.lacks([f"the snapshot of {as_time(snapshot['at'])} is unreadable, so the files lack the changes "
-                            f"that only this transfer had ({reason})"])
+                            f"that only this snapshot contained ({reason})"])
         return False
 
     def refuse_later_databases(self, snapshot: Settings) -> None:
@@ -94,7 +94,7 @@ class FileRestore:
             self.tree.note_missing(last["paths"] if last["since"] < self.moment else [], reason)
         elif count:
             self.tree.note_missing(self.tree.copied_files(), reason)
-            self.outcome.lacks([f"of the transfers of files after {as_time(self.reached)}, {count} can't be read"])
+            self.outcome.lacks([f"{count} of the file transfers after {as_time(self.reached)} can't be read"])
 
     def apply_changes(self, snapshot: Settings) -> bool:
         """Returns whether the moment lies after all of the snapshot's change sets."""
@@ -196,7 +196,7 @@ class FileRestore:
         if base is None:
             remove_tree(self.side)
             self.tree.root.mkdir(parents=True)
-            self.outcome.lacks([f"all files are lost that did not change after {as_time(snapshots[wanted]['at'])}"])
+            self.outcome.lacks([f"all files that did not change after {as_time(snapshots[wanted]['at'])} are lost"])
             base = wanted
 
         self.refuse_later_databases(snapshots[base])

@@ -64,10 +64,12 @@ class Files:
                     raise Failure(f"{path}: {failure}")
                 if os.path.lexists(path):
                     self.uncopied.append(path)
-                    self.doubt = f"SQLite's {path} can't be copied, and so may not be whole in the archive: {failure}"
+                    self.doubt = (f"the SQLite database {path} can't be copied, so it may be inconsistent in the "
+                                  f"archive: {failure}")
 
         for path in self.stale_databases():
-            self.doubt = f"SQLite's {path} can't be copied without blocking its writers; give it journal_mode=wal"
+            self.doubt = (f"the SQLite database {path} can't be copied without blocking its writers; set "
+                          "journal_mode=wal for it")
 
     def stale_databases(self) -> list[str]:
         return [path for path, copy in self.databases.items() if not copy.is_consistent]

@@ -37,7 +37,7 @@ class Hooks:
     def run_hook(self, which: str) -> None:
         guard = ["timeout", "-k5", str(self.timeout_s), "sh", "-c", self.settings["as_root"], "sh"]
         if self.layout.get(which) and (code := subprocess.call(guard + self.layout[which], umask=0o22)):
-            raise Failure(f"workload.backup.{which} has exited with {code}")
+            raise Failure(f"workload.backup.{which} exited with code {code}")
 
     def let_go(self) -> None:
         if self.held.exists() and not self.is_backup_at_work():

@@ -43,5 +43,5 @@ def ask_login(*command: str) -> str:
         return subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=True,
                               timeout=LOGIN_TIMEOUT_S).stdout.strip()
     except (OSError, subprocess.SubprocessError):
-        raise Failure(f"`{' '.join(command)}` gives no credentials; log in with {command[0]}, or give keys with "
+        raise Failure(f"`{' '.join(command)}` returned no credentials; log in with {command[0]}, or give keys with "
                       "--secret archive-keys=FILE") from None

@@ -45,6 +45,6 @@ def repair_info_files(repository: Repository, log: Settings) -> bool:
     for pair in info_pairs(log):
         for name, twin in pair, reversed(pair):
             if name not in intact and twin in intact:
-                say(f"the object {name} is lost or damaged, and is replaced by its twin")
+                say(f"the object {name} is lost or damaged, and is replaced by its second copy")
                 repository.place.put(name, intact[twin])
     return bool(intact)

@@ -25,7 +25,8 @@ def in_memory(text: str) -> str:
 def parse_keys(text: str) -> dict[str, str]:
     """Variables, a profile of ~/.aws/credentials, or the output of `aws iam create-access-key`."""
     if len(re.findall(r"(?m)^\[", text)) > 1:
-        raise Refusal(os.EX_DATAERR, "the archive's keys have several profiles; give only the one that is meant for it")
+        raise Refusal(os.EX_DATAERR, "the archive's keys contain several profiles; give only the profile for the "
+                                     "archive")
     created = re.findall(r'"(AccessKeyId|SecretAccessKey)": *"(.*?)"', text)
     return {name.upper(): value for name, value in ASSIGNMENT.findall(text) + [
         ("AWS" + re.sub("(?=[A-Z])", "_", name), value) for name, value in created]}

@@ -54,7 +54,7 @@ def losses_of(catalog: Settings) -> list[Settings]:
 
 
 def describe_losses(catalog: Settings) -> list[str]:
-    return [f"from {as_time(loss['from'])} until {as_time(loss['until'])} it lacks {loss['text']}"
+    return [f"from {as_time(loss['from'])} until {as_time(loss['until'])} the archive lacks {loss['text']}"
             for loss in losses_of(catalog)]
 
 
@@ -77,7 +77,7 @@ def safe_until(catalog: Settings) -> float:
 def last_moment(catalog: Settings) -> float:
     """A round of commits is given up rather than that rows lack their files; but no more."""
     if not (spans := spans_of(catalog)):
-        raise Refusal(os.EX_DATAERR, "the archive has no whole backup yet")
+        raise Refusal(os.EX_DATAERR, "the archive has no complete backup yet")
     begin, until = spans[-1]
     return safe_until(catalog) if safe_until(catalog) >= max(begin, until - 1.5 * catalog["every_s"]) else until
 
@@ -105,8 +105,9 @@ def parts_at(catalog: Settings, moment: float) -> Settings:
     begin = max((begin for begin, until in spans_of(catalog) if int(begin) <= moment <= until), default=None)
     if begin is None:
         reached = ", ".join("from {from} until {until}".format(**span) for span in shown_spans(catalog)[-10:])
-        raise Refusal(os.EX_DATAERR, f"the archive does not have {as_time(moment)}; it reaches {reached or 'nothing'}. "
-                      "That is UTC; `memories backups` has it in your zone")
+        raise Refusal(os.EX_DATAERR, f"the archive does not cover {as_time(moment)}; it covers "
+                                     f"{reached or 'nothing'}. These times are UTC; `memories backups` shows them in "
+                                     "your time zone")
     moment = max(moment, begin)
     release = in_force(catalog["releases"], moment)
     return {"moment": moment, "release": release, "files": in_force(catalog["files"], moment, "from"),

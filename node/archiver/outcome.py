@@ -24,8 +24,8 @@ class Outcome:
         text = "; ".join(self.missing[:5]).encode()[:MESSAGE_BYTES_MAX].decode(errors="ignore")
         more = f"; and {len(self.missing) - 5} more" if self.missing[5:] else ""
         raise Refusal(os.EX_DATAERR,
-                      f"the archive can't restore that moment completely: {' '.join(text.split())}{more}. "
-                      "Choose another moment, or restore the rest with --partial")
+                      f"the archive can't restore that point in time completely: {' '.join(text.split())}{more}. "
+                      "Choose another point in time, or restore the available data with --partial")
 
     def report(self) -> Settings:
         shown = self.missing[:MISSING_MAX]

@@ -43,7 +43,7 @@ def find_period(periods: list[Settings], moment: float, what: str, outcome: Outc
         outcome.lacks([f"the node's clock showed {as_time(moment)} more than once, so {what} may be too old"])
         return containing[0]
     if containing[1:]:
-        say(f"the node's clock showed {as_time(moment)} more than once; for {what}, its latest setting is trusted")
+        say(f"the node's clock showed {as_time(moment)} more than once; for {what}, the clock's latest setting is used")
     if containing:
         return min(containing, key=lambda index: clock_error(periods, index))
     if not begun:
@@ -52,8 +52,8 @@ def find_period(periods: list[Settings], moment: float, what: str, outcome: Outc
     index = max(begun, key=lambda index: float(periods[index]["until"]))
     later = [period["at"] for period in periods[index + 1:]]
     if later and min(later) < max(later[0], periods[index]["until"]):
-        outcome.lacks([f"the node's clock was wrong after {as_time(periods[index]['until'])}, so later changes to "
-                       f"{what} can't be dated"])
+        outcome.lacks([f"the node's clock was wrong after {as_time(periods[index]['until'])}, so the time of later "
+                       f"changes to {what} can't be determined"])
     return index
 
 

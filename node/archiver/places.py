@@ -21,4 +21,4 @@ def open_place(access: Settings) -> Place:
         return CloudStoragePlace(BucketKeys(access))
     if scheme == "azblob":
         return AzurePlace(BucketKeys(access))
-    raise Refusal(os.EX_NOINPUT, "an archive is at s3://, gs://, azblob:// or in a directory")
+    raise Refusal(os.EX_NOINPUT, "an archive's location must be an s3://, gs:// or azblob:// URL, or a directory")

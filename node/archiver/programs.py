@@ -78,15 +78,15 @@ class Watchdog(threading.Thread):
 
     def find_reason(self) -> str:
         if self.timeout_s and time.monotonic() > self.began + self.timeout_s:
-            return "it gets no answer"
+            return "the storage backend does not respond"
         if not self.on_watch:
             return ""
 
         self.on_watch()
         retries = re.findall(r"(Save\(.*?\)).*retrying after \S+ (.*)", read_messages(self.messages, 65536))
         if retries and max(Counter(name for name, _ in retries).values()) > RETRIES_MAX:
-            return f"it can't write: {summarize_messages(retries[-1][1])}"
-        return f"it has made no progress for {STALL_S} s, and was ended" if self.has_stalled() else ""
+            return f"writing failed: {summarize_messages(retries[-1][1])}"
+        return f"the program made no progress for {STALL_S} s, and was stopped" if self.has_stalled() else ""
 
     def run(self) -> None:
         while not self.reason:

@@ -50,7 +50,8 @@ def queue_release(queue: Path, request: Settings) -> None:
         try:
             sizes = {path: path.stat().st_size for path in files_of_bundle(configuration / "shipping/private", digest)}
         except FileNotFoundError:
-            say("the archive lacks files that the configuration names, since the node has not got them; keep them too")
+            say("the archive lacks files that the configuration refers to, because they are not on the node; keep "
+                "your own copy of these files")
             continue
         files += list(sizes)
         header.setdefault("bundles", []).append({"digest": digest, "manifest_bytes": next(iter(sizes.values())),

@@ -92,4 +92,4 @@ def replayed(server: Server, reader: LogReader, stop: int) -> Iterator[None]:
             text = " ".join(messages.read(1000).split())
             if any(words in text for words in LOG_ENDED):
                 raise reader.gap()
-            raise Failure(f"PostgreSQL can't replay its log: {text}")
+            raise Failure(f"PostgreSQL can't replay its write-ahead log: {text}")

@@ -37,8 +37,8 @@ def describe_shorter_keep(catalog: Settings) -> list[str]:
 
     keep_s = catalog["keep_s"]
     in_force = f"{math.ceil(keep_s / DAY_S)}d" if keep_s >= DAY_S else f"{keep_s}s"
-    return [f"after {as_time(shorter['from'])}, the shorter backup.archive.keep deletes all moments before "
-            f"{as_time(shorter['from'] - shorter['keep_s'])}; until then keep: {in_force} undoes that"]
+    return [f"after {as_time(shorter['from'])}, the shorter backup.archive.keep deletes all restore points before "
+            f"{as_time(shorter['from'] - shorter['keep_s'])}; to prevent that, set keep: {in_force} before then"]
 
 
 def pause_expiry(catalog: Settings, reason: str) -> None:

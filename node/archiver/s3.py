@@ -29,7 +29,7 @@ def parse_aws_session(text: str, token_name: str) -> AwsKeys:
         session = json.loads(text)
         return AwsKeys(session["AccessKeyId"], session["SecretAccessKey"], session.get(token_name) or "")
     except (ValueError, KeyError, TypeError):
-        raise Failure("AWS gives no keys for the role; check its trust policy") from None
+        raise Failure("AWS returned no credentials for the role; check the role's trust policy") from None
 
 
 def aws_keys_of_role() -> AwsKeys:
@@ -71,7 +71,8 @@ class S3Place(BucketPlace):
                            default=f"s3.{self.region}.amazonaws.com")
         endpoint = urlsplit(named if "://" in named else f"https://{named}")
         if endpoint.scheme != "https":
-            raise Refusal(os.EX_NOINPUT, f"an archive needs an endpoint with https, and {endpoint.hostname} has none")
+            raise Refusal(os.EX_NOINPUT, "an archive requires an https endpoint, and the endpoint "
+                                         f"{endpoint.hostname} does not use https")
 
         self.client = HttpsClient(endpoint.netloc, keys.authorities)
         source = self.choose_source()

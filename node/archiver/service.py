@@ -105,7 +105,7 @@ class Archiver:
                 say(self.problems[what][0])
             return False
         if self.problems.pop(what, None):
-            say(f"{what}: it works again")
+            say(f"{what}: working again")
         return True
 
     def is_standby(self) -> bool:
@@ -174,7 +174,7 @@ class Archiver:
 
     def publish_if_current(self, writer: CatalogWriter) -> Settings:
         if not writer.is_current():
-            raise Failure("the archive is gone, or has another writer now")
+            raise Failure("the archive no longer exists, or another deployment now writes to it")
         return self.publish(writer)
 
     def check_found(self, found: Settings) -> None:
@@ -183,10 +183,11 @@ class Archiver:
         if claimed.get("to") != self.repository.address:
             return
         if not found:
-            raise Failure("the archive is gone. Bring it back, or give backup.archive.to another address")
+            raise Failure("the archive no longer exists. Restore the archive, or set backup.archive.to to another "
+                          "location")
         if self.files and found["writer"] == self.settings["writer"] and found["seen"] > max(
                 claimed["at"] + 2 * self.every_s * (not self.catalog), time.time() - SILENT_ROUNDS * self.every_s):
-            raise Failure("another machine with a copy of this node's disk writes the archive")
+            raise Failure("another machine with a copy of this node's disk is writing to the archive")
 
     def hold_catalog(self) -> tuple[CatalogWriter, Upkeep]:
         if self.writer and self.upkeep and self.writer.is_current():
@@ -215,8 +216,8 @@ class Archiver:
             with suppress(OSError):
                 put_file(self.home / "had-data", "")
         elif (self.home / "had-data").exists():
-            raise Failure("the data directory was emptied, so nothing is sent until the next command that changes "
-                          "the deployment; `memories restore --at` brings the data back")
+            raise Failure("the data directory was emptied, so archiving is paused until the next command that "
+                          "changes the deployment; `memories restore --at` restores the data")
 
     def mark_log(self) -> None:
         server = find_primary(self.database)

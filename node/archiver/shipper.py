@@ -123,7 +123,8 @@ class Shipper:
 
     def end_log(self, name: str) -> Failure:
         self.log.pop("identity", None)
-        return Failure(f"the segment {name} has gone unsent, so the archive goes on with a new base backup")
+        return Failure(f"the write-ahead log segment {name} was removed before it was archived, so the archive "
+                       "continues with a new base backup")
 
     # ---- Marks ----
 

@@ -72,7 +72,7 @@ def await_round(timeout_s: float) -> str:
             woken = time.monotonic()
             (HOME / "wake").touch()
         time.sleep(TICK_S)
-    return "its backup is still under way, or the bucket is slow; `memories status` tells more"
+    return "the archiver's backup is still in progress, or the bucket is slow; see `memories status` for details"
 
 
 def await_settings(is_new: bool, takes_over: bool) -> str:
@@ -117,7 +117,7 @@ def supply(repository: Repository, request: Settings) -> None:
     is_new = settings["access"] != former.get("access")
     takes_over = "takeover" in settings
     if repository.place.is_directory and Path(repository.place.path).resolve().is_relative_to(Path.cwd()):
-        raise Refusal(os.EX_DATAERR, "the archive can't lie among the data that it protects")
+        raise Refusal(os.EX_DATAERR, "the archive can't be located inside the data that it protects")
     if (is_new or takes_over) and request["is_strict"]:
         claim(read_catalog(repository), settings)
     if is_new and request["is_strict"]:
@@ -135,7 +135,7 @@ def supply(repository: Repository, request: Settings) -> None:
     if problem:
         say(f"the archive at {repository.address}: {problem}")
     elif (takes_over or is_new and request["origin"]) and (HOME / "claimed").exists():
-        say(f"this deployment writes the archive at {repository.address} from now on, and no other can")
+        say(f"from now on, only this deployment can write to the archive at {repository.address}")
 
     # Otherwise the core knows the previous `keep`, and has warned.
     if takes_over or settings["access"]["to"] != former.get("access", {}).get("to"):
@@ -150,14 +150,14 @@ def note_release(repository: Repository, request: Settings) -> None:
 
 def drain(repository: Repository, request: Settings) -> None:
     began = time.time()
-    problem = await_round(NEXT_ROUND_S) if HOME.exists() else "the node lacks its settings"
+    problem = await_round(NEXT_ROUND_S) if HOME.exists() else "the node has no archive settings"
     status = read_document(HOME / "status.json")
     if status.get("fault"):
         raise Refusal(os.EX_DATAERR, status["fault"])
 
     until = status.get("until", 0)
     if problem and until < began:
-        lack = f"what was written after {as_time(until)}" if until else "the present data"
+        lack = f"the data written after {as_time(until)}" if until else "the current data"
         raise Refusal(os.EX_DATAERR, f"the archive lacks {lack}: {problem}")
 
 
@@ -203,7 +203,8 @@ def fetch_releases(repository: Repository, catalog: Settings, wanted: Settings, 
     try:
         fetch_release(repository, catalog, wanted, earlier)
     except ProgramFailure as failure:
-        outcome.lacks([f"release {wanted['number']} is unreadable, so the last one has to replace it ({failure})"])
+        outcome.lacks([f"release {wanted['number']} is unreadable, so the latest release must be used instead "
+                       f"({failure})"])
         return last, last
     return earlier, last
 
@@ -219,7 +220,7 @@ def open_moment(repository: Repository, request: Settings) -> None:
 
     for begin, end in [*recipe["files"].get("gaps", []), (recipe["files"]["until"], inf)] if recipe["files"] else []:
         if begin + 1 < recipe["moment"] < end:
-            say(f"no files were sent for a while, so they may be as they were at {as_time(begin)}")
+            say(f"no files were archived for a while, so the restored files may be as they were at {as_time(begin)}")
     archive, secrets = last["whole"]["config"]["backup"]["archive"], last["whole"].get("secrets") or {}
     header["whole"]["config"]["backup"]["archive"] = archive
     header["whole"]["secrets"] = (header["whole"].get("secrets") or {}) | {
@@ -240,13 +241,14 @@ def require_postgresql(recipe: Settings) -> None:
     try:
         Server(Path("/nonexistent"), 0, "", {"version": version}).programs()
     except Failure:
-        raise Failure(f"only PostgreSQL {version} can replay this log, and the node lacks it. Restore on the system "
-                      "that wrote the archive, or install that version with a pgBackRest that supports it. For a "
-                      f"cluster: --set postgres.version={version} --set postgres.repository=pgdg")
+        raise Failure(f"only PostgreSQL {version} can replay this write-ahead log, and that version is not installed "
+                      "on the node. Restore on the system that wrote the archive, or install that version with a "
+                      f"pgBackRest that supports it. For a cluster: --set postgres.version={version} --set "
+                      "postgres.repository=pgdg")
 
     if "seed" in recipe["layout"]["database"] and cluster_version(recipe) < version:
-        raise Failure(f"the data of that moment need a cluster of PostgreSQL {version}: memories deploy --from "
-                      f"ADDRESS --at TIME --name NEW --set postgres.version={version}")
+        raise Failure(f"the data at that point in time requires a cluster of PostgreSQL {version}: memories deploy "
+                      f"--from ADDRESS --at TIME --name NEW --set postgres.version={version}")
 
 
 def fetch(repository: Repository, recipe: Settings) -> None:
@@ -302,7 +304,7 @@ def main(step: str, *arguments: str) -> None:
         print(f"memories: {refusal}", file=sys.stderr)
         sys.exit(refusal.code)
     except subprocess.CalledProcessError as error:
-        raise Failure(f"{error.cmd[0]} has failed; the lines above say why")
+        raise Failure(f"{error.cmd[0]} failed; the lines above show why")
 
 
 if __name__ == "__main__":

@@ -33,4 +33,4 @@ def parse_access_token(operation: str, body: bytes) -> tuple[str, float]:
         answer = json.loads(body)
         return str(answer["access_token"]), float(answer["expires_in"]) / 2
     except (ValueError, KeyError, TypeError):
-        raise Failure(f"can't {operation}: the answer has no access token") from None
+        raise Failure(f"can't {operation}: the response contains no access token") from None

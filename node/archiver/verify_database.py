@@ -88,7 +88,7 @@ def list_log_losses(repository: Repository, log: Settings, gaps: list[int]) -> l
     for gap in gaps:
         if not losses or losses[-1]["until"] != recovered_at(gap):
             losses.append({"from": time_before(repository, log, gap), "until": recovered_at(gap),
-                           "text": "a part of the database's log"})
+                           "text": "a part of the database's write-ahead log"})
     return losses
 
 
@@ -131,8 +131,8 @@ def database_damage(catalog: Settings) -> str:
     for log in [log for log in catalog["logs"] if log["backups"]][-1:]:
         last = log["backups"][-1]
         if tables := last.get("damaged_tables"):
-            return (f"the database has pages with a wrong checksum: {', '.join(tables)}. Repair them, or restore "
-                    "the last moment with `memories restore --at`, which starts from the last clean base backup")
+            return (f"the database has pages with a wrong checksum: {', '.join(tables)}. Repair them, or restore the "
+                    "latest point in time with `memories restore --at`, which starts from the last clean base backup")
         if not reaches_end(log, last) or has_lost_piece(log):
-            return "it has lost a part of the database; the node sends that again"
+            return "a part of the database is missing; the node is uploading that part again"
     return ""

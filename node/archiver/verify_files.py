@@ -120,7 +120,8 @@ def list_file_losses(catalog: Settings, texts: dict[str, str]) -> list[Settings]
 
 def request_resend(catalog: Settings, texts: dict[str, str]) -> None:
     what = [text for text in texts.values() if text != UNNAMED] or ["some files"]
-    catalog |= {"resend": True, "files_damage": f"it has lost {what[-1]}; the node sends its files again"}
+    catalog |= {"resend": True, "files_damage": f"the archive has lost {what[-1]}; the node is uploading its files "
+                                                "again"}
     say(f"the archive is damaged: {catalog['files_damage']}")
 
 

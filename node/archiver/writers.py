@@ -25,25 +25,27 @@ def require_successor(catalog: Settings, settings: Settings, watched_s: float) -
     holder, origin = catalog["deployment_id"], settings["origin"]
     is_current = all(catalog[name] == origin[name] for name in ("writer", "seen"))
     if settings.get("stays_copy") or catalog["name"] != settings["name"] or not is_current:
-        raise Failure(f"this is a copy of {holder}, and writes nothing into its archive. Give it another "
-                      "backup.archive.to, or set backup.archive to null. If it replaces the original, run: "
+        raise Failure(f"this deployment is a copy of {holder}, and does not write to the original's archive. Give "
+                      "the copy another backup.archive.to, or set backup.archive to null. If the copy replaces the "
+                      "original, run: "
                       + takeover_command(settings))
 
     silent_s = max(watched_s, time.time() - origin["seen"])
     if not catalog["is_stopped"] and silent_s < SILENT_ROUNDS * catalog["every_s"]:
-        raise Pending(f"waiting whether {holder} still writes")
+        raise Pending(f"waiting to see whether {holder} still writes to the archive")
 
 
 def require_right_to_write(catalog: Settings, settings: Settings, is_asked: bool, watched_s: float) -> None:
     holder = catalog["deployment_id"]
     if {settings["writer"], settings["deployment_id"]} & {*catalog["retired"]}:
         if not is_asked:
-            raise Failure(f"this node was given up: the archive goes on with {holder}. Give this deployment another "
-                          f"backup.archive.to, or take the archive back: {takeover_command(settings)}")
+            raise Failure(f"this node no longer writes to the archive, because {holder} has taken it over. Give this "
+                          "deployment another backup.archive.to, or take the archive back: "
+                          f"{takeover_command(settings)}")
     elif holder != settings["deployment_id"]:
         if (settings.get("origin") or {}).get("writer") not in (catalog["writer"], *catalog["retired"]):
-            raise Failure(f"the archive belongs to {holder}. Choose another backup.archive.to, or bring that one back: "
-                          "memories deploy --from ADDRESS")
+            raise Failure(f"the archive belongs to {holder}. Choose another backup.archive.to, or restore that "
+                          "deployment: memories deploy --from ADDRESS")
         if not is_asked:
             require_successor(catalog, settings, watched_s)
 

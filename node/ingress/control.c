@@ -31,7 +31,7 @@ int control_open(struct control *control, const char *path, struct problem *prob
     if (!directory)
         return problem_no_memory(problem);
     if (!lstat(path, &status) && !S_ISSOCK(status.st_mode))
-        return FAIL(problem, "--control %s: something is there that is not a socket", path);
+        return FAIL(problem, "--control %s: the path exists and is not a socket", path);
     AUTO_FD int place = open(directory, O_PATH | O_DIRECTORY | O_CLOEXEC);
     char shortcut[sizeof "/proc/self/fd/2147483647"];
     snprintf(shortcut, sizeof shortcut, "/proc/self/fd/%d", place);
@@ -49,7 +49,7 @@ int control_open(struct control *control, const char *path, struct problem *prob
 static void drop_client(struct control *control, size_t index)
 {
     if (control->clients[index].holds)
-        ingress_log("a hold has ended");
+        ingress_log("a client has released its hold on requests");
     close(control->clients[index].fd);
     control->clients[index] = control->clients[--control->client_count];
 }
@@ -116,7 +116,7 @@ static void run_command(struct control_client *client, const char *command, stru
     } else if (!strcmp(command, "serve")) {
         phase_serve(phase);
     } else if (!strcmp(command, "hold")) {
-        ingress_log("holds the requests to its targets");
+        ingress_log("holding requests instead of forwarding them to the targets");
         client->holds = true;
         client->pending = PENDING_HELD;
     } else if (is_about_port(command, "await ", &client->port)) {

@@ -34,13 +34,13 @@ struct ingress_options {
     { "proxy-from", .text = &(options).proxy_from }
 /* clang-format on */
 
-#define INGRESS_USAGE                                                                         \
-    "  --ingress FILE       pass connections on by the routes in FILE, and lose no request\n" \
-    "  --control SOCKET     take the commands hold, drain and serve there\n"                  \
-    "  --drain SECONDS      how long the balancer needs to follow /healthz (default: 30)\n"   \
-    "  --drain-on-stop      drain after SIGTERM\n"                                            \
-    "  --proxy-from ADDRESS\n"                                                                \
-    "                       connections from there begin with the PROXY protocol\n"
+#define INGRESS_USAGE                                                                               \
+    "  --ingress FILE       forward connections by the routes in FILE, without losing requests\n"   \
+    "  --control SOCKET     accept the commands hold, drain and serve on this socket\n"             \
+    "  --drain SECONDS      time that the load balancer needs to react to /healthz (default: 30)\n" \
+    "  --drain-on-stop      drain after SIGTERM\n"                                                  \
+    "  --proxy-from ADDRESS\n"                                                                      \
+    "                       connections from these addresses begin with the PROXY protocol\n"
 
 /* ---- ingress.c ---- */
 

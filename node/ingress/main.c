@@ -10,15 +10,13 @@
 #include "node/ingress/ingress.h"
 
 static const char usage[] =
-    "Usage: memories-gateway --ingress FILE [OPTION]…\n"
-    "Be the reverse proxy of a node until SIGTERM or SIGINT: terminate TLS, order certificates,\n"
-    "and hold requests while no program works.\n"
-    "\n" INGRESS_USAGE "  --listen ADDRESS     IP address to listen on (default: 127.0.0.1)\n"
-    "  --port N             that of /healthz and /status, 0 for any free one (default: 8436)\n"
-    "  --check              only end with 0 if the gateway at --listen and --port serves\n"
-    "  --targets            the same, if each of its routes has a working target too\n"
-    "  --help               print this text\n"
-    "  --version            print the version\n";
+    "Usage: memories-gateway --ingress FILE [OPTION]…\nRun the reverse proxy of a node until SIGTERM or SIGINT: "
+    "terminate TLS, order certificates,\nand hold requests while no application is available.\n\n" INGRESS_USAGE
+    "  --listen ADDRESS     IP address to listen on (default: 127.0.0.1)\n  --port N             "
+    "port of /healthz and /status, 0 for any free port (default: 8436)\n  --check              "
+    "only check: exit with 0 if the gateway at --listen and --port is serving\n  "
+    "--targets            like --check, but each route must also have a working target\n  "
+    "--help               print this text\n  --version            print the version\n";
 
 /* Prints the code of a failure. */
 static int probe(const char *address, long port, struct problem *problem)

@@ -21,9 +21,11 @@
 #define FILE_NAME_BYTES 32
 #define FILES_MAX (GATEWAY_ROUTES_MAX + 1 + GATEWAY_NAMES_MAX)
 #define COMMAND_BYTES_MAX 15000 /* it has to fit one buffer of HAProxy */
-#define PAIR_REQUIREMENTS "it has to be PEM, with its own key and without a password; the gateway's log says more"
+#define PAIR_REQUIREMENTS                                                                                   \
+    "the certificate must be PEM, with its matching key and without a password; see the gateway's log for " \
+    "details"
 
-static const char refused[] = "HAProxy refuses it: " PAIR_REQUIREMENTS;
+static const char refused[] = "HAProxy rejects the certificate: " PAIR_REQUIREMENTS;
 
 struct pair_file {
     char name[FILE_NAME_BYTES];
@@ -100,7 +102,7 @@ bool pairs_have_fault(const struct sites *sites, struct problem *problem)
 {
     for (const struct site_name *name = sites->names; name < sites->names + sites->name_count; name++)
         if (name->fault)
-            return FAIL(problem, "the certificate of %s is not in force: %s", name->name, name->fault);
+            return FAIL(problem, "the certificate of %s is not in use: %s", name->name, name->fault);
     return false;
 }
 
@@ -170,13 +172,13 @@ void pairs_explain_failure(const struct settings *settings, const char *messages
 {
     struct pair_file files[FILES_MAX];
     if (strstr(messages, DEFAULT_PAIR_FILE))
-        FAIL(problem, "HAProxy refuses the default certificate of the sites: " PAIR_REQUIREMENTS);
+        FAIL(problem, "HAProxy rejects the default certificate of the sites: " PAIR_REQUIREMENTS);
     for (size_t i = list_files(settings, files); i--;)
         if (files[i].public_port && strstr(messages, files[i].name))
-            FAIL(problem, "HAProxy refuses the certificate of port %u: " PAIR_REQUIREMENTS, files[i].public_port);
+            FAIL(problem, "HAProxy rejects the certificate of port %u: " PAIR_REQUIREMENTS, files[i].public_port);
     /* Last, because HAProxy 2.4 also names sound certificates, in warnings. */
     if (strstr(messages, FALLBACK_AUTHORITY_FILE))
-        FAIL(problem, "HAProxy refuses fallback_authority: it has to be certificates, as PEM");
+        FAIL(problem, "HAProxy rejects fallback_authority: it must contain certificates in PEM format");
 }
 
 static bool run_and_expect(const char *directory, const struct buffer *command, const char *words)

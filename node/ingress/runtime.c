@@ -17,7 +17,7 @@ int runtime_run(const char *directory, struct buffer *answer, struct problem *pr
     struct haproxy_request request = { directory, RUNTIME_SOCKET, commands, .timeout_s = ANSWER_TIMEOUT_S };
     int error = commands ? haproxy_ask(&request, answer ? answer : &dropped) : ENOMEM;
     if (error == EAGAIN)
-        return FAIL(problem, "HAProxy has not answered a command within %d s", ANSWER_TIMEOUT_S);
-    const char *attempt = request.was_sent ? "read HAProxy's answer" : "send HAProxy a command";
+        return FAIL(problem, "HAProxy did not respond to a command within %d s", ANSWER_TIMEOUT_S);
+    const char *attempt = request.was_sent ? "read HAProxy's response" : "send HAProxy a command";
     return error ? FAIL(problem, "can't %s: %s", attempt, strerror(error)) : 0;
 }

@@ -115,7 +115,7 @@ int stats_read(const char *directory, struct stats *stats, struct problem *probl
     if (runtime_run(directory, &table, problem, "show stat"))
         return problem->status;
     if (table.length < 2 || strcmp(table.data + table.length - 2, "\n\n"))
-        return FAIL(problem, "HAProxy's statistics are cut off");
+        return FAIL(problem, "HAProxy's statistics are truncated");
     struct stats fresh = { 0 };
     struct slot *next = arena_take(&fresh.arena, table.length / STAT_COLUMNS + 1, sizeof *next);
     if (!next)

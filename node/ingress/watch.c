@@ -32,7 +32,7 @@ static void apply(struct watch *watch, struct proxy *proxy, struct settings *set
     if (is_retry && clock_monotonic_ms() < watch->retry_ms)
         return;
     if (!proxy_apply(proxy, settings, &problem)) {
-        ingress_log("%s: in force, with %zu routes", watch->path, proxy->settings.route_count);
+        ingress_log("%s: applied, with %zu routes", watch->path, proxy->settings.route_count);
         settle(watch, proxy);
         return;
     }
@@ -52,7 +52,7 @@ static void renew(struct proxy *proxy, struct acme *acme)
     if (acme_has_new_pairs(acme, &settings->acme) &&
         (acme_supply(acme, &settings->acme, &settings->arena, &settings->digest, &problem) ||
          proxy_renew(proxy, &problem)))
-        ingress_log("can't put a new certificate in force: %s", problem.message);
+        ingress_log("can't activate a new certificate: %s", problem.message);
 }
 
 /* The files are small, so they are simply read. That works however they are replaced, and on any file system. */

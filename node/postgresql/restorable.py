@@ -95,7 +95,7 @@ def obstacles_in(server: Server, database: str) -> Iterator[str]:
         needs = needs_of(expression, functions, objects)
         if "trust" in needs and not is_trusted:
             yield (f"a restore may need postgres.trust_backups: {expression['title']} {where} reads the table "
-                   f"{needs['trust']} of another role")
+                   f"{needs['trust']}, which another role owns")
         if "path" in needs:
             yield (f"a restore into PostgreSQL {PATHLESS_VERSION} or later may fail: {expression['title']} {where} "
                    f"calls a function that names {needs['path']} without its schema; give it SET search_path")
@@ -110,12 +110,12 @@ def obstacles(server: Server) -> str:
 
     found = []
     if server.version() > server.settings.get("version", server.version()):
-        found.append(f"a restore may need postgres.version: {server.version()}, which the data have already")
+        found.append(f"a restore may need postgres.version: {server.version()}, which is the data's current version")
     for database in server.databases():
         try:
             found += dict.fromkeys(obstacles_in(server, database))
         except Failure as failure:
-            found.append(f"what a restore of the database {database!r} needs was not checked: {failure}")
+            found.append(f"the requirements for restoring the database {database!r} were not checked: {failure}")
 
     if len(found) > WARNINGS_MAX:
         found[WARNINGS_MAX:] = [f"the backup has {len(found) - WARNINGS_MAX} more such problems"]

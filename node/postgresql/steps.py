@@ -159,7 +159,7 @@ def dump(server: Server) -> None:
     try:
         server.dump(sys.stdout.buffer)
     except Failure:
-        sys.exit("this node has damaged pages: run the backup again, which then takes a sound standby's copy"
+        sys.exit("this node has damaged database pages: run the backup again, which then uses an intact standby"
                  if failures(server) else 1)
 
 
@@ -223,7 +223,7 @@ def receive(server: Server, database: str, replaces: str, offset: str) -> None:
             check_target(server, database, replaces == "true")
         with open(UPLOAD, "wb" if offset == "0" else "ab") as file:
             if file.tell() < int(offset):
-                raise Failure("the primary has changed meanwhile; run the command again")
+                raise Failure("the primary changed during the operation; run the command again")
             file.truncate(int(offset))
             file.write(piece)
         if not piece:
@@ -254,7 +254,8 @@ def drop(server: Server, database: str) -> None:
     """PostgreSQL refuses one with sessions, and a role that owns more."""
     owner = owner_of(server, database)
     if database in ("app", "postgres") or not owner:
-        raise Failure(f"the database {database} is the cluster's own" if owner else f"there is no database {database}")
+        raise Failure(f"the database {database} is reserved for "
+                      "the cluster itself" if owner else f"there is no database {database}")
     server.execute([f"DROP DATABASE {identifier(database)};".encode()])
     if owner == database:
         with suppress(Failure):

@@ -81,8 +81,8 @@ def explain_withheld(build: Build, output: str) -> str:
     names = [name for name in build.withheld or [] if re.search(rf"\b{name}\b", output)]
     if not names:
         return ""
-    return (f"the build does not get {', '.join(names)} of workload.environment; "
-            "if it needs a value, write one that is no secret in workload.build.environment")
+    return (f"the build does not get {', '.join(names)} from workload.environment; if the build needs a value, set a "
+            "non-secret value in workload.build.environment")
 
 
 def explain_isolation(node: Node, build: Build, output: str) -> str:
@@ -93,7 +93,7 @@ def explain_isolation(node: Node, build: Build, output: str) -> str:
     remedy = "ship the packages in workload.directory, or name a mirror on this machine"
     if build.dockerfile:
         remedy = "get the base images with `podman pull` on this machine, and " + remedy
-    return f"on `local` the nodes of a swarm have no internet: {remedy}"
+    return f"with the provider `local`, the nodes of a swarm have no internet access: {remedy}"
 
 
 def drop_outdated_caches(node: Node, build: Build) -> None:

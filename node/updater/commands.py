@@ -101,8 +101,8 @@ def run(node: Node, what: str, command: list[str], timeout_s: float, directory: 
         if service or ends_group or not has_ended:  # Until the wait, no other group can have this number.
             os.killpg(child.pid, signal.SIGKILL)
     if code := child.returncode:
-        why = f"did not end within {timeout_s} s" if not has_ended else (
-            f"failed with exit code {code}" if code > 0 else f"ended with signal {-code}")
+        why = f"timed out after {timeout_s} s" if not has_ended else (
+            f"failed with exit code {code}" if code > 0 else f"was terminated by signal {-code}")
         lines = last_lines(output.decode(errors="replace"), 20)
         if count_kills() > kills:
             raise OutOfMemory(422, f"{what} {why}: {describe_shortage()}", lines)

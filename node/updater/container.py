@@ -256,7 +256,7 @@ class Run:
 
                 os.waitpid(end.si_pid, 0)
                 if self.slirp and end.si_pid == self.slirp.pid:
-                    tell("slirp4netns has ended, so the container is stopped")
+                    tell("slirp4netns has exited, so the container is stopped")
                     os.kill(os.getpid(), signal.SIGTERM)
 
             event = signal.sigwaitinfo({*PASSED_ON, signal.SIGCHLD})

@@ -63,9 +63,9 @@ def report_layers(node: Node) -> Document:
     """As report_written. Only what looks like a database or an upload makes a backup incomplete."""
     files, report = find_in_layers(node), {}
     if text := describe_data(files):
-        report["message"] = f"{text}, so these files end at the next restart; {ADVICE}"
+        report["message"] = f"{text}, so these files will be lost at the next restart; {ADVICE}"
     if others := [file for file in files if not is_data(file)]:
-        report["caches"] = f"{list_names(others)}, which end at the next restart; if they hold data, {ADVICE}"
+        report["caches"] = f"{list_names(others)}, which will be lost at the next restart; if they hold data, {ADVICE}"
     return report
 
 

@@ -213,9 +213,9 @@ class Root:
         if self.is_covered(typed, path, place):
             return
         if not self.is_lasting(path) and self.is_reserved(path):
-            return tell(f"{typed} is not kept, since the node's own directories are there")
+            return tell(f"{typed} is not kept, because the node's own directories are at that path")
         require(os.path.realpath(place) == place or not self.entry.container,
-                f"the data of {typed} lie behind a link; put them in its place")
+                f"the data of {typed} is behind a symbolic link; replace the link with the data")
 
         declared = os.stat(path) if os.path.exists(path) else None
         self.adopt(place, (declared.st_uid, declared.st_gid) if declared and declared.st_uid > FIRST_ID else self.owner)
@@ -281,7 +281,7 @@ class Root:
 
         self.user = find_user(container.user or self.config.get("User") or "", self.working_dir)
         require(max(self.user.uid, self.user.gid, *self.user.groups) < ID_COUNT or not self.has_ids,
-                f"the image's user has an id above {ID_COUNT - 1}; choose another one with image_user")
+                f"the image's user has an ID above {ID_COUNT - 1}; choose another user with image_user")
 
     def mount_for_container(self, stores: dict[str, int], shared: dict[str, int]) -> None:
         self.mount_directories(stores)

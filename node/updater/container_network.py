@@ -40,7 +40,7 @@ def make_namespaces(account: tuple[int, int] | None = None) -> tuple[int, int]:
     """Descriptors of a new network, and of its user namespace. account: the root of a new user namespace for it."""
     words = ["unshare", *["--user"] * bool(account), "--net", "sh", "-c", "echo; read -r _"]
     with subprocess.Popen(words, stdin=subprocess.PIPE, stdout=subprocess.PIPE, env=tool_variables()) as holder:
-        require(holder.stdout and holder.stdout.readline(), "can't create the namespaces of its network")
+        require(holder.stdout and holder.stdout.readline(), "can't create the namespaces of the container's network")
         for name, number in zip(("uid_map", "gid_map"), account or ()):
             Path(f"/proc/{holder.pid}/{name}").write_text(f"0 {number} 1")
         return os.open(f"/proc/{holder.pid}/ns/net", os.O_RDONLY), os.open(f"/proc/{holder.pid}/ns/user", os.O_RDONLY)
@@ -53,7 +53,7 @@ def path_of(descriptor: int) -> str:
 def run_ip(*lines: str) -> None:
     result = subprocess.run(["ip", "-batch", "-"], input="\n".join(lines) + "\n", env=tool_variables(), text=True,
                             capture_output=True)
-    require(not result.returncode, f"can't set up its network: {' '.join(result.stderr.split())}")
+    require(not result.returncode, f"can't set up the container's network: {' '.join(result.stderr.split())}")
 
 
 def set_kernel(name: str, value: str) -> None:

@@ -74,7 +74,7 @@ def take_number(members: list[int], layers: str) -> tuple[int, subprocess.Popen[
         remove_abandoned(number)
     for number in set(list_numbers(layers)) - set(members):
         remove(f"{layers}/{number}")
-    require(len(members) < CONTAINERS_MAX, f"the node has {CONTAINERS_MAX} containers already")
+    require(len(members) < CONTAINERS_MAX, f"the node already has the maximum of {CONTAINERS_MAX} containers")
 
     number = min(set(range(1, CONTAINERS_MAX + 1)) - set(members))
     os.mkdir(str(number), 0o700)
@@ -104,7 +104,7 @@ def await_services(names: list[str]) -> None:
 
         if missing and not has_told:
             has_told = True
-            tell(f"waiting for a port of {' and '.join(sorted(missing))}")
+            tell(f"waiting for {' and '.join(sorted(missing))} to listen on a port")
         time.sleep(0.1 * bool(missing))
 
     if missing:

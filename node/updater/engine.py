@@ -58,7 +58,7 @@ class Engine:
         return Engine(self.path, TRANSFER_TIMEOUT_S)
 
     def no_answer(self, error: Exception) -> EngineError:
-        return EngineError(0, f"the Docker Engine at {self.path} does not answer: {error or type(error).__name__}")
+        return EngineError(0, f"the Docker Engine at {self.path} does not respond: {error or type(error).__name__}")
 
     @contextmanager
     def open(self, request: str, body: bytes | Iterable[bytes] | None = None,

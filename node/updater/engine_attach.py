@@ -33,7 +33,7 @@ def attach(engine: Engine, container: str) -> tuple[socket.socket, IO[bytes]]:
     answer = connection.makefile("rb")
     status = answer.readline().decode(errors="replace").strip()
     if status.split()[1:2] != ["101"]:
-        raise EngineError(500, f"Docker does not attach to the container: {status}")
+        raise EngineError(500, f"Docker can't attach to the container: {status}")
     while answer.readline().strip():
         pass
     return connection, answer
@@ -105,5 +105,5 @@ def run_attached(path: str, container: str) -> int:
         tell(error.message)
         return 127 if re.search("exec: .*(not found|no such file)", error.message) else FAILED
     except (OSError, ValueError) as error:
-        tell(f"the connection to the Docker Engine has ended, and the exit code is unknown: {error}")
+        tell(f"the connection to the Docker Engine was closed, so the exit code is unknown: {error}")
         return FAILED

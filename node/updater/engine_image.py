@@ -37,7 +37,7 @@ def read_saved_image(path: str) -> tuple[Document, list[Layer]]:
         return config, [Layer(digest, member.size, partial(read_file, path, member.size, member.offset_data))
                         for digest, member in zip(config["rootfs"]["diff_ids"], members)]
     except (tarfile.TarError, ValueError, LookupError) as error:
-        raise Refusal(422, f"podman has saved no usable image: {error}; build it again with --rebuild")
+        raise Refusal(422, f"podman did not save a usable image: {error}; build the image again with --rebuild")
 
 
 def load_with_links(engine: Engine, builder: Builder, config: Document, layers: list[Layer]) -> None:

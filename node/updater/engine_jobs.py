@@ -65,13 +65,14 @@ def find_obstacle(builder: Builder, service: str) -> str:
     engine, name = Engine(builder.socket, QUESTION_TIMEOUT_S), service_for(builder, service)
     try:
         if not (listed := find_service(engine, name)):
-            return f"the swarm has no service {name} now, as during a deployment, a backup or a restore"
+            return (f"the swarm currently has no service {name}, which is normal during a deployment, a backup or a "
+                    "restore")
         if is_release_running(engine):
             return "the release command is running"
         if listed["Spec"].get("Labels", {}).get(VERSION_LABEL, "") != builder.version:
             return "an update has not reached the services yet"
     except EngineError as error:
-        return f"the swarm can't be asked: {error.message}"
+        return f"can't query the swarm: {error.message}"
     return ""
 
 
@@ -121,8 +122,8 @@ def read_files(engine: Engine, builder: Builder, service: Document) -> Iterator[
     shipped = next(each for each in builder.services if each["name"] == name).get("secrets", [])
     contents = {secret["path"]: secret["content"] for secret in shipped}
     for file in (secret["File"] for secret in program.get("Secrets", [])):
-        require(file["Name"] in contents, f"the secret file {file['Name']} of {name} is being removed; "
-                "try again when the update has ended")
+        require(file["Name"] in contents, f"the secret file {file['Name']} of {name} is being removed; try again "
+                                          "when the update has finished")
         yield file, contents[file["Name"]].encode()
 
 
@@ -147,7 +148,8 @@ def create_container(settings: Settings, request: Request, runner: int) -> tuple
     assert builder
     engine, name = Engine(builder.socket), service_for(builder, (job or request).service)
     service = find_service(engine, name)
-    require(service, f"the swarm has no service {name} now; try again when the deployment, backup or restore has ended")
+    require(service, f"the swarm currently has no service {name}; try again when the deployment, backup or restore "
+                     "has finished")
     assert service
 
     image = provide_image(engine, settings, program_of(service)["Image"])

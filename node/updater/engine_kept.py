@@ -115,7 +115,8 @@ def unkept_volumes(builder: Builder, config: Document) -> Document:
 
 def check_kept_path(engine: Engine, container: str, path: str, typed: str) -> None:
     """Of a link, the volume would get only the link, and each task would write to files of its own."""
-    require(not PurePath(IMAGE_DATA).is_relative_to(path), f"keep: {typed} would contain the kept files")
+    require(not PurePath(IMAGE_DATA).is_relative_to(path), f"keep: {typed} can't be kept, because it contains the "
+                                                           "directory in which kept files are stored")
 
     target = (engine.find_path(container, path) or {}).get("linkTarget")
     require(not target, f"keep: {typed} is a link to {target} in the image, so a swarm would not keep its files; "

@@ -87,10 +87,10 @@ class ReadyImages:
 
     def advise(self, name: str, problem: str) -> str:
         if re.search(DENIAL + "|credentials", problem):
-            return "check its name; a private image needs a login in config.registries"
+            return "check the image's name; a private image needs a login in config.registries"
         if self.pin_name(name) in self.known:
-            return "if the registry has dropped the pinned digest, take the tag's present one with --rebuild"
-        return "check its name, and that this node reaches the registry"
+            return "if the registry no longer has the pinned digest, use the tag's current digest with --rebuild"
+        return "check the image's name, and that this node can reach the registry"
 
     def record(self) -> None:
         for name, digest in self.digests.items():

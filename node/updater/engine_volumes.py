@@ -35,8 +35,9 @@ def describe_lost_volumes(builder: Builder, service: Document, declared: Documen
         remedy = f"keep: {json.dumps(paths)} to the workload"
     else:
         remedy = f"volumes: {json.dumps([f'{volume_name(name, path)}:{path}' for path in paths])} to the service"
-    return (f"the image of service {name} has a VOLUME at {' and '.join(paths)}, whose files a swarm loses with each "
-            f"task; to keep them on one node, add {remedy}; if they need not last, add disposable: {json.dumps(paths)}")
+    return (f"the image of service {name} has a VOLUME at {' and '.join(paths)}, whose files a swarm loses whenever "
+            f"a task is replaced; to keep the files on one node, add {remedy}; if they are temporary, add "
+            f"disposable: {json.dumps(paths)}")
 
 
 def foresee_lost_volumes(node: Node, shipment: Document) -> Document:
@@ -75,6 +76,6 @@ def give_volume(node: Node, engine: Engine, builder: Builder, image: Document) -
         return
 
     if os.listdir(top):
-        node.notes.append(f"giving the files of keep and %d to user {uid}")
+        node.notes.append(f"changing the owner of the files in keep and %d to user {uid}")
     # The top comes last, so that the next shipment finishes an interrupted change.
     visit_tree(top, lambda descriptor: os.chown(f"/proc/self/fd/{descriptor}", uid, gid))

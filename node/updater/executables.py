@@ -27,13 +27,14 @@ def check_executable(path: str, what: str) -> None:
     with open(path, "rb") as file, open(sys.executable, "rb") as python:
         header, own = file.read(20), python.read(20)
     if header.startswith(b"#!"):
-        require(not first_line(path).endswith(b"\r\n"), what + " has the line ends of Windows; save it with LF")
+        require(not first_line(path).endswith(b"\r\n"), what + " has Windows line endings; save it with LF line "
+                                                               "endings")
         return
     require(header[:4] == b"\x7fELF", what + " is neither a program for Linux nor a script that begins with #!")
     # The last two bytes name the architecture. Python may be for a lesser one than the kernel; x86-64 also runs i386.
     of_kernel = {"x86_64": [b">\0", b"\3\0"], "aarch64": [b"\xb7\0"]}.get(os.uname().machine, [])
     require(header[18:] in [own[18:], *of_kernel],
-            f"{what} is for another processor; build it for {os.uname().machine}")
+            f"{what} is built for another CPU architecture; build it for {os.uname().machine}")
 
 
 def check_programs(node: Node, settings: Settings, may_lack: bool) -> None:
@@ -52,7 +53,8 @@ def check_start(node: Node, settings: Settings, program: Program, what: str, dir
     path = program.command[0]
     if "/" in path and not settings.has_image and not os.path.exists(os.path.join(directory, path)):
         require(not os.path.isfile(os.path.join(settings.tree, path)),
-                f"{what}: there is no {path} in %d, where programs start; write %p/{os.path.normpath(path)}")
+                f"{what}: there is no {path} in the data directory %d, where programs start; write "
+                f"%p/{os.path.normpath(path)}")
     if (path := shipped(node, settings, path)) and (match := re.match(rb"#![ \t]*(/\S+)", first_line(path))):
         require(os.path.exists(match[1]), f"{what}: {path.replace(settings.tree, '%p')} begins with "
                 f"#!{match[1].decode(errors='replace')}, which the node does not have")

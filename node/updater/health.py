@@ -50,11 +50,11 @@ def check_problem(address: str, port: int, check: Check, host: str) -> str:
                                f"GET {check.check} HTTP/1.1\r\nHost: {host}\r\nConnection: close\r\n\r\n".encode())
             status = final_status(connection)
             is_well = any(first <= status <= last for first, last in check.passing)
-            return "" if is_well else f"GET {check.check} with Host: {host} gets HTTP status {status}"
+            return "" if is_well else f"GET {check.check} with Host: {host} returns HTTP status {status}"
     except OSError as error:
-        return f"{address}:{port}, which PORT names: {error.strerror or error}"
+        return f"{address}:{port} (the port in the variable PORT): {error.strerror or error}"
     except http.client.HTTPException:
-        return f"{address}:{port} does not answer by HTTP"
+        return f"{address}:{port} does not respond with HTTP"
 
 
 def listens_on_loopback(port: int) -> bool:

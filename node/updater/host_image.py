@@ -81,8 +81,9 @@ def with_parents(members: list[Member]) -> list[Member]:
 
 def system_members() -> list[Member]:
     """/sbin is a directory, since Docker mounts its init there."""
-    require(os.path.realpath("/lib") == "/usr/lib", "build: this node has programs outside of /usr, which containers "
-            "do not get; use Debian 12, Ubuntu 22.04 or a later system, or build: dockerfile")
+    require(os.path.realpath("/lib") == "/usr/lib", "build: this node has system programs outside of /usr, which "
+                                                    "are not available in containers; use Debian 12, Ubuntu 22.04 "
+                                                    "or a later system, or build: dockerfile")
     members = [parent_at(path) for path in (*TEMPORARY, "/usr", "/run", "/root", "/sbin")]
     members += [link(path, os.readlink(path)) for path in ("/bin", *glob.glob("/lib*")) if os.path.islink(path)]
     members += [link("/sbin/ldconfig", "/usr/sbin/ldconfig"), link("/var/run", "/run")]

@@ -40,7 +40,7 @@ LATE_SYNTAX = [
     ("a mount with a relative target", (4, 4), rf"RUN{OPTIONS}--mount=\S*\btarget=[\w.]",
      "write the absolute path"),
     ("RUN --network", (4, 5), rf"RUN{OPTIONS}--network=", "leave it out"),
-    ("a secret's required", (4, 6), rf"RUN{OPTIONS}--mount=\S*\brequired(?!=)", "write required=true"),
+    ("the option required of a secret", (4, 6), rf"RUN{OPTIONS}--mount=\S*\brequired(?!=)", "write required=true"),
     ("ADD --checksum", (4, 8), rf"ADD{OPTIONS}--checksum=", "check the file with sha256sum"),
     ("a here-document", (5, 0), r"(?:RUN|COPY|ADD)\s+(?:[^\n'\"]*\s)?<<-?['\"]?\w+['\"]?(?:\s|$)",
      "put its lines into a file, and COPY that"),
@@ -167,7 +167,7 @@ def lend_bases(node: Node, build: Build, tree: str) -> None:
 
         os.chmod(archive, 0o644)
         if build.rebuilt:
-            node.warn(f"{name} comes from the node's own podman, where only `podman pull` renews it")
+            node.warn(f"{name} comes from the node's local podman storage, and is only updated by `podman pull`")
 
 
 # ---- Owners ----
@@ -250,7 +250,8 @@ def fetch_image(node: Node, settings: Settings, container: Container) -> None:
         run_step_in_space(node, with_logins(Build(FETCH_TIMEOUT_S), settings), step, [])
     except Refusal as failure:
         if container.image and name in node.state.tools:
-            failure.message += "; if the registry has dropped this digest, take the tag's present one with --rebuild"
+            failure.message += ("; if the registry no longer has this digest, use the tag's current digest with "
+                                "--rebuild")
         elif container.image and not settings.registries and re.search(DENIAL, failure.output or ""):
             failure.message += "; a private image needs a login in config.registries"
         raise

@@ -56,7 +56,7 @@ def open_record(name: str, stack: ExitStack) -> tuple[int, JobRecord, bool]:
         return descriptor, read_job_record(descriptor), True
     record = read_job_record(descriptor)
     if record.started_ms is not None:
-        why = "was killed, or its node was switched off"
+        why = "was killed, or its node was stopped"
         record = JobRecord(last=JobResult("failed", record.started_ms, message=why))
     return descriptor, record, False
 
@@ -75,7 +75,7 @@ class JobRecords:
     def claim(self, name: str, stack: ExitStack) -> int:
         with self.lock:
             descriptor, record, is_running = open_record(name, stack)
-            require(not is_running, f"job {name} is still running; `memories status` shows since when")
+            require(not is_running, f"job {name} is still running; `memories status` shows when it started")
             write_job_record(descriptor, replace(record, started_ms=int(time.time() * 1000)))
         return descriptor
 
@@ -92,9 +92,9 @@ class JobRecords:
 def order_for(node: Node, request: Request) -> Order:
     """The application's service is that of `release`, or the first that uses the tree."""
     layout, settings, name = node.layout, node.state.settings, request.job or ""
-    require(settings, "the node has not got its application yet")
+    require(settings, "the node has not received its application yet")
     require(not name or name in settings.jobs, f"the node has no job {name} yet")
-    require(not name or not is_being_restored(node), "no job runs before the restore has ended")
+    require(not name or not is_being_restored(node), "jobs can't run until the restore has finished")
     job = settings.jobs.get(name)
     services = {service: program for service, program in programs_of(node, settings).items() if service != GATEWAY}
     service = (job or request).service or settings.release and settings.release.service or min(
@@ -129,7 +129,7 @@ def await_swarm(node: Node, request: Request) -> None:
     began = time.monotonic()
     while obstacle := obstacle_for(node, request.job):
         limit_s = node.state.settings.jobs[request.job].catch_up_s if request.is_due else 0
-        require(time.monotonic() < began + limit_s, f"no job starts now: {obstacle}")
+        require(time.monotonic() < began + limit_s, f"jobs can't start now: {obstacle}")
         node.update_lock.release()
         time.sleep(1)
         node.update_lock.acquire()
@@ -169,7 +169,7 @@ def note_runner(node: Node, pid: int, order: Order) -> None:
 def exclude_updates(node: Node, request: Request, stack: ExitStack) -> None:
     """Until a job is noted, so that a migration finds it. A run that is due has had its turn, and must not be lost."""
     require(node.update_lock.acquire(timeout=-1 if request.is_due else UPDATE_WAIT_S),
-            "no job starts during an update; try again when that has ended")
+            "jobs can't start during an update; try again when the update has finished")
     stack.callback(node.update_lock.release)
 
 

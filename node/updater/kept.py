@@ -41,7 +41,7 @@ def paths_of(settings: Settings) -> list[str]:
 def set_aside_shipped(tree: str, settings: Settings) -> None:
     """Before the build, which would only add its caches."""
     for path in paths_of(settings):
-        require(not leads_through_link(tree, path), f"keep: {path} lies behind a link; name its real place")
+        require(not leads_through_link(tree, path), f"keep: {path} is behind a symbolic link; use the real path")
         if os.path.lexists(f"{tree}/{path}"):
             os.makedirs(os.path.dirname(f"{tree}/{FIRST_CONTENT}/{path}"), exist_ok=True)
             os.rename(f"{tree}/{path}", f"{tree}/{FIRST_CONTENT}/{path}")
@@ -49,7 +49,7 @@ def set_aside_shipped(tree: str, settings: Settings) -> None:
 
 def link_kept(node: Node, tree: str, settings: Settings) -> None:
     for path in paths_of(settings):
-        require(not leads_through_link(tree, path), f"keep: {path} lies behind a link; name its real place")
+        require(not leads_through_link(tree, path), f"keep: {path} is behind a symbolic link; use the real path")
         remove(f"{tree}/{path}")
         os.makedirs(os.path.dirname(f"{tree}/{path}"), exist_ok=True)
         os.symlink(f"{node.layout.data}/{KEPT}/{path}", f"{tree}/{path}")
@@ -68,7 +68,7 @@ def fill(node: Node, settings: Settings, path: str, *sources: str) -> None:
     is_file = path + "/" not in (settings.keep or []) and is_kept_file(path) and not any(map(os.path.isdir, sources))
     kind = "file" if is_file or any(map(os.path.isfile, [place_of(node, path), *sources])) else "directory"
     script = (pkgutil.get_data(__package__, "fill.py") or b"").decode()
-    run_for_application(node, f"keep: the filling of {path}", "python3", "-I", "-S", "-c", script, kind,
+    run_for_application(node, f"keep: the initial copy of {path}", "python3", "-I", "-S", "-c", script, kind,
                         place_of(node, path), *sources)
 
 
@@ -92,7 +92,7 @@ def prepare_kept(node: Node, settings: Settings) -> None:
         running = [f"{former.tree}/{path}"] if any(kept_as(each, [path]) for each in written) else []
         left = f"{node.layout.data}/{LEFT_BEHIND}/{path}"
         if running and os.path.isfile(left):
-            node.warn(f"{path} is kept as the running version has it; an earlier one is in %d/{LEFT_BEHIND}")
+            node.warn(f"the running version's copy of {path} is kept; an earlier copy is in %d/{LEFT_BEHIND}")
         fill(node, settings, path, *([*running, left] if path in node.state.adopting else []),
              f"{settings.tree}/{FIRST_CONTENT}/{path}")
 
@@ -223,7 +223,7 @@ def list_names(paths: Collection[str]) -> str:
 
 
 def describe(paths: list[str]) -> str:
-    return f"the application has written {list_names(paths)} beside its code"
+    return f"the application has written {list_names(paths)} into its code directory"
 
 
 def report_written(node: Node) -> Document:
@@ -265,8 +265,8 @@ def refuse_stale_copies(node: Node, settings: Settings, occasion: Occasion) -> N
     former, paths = node.state.settings, list(node.state.adopting)
     written = find_written(node, former, settings) if paths and not occasion.may_lose_data else iter(())
     changed = [file for file in written if kept_as(file, paths) and is_left_behind(node, file, former, paths)]
-    require(not changed, describe(changed) + " since the copy for workload.keep was made; update again while nothing "
-            "writes there, or with --allow-data-loss")
+    require(not changed, describe(changed) + " since the copy for workload.keep was made; update again while "
+                                             "nothing writes to these paths, or update with --allow-data-loss")
 
 
 def copy_left_behind(node: Node, tree: str, files: list[str]) -> None:
@@ -300,7 +300,7 @@ def save_left_behind(node: Node, former: Settings, settings: Settings) -> None:
 
     if left:
         are_kept = all(kept_as(file, paths) for file in left)
-        advice = "" if are_kept else "; a path that is added to workload.keep gets them back"
+        advice = "" if are_kept else "; add a path to workload.keep to get its files back"
         node.warn_until_delivered(f"{describe(left)}, which the new version does not have. "
                                   f"Copies are in %d/{LEFT_BEHIND}{advice}")
     if unreadable:
@@ -314,7 +314,7 @@ def finish_switch(node: Node, former: Settings) -> None:
             save_left_behind(node, former, node.state.settings)
     except (OSError, Refusal) as failure:
         reason = f"{failure.message}: {failure.output}" if isinstance(failure, Refusal) else str(failure)
-        node.warn_until_delivered("files that the application has written beside its code are still in "
+        node.warn_until_delivered("files that the application has written into its code directory are still in "
                                   f"{former.tree}: {reason}")
 
     end_adoption(node)

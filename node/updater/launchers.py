@@ -119,7 +119,7 @@ def restart(node: Node, outdated: Outdated) -> tuple[list[str], list[str]]:
                 if now > kill_at:
                     process.send(signal.SIGKILL)
                     if name == CACHE:
-                        node.warn("the cache did not end in time and was killed, so its last writes may be lost")
+                        node.warn("the cache did not stop in time and was killed, so its last writes may be lost")
             elif name not in table.programs or table.is_current(name) or now > ended[name] + start_s:
                 del waits[name]
     names = [name for name in outdated if name in table.programs]
@@ -174,7 +174,7 @@ def restart_cache(node: Node, wanted: dict[str, Program]) -> None:
         deadline = time.monotonic() + CACHE_START_S
         while not cache_answers(wanted[CACHE]):
             if time.monotonic() > deadline:
-                raise Refusal(422, f"the cache does not answer {CACHE_START_S} s after its restart; see its log")
+                raise Refusal(422, f"the cache does not respond {CACHE_START_S} s after its restart; see its log")
             time.sleep(0.1)
 
 
@@ -183,8 +183,8 @@ def start_database(node: Node, wanted: dict[str, Program]) -> None:
     if DATABASE not in wanted:
         return
     if relay_port(wanted[DATABASE]) and os.path.exists(node.layout.data + "/.database/dump.sql.gz"):
-        node.warn("%d/.database/dump.sql.gz, of a backup from before `uses`, is not loaded into the cluster; "
-                  "`deploy --from` that backup has its database")
+        node.warn("%d/.database/dump.sql.gz comes from a backup made before `uses` was set, and is not loaded into "
+                  "the cluster; to get that database, use `deploy --from` with that backup")
     program = replace(wanted[DATABASE], restart="always")  # It can't wait for the sender to restart it.
     if outdated := offer(node, {**node.processes.programs, DATABASE: program}).get(DATABASE):
         restart(node, {DATABASE: outdated})

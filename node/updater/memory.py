@@ -38,7 +38,7 @@ def describe_shortage() -> str:
     info = memory_info()
     swap = f"{info['SwapTotal'] // MIB} MiB of swap" if info["SwapTotal"] else "no swap"
     return (f"the kernel killed a process for lack of memory (the machine has {info['MemTotal'] // MIB} MiB and "
-            f"{swap}); add swap, use a larger machine, or have it use less memory")
+            f"{swap}); add swap, use a larger machine, or reduce the memory use")
 
 
 # ---- Ranks ----

@@ -157,8 +157,8 @@ class Versions:
 
     def fits_twice(self, name: str) -> bool:
         if misfit := explain_misfit(self.node.layout, self.table.running[name].pid):
-            self.node.warn(f"{name} is restarted while requests wait, because two versions of it don't fit: {misfit}; "
-                           "add swap, use a larger machine, or set update.overlap: false")
+            self.node.warn(f"{name} is restarted while requests wait, because two versions of it don't fit in "
+                           f"memory: {misfit}; add swap, use a larger machine, or set update.overlap: false")
         return not misfit
 
     def await_health(self, overlap: Overlap, routes: list[Route], master: Process, port: int, tell: Tell) -> bool:
@@ -170,7 +170,7 @@ class Versions:
         while True:
             problem = next(filter(None, (check_problem(address, port, check, host) for check in checks)), "")
             if problem and listens_on_loopback(port) and not takes_connections(address, port):
-                problem = f"it listens on port {port} of localhost only; have it listen on 0.0.0.0 or on %a"
+                problem = f"the service listens on port {port} of localhost only; make it listen on 0.0.0.0 or on %a"
                 tell(problem)
             else:
                 reachable_at = time.monotonic()
@@ -178,20 +178,23 @@ class Versions:
                 return False
             report = self.reports.get(port, Report())
             if report.code is not None:
-                why = f"ended with exit code {report.code}" if report.code >= 0 else f"ended with signal {-report.code}"
+                why = (f"exited with code {report.code}" if report.code >= 0
+                       else f"was terminated by signal {-report.code}")
             elif not problem:
                 return True
             elif time.monotonic() > reachable_at + LOOPBACK_S and not overlap.has_start_period:
-                why = f"can't be reached ({problem}; if it only does so later in its start, set health.start_period_s)"
+                why = (f"can't be reached ({problem}; if the service needs more time to start, set "
+                       "health.start_period_s)")
             elif time.monotonic() > deadline:
-                why = f"did not work within {overlap.start_timeout_s} s ({problem}; health.start_period_s allows more)"
+                why = (f"did not become healthy within {overlap.start_timeout_s} s ({problem}; health.start_period_s "
+                       "allows more time)")
             else:
                 time.sleep(0.1)
                 continue
             if count_kills() > kills:
-                why += f": {describe_shortage()}; if one version fits, set update.overlap: false"
-            data = ", and no migration is undone" if self.node.state.settings.release else ""
-            raise Refusal(422, f"the new version of {overlap.service} {why}; the old one goes on serving{data}",
+                why += f": {describe_shortage()}; if the memory is enough for one version, set update.overlap: false"
+            data = ", and migrations are not rolled back" if self.node.state.settings.release else ""
+            raise Refusal(422, f"the new version of {overlap.service} {why}; the previous version keeps serving{data}",
                           last_lines(report.output, 20))
 
     def start_beside(self, settings: Settings, wanted: dict[str, Program], tell: Tell) -> bool:

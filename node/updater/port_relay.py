@@ -34,7 +34,7 @@ def bind_port(address: str, port: int) -> socket.socket:
     try:
         listener.bind((address, port))
     except OSError as error:
-        raise OSError(error.errno, f"can't take port {port}: {error.strerror}")
+        raise OSError(error.errno, f"can't listen on port {port}: {error.strerror}")
     return listener
 
 

@@ -144,7 +144,7 @@ def language_steps(build: Build, language: str, tree: str, paths: set[str]) -> l
         return steps
     if language == "node":
         return node_steps(tree, paths, installer or Installer({}))
-    require(installer, f"build: workload.directory has no project of {language} at its top; check the ignore file")
+    require(installer, f"build: workload.directory has no {language} project at its top level; check the ignore file")
     assert installer
     if not installer.command:
         return python_steps(tree, paths)

@@ -89,9 +89,9 @@ def await_jobs(node: Node, timeout_s: float, tell: Tell) -> None:
     deadline = time.monotonic() + timeout_s
     for runner in node.processes.alive():
         while runner.job and runner.is_alive():
-            remedy = f"to end it, kill process {runner.pid} of the node"
+            remedy = f"to stop the job, kill process {runner.pid} on the node"
             require(time.monotonic() < deadline, f"the release command has waited {timeout_s} s for job "
-                    f"{runner.job}; try again when that has ended; {remedy}")
+                                                 f"{runner.job}; try again when the job has finished; {remedy}")
             tell(f"job {runner.job}, for which the release command waits; {remedy}")
             time.sleep(0.1)
 
@@ -180,7 +180,8 @@ def run_release(node: Node, settings: Settings, wanted: dict[str, Program], occa
     runs_for_move = bool(moved) and settings.repeat_release
     if key in in_data and key in state.released and not is_bare and not comes_back and not runs_for_move:
         if moved:
-            node.warn(f"{moved} may lead to another database, but `release` has not run again; use `memories run`")
+            node.warn(f"{moved} may now point to another database, but the `release` command has not run again; run "
+                      "it with `memories run`")
         with node.changing() as changed:
             changed.data_tell = write_released(node, in_data)
         return []
@@ -201,8 +202,8 @@ def run_release(node: Node, settings: Settings, wanted: dict[str, Program], occa
     except Refusal as failure:
         if moved or not may_be_ahead(node, settings, told, occasion):
             raise
-        node.warn(failure.message + "; going on, since the data have worked with this version or a later one. "
-                  "Its output is in the log of memories-receiver")
+        node.warn(failure.message + "; continuing, because the data has already worked with this version or a later "
+                                    "one. The command's output is in the log of memories-receiver")
     finally:
         if (after := list_tree(settings)) != before:
             note_tree(node, settings, replace(tree_of(node, settings), has_more=True, is_rewritten=not before <= after))

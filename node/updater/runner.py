@@ -215,10 +215,10 @@ class Runner:
     def reason_to_end(self, elapsed_s: float) -> str:
         self.is_late = 0 < self.order.timeout_s < elapsed_s
         if self.is_late:
-            return f"did not end within {self.order.timeout_s} s"
+            return f"timed out after {self.order.timeout_s} s"
         if self.is_caller_gone():
-            return "was ended because its caller is gone"
-        return "was ended because the node's services were stopped" if self.is_node_stopped() else ""
+            return "was stopped because its caller disconnected"
+        return "was stopped because the node's services were stopped" if self.is_node_stopped() else ""
 
     def watch(self, pid: int, signals: int) -> None:
         """Returns when the process has ended. It is not reaped, so no other group can get its number."""
@@ -261,7 +261,7 @@ class Runner:
         if not code:
             return 0, ""
 
-        problem = f"ended with signal {-code}" if code < 0 else f"failed with exit code {code}"
+        problem = f"was terminated by signal {-code}" if code < 0 else f"failed with exit code {code}"
         if count_kills() > kills:
             problem = self.ending = f"{problem}: {describe_shortage()}"
         return 128 - code if code < 0 else code, problem
@@ -296,7 +296,7 @@ class ContainerRunner(Runner):
         assert self.order.contained
         reason = super().reason_to_end(elapsed_s)
         if not reason and self.has_lost_service(self.order.contained):
-            return "was ended because its service was stopped, as for a backup or a restore"
+            return "was stopped because its service was stopped, for example for a backup or a restore"
         return reason
 
     def execute(self) -> tuple[int, str]:
@@ -317,7 +317,8 @@ def ask_for_order(receiver: socket.socket, request: object) -> tuple[Order, list
         with receiver.makefile("rb") as lines:
             answer = json.loads(lines.readline())
     except (OSError, ValueError):
-        raise Refusal(503, "the node's receiver does not answer; a backup or a restore may have stopped it")
+        raise Refusal(503, "the node's service memories-receiver does not respond; a backup or a restore may have "
+                           "stopped it")
     if "message" in answer:
         raise Refusal(422, answer["message"])
 

@@ -46,8 +46,8 @@ def confinements(layout: Layout, is_podman: bool, for_engine: bool) -> list[Conf
     hidden = [layout.configuration, layout.data, layout.log, layout.database_sockets]
     hidden += [str(parent) for parent in above if (parent / "memories.key").exists()]  # on `local`
     cover = ["--mount", "--pid", "--kill-child", "--mount-proc", "sh", "-c", COVER, layout.builds]
-    none = Confinement([], False, "the build runs as the deploying user, and can read the node's files: "
-                       "it can't get namespaces here")
+    none = Confinement([], False, "the build runs as the deploying user, and can read the node's files, because "
+                                  "namespaces are not available here")
     if os.getuid() and is_podman:
         return [Confinement([], False)]
     if os.getuid():
@@ -65,7 +65,7 @@ def confinements(layout: Layout, is_podman: bool, for_engine: bool) -> list[Conf
     plain = ["sh", "-c", PLAIN_MOUNTS, layout.builds] * is_podman
     ways = [Confinement(["unshare", *cover, *hidden, "--", *plain, *drop], True),
             Confinement(drop, True,
-                        "the build can read those files of the node that are open to all: it can't get namespaces")]
+                        "the build can read the node's world-readable files, because namespaces are not available")]
     return [*ways, none] if layout.is_local else ways
 
 
@@ -78,7 +78,8 @@ def choose_confinement(node: Node, is_podman: bool, for_engine: bool) -> Confine
                 node.warn(way.warning)
             return way
         problems += probe.stderr.decode(errors="replace")
-    raise Refusal(422, "the build can't give up root: the node needs namespaces, and unshare and setpriv of util-linux",
+    raise Refusal(422, "the build can't drop root privileges: the node needs namespaces, and the programs unshare "
+                       "and setpriv of util-linux",
                   problems.strip())
 
 

@@ -31,7 +31,7 @@ def refusal(node: Node, need: str, directory: str = ".", output: str = "") -> Re
                      low_percent="0", enough_kib="0", kept_min="0", only=directory)
     printed = subprocess.run(["sh", "-c", script], capture_output=True, env=variables).stdout.decode(errors="replace")
     return Refusal(507, f"{need}, and the node has {disk.f_bavail * disk.f_frsize >> 20} MiB and {disk.f_favail} "
-                   f"inodes free; its disk holds: {printed.partition('=usage ')[2].strip()}", output or None)
+                        f"inodes free; disk usage: {printed.partition('=usage ')[2].strip()}", output or None)
 
 
 def require_space(node: Node, what: str, size: int, files: int = 0, directory: str = ".") -> None:

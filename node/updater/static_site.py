@@ -31,7 +31,8 @@ def prepare_site(tree: str, settings: Settings, former: Settings) -> None:
     require(os.path.isfile(site + "/index.html"), f"static: there is no index.html in {settings.static}"
             + " after the build" * bool(settings.build) + "; check that path, and the ignore file")
     require(not leads_through_link(tree, os.path.normpath(settings.static + "/index.html"))
-            and not os.path.lexists(f"{tree}/{PLACE}"), f"static: {settings.static} is a link; name its real place")
+            and not os.path.lexists(f"{tree}/{PLACE}"), f"static: {settings.static} is a symbolic link; use the real "
+                                                        "path")
     hashed = f"{tree}/{PLACE}/hashed/"
     files = {path: f"{site}/{path}" for path in hashed_files(
         site, {os.path.basename(entry.path) for entry in files_in(settings.trees[settings.tree_name])})}

@@ -75,7 +75,7 @@ def add_outputs(node: Node, steps: list[Step], top: str, is_tree: bool, may_shar
         for path in step.outputs or leaves(built, top):
             source, target = f"{built}/{path}", f"{top}/{path}"
             require(not leads_through_link(top, path) and not leads_through_link(built, path),
-                    f"build: the output {path} lies behind a link; name its real place")
+                    f"build: the output {path} is behind a symbolic link; use the real path")
             if are_equal_files(source, target):
                 continue
             remove(target)
@@ -119,10 +119,10 @@ def run_step(node: Node, build: Build, step: Step, earlier: list[Step]) -> None:
             remove(layout.builds + BUILD_HOME)
         if leaks := files_with(secrets, directory):
             remove(directory)
-    require(not leaks, f"the build has a value of build.secrets in {', '.join(leaks[:3])}, where backups would have "
-            "it; let the files name its variable instead")
+    require(not leaks, f"the build wrote a value of build.secrets into {', '.join(leaks[:3])}, so backups would "
+                       "contain the secret; make these files refer to the variable instead")
     for path in step.outputs or []:
-        require(os.path.lexists(f"{directory}/{path}"), f"the build has not made its output {path}")
+        require(os.path.lexists(f"{directory}/{path}"), f"the build did not create its output {path}")
     if earlier:
         share_unchanged(layout.builds + earlier[-1].key, directory)
 
@@ -145,5 +145,5 @@ def run_step_in_space(node: Node, build: Build, step: Step, earlier: list[Step])
     while spare_bytes() <= 2 * max(had, 0) and node.make_way(0):
         pass
     if spare_bytes() < had + (1 << 20):
-        raise refusal(node, "the build was ended and removed: it needs more disk space", output=output)
+        raise refusal(node, "the build was stopped and removed, because it needs more disk space", output=output)
     run_step_in_space(node, build, step, earlier)

@@ -53,7 +53,8 @@ def receive(body: IO[bytes], size: int, directory: str, digest: str) -> None:
     descriptor, path = tempfile.mkstemp(dir="incoming")
     try:
         with open(descriptor, "wb") as file:
-            require(copy(body, size, file) == digest, f"{digest} arrived with another digest, or in part")
+            require(copy(body, size, file) == digest, f"the file {digest} arrived incomplete or with a different "
+                                                      "digest")
         os.utime(path, ns=(int(time.time()) * 10**9 + mark(digest),) * 2)
         os.rename(path, directory + digest)
     except Exception:
@@ -121,7 +122,7 @@ class Store:
                 space += 4096 + (entry.size if entry.size < BLOCK else 0)
                 if entry.digest not in missing and not has_object(entry):
                     missing[entry.digest] = entry.size
-            require(total <= 1 << 36, "a bundle may hold 64 GiB")
+            require(total <= 1 << 36, "the uploaded files exceed the limit of 64 GiB")
             if len(self.announced) > ENTRIES_MAX:
                 self.announced.clear()
             self.announced.update(missing)
@@ -139,7 +140,8 @@ class Store:
         try:
             while line := body.readline(100):
                 digest, size = line.decode().split()
-                require(self.announced.get(digest) == int(size), f"no manifest has announced {digest}", 409)
+                require(self.announced.get(digest) == int(size), f"the file {digest} is not listed in any "
+                                                                 "manifest", 409)
                 receive(body, int(size), "objects/", digest)
         finally:
             for bundle, until in list(self.pending.items()):

@@ -31,8 +31,8 @@ def check_jobs(settings: Settings) -> None:
         try:
             time_zone_of(job.schedule)
         except (KeyError, ValueError, OSError):
-            raise Refusal(422, f"job {name}: the node knows no time zone {job.schedule.time_zone}; write it "
-                          "as in Europe/Berlin, or add tzdata to workload.packages")
+            raise Refusal(422, f"job {name}: the time zone {job.schedule.time_zone} is unknown on the node; use a "
+                               "name such as Europe/Berlin, or add tzdata to workload.packages")
 
 
 def next_due(job: Job, settled: float, now: float) -> float:
@@ -88,7 +88,7 @@ class Timetable:
     def start_job(self, name: str) -> None:
         try:
             if self.records.look_at(name)[1]:
-                log_for_job(name, "skipped, because its last run has not ended")
+                log_for_job(name, "skipped, because the previous run has not finished")
             else:
                 request = json.dumps({"job": name, "is_due": True})
                 subprocess.call([sys.executable, "-I", "-S", "updater.py", "run", request], start_new_session=True,

@@ -134,7 +134,7 @@ def advice(name: str, tree: str, demands: list[Demand], version: str) -> str:
 
 def unavailable(name: str, tree: str, demand: Demand, demands: list[Demand], offered: list[str]) -> Refusal:
     tool = TOOLS[name]
-    problem = (f"build: {demand.where or 'the project'} asks for {name} {demand.text}, which {tool.source} does not "
+    problem = (f"build: {demand.where or 'the project'} requires {name} {demand.text}, which {tool.source} does not "
                "have for this node")
     if not offered:
         return Refusal(422, f"{problem}, nor any other version; use build: dockerfile")
@@ -152,8 +152,8 @@ def warn_of_distribution(node: Node, build: Build, tree: str, name: str) -> None
     found = re.search(VERSION, subprocess.run(probe, capture_output=True, text=True, errors="replace").stdout)
     demand = next(demands_of(name, tree), None)
     if found and demand and is_refuted(name, demand, found[0]):
-        node.warn(f"{demand.where} asks for {name} {demand.text}, but the build uses the node's {found[0]}; to follow "
-                  f"the project, add to workload.build: tools: {{{name}: project}}")
+        node.warn(f"{demand.where} requires {name} {demand.text}, but the build uses the node's {found[0]}; to use "
+                  f"the project's version, add to workload.build: tools: {{{name}: project}}")
 
 
 def read_choices(node: Node) -> dict[str, str]:
@@ -215,7 +215,7 @@ class Toolbox:
         require(file := source["files"].get(os.uname().machine), "build: micromamba has no program for this CPU")
         url = f"{mirror or source['url']}/{file['name']}".replace("%", "%%")
         fetch = Step(["python3", "-I", "-c", source["fetch"], url, file["sha256"]], [], key=file["sha256"][:32],
-                     what="the download of micromamba (workload.build.mirrors.micromamba can name another place)")
+                     what="the download of micromamba (workload.build.mirrors.micromamba can set another source)")
         if fetch.key not in self.node.state.built:
             run_step_in_space(self.node, self.build, fetch, [])
             self.node.note_built(fetch.key)
@@ -264,9 +264,10 @@ class Toolbox:
         return list(demands_in(self.tree, TOOLS[name].limits)) if demand.where == OWN_KEY else []
 
     def warn_of_conflict(self, name: str, version: str, demand: Demand, other: Demand) -> None:
-        warning = f"the build uses {name} {version}, as {demand.where} says, but {other.where} asks for {other.text}"
+        warning = (f"the build uses {name} {version}, as {demand.where} specifies, but {other.where} requires "
+                   f"{other.text}")
         if other.match and ">" not in other.text:  # A minimum is not to be lowered.
-            warning += f"; to agree, {advice(name, self.tree, [other], version)}"
+            warning += f"; to make them match, {advice(name, self.tree, [other], version)}"
         self.node.warn(warning)
 
     def install(self, *names: str) -> None:

@@ -167,7 +167,8 @@ class Update:
         clients = [name for name in offered if name not in (DATABASE, CACHE, GATEWAY)]
         if locked:
             with suppress(Refusal):
-                await_jobs(node, JOBS_WAIT_S, lambda _: self.begin("a job")("it needs the database or the cache"))
+                await_jobs(node, JOBS_WAIT_S, lambda _: self.begin("a job")("the command needs the database or the "
+                                                                            "cache"))
 
         self.begin("the start of the database")
         with ExitStack() as until_started:
@@ -218,7 +219,7 @@ class Update:
 
     def store_settings(self) -> None:
         node, settings = self.node, self.settings
-        self.begin("the switch")
+        self.begin("the switch to the new version")
         save_build(node, builds_to_save(node, settings))
         save_choices(node)
         note_release_number(node, settings, self.occasion)

@@ -12,7 +12,7 @@ echo "a new version that is too large is killed, and not the one that serves"
 change_site huge 2000
 expect 1 update
 contains "$err" "for lack of memory"
-contains "$err" "the old one goes on serving"
+contains "$err" "the previous version keeps serving"
 equal "$(visit)" "$serving"
 equal "$(on_vm "cat /proc/${serving#* }/oom_score_adj")" 0
 

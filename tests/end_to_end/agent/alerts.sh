@@ -37,7 +37,7 @@ expect 0 memories deploy "$test_dir/other.yaml" --name other
 agent_clock 600
 agent_start --webhook-file "$test_dir/url"
 wait_until 20 has_told "[other] problem: disk of node1 was at 12.0 bytes per second over 300 s, above 11 bytes per second"
-wait_until 20 has_told "[other] problem: not all of monitoring.alerts can be watched: a memory alert requires"
+wait_until 20 has_told "[other] problem: some alerts in monitoring.alerts can't be evaluated: a memory alert requires"
 expect 0 memories update other --set hardware.memory.ram=16
 wait_until 20 has_told "[other] problem: memory of node1 was at 75.0 % over 300 s, above 70 %"
 wait_until 20 notices_are all alerts/unwatched "begun over"
@@ -49,7 +49,7 @@ equal "$(notices all alerts/cpu/12/300)" ""
 objects=$MEMORIES_STATE_DIR/fake/$(id_of other).json
 cp "$objects" "$test_dir/objects"
 is_damaged() { echo damaged >"$objects" && has_told "$1"; }
-wait_until 20 is_damaged "[other] problem: its status has not been known for"
+wait_until 20 is_damaged "[other] problem: the deployment's status has been unknown for"
 mv "$test_dir/objects" "$objects"
 wait_until 20 notices_are all health/unknown "begun over"
 expect 0 memories delete other
@@ -59,7 +59,7 @@ wait_until 30 mails_are memory@example.com "[web] problem: memory of node1 was a
 supervisor=$(pgrep -o -f "memories-node.*$node")
 workload=$(pgrep -P "$supervisor")
 kill -STOP "$workload"
-wait_until 30 has_told "[web] problem: it has not been well for"
+wait_until 30 has_told "[web] problem: the deployment has been unhealthy for"
 # Without the supervisor's word the workload is not known to work either.
 kill -STOP "$supervisor"
 for _ in 1 2 3; do # so long that visits see the silence
@@ -71,7 +71,7 @@ wait_until 30 notices_are all health/unwell "begun over"
 equal "$(notices all $memory)" begun
 expect 0 memories stop web
 wait_until 20 notices_are all $memory "begun over"
-has_told ", because the deployment is no longer meant to run: memory of node1" || fail "no reason: $(cat "$inbox/all")"
+has_told ", because the deployment is no longer supposed to be running: memory of node1" || fail "no reason: $(cat "$inbox/all")"
 equal "$(mails memory@example.com "well")" 0
 
 # The logs of a node that is off expire, too.

@@ -45,12 +45,12 @@ expect 0 memories delete copy
 echo "an archive that lags is an incident of its own, and no backup waits for it"
 expect 0 memories update one --set backup.every=1d --set "backup.to=$vault" --set backup.prove_every=false
 await_backup 1
-is_told() { rm -rf archive/catalog && events_have one "the archive is gone"; }
+is_told() { rm -rf archive/catalog && events_have one "the archive no longer exists"; }
 wait_until 60 is_told
 on_day 3
 await_backup 2
 equal "$(state .backup.unwell_ms)" null
-memories events one | lacks 'restarting\|replacing\|not been well'
+memories events one | lacks 'restarting\|replacing\|deployment has been unhealthy'
 expect 0 memories backups one
 contains "$err" "memories: warning: "
 contains "$out" "one.$id.000002."

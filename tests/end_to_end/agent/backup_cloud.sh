@@ -40,7 +40,7 @@ expect 0 memories deploy "$test_dir/one.yaml"
 id=$(memories show one --json | jq -r .id)
 export MEMORIES_PROVIDER=aws MEMORIES_MACHINE_ROOT="$test_dir/missing"
 on_day 0
-await_event "the file is whole, but this machine can't isolate a second copy of its programs"
+await_event "the backup file is intact, but this machine can't isolate a test copy of the deployment's programs"
 [ ! -e "$test_dir/seen" ] || fail "the workload has run here"
 
 echo "unless that is allowed; the cloud's own keys are left out, and nothing is created there"
@@ -60,5 +60,5 @@ id=$(memories show one --json | jq -r .id)
 (eval "$(memories env one)" && etcdctl --command-timeout 60s put colour green)
 on_day 0
 wait_until 90 state_is .backup.proven_number 1
-await_event "making the backup that is due every 1d"
+await_event "creating the backup that is due every 1d"
 agent_stop

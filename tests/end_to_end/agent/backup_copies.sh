@@ -41,7 +41,7 @@ mood 'echo "$2 is refused"; exit 7'
 echo 'hunter2 %f%%; $(false)' >"$test_dir/token"
 expect 0 memories update one --set "backup.copy=[$test_dir/copier, '%f', 'secret:token']" --secret token="$test_dir/token"
 output=$MEMORIES_STATE_DIR/agent/deployments/$id/copy.log
-wait_until 30 agent_has_logged "copier has exited with 7; its last output is in $output"
+wait_until 30 agent_has_logged "copier exited with code 7; its last output is in $output"
 equal "$(stat -c %a "$output") $(cat "$output")" '600 hunter2 %f%%; $(false) is refused'
 on_day 2
 await_backup 3
@@ -73,7 +73,7 @@ agent_stop
 mood "$hang"
 expect 0 memories update one --set backup.copy_timeout=1s
 on_day 4
-await_event "copier was ended after 1s (if it needs longer, raise backup.copy_timeout)"
+await_event "copier timed out after 1s (if the copy needs longer, raise backup.copy_timeout)"
 agent_stop
 wait_until 30 has_ended
 

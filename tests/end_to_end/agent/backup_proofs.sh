@@ -37,7 +37,7 @@ await_backup 2
 echo "data that do not work are told, without what the program has written"
 echo red >"$data/colour"
 on_day 2
-await_event "it does not work on this machine"
+await_event "the restored deployment does not work on this machine"
 equal "$(numbers)" "1 3"
 contains "$(cat "$MEMORIES_STATE_DIR/agent/deployments/$id/proof.log")" "can't use"
 agent_stop
@@ -56,13 +56,13 @@ rm -r "$vault"
 mkdir "$vault"
 expect 0 memories update one --set backup.every=1d
 on_day 4
-await_event "no backup can be made, copied or tested: $vault is not the directory that has got the earlier backups"
+await_event "can't create, copy or test backups: $vault is not the directory that received the earlier backups"
 agent_stop
 attempts=$(state .proof.attempts)
 expect 0 memories update one --set backup.every=9d
 touch "$vault/.memories-backups"
 on_day 4
-await_event "gets no restore test, because it is gone"
+await_event "is skipped, because the backup no longer exists"
 wait_until 30 events_say_over one "is not the directory"
 agent_stop
 equal "$(state .proof.attempts)" "$attempts"

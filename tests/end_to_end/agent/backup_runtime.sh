@@ -13,7 +13,7 @@ configure "build: {tools: {uv: latest}}" "keep: [page]" "release: uv --version" 
 expect 0 memories deploy a.yaml --set "backup={every: 1d, to: '$test_dir/vault'}"
 agent_clock 60
 agent_start
-wait_until 120 events_have a "its data were restored on this machine, without the application"
+wait_until 120 events_have a "the backup's data was restored on this machine; the application was not started"
 agent_stop
 equal "$(get /page)" shipped
 expect 0 memories delete a

@@ -27,7 +27,7 @@ diff -r "$vault" "$test_dir/far"
 echo "while the bucket can't be listed, nothing is attempted"
 bucket_faults '{"action": "list", "kind": "error", "status": 403, "code": "AccessDenied", "count": 0}'
 on_day 1
-await_event "no backup can be made, copied or tested"
+await_event "can't create, copy or test backups"
 equal "$(numbers) $(state .backup.attempts)" "1 null"
 bucket_faults
 await_backup 2

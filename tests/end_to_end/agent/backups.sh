@@ -13,8 +13,8 @@ await_backup 1
 equal "$(tail -n +3 "$(file_of 1)" | tar -xOf - ./colour)" green
 equal "$(stat -c %a "$vault" "$(file_of 1)" | paste -sd ' ')" "700 600"
 equal "$(state '.backup | "\(.last_file) \(.last_bytes)"')" "$(file_of 1) $(stat -c %s "$(file_of 1)")"
-await_event "making the backup that is due every 1d"
-await_event "made the backup $(file_of 1)"
+await_event "creating the backup that is due every 1d"
+await_event "created the backup $(file_of 1)"
 contains "$(memories status "$id")" "Last Backup: 2"
 await_event "keep a copy of $MEMORIES_STATE_DIR/memories.key too"
 expect 2 memories backup one vault:one.backup
@@ -25,7 +25,7 @@ on_day 0
 on_day 5
 await_backup 2
 on_day 6
-await_event "removed 1 old backup, since a new one is whole; 2 left"
+await_event "removed 1 old backup after a new backup was completed; 2 left"
 equal "$(numbers)" "2 3"
 
 echo "what is not a backup of this deployment stays, whatever it is called"
@@ -58,9 +58,9 @@ wait_until 30 has_numbers "5 8"
 echo "a disk that is not mounted gets no stand-in"
 mv "$vault" "$test_dir/disk"
 on_day 5
-await_event "$vault is not there"
+await_event "$vault is missing"
 [ ! -e "$vault" ] || fail "the directory was created again"
-shows_incident() { memories status "$id" | finds "^Warning: incident since .*: no backup can be made, copied or tested: "; }
+shows_incident() { memories status "$id" | finds "^Warning: incident since .*: can't create, copy or test backups: "; }
 wait_until 30 shows_incident
 mv "$test_dir/disk" "$vault"
 wait_until 30 has_numbers "8 9"

@@ -53,17 +53,17 @@ agent_clock 60
 agent_start
 
 echo "the server gets a new certificate, and keeps its notes"
-wait_until 60 events_have notes "renewing the certificates, which end at"
+wait_until 60 events_have notes "renewing the certificates, which expire at"
 wait_until 60 is_renewed notes
 server_lasts 800 || fail "the server has its old certificate"
 recalls maize hail
 
 echo "without the authority's key a person is told, and with it all is well"
-wait_until 30 events_have orphan "a renewal is overdue: certificates expire at"
+wait_until 30 events_have orphan "a certificate renewal is overdue: certificates expire at"
 equal "$(count_events orphan "renewing the certificates")" 1
 mv ca.key "$authority"
 expect 0 memories start orphan
-wait_until 30 events_say_over orphan "a renewal is overdue"
+wait_until 30 events_say_over orphan "a certificate renewal is overdue"
 
 echo "a certificate of the user's is told of"
 write_site notes.example ec -pkeyopt ec_paramgen_curve:P-256
@@ -71,7 +71,7 @@ expect 0 memories update notes --set 'server={gateway: {certificate: "secret:sit
 wait_until 30 events_have notes "config.server.gateway.certificate expires at"
 
 echo "those that have ended are renewed"
-wait_until 60 events_have ended "renewing the certificates, which have ended at"
+wait_until 60 events_have ended "renewing the certificates, which expired at"
 wait_until 60 is_renewed ended
 
 echo "nothing is renewed early, twice, or of a deployment that is stopped"

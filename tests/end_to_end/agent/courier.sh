@@ -33,11 +33,11 @@ contains "$out" "Unsupported protocol"
 deliver $DELIVERED '"address": "root"'
 echo 67 >"$inbox/sendmail.status"
 deliver $REFUSED '"address": "root"'
-equal "$out" "sendmail has ended with code 67: sendmail: not now"
+equal "$out" "sendmail ended with code 67: sendmail: not now"
 printf '#!/bin/sh\nexec sleep 1000\n' >"$inbox/bin/sendmail"
 deliver $FAILED '"address": "root"' 200
-equal "$out" "sendmail has not ended within 0.2 s"
+equal "$out" "sendmail timed out after 0.2 s"
 
 echo 'nonsense' >"$test_dir/order"
 expect $FAILED courier
-contains "$out" "it is only meant to be run by memories agent"
+contains "$out" "this program is only meant to be run by memories agent"

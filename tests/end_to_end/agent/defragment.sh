@@ -27,7 +27,7 @@ wait_until 30 is_full true
 echo "a cluster that is full of old revisions is told of, and keeps them"
 agent_clock 300
 agent_start
-wait_until 30 events_have one "there is room for 12.0 MiB"
+wait_until 30 events_have one "of the available 12.0 MiB"
 wait_until 60 events_have one "refused: with its old revisions"
 equal "$(ctl get colour --rev "$first" --print-value-only)" green
 
@@ -37,5 +37,5 @@ wait_until 60 is_full false
 expect 0 ctl put other key
 equal "$(ctl get colour --print-value-only)" blue
 [ "$(room size_bytes)" -lt 2000000 ] || fail "the database still has $(room size_bytes) bytes"
-wait_until 30 events_say_over one "there is room for 12.0 MiB"
+wait_until 30 events_say_over one "of the available 12.0 MiB"
 agent_stop

@@ -33,13 +33,13 @@ agent_kill
 fill
 agent_start --mail root
 wait_until 20 mails_are root "problem: the disk" 1
-wait_until 20 mails_are root "problem: its status" 1
+wait_until 20 mails_are root "problem: the deployment's status" 1
 rm "$disk/ballast"
 mv "$test_dir/objects" "$objects.new"
 mv "$objects.new" "$objects"
 wait_until 20 notices_are web 'disk|health/unknown' "begun begun over over"
 wait_until 20 events_have web "over after"
-equal "$(memories events web | grep -c "problem: its status")" 1
+equal "$(memories events web | grep -c "problem: the deployment's status")" 1
 
 # A node here is not healed on a full disk, although that is due long before it is told of; but as soon as there is room.
 agent_stop

@@ -85,15 +85,15 @@ await_healed halted
 equal "$(starts "$halted")" 2
 
 await_remark lost "does not heal node1, which has been lost for"
-await_remark lost "replace it with: memories heal $lost --node node1"
-await_remark ended "a program has ended that is not to be started again"
+await_remark lost "replace the node with: memories heal $lost --node node1"
+await_remark ended "a program has exited and is not configured to restart"
 await_remark crashing "restarting node1, which has been crashing for"
 
 # It goes on where it was: no second restart, and nothing is told twice.
 await_done "$crashing" restarting
 agent_kill
 agent_start
-await_remark crashing "in spite of a restart: what the agent may do has not helped; look for the cause with: memories logs"
+await_remark crashing "in spite of a restart: the repairs that the agent is allowed to make have not helped; look for the cause with: memories logs"
 equal "$(count_commands crashing restart) $(count_commands crashing heal)" "1 0"
 equal "$(count_commands lost heal) $(count_events lost "does not heal")" "0 1"
 equal "$(starts "$ended") $(starts "$unwanted")" "1 1"
@@ -111,7 +111,7 @@ await_remark served "starting balancer, which has been off for"
 await_done "$served" "starting balancer"
 wait_until 30 status_has "Status: running" 1 served
 kill -STOP "$(pgrep -P "$(pgrep -P "$(cut -d' ' -f1 "$MEMORIES_STATE_DIR/local/$served/balancer/lock")")")"
-await_remark served "restarting balancer, which has not answered for"
+await_remark served "restarting balancer, which has not responded for"
 await_done "$served" "restarting balancer"
 wait_until 30 status_has "Status: running" 1 served
 expect 0 memories delete served
@@ -143,6 +143,6 @@ agent_stop
 lose "$id" node2
 lose "$id" node3
 agent_start
-await_remark three "no majority of the members works"
+await_remark three "no majority of the cluster members is working"
 equal "$(count_commands three heal)" 1
 agent_stop

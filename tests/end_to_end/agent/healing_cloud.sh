@@ -51,9 +51,9 @@ agent_start
 # ---- This machine is cut off: from one node, then from all ----
 
 cut_off output "$second"
-await_remark three "the other members have no complaint"
+await_remark three "the other cluster members report no problem"
 cut_off output 10.0.0.0/8
-await_remark three "it may be this machine that is cut off"
+await_remark three "the agent's machine may have lost its connection"
 mend
 await_no_history "$id"
 equal "$(acts)" "0 restarts, 0 replacements"
@@ -80,7 +80,7 @@ wait_until 120 agent_has_logged "the next attempt is in"
 is_missed() { memories status three | finds "node3 has not been created"; }
 wait_until 60 is_missed
 cloud_steer faults '[]'
-await_done "$id" "going on with a replacement"
+await_done "$id" "continuing a failed node replacement"
 await_healthy 3 three
 equal "$(count_commands three heal)" 2
 wait_until 30 has_key three

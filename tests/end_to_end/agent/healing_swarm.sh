@@ -40,6 +40,6 @@ is_given_up() {
 secrets=$MEMORIES_STATE_DIR/secrets/$id
 wait_until 90 is_given_up
 agent_start
-await_remark swarm "replace it with: memories heal $id --node worker-1"
+await_remark swarm "replace the node with: memories heal $id --node worker-1"
 equal "$(count_commands swarm heal)" 1
 agent_stop

@@ -51,7 +51,7 @@ contains "$err" "can't run systemctl: No such file or directory"
 failing is-active is-enabled
 expect 1 agent --install --state-dir "$test_dir/two
 lines"
-contains "$err" "it has a control character or is not UTF-8"
+contains "$err" "the value has a control character or is not UTF-8"
 agent_start
 expect 5 agent --install
 contains "$err" "another process already manages the deployments"
@@ -61,7 +61,7 @@ no_unit
 
 failing is-active is-enabled restart
 expect 1 agent --install
-contains "$err" "the unit's agent does not start: the port is taken"
+contains "$err" "the agent failed to start in its systemd unit: the port is taken"
 contains "$err" "Nothing is installed."
 equal "$(changes)" "enable daemon-reload restart stop disable reset-failed daemon-reload"
 no_unit
@@ -108,7 +108,7 @@ fi
 ln -s "$odd" link
 failing restart.once
 expect 1 agent --install --state-dir link
-contains "$err" "The former unit is back."
+contains "$err" "The previous unit was restored."
 equal "$(cat "$unit")" "$text"
 equal "$(changes)" "enable daemon-reload restart daemon-reload restart"
 failing
@@ -123,7 +123,7 @@ equal "$(find "$units" -type f | wc -l)" 2
 expect 0 agent --uninstall
 failing stop
 expect 1 agent --uninstall --state-dir "$odd"
-contains "$err" '`systemctl --user stop` has failed: No stop today.'
+contains "$err" '`systemctl --user stop` failed: No stop today.'
 rm -r "$odd"
 failing
 expect 0 agent --uninstall --state-dir "$odd/"

@@ -79,7 +79,7 @@ expect 0 as root 'memories stop resting'
 
 expect 1 as root 'mkdir /etc/memories && echo MEMORIES_AGENT_CLOCK=wrong >/etc/memories/memories-agent.env
     memories agent --install'
-contains "$err" "the unit's agent does not start: "
+contains "$err" "the agent failed to start in its systemd unit: "
 contains "$err" "Nothing is installed."
 equal "$(as root 'rm -r /etc/memories; find /etc/systemd -name "memories-agent*"; systemctl --no-legend --failed')" ""
 
@@ -108,7 +108,7 @@ wait_until 60 is_listed root cache running
 wait_until 60 is_listed ann plain running
 is_listed root resting stopped || fail "a person has stopped it"
 expect 0 as ann 'memories events plain'
-contains "$out" "starting the nodes, which ran before this machine was restarted"
+contains "$out" "starting the nodes, which were running before this machine was restarted"
 expect 0 as root 'memories exec web -- curl -fsS --max-time 30 http://cache:8080/'
 
 # ---- The nodes outlive the agent that has started them ----

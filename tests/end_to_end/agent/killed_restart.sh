@@ -27,10 +27,10 @@ expect 137 wait "$agent_pid"
 
 agent_env=
 agent_start
-wait_until 120 agent_has_logged "the agent has failed in resuming"
-agent_has_logged "resuming its own change" || fail "the agent takes the work of its watchdog for that of a person"
+wait_until 120 agent_has_logged "the agent failed while resuming"
+agent_has_logged "resuming the agent's change" || fail "the agent takes the work of its watchdog for that of a person"
 wait_until 90 agent_has_logged "done: restarting node1"
 wait_until 60 agent_has_logged "done: completing the healing"
 is_listed cluster running || fail "not running: $(memories list)"
-wait_until 30 events_say_over cluster "the agent has failed in resuming"
+wait_until 30 events_say_over cluster "the agent failed while resuming"
 agent_stop

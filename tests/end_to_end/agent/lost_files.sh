@@ -83,7 +83,7 @@ on_day 6
 wait_until 30 has_numbers "4 7"
 rm "$data/orders"
 on_day 7
-await_event "less than half of the one before, which is kept"
+await_event "less than half the size of the previous backup, which is kept"
 on_day 8
 wait_until 30 has_numbers "4 7 9"
 agent_stop

@@ -43,7 +43,7 @@ start
 # One incident for all nodes. Everybody gets it once, also who is named twice.
 raise 1
 wait_until 20 notices_are $web "$(key 1)" begun
-contains "$(cat "$inbox/$web")" "[web] problem: cpu of node1 was at 12.0 % over 300 s, above 1 %; so it was on 2 more nodes"
+contains "$(cat "$inbox/$web")" "[web] problem: cpu of node1 was at 12.0 % over 300 s, above 1 %; the same occurred on 2 more nodes"
 agent_kill
 agent_env=--ignore-signal=CHLD # it still learns how its couriers have ended
 start
@@ -66,7 +66,7 @@ wait_until 20 was_asked $web 1
 wait_until 20 notices_are $all "$(key 2)" begun # the others don't wait
 agent_kill
 start
-wait_until 20 agent_has_logged "waiting for notifications that the former agent has sent off"
+wait_until 20 agent_has_logged "waiting for notifications that the previous agent process is still sending"
 rm "$inbox/$web.hold"
 clear_alerts
 wait_until 20 notices_are $web "$(key 2)" "begun over"
@@ -80,8 +80,8 @@ raise 3
 wait_until 20 notices_are $all "$(key 3)" begun
 raise 4
 wait_until 20 notices_are $all "$(key 4)" begun
-wait_until 20 grep -q "can't send notifications to the webhook of .*: it has answered with HTTP 302; redirects are not" "$inbox/$all"
-wait_until 20 grep -q "can't send notifications to ops@example.com: sendmail has ended with code 75: sendmail: not now" "$inbox/$all"
+wait_until 20 grep -q "can't send notifications to the webhook of .*: the server responded with HTTP 302; redirects are not" "$inbox/$all"
+wait_until 20 grep -q "can't send notifications to ops@example.com: sendmail ended with code 75: sendmail: not now" "$inbox/$all"
 [ ! -e "$inbox/elsewhere.asked" ] || fail "a redirect was followed"
 equal "$(sort -u "$inbox/$web.asked" | wc -l)" 1
 agent_stop
@@ -94,7 +94,7 @@ wait_until 20 mails_are cpu@example.com "above 4 %" 1
 # A notice that a webhook will never take does not block those behind it.
 echo 422 >"$inbox/$web.status"
 clear_alerts
-wait_until 20 agent_has_logged 'HTTP 422; it has to take JSON with a member "text"; one is given up'
+wait_until 20 agent_has_logged 'HTTP 422; the webhook must accept JSON with a field "text"; discarding one notification'
 rm "$inbox/$web.status"
 
 # Who is added later hears of what is open; and a deployment's webhook hears of its end.

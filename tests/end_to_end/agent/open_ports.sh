@@ -15,7 +15,7 @@ cloud_steer console "$(cloud_ask 'json.dumps(["ec2", "AuthorizeSecurityGroupIngr
 agent_clock 300
 agent_start
 wait_until 60 events_have site "tcp 5432 from 0.0.0.0/0 was opened"
-is_reported() { memories status site --json | finds "a port was opened"; }
+is_reported() { memories status site --json | finds "a firewall port was opened"; }
 wait_until 60 is_reported
 
 expect 0 memories update site --repair --wait

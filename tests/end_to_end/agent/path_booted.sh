@@ -36,7 +36,7 @@ contains "$out" "passes its health check on the node, so a firewall is blocking 
 
 agent_clock 60
 agent_start
-wait_until 200 agent_has_logged "it may be this machine that is cut off"
+wait_until 200 agent_has_logged "the agent's machine may have lost its connection"
 equal "$(count_commands app restart)" 0
 
 memories exec app -- touch /run/hang

@@ -34,11 +34,11 @@ is_listed doomed interrupted || fail "not interrupted: $(memories list)"
 # ---- It says what it will do, and waits ----
 
 agent_start
-wait_until 20 events_have cut "the last change is not finished; the agent will go on in 10m"
-wait_until 20 agent_has_logged "its deletion was interrupted; the agent will finish it at"
-wait_until 20 agent_has_logged "the agent may try again for some hours"
-wait_until 20 agent_has_logged "remove the cause, and go on with: memories resume"
-agent_has_logged "the last stop has failed: " || fail "the failure is not named"
+wait_until 20 events_have cut "the last change is not finished; the agent will resume it in 10m"
+wait_until 20 agent_has_logged "the deletion of the deployment was interrupted, and the agent will finish it at"
+wait_until 20 agent_has_logged "the agent may retry for some hours"
+wait_until 20 agent_has_logged "fix the cause, and continue with: memories resume"
+agent_has_logged "the last stop failed: " || fail "the failure is not named"
 agent_stop
 ! agent_has_logged resuming || fail "it has not waited"
 
@@ -47,14 +47,14 @@ agent_stop
 agent_clock_ahead 1800
 agent_start
 wait_until 20 events_have cut "resuming the last change, which was interrupted"
-wait_until 20 events_have late "resuming the last change, which has failed"
+wait_until 20 events_have late "resuming the last change, which failed"
 agent_kill
 touch "$gate"
 agent_clock_ahead 3600
 agent_start
 wait_until 30 is_listed cut running
 wait_until 30 is_listed late running
-equal "$(count_events cut 'the agent will go on in')" 1
+equal "$(count_events cut 'the agent will resume it in')" 1
 is_listed doomed interrupted || fail "the deletion has not waited: $(memories list)"
 
 # ---- A deletion is finished after a day, but not after a jump of the clock; a failure that lasts is left to people ----

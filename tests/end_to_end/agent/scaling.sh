@@ -37,7 +37,7 @@ scaling the member nodes from 5 to 8, because the load is 80.0 % and its target 
 echo "nodes that can't leave are asked at growing intervals, which hold up none that are needed"
 wait_until 20 events_have stuck "the next attempt is in 8m"
 contains "$(memories events stuck)" "refused: they can't go"
-if agent_has_logged "has failed"; then fail "a refusal is told as a failure"; fi
+if agent_has_logged "the agent failed while"; then fail "a refusal is told as a failure"; fi
 has_nodes stuck 2 || fail "not 2 nodes: $out"
 agent_stop
 unset MEMORIES_AGENT_CLOCK

@@ -72,10 +72,10 @@ is_held() { memories list --json --name slow | finds '"holder"'; }
 wait_until 20 is_held
 backdate_work 120
 wait_until 20 events_have slow "process $start of $(id -un)@"
-events_have slow "has worked on it for 2h" || fail "not for how long: $(memories events slow)"
+events_have slow "has been working on the deployment for 2h" || fail "not for how long: $(memories events slow)"
 touch "$gate"
 wait $start || fail "start: $(cat "$test_dir/start")"
-wait_until 20 events_say_over slow "has worked on it"
+wait_until 20 events_say_over slow "has been working on the deployment"
 
 # ---- What it has saved goes with the deployment, also if that is deleted while no agent runs ----
 

@@ -65,9 +65,9 @@ class Agent:
         """Again on the same port."""
         def has_started():
             assert self.process.poll() is None, self.log()
-            return self.log().count("looking after the deployments") > starts
+            return self.log().count("managing the deployments") > starts
 
-        starts = self.log().count("looking after the deployments")
+        starts = self.log().count("managing the deployments")
         self.process = subprocess.Popen(["memories", "agent", "--listen", str(self.port)], stderr=self.log_file,
                                         env=self.environment)
         wait_until(has_started, "the agent to start")

@@ -31,21 +31,21 @@ echo "$inbox_url/all" >"$test_dir/hook"
 start() { agent_start --webhook-file "$test_dir/hook"; }
 agent_clock 600
 start
-wait_until 60 events_have one "made the backup"
+wait_until 60 events_have one "created the backup"
 
 echo "it stalls while the services are off for a backup: they are started again"
 touch "$test_dir/hold"
 wait_until 60 test -e "$test_dir/stopping"
 fsfreeze -f "$vault"
 rm "$test_dir/hold"
-wait_until 60 events_have one "has stopped answering"
+wait_until 60 events_have one "has stopped responding"
 expect 0 memories wait one --for status=running --timeout 60
 
 echo "both the cause and the missing result are reported, and the other deployment has its backups"
-made=$(count_events other "made the backup")
+made=$(count_events other "created the backup")
 wait_until 60 notices_are all backup/directory begun
 wait_until 60 events_have one "no backup has succeeded for"
-[ "$(count_events other "made the backup")" -gt "$made" ] || fail "the other deployment has got no backup"
+[ "$(count_events other "created the backup")" -gt "$made" ] || fail "the other deployment has got no backup"
 
 echo "the agent ends and starts, and commands work"
 agent_stop

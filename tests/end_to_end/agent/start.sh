@@ -37,18 +37,18 @@ await_off healed
 reboot
 rm "$gate"
 agent_start
-wait_until 30 events_have healed "starting the nodes, which ran before this machine was restarted"
+wait_until 30 events_have healed "starting the nodes, which were running before this machine was restarted"
 wait_until 30 is_listed healed starting
 wait_until 30 is_listed unhealed starting
 agent_kill
 touch "$gate"
 agent_clock_ahead 120
 agent_start
-wait_until 30 events_have healed "resuming its own change"
+wait_until 30 events_have healed "resuming the agent's change"
 wait_until 30 is_listed healed running
 wait_until 30 is_listed unhealed running
 agent_stop
-! agent_has_logged "the agent will go on in" || fail "its own work has got a grace"
+! agent_has_logged "the agent will resume it in" || fail "its own work has got a grace"
 
 # ---- Nodes that go off otherwise ----
 

@@ -41,7 +41,7 @@ class Served(unittest.TestCase):
         for name in "page", "metrics":
             self.assertEqual(os.stat(f"{DIRECTORY}/{name}.token").st_mode & 0o777, 0o600)
             self.assertNotIn(read_token(name), self.agent.log())
-        self.assertIn(f"the page is at {self.agent.url}/,", self.agent.log())
+        self.assertIn(f"the status page is at {self.agent.url}/,", self.agent.log())
 
     def test_other_sites_are_refused_even_with_the_token(self):
         for headers in ({"Host": "rebound.example"}, {"Host": "localhost.example:80"}, {"Origin": "null"},
@@ -132,7 +132,7 @@ class Starts(unittest.TestCase):
         with Agent() as agent:
             link = agent.link
             agent.kill()
-            self.assertIn("no agent serves a page", memories("agent", "--link", status=1))
+            self.assertIn("no agent serves a status page", memories("agent", "--link", status=1))
             self.assertEqual(agent.start().link, link)
             agent.stop()
             os.remove(f"{DIRECTORY}/page.token")
@@ -151,7 +151,8 @@ class Starts(unittest.TestCase):
         with socket.create_server(("127.0.0.1", 0)) as taken:
             self.assertIn("another port", memories("agent", "--listen", str(taken.getsockname()[1]), status=1))
         self.addCleanup(os.remove, f"{DIRECTORY}/metrics.token")
-        for token, complaint in ("", "one word"), ("short", "at least 20"), (read_token("page"), "same as the page's"):
+        for token, complaint in (("", "one word"), ("short", "at least 20"),
+                                 (read_token("page"), "same as the status page's token")):
             with open(f"{DIRECTORY}/metrics.token", "w") as file:
                 file.write(token)
             self.assertIn(complaint, memories("agent", "--listen", "0", status=1))

@@ -125,7 +125,7 @@ class Restores(DatabaseCase):
         self.assertEqual(self.restore(moment), (["1", "2"], []))
 
         overwrite(self.stored(f"{segment}-*.zst"), 500_000)
-        self.assertRaisesRegex(Refusal, "the database's log is lost", self.restore, moment)
+        self.assertRaisesRegex(Refusal, "the database's write-ahead log is missing", self.restore, moment)
 
     def test_first_gap_is_named(self):
         segments = []
@@ -191,7 +191,7 @@ class Verification(DatabaseCase):
             for path in self.archive.glob(f"database/{self.shipper.log['id']}/*/db/{kind}.info*"):
                 overwrite(path, offset)
             verify_database(self.repository, self.catalog, reads_content=False)
-            self.assertIn("lost a part of the database", database_damage(self.catalog))
+            self.assertIn("a part of the database is missing", database_damage(self.catalog))
             self.assertFalse(self.shipper.is_current())
 
             self.shipper = Shipper(self.repository, self.server, self.catalog)
@@ -207,7 +207,7 @@ class Verification(DatabaseCase):
         overwrite(self.stored("0000*.zst"), 20)
         self.stored(f"{segment_name({1: 0}, self.shipper.sent)}-*.zst").unlink()
         self.verify()
-        self.assertIn("a part of the database's log", describe_losses(self.catalog)[0])
+        self.assertIn("a part of the database's write-ahead log", describe_losses(self.catalog)[0])
         self.assertFalse(self.shipper.is_current())
 
         self.shipper = Shipper(self.repository, self.server, self.catalog)

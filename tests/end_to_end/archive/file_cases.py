@@ -293,7 +293,8 @@ class History(ArchiveCase):
     def test_shorter_keep_waits_a_day(self):
         began = time.time()
         retention.adopt_keep(self.catalog, {"keep_s": 360})
-        self.assertRegex(retention.describe_shorter_keep(self.catalog)[0], "deletes all moments before .* keep: 14d ")
+        self.assertRegex(retention.describe_shorter_keep(self.catalog)[0],
+                         "deletes all restore points before .* keep: 14d ")
         for hours, is_kept in (7, True), (14, True), (21, True), (28, False):
             with mock.patch("time.time", lambda: began + hours * 3600):
                 retention.advance_horizon(self.catalog, time.time())
@@ -425,7 +426,7 @@ class Damage(ArchiveCase):
 
         self.catalog["horizon"] = time.time()
         self.verify()
-        self.assertIn("it has lost photo", damage_of(self.catalog)[0])
+        self.assertIn("the archive has lost photo", damage_of(self.catalog)[0])
         self.assertEqual(len(self.snapshots()), 2, "nothing expires meanwhile")
 
         self.catalog["horizon"] = 0

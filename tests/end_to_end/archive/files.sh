@@ -36,7 +36,7 @@ has_expired() { [ "$(find ledger/files/snapshots -type f | matching -cF "$first_
 expect 0 memories restart ledger # Each start takes a snapshot.
 wait_until 120 has_expired
 expect 2 memories restore ledger --at "$first" --yes
-contains "$err" 'the archive does not have'
+contains "$err" 'the archive does not cover'
 expect 0 memories update ledger --set backup.archive.keep=1d
 expect 0 memories deploy --from "$test_dir/ledger" --name copy --set backup=null --set 'workload.command=[sleep, infinity]'
 equal "$(among_data copy "$listing")" "$before"
@@ -49,7 +49,7 @@ expect 1 memories update ledger --secret archive-passphrase=another
 contains "$err" 'encrypted with another passphrase'
 status_says ledger running
 mv ledger/catalog catalog
-is_gone() { rm -rf ledger/catalog && status_says ledger 'degraded: .*the archive is gone'; }
+is_gone() { rm -rf ledger/catalog && status_says ledger 'degraded: .*the archive no longer exists'; }
 wait_until 60 is_gone
 expect 0 memories update ledger --set workload.environment.UNRELATED=yes
 mv -T catalog ledger/catalog

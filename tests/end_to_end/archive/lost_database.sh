@@ -28,10 +28,10 @@ moment=$(now)
 await_archive shop
 rm "$archive"/database/*/archive/db/*/*/"$segment"-*
 expect 1 memories restore shop --at "$moment" --yes
-contains "$err" "the database's log is lost"
+contains "$err" "the database's write-ahead log is missing"
 equal "$(items_of shop)" 'tea coffee'
 expect 0 memories deploy --from "$archive" --at "$moment" --name rest --set backup=null --partial
-contains "$out$err" "the database's log is lost"
+contains "$out$err" "the database's write-ahead log is missing"
 contains "$err" 'are empty: public.sessions'
 equal "$(items_of rest) $(among_data rest 'cat upload')" 'tea photo'
 expect 0 memories delete rest --yes
@@ -39,7 +39,7 @@ expect 0 memories delete rest --yes
 request_verification shop
 wait_until 90 has_backups 2
 contains "$(memories logs shop --service memories-archive)" 'the archive is damaged'
-contains "$(memories backups shop)" "lacks a part of the database's log"
+contains "$(memories backups shop)" "lacks a part of the database's write-ahead log"
 wait_until 30 status_says shop running
 
 echo "a base backup rots"

@@ -88,7 +88,7 @@ for fault in $faults; do
     case $fault in
     return)
         host_boot $((host - 1))
-        wait_until 120 on_host $((host - 1)) 'grep -q "was given up" /etc/memories*/archive/status.json'
+        wait_until 120 on_host $((host - 1)) 'grep -q "no longer writes to the archive" /etc/memories*/archive/status.json'
         ;;
     delete | migrate) delete "$fault" ;;
     *) $fault ;;

@@ -245,7 +245,7 @@ class SimulatedS3(Faults, unittest.TestCase):
     def test_silence(self):
         with socket.create_server(("127.0.0.1", 444)), mock.patch.object(bucket, "HTTP_SILENCE_S", 0.2):
             place = self.open(to="s3://bucket/a?endpoint=localhost:444")
-            self.assertRaisesRegex(Failure, "it gets no answer", place.get, "a")
+            self.assertRaisesRegex(Failure, "the server does not respond", place.get, "a")
 
     def test_foreign_404(self):
         steer("faults", [{"action": "get", "kind": "refuse", "status": 404, "code": "NoRoute"}])

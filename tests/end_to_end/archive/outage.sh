@@ -42,7 +42,7 @@ in_gap=$(now)
 test "$(status_of shop .archive.at_risk_s)" -ge 30
 equal "$(beats)" "$silent"
 expect 0 memories stop shop
-contains "$err" 'the archive lacks what was written after'
+contains "$err" 'the archive lacks the data written after'
 
 bucket_returns
 expect 0 memories start shop
@@ -51,7 +51,7 @@ wait_until 30 has_beaten "$silent"
 wait_until 30 status_says shop running
 after=$(now)
 expect 2 memories restore shop --at "$in_gap" --yes
-contains "$err" 'the archive does not have'
+contains "$err" 'the archive does not cover'
 expect 0 memories restore shop --at "$before" --yes
 equal "$(sql_of shop 'SELECT count(*) FROM orders')" 1
 expect 0 memories restore shop --at "$after" --yes

@@ -30,7 +30,7 @@ expect 1 env MEMORIES_PASSPHRASE=wrong memories deploy --from "$archive" --name 
 contains "$err" passphrase
 expect 0 memories deploy --from "$archive" --at "$moment" --name copy
 equal "$(sql_of copy 'SELECT count(item) FROM orders')" 1000
-status_says copy 'degraded: .*this is a copy'
+status_says copy 'degraded: .*this deployment is a copy'
 test ! -e "$archive/catalog/2"
 expect 0 memories update copy --set backup=null
 status_says copy running
@@ -47,7 +47,7 @@ expect 0 elsewhere memories deploy --from "$archive" $secrets
 equal "$(elsewhere sql_of shop 'SELECT count(*) FROM orders')" 2
 elsewhere status_says shop running
 expect 0 memories start shop
-status_says shop 'degraded: .*was given up'
+status_says shop 'degraded: .*no longer writes to the archive'
 equal "$(find "$archive/catalog" -name '1-*')" ''
 expect 0 elsewhere memories restore shop --at "$moment" --yes
 echo "$out$err" | lacks 'secret, changed'

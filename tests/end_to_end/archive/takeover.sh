@@ -26,17 +26,17 @@ expect 0 memories stop shop
 echo "a person is asked"
 expect 0 elsewhere answering no "memories deploy --from $archive"
 contains "$out" 'take over the archive'
-elsewhere status_says shop 'degraded: .*this is a copy'
+elsewhere status_says shop 'degraded: .*this deployment is a copy'
 expect 0 elsewhere memories delete shop
 
 echo "a script with the defaults 1.2 makes a copy, which can take over later"
 expect 0 elsewhere memories deploy --from "$archive" --set defaults=1.2
-elsewhere status_says shop 'degraded: .*this is a copy.*--take-over-archive'
+elsewhere status_says shop 'degraded: .*this deployment is a copy.*--take-over-archive'
 
 echo "but not by an update that fails"
 expect 1 elsewhere memories update shop --take-over-archive --set 'workload.release=exit 1'
 expect 0 elsewhere memories rollback shop
-elsewhere status_says shop 'degraded: .*this is a copy'
+elsewhere status_says shop 'degraded: .*this deployment is a copy'
 
 expect 0 elsewhere memories update shop --take-over-archive
 contains "$out" 'Status: running'
@@ -47,11 +47,11 @@ elsewhere await_archive shop
 
 echo "the original takes its archive back"
 expect 0 memories start shop
-status_says shop 'degraded: .*was given up.*--take-over-archive'
+status_says shop 'degraded: .*no longer writes to the archive.*--take-over-archive'
 add second
 expect 0 memories update shop --take-over-archive
 contains "$out" 'Status: running'
-wait_until 60 elsewhere status_says shop 'degraded: .*was given up'
+wait_until 60 elsewhere status_says shop 'degraded: .*no longer writes to the archive'
 expect 0 elsewhere memories delete shop
 await_archive shop
 

@@ -24,8 +24,8 @@ copy = node("copy", origin={"writer": "original-node", "seen": 1})
 
 assert claim(first, copy)["generation"] == 2
 assert "update copy --take-over-archive" in refusal(first, copy | {"stays_copy": True})
-assert "this is a copy" in refusal(first, copy | {"name": "other"})
-assert "this is a copy" in refusal(first | {"seen": 2}, copy)
+assert "this deployment is a copy" in refusal(first, copy | {"name": "other"})
+assert "this deployment is a copy" in refusal(first | {"seen": 2}, copy)
 assert "belongs to original" in refusal(first, node("stranger", takeover="a"))
 
 second = claim(first | {"seen": 2, "is_stopped": False}, copy | {"name": "other", "takeover": "b"})
@@ -33,10 +33,10 @@ assert "update original --take-over-archive" in refusal(second, node("original")
 
 third = claim(second, node("original", writer="new-node", takeover="c"))
 assert (third["generation"], third["deployment_id"]) == (3, "original")
-assert "was given up" in refusal(third, copy | {"takeover": "b"})
-assert "was given up" in refusal(third, node("original"))
+assert "no longer writes to the archive" in refusal(third, copy | {"takeover": "b"})
+assert "no longer writes to the archive" in refusal(third, node("original"))
 
 # A request of the present writer is used up too.
 needless = node("original", takeover="d")
-assert "was given up" in refusal(claim(claim(first, needless), copy), needless)
+assert "no longer writes to the archive" in refusal(claim(claim(first, needless), copy), needless)
 END

@@ -62,7 +62,7 @@ contains "$err" "main:/letter"
 
 echo "migrate asks for the pinned digest; its node has no registry"
 expect 1 memories migrate one swarm.yaml --allow-data-loss
-contains "$err" "if the registry has dropped the pinned digest"
+contains "$err" "if the registry no longer has the pinned digest"
 expect 0 memories delete one --yes
 
 echo "the version that served finds the files of each VOLUME"

@@ -484,7 +484,7 @@ class Settings(Case):
             begin = "-----BEGIN CERTIFICATE"
             key, certificate = make_pair("x").split(begin)[0], make_pair("y").split(begin)[1]
             gateway.write("site.pem", key + begin + certificate)
-            gateway.await_message("refuses the certificate of port 80")
+            gateway.await_message("rejects the certificate of port 80")
             self.assertTrue(self.shows("site-4"))
         self.assertEqual(Pending(self.connect_by_tls()).answer()["x-forwarded-proto"], ["https"])
         wait_until(lambda: len(gateway.children()) == 1)

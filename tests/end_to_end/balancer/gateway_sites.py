@@ -155,7 +155,7 @@ class Routing(SitesCase):
     def test_a_fallback_with_tls_has_to_prove_itself(self):
         route = site("a.test", fallbacks=[self.start_server("first")], **TO_SERVER)
         self.assertIn("need a fallback_authority", self.offer(route))
-        self.assertIn("refuses fallback_authority", self.offer(route, authority=self.gateway.file))
+        self.assertIn("rejects fallback_authority", self.offer(route, authority=self.gateway.file))
         self.set(route, authority=self.own("first"))
         self.assertEqual(self.ask(path="/v1/memories")["status"], 401)
         self.gateway.await_route(working=1)
@@ -206,7 +206,7 @@ class Routing(SitesCase):
         self.assertIn("https_port: another route", self.offer(http_port=self.port))
         self.assertIn("default_certificate: expected", self.offer(default_certificate=None))
         broken = self.gateway.write("broken", BEGIN + " PRIVATE KEY")
-        self.assertIn("refuses the default certificate", self.offer(site("a"), default_certificate=broken))
+        self.assertIn("rejects the default certificate", self.offer(site("a"), default_certificate=broken))
         self.assertEqual(self.who("a.test"), "a")
 
 
@@ -272,7 +272,7 @@ class Certificates(SitesCase):
         message = self.offer(site("c.test", self.b, certificate=self.gateway.write("c", mismatched)),
                              site("d.test", self.b, certificate=self.gateway.write("d", BEGIN + " PRIVATE KEY")),
                              site("a.test", self.a, certificate=self.own("a", "first")))
-        self.assertIn("of c.test is not in force: HAProxy refuses", message)
+        self.assertIn("of c.test is not in use: HAProxy rejects", message)
         self.assertEqual([self.plain(name + ".test").status for name in "acd"], [308, 503, 503])
         first = self.gateway.children()
         with Load("unusable certificates", self.connect):

@@ -12,7 +12,7 @@ agent_clock() {
 # agent_clock_ahead SECONDS - for the next agent, the clock is so far ahead of this machine's; it runs twice as fast
 agent_clock_ahead() { export MEMORIES_AGENT_CLOCK=$(($(date +%s) - $1)):2; }
 
-agent_starts() { matching -c 'looking after the deployments' "$agent_log"; }
+agent_starts() { matching -c 'managing the deployments' "$agent_log"; }
 agent_has_started() {
     [ "$(agent_starts)" -gt "$1" ] && return
     kill -0 "$agent_pid" || fail "the agent has ended"

@@ -82,7 +82,7 @@ refuses_broken() {
     old_pid=$(get /pid)
     echo broken >app/version
     expect 1 memories update shop shop.yaml
-    contains "$err" "the new version of web ended with exit code 1; the old one goes on serving"
+    contains "$err" "the new version of web exited with code 1; the previous version keeps serving"
     contains "$err" "no module named shop"
     equal "$(get /pid)" "$old_pid"
 }

@@ -29,7 +29,7 @@ case $(uname -m) in x86_64) machine='\267' ;; *) machine='\076' ;; esac
 printf "$machine" | dd of=other/memories-server bs=1 seek=18 conv=notrunc 2>/dev/null
 expect 0 env "MEMORIES_IMAGE_DIR=$test_dir/other" memories start one
 contains "$err" "could not be sent to node1, which answers only /healthz and /v1/info"
-contains "$err" "is for another processor"
+contains "$err" "is built for another CPU architecture"
 contains "$out" ": degraded"
 stands_in || fail "nothing stands in"
 for verb in show status; do

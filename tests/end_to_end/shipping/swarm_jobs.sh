@@ -81,7 +81,7 @@ memories run shop -- sh -c 'echo ready; sleep 600' >said 2>told &
 wait_until 60 test -s said
 expect 0 memories backup shop shop.backup
 wait $! || :
-contains "$(cat told)" "as for a backup"
+contains "$(cat told)" "for example for a backup"
 
 # ---- Without the builder ----
 

@@ -384,7 +384,7 @@ class Runs(BuilderCase):
         self.assertIsNone(survivor.poll())
 
         engine.ask("DELETE /services/web")
-        self.assertIn(b"as for a backup", self.outcome(survivor)[2])
+        self.assertIn(b"for example for a backup", self.outcome(survivor)[2])
         self.assertEqual(self.containers(), [])
 
     def test_a_job_runs_alone_and_ends_in_time(self):
@@ -396,7 +396,7 @@ class Runs(BuilderCase):
         self.assertEqual(self.report()["state"], "running")
 
         self.assertEqual((runner.wait(60), self.containers()), (124, []))
-        self.assertEqual(self.report()["last"]["message"], "did not end within 3 s")
+        self.assertEqual(self.report()["last"]["message"], "timed out after 3 s")
 
     def miss_runs(self, seconds):
         """As if the node had been down for this long."""

@@ -152,7 +152,7 @@ class Runs(unittest.TestCase):
         mark.mkdir(parents=True)
         self.node.boot()
         self.assertEqual(self.outcome(self.begin(job="clean")),
-                         (125, "memories: no job runs before the restore has ended\n"))
+                         (125, "memories: jobs can't run until the restore has finished\n"))
         self.assertLess(self.report()["next_ms"], time.time() * 1000)
         mark.rmdir()
         self.assertEqual(wait_until(lambda: self.report().get("last"))["result"], "succeeded")
@@ -192,8 +192,8 @@ class Runs(unittest.TestCase):
         refusal = self.ship("two", job(schedule=schedule(time_zone="Europe/Atlantis")), status=422,
                             commands=[["touch", "%d/changed"]])
         self.assertFalse((self.node.data / "changed").exists())
-        self.assertIn("knows no time zone Europe/Atlantis", refusal["message"])
-        self.assertEqual(self.outcome(self.begin(job="clean")), (124, "memories: the job did not end within 1 s\n"))
+        self.assertIn("time zone Europe/Atlantis is unknown", refusal["message"])
+        self.assertEqual(self.outcome(self.begin(job="clean")), (124, "memories: the job timed out after 1 s\n"))
         self.assertEqual(self.report()["last"]["result"], "failed")
 
     def test_the_child_of_a_wrapper_has_its_time_to_end(self):

@@ -167,12 +167,12 @@ class WayIn(Case):
         for body in b"", b"[]", b"{}", b'{"services": [{"name": "web"}]}', b'{"directory": "bundle:../x"}':
             self.assertEqual(node.ask("PUT", "settings", body)[0], 400, body)
         self.assert_refused(node.ask("PUT", "bundles/../state.json", b""), 400, "digest")
-        self.assert_refused(node.ask("PUT", "bundles/" + sha256(b"x"), other.manifest), 422, "another digest")
+        self.assert_refused(node.ask("PUT", "bundles/" + sha256(b"x"), other.manifest), 422, "a different digest")
         digest = sha256(b"x")
         self.assert_refused(node.ask("POST", "objects", f"{digest} 1\nx".encode()), 409, "announced")
         digest, = node.announce(other)[1]["missing"]
         self.assert_refused(node.ask("POST", "objects", f"{digest} 1\nx".encode()), 409, "announced")
-        self.assert_refused(node.ask("POST", "objects", other.stream([digest])[:-1] + b"x"), 422, "another digest")
+        self.assert_refused(node.ask("POST", "objects", other.stream([digest])[:-1] + b"x"), 422, "a different digest")
         self.assertEqual(node.offer(settings(other))[1]["bundles"], [other.digest])
         self.assertEqual(os.listdir(node.private / "incoming"), [])
         self.assert_untouched()
@@ -316,9 +316,10 @@ class Mishaps(Case):
                          exe=b"MZ")
         single = Bundle({".": foreign})
         for program, message in (("%p/none", "web: %p/none does not exist"), ("%p/lib", "does not exist"),
-                                 ("%p/lib/small", "not executable"), ("%p/foreign", "another processor"),
-                                 ("%c/app/foreign", "another processor"), ("%c/single", "another processor"),
-                                 ("%p/windows", "line ends of Windows"), ("%p/exe", "neither a program for Linux"),
+                                 ("%p/lib/small", "not executable"), ("%p/foreign", "another CPU architecture"),
+                                 ("%c/app/foreign", "another CPU architecture"),
+                                 ("%c/single", "another CPU architecture"),
+                                 ("%p/windows", "Windows line endings"), ("%p/exe", "neither a program for Linux"),
                                  ("%p/lost", "web: %p/lost begins with #!/no/python,"), ("./run", "write %p/run")):
             wanted = {**settings(second, files=[{"path": "%c/single", "source": single.reference}]),
                       "services": [{"name": "web", "command": [program]}]}
@@ -597,7 +598,7 @@ class Release(Case):
 
         child = "sleep 600 & echo $! >>%d/children"
         hanging = settings(second, release=release(child + "; wait", timeout_s=1))
-        self.assert_refused(node.settle(hanging), 422, "did not end within 1 s")
+        self.assert_refused(node.settle(hanging), 422, "timed out after 1 s")
         self.assert_untouched()
         self.assertEqual(node.settle(settings(second, release=release(child))), done("web"))
         wait_until(lambda: all(map(has_ended, node.lines("children"))))
@@ -654,9 +655,9 @@ class Build(Case):
         node = self.start_first_version()
         self.assertEqual(self.build(self.first, "echo >run; echo why; exit 3"),
                          (422, {"message": "the build failed with exit code 3", "output": "why"}))
-        for script, more, message in (("sleep 600", {"timeout_s": 1}, "did not end within 1 s"),
-                                      (":", {"outputs": ["out"]}, "has not made its output out"),
-                                      ("ln -s lib out", {"outputs": ["out/small"]}, "behind a link"),
+        for script, more, message in (("sleep 600", {"timeout_s": 1}, "timed out after 1 s"),
+                                      (":", {"outputs": ["out"]}, "did not create its output out"),
+                                      ("ln -s lib out", {"outputs": ["out/small"]}, "behind a symbolic link"),
                                       (":", {"inputs": ["typo"]}, "the input typo is not in"),
                                       (":", {"language": "python"}, "needs requirements.txt or pyproject.toml"),
                                       (":", {"language": "node"}, "needs package.json")):
@@ -705,7 +706,7 @@ class Build(Case):
         pid = node.pid("web")
         for script in "cat /dev/zero >large", "cat /dev/zero >$HOME/large 2>&-; sleep 600":
             answer = self.build(bundles[0], "echo said; " + script, 4)
-            self.assert_refused(answer, 507, "the build was ended and removed")
+            self.assert_refused(answer, 507, "the build was stopped and removed")
             self.assertIn("said", answer[1]["output"])
             wait_until(lambda: shutil.disk_usage(node.top).free > 75 << 20)
         self.leave_free(8)

@@ -58,7 +58,7 @@ equal "$(find "$(data)/../config/shipping/builds" -path '*/env/bin/node' | wc -l
 echo "a secret that the installation stores is refused"
 echo '{"scripts": {"preinstall": "echo $TOKEN >leak"}, "engines": {"node": "^22.10"}}' >app/package.json
 expect 1 memories update a a.yaml
-contains "$err" "has a value of build.secrets in leak"
+contains "$err" "wrote a value of build.secrets into leak"
 
 echo "a backup has the choice, and not the runtime; micromamba comes from a mirror, if it has its digest"
 chosen=$(memories exec a -- cat .memories-tools.json | jq -r '."node ^22.10"')

@@ -30,9 +30,9 @@ for name in $names; do set_records a "$name" 127.0.3.1; done
 name_has() { certificate_is 1 ".by_name[] | select(.names == [\"$1\"]) | $2"; }
 await_words() { wait_until 60 name_has "$1" ".problem // \"\" | contains(\"$2\")"; }
 await_words redirects.test "whose port 80 redirects with HTTP 302"
-await_words robots.test "whose port 80 answers with HTTP 403"
-await_words hairpin.test "whose port 80 gives no answer from here"
-await_words captcha.test "but should point to $front: change its DNS record, for another server answers with HTTP 200"
+await_words robots.test "whose port 80 responds with HTTP 403"
+await_words hairpin.test "whose port 80 does not respond to the node"
+await_words captcha.test "but should point to $front: change its DNS record, because another server responds with HTTP 200"
 
 wait_until 120 name_has robots.test '.not_after != null and .problem == null'
 await_certificate 1

@@ -10,10 +10,10 @@ has_ordered 0 "there is no record"
 
 close_port 14000 # or these names would be ordered after a while
 set_records aaaa shop.test ::1
-each await_problem aaaa "shop.test has an AAAA record for ::1, whose port 80 gives no answer from here"
+each await_problem aaaa "shop.test has an AAAA record for ::1, whose port 80 does not respond to the node"
 set_records aaaa shop.test
 set_records a shop.test $front 127.0.9.9
-each await_problem dns "shop.test points to 127.0.9.9, whose port 80 gives no answer from here"
+each await_problem dns "shop.test points to 127.0.9.9, whose port 80 does not respond to the node"
 set_records aaaa shop.test 2001:db8::1
 set_records a shop.test $front
 each await_problem aaaa "shop.test has an AAAA record for 2001:db8::1"

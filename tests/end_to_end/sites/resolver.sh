@@ -17,7 +17,7 @@ for names in unknown.test host.shop.test balancer.test; do
 done
 names='shop.test www.shop.test'
 each launch_gateway
-each await_problem dns "the DNS server 127.0.0.52 port 53 does not answer for shop.test"
+each await_problem dns "the DNS server 127.0.0.52 port 53 does not respond or returns an error for shop.test"
 
 in_background python3 "$srcdir/tests/end_to_end/sites/stale_dns.py"
 each await_certificate

@@ -61,7 +61,7 @@ expect 0 memories deploy shop.yaml
 contains "$(echo "$out" | tr -s ' ')" "shop.test AAAA fd00::11"
 wait_until 60 status_has shop "has no AAAA record in DNS: create an AAAA record that points to fd00::11"
 set_records aaaa shop.test fd00::12
-wait_until 60 status_has shop "points to fd00::12, whose port 80 gives no answer from here"
+wait_until 60 status_has shop "points to fd00::12, whose port 80 does not respond to the node"
 set_records a shop.test 192.0.2.1 # a proxy for visitors without IPv6, which the host can't reach
 set_records aaaa shop.test fd00::11
 wait_until 150 serves shop.test 0.0.0.0 fd00::1

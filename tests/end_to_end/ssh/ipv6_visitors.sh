@@ -30,7 +30,7 @@ expect 0 memories deploy shop.yaml --json
 contains "$(echo "$out" | tr -d ' \n')" "\"type\":\"A\",\"value\":\"$host\"},{\"name\":\"shop.test\",\"type\":\"AAAA\",\"value\":\"$public\"}"
 equal "$(echo "$out" | jq -r .status)" running
 checks_are '["running","ok","ok"]'
-wait_until 60 status_has shop "has an AAAA record for 2001:db8::1, whose port 80 gives no answer from here"
+wait_until 60 status_has shop "has an AAAA record for 2001:db8::1, whose port 80 does not respond to the node"
 set_records aaaa shop.test $public
 wait_until 150 serves shop.test shop
 serves_ipv6 shop.test shop 2001:db8::1

@@ -37,13 +37,13 @@ echo "it ends with its caller"
 memories run shop --job long &
 wait_until 60 job_has long .state running
 kill $!
-wait_until 60 job_has long .last.message "was ended because its caller is gone"
+wait_until 60 job_has long .last.message "was stopped because its caller disconnected"
 
 echo "and when a backup stops the services"
 memories run shop --job long &
 wait_until 60 job_has long .state running
 expect 0 memories backup shop shop.backup
-wait_until 60 job_has long .last.message "was ended because the node's services were stopped"
+wait_until 60 job_has long .last.message "was stopped because the node's services were stopped"
 
 echo "no command writes to restored data, and the node starts jobs by itself"
 memories run shop -- sh -c 'trap "" TERM; echo ready; while sleep 0.1; do touch ~/late; done' >said &

@@ -86,12 +86,12 @@ agent_clock 60
 agent_start
 mv "$hosts_dir/key" key
 end_logins
-await_remark shop "it has not been well for"
+await_remark shop "the deployment has been unhealthy for"
 equal "$(memories status shop --json | jq -r '.members[0].state')" unknown
 expect 0 memories status shop
 tells "the site's ports respond to visitors"
 mv key "$hosts_dir/key"
-wait_until 120 events_say_over shop "it has not been well for"
+wait_until 120 events_say_over shop "the deployment has been unhealthy for"
 equal "$(count_commands shop restart) $(pid_of_shop)" "0 $pid"
 
 echo "it restarts a program that hangs"

@@ -11,7 +11,7 @@ hands_over one two kill_receiver
 
 echo sick >app/version
 expect 1 memories update shop shop.yaml
-contains "$err" "the new version of web did not work within 15 s"
+contains "$err" "the new version of web did not become healthy within 15 s"
 contains "$err" "HTTP status 500"
 contains "$err" "health.start_period_s allows more"
 contains "$err" "sick starts"
@@ -20,7 +20,7 @@ echo local >app/version
 sed -i 's/hold_s: 30/hold_s: 600/' shop.yaml
 expect 1 memories update shop shop.yaml
 contains "$err" "the new version of web can't be reached (it listens on port "
-contains "$err" "of localhost only; have it listen on 0.0.0.0"
+contains "$err" "of localhost only; make it listen on 0.0.0.0"
 
 for word in first second; do
     printf %s "$word" >word

@@ -37,6 +37,6 @@ equal "$(migrations)" 3
 
 expect 0 memories update a --set defaults=1.0
 expect 0 memories update a a.yaml
-contains "$err" 'DB_CLIENT may lead to another database, but `release` has not run again'
+contains "$err" 'DB_CLIENT may now point to another database, but the `release` command has not run again'
 equal "$(migrations)" 3
 expect 0 memories delete a --yes

@@ -61,12 +61,12 @@ at 5
 export MEMORIES_STATE_LEASE_S=6
 agent_clock 20
 agent_start
-wait_until 90 agent_has_logged "it was restored on this machine, and worked"
+wait_until 90 agent_has_logged "the backup was restored on this machine, and the restored deployment worked"
 admitted "4 5"
 
 echo "all see its incidents; a second agent stands by until it is gone"
 MEMORIES_STATE_DIR=$test_dir/machine6
-wait_until 30 status_says "printenv has exited with 1" # it does not inherit the passphrase
+wait_until 30 status_says "printenv exited with code 1" # it does not inherit the passphrase
 memories status one --json | lacks "no agent is running"
 first_agent=$agent_pid
 end_first_agent() { [ -z "$first_agent" ] || kill "$first_agent"; }

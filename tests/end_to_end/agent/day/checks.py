@@ -91,7 +91,7 @@ def backups_are_thinned_out(day):
     files = backup_files()
     assert all(name.endswith(".backup") and not name.startswith(".") for name in files), files
     assert 1 <= len(files) <= world.BACKUPS_KEPT + 1, files  # the last that was proven stays
-    made = day.agent.log.read_text().count(": made the backup ")
+    made = day.agent.log.read_text().count(": created the backup ")
     return f"of {made} backups {len(files)} are kept, and no part of any other"
 
 

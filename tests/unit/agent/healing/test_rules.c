@@ -404,10 +404,11 @@ START_TEST(texts_name_nodes_reasons_and_commands)
     EXPECT(2, "ok ok ok off w:halted w:seen", "start restart seen-by-peers");
     AUTO_FREE char *reason = remedies_text(&triage), *refusal = refusal_text(&triage, DECISION_SEEN_BY_PEERS, "x");
     ck_assert_str_eq(reason, "starting n4, which has been off for 2m; restarting n5, which has been halted for 2m");
-    ck_assert_str_eq(refusal,
-                     "the agent does not heal n6, which has been out of reach for 2m: the other members have no "
-                     "complaint, so the fault may lie on the way from this machine; if the way is free, restart it "
-                     "with: memories restart x --node n6");
+    ck_assert_str_eq(
+        refusal, "the agent does not heal n6, which has been unreachable for 2m: the other cluster members report no "
+                 "problem, so the fault may be in the network path from the agent's machine; "
+                 "if the network works, restart the node "
+                 "with: memories restart x --node n6");
     treat();
     EXPECT(5, "ok ok ok ok w:cut w:ok", "replace");
     AUTO_FREE char *stronger = remedies_text(&triage);

@@ -172,13 +172,13 @@ END_TEST
 START_TEST(any_text_fits_into_a_remark)
 {
     incident_begin(one, "a", "bad \xff\n%5000s", "end");
-    incidents_dismiss(one, "a", NULL, "the deployment is no longer meant to run");
+    incidents_dismiss(one, "a", NULL, "the deployment is no longer supposed to be running");
     AUTO_JSON json_object *first = incidents_deliveries();
     incidents_settle(json_get_string(json_get(first, "events"), "id"), "events", true);
     AUTO_JSON json_object *second = incidents_deliveries();
     AUTO_FREE char *line = notice_line(json_get(json_get(second, "events"), "notice"));
     ck_assert_uint_le(strlen(line), MEMORIES_REMARK_BYTES_MAX);
-    ck_assert_ptr_nonnull(strstr(line, "meant to run: bad " UTF8_REPLACEMENT "  "));
+    ck_assert_ptr_nonnull(strstr(line, "supposed to be running: bad " UTF8_REPLACEMENT "  "));
 }
 END_TEST
 

@@ -34,7 +34,7 @@ static const struct {
     { VALIDATED FAILED ERROR("403", "caa") "no\n", OUTCOME_REFUSED, CAUSE_AUTHORITY, "CAA records" },
     { AT "Server requires External Account Binding.\n", OUTCOME_UNSENT, CAUSE_AUTHORITY, "not supported" },
     { BEGUN FAILED ERROR("400", "rejectedIdentifier") "no\n", OUTCOME_REFUSED, CAUSE_AUTHORITY, "that you own" },
-    { VALIDATED FAILED ERROR("500", "serverInternal") "oh\n", OUTCOME_UNKNOWN, CAUSE_AUTHORITY, "out of order" },
+    { VALIDATED FAILED ERROR("500", "serverInternal") "oh\n", OUTCOME_UNKNOWN, CAUSE_AUTHORITY, "is unavailable" },
     { VALIDATED RETRY, OUTCOME_UNKNOWN, CAUSE_AUTHORITY, "stale" },
     { VALIDATED AT "Unable to save: no space\n", OUTCOME_UNKNOWN, CAUSE_AUTHORITY, "says: Unable to save: no space" },
     { "time=x level=INFO msg=\"Obtaining SAN\"\ntime=x level=ERROR msg=Error error=\"" ERROR("400",
@@ -105,7 +105,7 @@ START_TEST(version_5_gets_an_account_with_our_key)
     ck_assert_int_eq(fs_replace(program, stopped, strlen(stopped), 0700, 0, NULL), 0);
     lego_order(&lego, &settings, &wanted, &cancel, &none, &is_refused, &diagnosis);
     ck_assert(!is_refused);
-    ck_assert_msg(strstr(diagnosis.text, "was stopped during the order"), "%s", diagnosis.text);
+    ck_assert_msg(strstr(diagnosis.text, "was stopped during the certificate order"), "%s", diagnosis.text);
     scratch_remove(&scratch);
 }
 END_TEST
