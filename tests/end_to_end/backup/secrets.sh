@@ -130,7 +130,7 @@ assert "correct horse" not in seen, seen
 piped = ["-c", 'cat "$0" | memories restore db -', sys.argv[1]]
 code, seen = converse(piped, [(b"of the backup: ", b"correct horse"), (b"[y/N]", b"y")], "sh")
 assert code == 0 and "[y/N]" in seen, seen
-code, seen = converse(["backup", "db", sys.argv[1], "--seal"], [(b"for the backup: ", b"one"), (b"again: ", b"two")])
+code, seen = converse(["backup", "db", sys.argv[1], "--seal"], [(b"for the backup: ", b"one"), (b"repeat the passphrase: ", b"two")])
 assert code == 1 and "differ" in seen, seen
 code, seen = converse(["backup", "db", "-"], [])
 assert code == 2 and "is a terminal" in seen, seen
