@@ -15,7 +15,7 @@ begin_guide
 mkdir uploads # as after a run on the laptop
 ssh admin@web1.example.org true
 record "memories init --provider ssh --set 'hosts=[admin@web1.example.org]' --set network.domain=shop.example.org"
-record "memories deploy memories.yaml"
+record "memories deploy"
 wait_until 60 has_certificate
 record "curl https://shop.example.org"
 python3 "$srcdir/scripts/picture/draw.py" 110 <"$test_dir/terminal" >"$srcdir/docs/images/first-deployment.svg"

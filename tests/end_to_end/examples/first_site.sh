@@ -4,8 +4,8 @@
 . "${srcdir:-.}/tests/env.sh"
 . "$srcdir/tests/end_to_end/lib/django_site.sh"
 
-# The section's indented lines, and the commands with a configuration that its text quotes.
-sed -n '/^## Your application on a rented server/,/^## /{ s/^    //p; s/.*`\(memories [^`]*\.yaml\)`.*/\1/p; }' \
+# The section's indented lines, and the command that its text says to run.
+sed -n '/^## Your application on a rented server/,/^## /{ s/^    //p; s/^Run `\(memories [^`]*\)`.*/\1/p; }' \
     "$srcdir/README.md" >"$test_dir/commands"
 
 # type_next BEGINNING - runs the README's next command, which has to begin so
@@ -51,7 +51,7 @@ echo "$out" | finds '^shop.example.org  *valid'
 
 add_column
 begin_orders tea
-type_next 'memories update'
+type_next 'memories deploy'
 nothing_lost "a version with a migration"
 has_orders tea
 equal "$(memories run shop -- psql -Atc 'SELECT count(note) FROM shop_order')" 0
