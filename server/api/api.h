@@ -32,9 +32,9 @@ struct api {
     struct embedder *embedder; /* the same */
 };
 
-#define API_WITHOUT_NOTES                                                                                          \
-    "the server has no notes, and begins none by itself: put their files back, restore a backup, or give them up " \
-    "with memories heal --allow-data-loss"
+#define API_WITHOUT_NOTES                                                                                   \
+    "the server's notes are missing, and it does not create an empty store automatically: put their files " \
+    "back, restore a backup, or give them up with memories heal --allow-data-loss"
 
 /* Each table ends with a route whose path is NULL. */
 extern const struct route health_routes[];   /* health.c: /healthz, /readyz, /v1/info */

@@ -34,10 +34,10 @@ static int read_poll(struct request *request, struct poll *poll)
         api_read_number(request, "wait", 0, &poll->wait_s) || api_read_limit(request, DEFAULT_LIMIT, &poll->limit))
         return request->problem.status;
     if (poll->after.revision == INT64_MAX)
-        return problem_invalid(&request->problem, "after", "expected the \"revision\" of an earlier answer");
+        return problem_invalid(&request->problem, "after", "expected the \"revision\" value from a previous response");
     const char *history = request_parameter(request, "history");
     if (history && *history && !wire_is_history(history))
-        return problem_invalid(&request->problem, "history", "expected the \"history\" of an earlier answer");
+        return problem_invalid(&request->problem, "history", "expected the \"history\" value from a previous response");
     snprintf(poll->after.history, sizeof poll->after.history, "%s", history ? history : "");
     if (poll->wait_s > WAIT_MAX_S)
         poll->wait_s = WAIT_MAX_S;
@@ -117,7 +117,7 @@ static int read_transaction(struct request *request, struct batch *batch)
     if (request->body)
         return wire_read_transaction(request->body, request->body_bytes, batch, &request->problem);
     if (request->body_bytes > WIRE_BYTES_MAX)
-        return problem_set(&request->problem, 413, "too_large", "a transaction has up to %zu MiB",
+        return problem_set(&request->problem, 413, "too_large", "a transaction is limited to %zu MiB",
                            WIRE_BYTES_MAX >> 20);
     char *lines = mmap(NULL, request->body_bytes, PROT_READ, MAP_PRIVATE, request->body_fd, 0);
     if (lines == MAP_FAILED)

@@ -163,8 +163,8 @@ struct purge {
 static int too_many_notes(int64_t count, int64_t max_count, struct problem *problem)
 {
     problem_set(problem, 409, "too_many",
-                "%" PRId64 " memories pass the filter, but max_count is %" PRId64
-                "; check the filter with dry_run, and raise max_count if they are all meant",
+                "%" PRId64 " memories match the filter, but max_count is %" PRId64
+                "; check the filter with dry_run, and raise max_count if you want to delete them all",
                 count, max_count);
     problem->option = "max_count";
     return problem_within(problem, "max_count");
@@ -222,7 +222,9 @@ static int delete_pages(struct request *request, struct purge *purge)
 static int check_ends(const struct period *period, const char *name, struct problem *problem)
 {
     if (period && period->begins_us == INT64_MIN && period->ends_us == INT64_MAX)
-        return problem_invalid(problem, name, "nothing is deleted by a period with two open ends; give at least one");
+        return problem_invalid(problem, name,
+                               "nothing is deleted, because the period is open at both ends; give a start or an "
+                               "end");
     return 0;
 }
 
@@ -233,13 +235,14 @@ static int check_spared(const struct tag *tags, size_t count, bool needs_all, st
     for (size_t i = 0; i < count; i++) {
         if (text_is_listed(tags[i].value, lost) || strspn(tags[i].value, "[{\""))
             return problem_invalid(problem, tags[i].name,
-                                   "\"%.60s\" looks like a missing value or quoted JSON, so nothing is deleted; name "
-                                   "the values to spare as {\"nin\": [\"ann\", \"bob\"]}",
+                                   "\"%.60s\" looks like a missing value or quoted JSON, so nothing is deleted; list "
+                                   "the values to keep as {\"nin\": [\"ann\", \"bob\"]}",
                                    tags[i].value);
         if (needs_all && tags_run(tags + i, count - i) > 1)
             return problem_invalid(problem, tags[i].name,
-                                   "within \"not\", a list spares only notes with all of its values, so nothing is "
-                                   "deleted; write {\"in\": [...]} for any of them, or \"and\" for all");
+                                   "within \"not\", a list protects only notes that have all of its values, so "
+                                   "nothing is deleted; write {\"in\": [...]} to match any of the values, or use "
+                                   "\"and\" to match all");
     }
     return 0;
 }

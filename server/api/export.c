@@ -111,7 +111,7 @@ static int describe_spaces(struct request *request, struct store *store, struct 
         return request->problem.status;
 
     if (first_two.count > 1 || (first_two.count && strcmp(first_two.spaces->name, request->space)))
-        api_warn(warnings, "this export lacks the notes of other spaces; export all with space=*&f=jsonl");
+        api_warn(warnings, "this export does not include the notes of other spaces; export all with space=*&f=jsonl");
     return 0;
 }
 

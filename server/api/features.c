@@ -98,7 +98,8 @@ static int check_format(struct request *request)
     const char *format = request_parameter(request, "f");
     if (!format || !strcmp(format, "json") || !strcmp(format, "geojson"))
         return 0;
-    return problem_invalid(&request->problem, "f", "the formats here are json and geojson; a map is at /ui");
+    return problem_invalid(&request->problem, "f",
+                           "this route supports only the formats json and geojson; to view a map, open /ui");
 }
 
 /* For all but the list of items. */
@@ -235,7 +236,8 @@ static int answer_below_collections(struct request *request)
     if (request->argument)
         return answer_item(request, collection, request->argument);
     return problem_set(&request->problem, 404, "not_found",
-                       "below a collection are " ITEMS_PATH ", " ITEMS_PATH "/ID and " SCHEMA_PATH);
+                       "not found; the paths below a collection are " ITEMS_PATH ", " ITEMS_PATH
+                       "/ID and " SCHEMA_PATH);
 }
 
 const struct route features_routes[] = {

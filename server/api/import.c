@@ -40,12 +40,13 @@ static void tally(struct import *import, const struct record *record)
     import->renamed += is_renamed;
     input->line = record->line;
     if (record->verdict == REPLACED && import->policy != EXISTING_REPLACE)
-        input_warn(input, WARNING_REPLACED, "this replaces the note \"%.80s\", which has other content",
+        input_warn(input, WARNING_REPLACED, "this record replaces the note \"%.80s\", which has different content",
                    record->note.id);
     if (is_renamed && import->policy != EXISTING_BOTH)
         input_warn(input, WARNING_RENAMED,
-                   "another note has this row's number as its id, so both are kept, and this one becomes \"%.80s\"; to "
-                   "correct notes, edit an export and import that (with defaults: \"1.0\" the row replaces the note)",
+                   "another note already has this row's numeric id, so both are kept, and this row gets the id "
+                   "\"%.80s\"; to correct notes, edit an export and import it (with defaults: \"1.0\" the row "
+                   "replaces the note)",
                    record->note.id);
 }
 
@@ -161,7 +162,7 @@ static int store_all(struct import *import, struct problem *problem)
 
     if (status && !import->is_dry_run) /* 504: the log may have taken the transaction that got no answer */
         problem_set(problem, status, problem->code,
-                    "%sthe first %zu of %zu notes are stored, and have replaced %zu; then: %s",
+                    "%sthe first %zu of %zu notes are stored, and have replaced %zu; then the import failed: %s",
                     status == 504 ? "at least " : "", import->stored, import->total, import->counts[REPLACED],
                     problem->message);
     return status;

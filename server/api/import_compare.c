@@ -58,7 +58,9 @@ static bool keeps_cells(struct import *import, const struct record *record, stru
         return false;
 
     input->line = record->line;
-    input_warn(input, WARNING_NUMBERS_STORED, "the note \"%.80s\" has this row's numbers as texts, and stays so",
+    input_warn(input, WARNING_NUMBERS_STORED,
+               "the note \"%.80s\" already has this row's numbers stored as text, and is left "
+               "unchanged",
                stored->id);
     return true;
 }

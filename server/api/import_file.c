@@ -24,8 +24,8 @@ static int settle_space(const struct import *import, const struct input *input, 
         return 0;
 
     problem_invalid(problem, "space",
-                    "with space=* each note names its space, by 1 to 63 letters, digits and . _ @ -; import the "
-                    "export of one space with space=NAME");
+                    "with space=*, each note must name its space (1 to 63 letters, digits and . _ @ -); to import "
+                    "the export of one space, use space=NAME");
     return input_locate(input, problem);
 }
 
@@ -94,7 +94,7 @@ static void mark_repetitions(struct import *import, struct seen_id *ids, size_t 
             bits_add(import->superseded, ids[i].index);
             import->bulk.input.line = ids[i + 1].line;
             input_warn(&import->bulk.input, WARNING_SAME_ID,
-                       "a note has the same id as one in line %" PRIu32 ", and replaces it", ids[i].line);
+                       "a note has the same id as the note in line %" PRIu32 ", and replaces it", ids[i].line);
         } else if (!first || first->hash != ids[i].hash) {
             first = &ids[i];
         } else { /* a note without an alias is sorted first, and stays so */

@@ -36,12 +36,13 @@ static int read_number_style(struct request *request, enum bulk_format format, e
     if (!name)
         return 0;
     if (format != BULK_CSV)
-        return problem_invalid(&request->problem, "numbers", "only a table has this parameter; leave it out");
+        return problem_invalid(&request->problem, "numbers",
+                               "this parameter applies only to a CSV table; leave it out");
 
     for (*style = NUMBERS_POINT; *style < NUMBER_STYLES; ++*style)
         if (!strcmp(name, names[*style]))
             return 0;
-    return problem_invalid(&request->problem, "numbers", "\"%.60s\" is not point, comma or text", name);
+    return problem_invalid(&request->problem, "numbers", "\"%.60s\" is not valid; use point, comma or text", name);
 }
 
 int import_read_options(struct import *import)
@@ -64,20 +65,23 @@ int import_read_options(struct import *import)
     options->text_name = request_parameter(request, "text");
     if (options->has_spaces && (import->bulk.format != BULK_JSON_LINES || options->text_name))
         return problem_invalid(&request->problem, "space",
-                               "* takes only an export of all spaces, as application/x-ndjson and without text=");
+                               "space=* accepts only an export of all spaces, sent as application/x-ndjson and "
+                               "without text=");
 
     options->date_name = request_parameter(request, "date_column");
     options->time_name = request_parameter(request, "time_column");
     if ((options->date_name || options->time_name) && import->bulk.format != BULK_CSV)
-        return problem_invalid(&request->problem, NULL, "only a table has columns; in JSON, name the member \"time\"");
+        return problem_invalid(&request->problem, NULL, "only a table has columns; in JSON, name the field \"time\"");
 
     import->id_prefix = text_or_null(request_parameter(request, "id_prefix"));
     while (import->policy < EXISTING_DEFAULT && !text_equals(policy, policy_names[import->policy]))
         import->policy++;
     if (policy && import->policy == EXISTING_DEFAULT)
-        return problem_invalid(&request->problem, "existing", "\"%.60s\" is not replace, keep or both", policy);
+        return problem_invalid(&request->problem, "existing", "\"%.60s\" is not valid; use replace, keep or both",
+                               policy);
     if (text_equals(options->text_name, ""))
-        return problem_invalid(&request->problem, "text", "name the column or property that has the notes' text");
+        return problem_invalid(&request->problem, "text",
+                               "name the column or property that contains the text of the notes");
 
     return date_style_parse(request_parameter(request, "dates"), request_parameter(request, "zone"), &options->dates,
                             &request->problem);

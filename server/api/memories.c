@@ -48,9 +48,10 @@ static int read_head(struct request *request, int64_t *expected)
     const char *match = request_header(request, "If-Match"), *none_match = request_header(request, "If-None-Match");
     *expected = match ? revision_of_tag(match) : none_match ? EXPECT_ABSENT : EXPECT_ANYTHING;
     if (none_match && (match || strcmp(none_match, "*")))
-        return problem_invalid(&request->problem, "If-None-Match", "a change takes only *, and no If-Match with it");
+        return problem_invalid(&request->problem, "If-None-Match",
+                               "on a write, If-None-Match accepts only *, and can't be combined with If-Match");
     if (match && !*expected)
-        return problem_invalid(&request->problem, "If-Match", "one revision is expected, such as \"812\", or *");
+        return problem_invalid(&request->problem, "If-Match", "expected a single revision, such as \"812\", or *");
     return 0;
 }
 
@@ -83,7 +84,8 @@ static int put_note(struct request *request)
     if (status)
         return status;
     if (change.note.id && strcmp(change.note.id, request->argument))
-        return problem_invalid(&request->problem, "id", "the body has another id than the URL; leave it out there");
+        return problem_invalid(&request->problem, "id",
+                               "the id in the body differs from the id in the URL; remove the id from the body");
     status = change_one(request, &change);
     if (!status && !change.existed)
         request->status = 201;
@@ -98,9 +100,8 @@ static int patch_note(struct request *request)
     struct receipt receipt;
     request_add_header(request, "Accept-Patch", "application/merge-patch+json");
     if (type && strcasestr(type, "json-patch"))
-        return problem_set(
-            &request->problem, 415, "unsupported_media_type",
-            "send the members that change, such as {\"text\": \"Hail\"}, as application/merge-patch+json");
+        return problem_set(&request->problem, 415, "unsupported_media_type",
+                           "send the fields to change, such as {\"text\": \"Hail\"}, as application/merge-patch+json");
     return FIRST_FAILURE(read_head(request, &edit.expected), api_edit_note(request, &edit, &receipt),
                          answer_receipt(request, receipt.revision, false));
 }
@@ -168,7 +169,7 @@ static int answer_page(struct request *request, struct listing *listing, bool is
 
     struct warnings warnings = { 0 };
     if (is_limit_cut)
-        api_warn(&warnings, "the limit is cut to %d; follow the link to the next page", LIMIT_MAX);
+        api_warn(&warnings, "the limit was reduced to %d; follow the link to the next page", LIMIT_MAX);
     api_warn_of_filter(&warnings, &listing->filter, "left out of this page");
     api_add_warnings(page.answer, &warnings);
     buffer_add(page.answer, "}");
@@ -181,7 +182,7 @@ static int list_notes(struct request *request)
     const char *name = request_parameter(request, "f");
     int64_t count = INT64_MAX;
     if (name && !text_is_listed(name, (const char *[]){ "json", "jsonl", "geojson", "csv", NULL }))
-        return problem_invalid(&request->problem, "f", "\"%.60s\" is not a format; they are json, jsonl, geojson, csv",
+        return problem_invalid(&request->problem, "f", "\"%.60s\" is not a format; use json, jsonl, geojson or csv",
                                name);
     if (api_read_filter(request, (const char *[]){ "limit", "after", "f", NULL }, &listing.filter) ||
         api_read_limit(request, PAGE_NOTES_DEFAULT, &listing.limit) || api_read_number(request, "limit", 1, &count) ||
@@ -194,7 +195,9 @@ static int list_notes(struct request *request)
                                                            : BULK_JSON_LINES;
     bool is_bulk = name ? strcmp(name, "json") : bulk_find_format(request_header(request, "Accept"), &format);
     if (request->is_for_all_spaces && (!is_bulk || format != BULK_JSON_LINES || listing.after))
-        return problem_invalid(&request->problem, "space", "* is for an export with f=jsonl, and takes no after");
+        return problem_invalid(&request->problem, "space",
+                               "space=* requires an export with f=jsonl, and can't be combined with the "
+                               "parameter after");
 
     return is_bulk ? bulk_export(request, format, &listing, count)
                    : answer_page(request, &listing, request_parameter(request, "limit") && count > LIMIT_MAX);
@@ -219,7 +222,8 @@ static int read_change(struct json_reader *reader, struct request *request, stru
     change->note.space = request->space;
     for (size_t i = 0; i < transaction->count; i++)
         if (!strcmp(transaction->changes[i].note.id, change->note.id))
-            return problem_invalid(&request->problem, "id", "memories[%zu] has the same id; give each note once", i);
+            return problem_invalid(&request->problem, "id",
+                                   "memories[%zu] has the same id; include each note only once", i);
     return 0;
 }
 
@@ -271,9 +275,10 @@ static int check_transaction_size(const struct transaction *transaction, struct 
     if (scratch.failed)
         return problem_no_memory(problem);
     if (bytes > TRANSACTION_BYTES_MAX)
-        return problem_set(problem, 413, "too_large",
-                           "with their vectors as base64 the notes have %zu bytes, and may have %zu; " BULK_HINT, bytes,
-                           TRANSACTION_BYTES_MAX);
+        return problem_set(
+            problem, 413, "too_large",
+            "the notes have %zu bytes including their vectors as base64, but the limit is %zu; " BULK_HINT, bytes,
+            TRANSACTION_BYTES_MAX);
     return 0;
 }
 
@@ -321,7 +326,7 @@ static int check_deletion(struct request *request, const struct filter *filter)
     size_t conditions = filter_conditions(filter);
     if (request->body_bytes || request_header(request, "If-Match") || request_header(request, "If-None-Match"))
         return problem_invalid(&request->problem, NULL,
-                               "this route takes no body, If-Match or If-None-Match; give the filter in the URL");
+                               "this route accepts no body, If-Match or If-None-Match; give the filter in the URL");
     if (all && (conditions || strcmp(all, "true")))
         return problem_invalid(&request->problem, "all", "give either all=true or a filter");
     if (!all && !conditions)

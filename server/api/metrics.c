@@ -60,10 +60,13 @@ static void add_histogram(struct buffer *text, const struct tally_row *sum)
 static void add_requests(struct buffer *text, const struct tally_row *rows, size_t count)
 {
     const struct tally_row *end = rows + count;
-    add_heading(text, REQUESTS, "counter", "Requests that the server has answered; not those that a gateway refused.");
+    add_heading(text, REQUESTS, "counter",
+                "Requests that the server has responded to, excluding requests that a gateway "
+                "rejected.");
     for (const struct tally_row *row = rows; row < end; row++)
         add_counter(text, row);
-    add_heading(text, DURATION, "histogram", "Time from the head of a request to the beginning of its answer.");
+    add_heading(text, DURATION, "histogram",
+                "Time from receiving the headers of a request to the start of the response.");
     for (const struct tally_row *row = rows; row < end;) {
         struct tally_row sum = { .route = row->route };
         for (; row < end && row->route == sum.route; row++) {
@@ -79,30 +82,32 @@ static void add_searches(struct buffer *text, const struct api *api)
 {
     struct queue_figures searches = search_queue_figures(api->searches), builds = search_queue_figures(api->builds);
     add_gauge(text, "memories_searches_running", "Searches that are running.", searches.running);
-    add_gauge(text, "memories_searches_waiting", "Searches that wait for others, or for an index.",
+    add_gauge(text, "memories_searches_waiting", "Searches that are waiting for other searches or for an index.",
               searches.waiting + builds.running + builds.waiting);
-    add_heading(text, REFUSED, "counter", "Searches that got 503, since too many were waiting.");
+    add_heading(text, REFUSED, "counter", "Searches that were rejected with 503 because too many were waiting.");
     buffer_printf(text, REFUSED " %" PRIu64 "\n", searches.refused + builds.refused);
 }
 
 static void add_memory(struct buffer *text, struct search *search)
 {
     struct index_figures index = search_figures(search);
-    add_gauge(text, "memories_memory_budget_bytes", "Memory within which the server keeps.",
-              (int64_t)budget_of(SHARE_ALL));
-    add_gauge(text, "memories_index_memory_bytes", "Memory that the indexes of all spaces take.", (int64_t)index.bytes);
-    add_heading(text, EVICTIONS, "counter", "Indexes that were dropped from memory for those of other spaces.");
+    add_gauge(text, "memories_memory_budget_bytes", "Memory limit of the server.", (int64_t)budget_of(SHARE_ALL));
+    add_gauge(text, "memories_index_memory_bytes", "Memory used by the indexes of all spaces.", (int64_t)index.bytes);
+    add_heading(text, EVICTIONS, "counter",
+                "Indexes that were evicted from memory to load the indexes of other spaces.");
     buffer_printf(text, EVICTIONS " %" PRIu64 "\n", index.evictions);
 }
 
 static void add_worker(struct buffer *text, struct relay *relay)
 {
     struct relay_figures worker = relay_figures(relay);
-    add_gauge(text, "memories_worker_up", "1 if the worker has answered lately, else 0.", worker.is_ready);
+    add_gauge(text, "memories_worker_up", "1 if the worker has responded recently, otherwise 0.", worker.is_ready);
     add_gauge(text, "memories_worker_waiting_calls", "Calls that are waiting for the worker.", worker.waiting);
-    add_heading(text, CALLS, "counter", "Calls of the worker, for clients and for the vectors of notes.");
+    add_heading(text, CALLS, "counter", "Calls to the worker, for client requests and for embedding notes.");
     buffer_printf(text, CALLS " %" PRIu64 "\n", worker.calls);
-    add_heading(text, FAILURES, "counter", "Calls that found no place, no answer, or a status of 500 or more.");
+    add_heading(text, FAILURES, "counter",
+                "Worker calls that were rejected for lack of capacity, got no response, or got a "
+                "status of 500 or higher.");
     buffer_printf(text, FAILURES "{reason=\"busy\"} %" PRIu64 "\n", worker.busy);
     buffer_printf(text, FAILURES "{reason=\"unanswered\"} %" PRIu64 "\n", worker.unanswered);
     buffer_printf(text, FAILURES "{reason=\"error\"} %" PRIu64 "\n", worker.failed);
@@ -113,9 +118,10 @@ static void add_embeddings(struct buffer *text, struct embedder *embedder)
     struct embedding_figures figures;
     if (!embedder_figures(embedder, &figures))
         return;
-    add_gauge(text, "memories_embeddings_waiting", "Notes that wait for a vector of the embedding model.",
+    add_gauge(text, "memories_embeddings_waiting", "Notes that are waiting for a vector from the embedding model.",
               figures.waiting);
-    add_gauge(text, "memories_embeddings_refused", "Notes whose text that model has refused.", figures.refused);
+    add_gauge(text, "memories_embeddings_refused", "Notes whose text the embedding model has rejected.",
+              figures.refused);
 }
 
 static int answer_metrics(struct request *request)
@@ -124,7 +130,7 @@ static int answer_metrics(struct request *request)
     struct buffer *text = &request->answer;
     if (!request->has_all_spaces)
         return problem_set(&request->problem, 403, "foreign_space",
-                           "these figures are of all spaces: use a token whose space is *");
+                           "the metrics cover all spaces: use a token whose space is *");
     size_t count;
     const struct tally_row *rows = tally_read(request_tally(request), &request->arena, &count);
     if (!rows)
@@ -132,15 +138,17 @@ static int answer_metrics(struct request *request)
     struct store_figures store = store_figures(api->store);
     struct log_figures log = log_figures(api->log);
     request->content_type = "text/plain; version=0.0.4; charset=utf-8";
-    add_gauge(text, "memories_store_checking", "1 until the check after a start has ended, else 0.", store.is_checking);
+    add_gauge(text, "memories_store_checking", "1 until the integrity check at startup has finished, otherwise 0.",
+              store.is_checking);
     add_gauge(text, "memories_notes", "Notes in all spaces.", store.notes);
     add_gauge(text, "memories_store_bytes", "Size of the store on disk.", store.bytes);
     add_gauge(text, "memories_index_pending_tasks", "Spaces whose index has yet to be built, merged or saved.",
               (int64_t)search_pending(api->search));
     add_gauge(text, "memories_revision", "Revision that the store has reached.", store_checkpoint(api->store).revision);
-    add_gauge(text, "memories_lag_revisions", "Revisions that the store is known to be behind its log.", log.lag);
-    add_gauge(text, "memories_log_up", "1 if the log of changes has answered lately, else 0.", log.is_in_touch);
-    add_gauge(text, "memories_uptime_seconds", "Time since the server began to listen.",
+    add_gauge(text, "memories_lag_revisions",
+              "Number of revisions by which the store is known to lag behind its change log.", log.lag);
+    add_gauge(text, "memories_log_up", "1 if the change log has responded recently, otherwise 0.", log.is_in_touch);
+    add_gauge(text, "memories_uptime_seconds", "Time since the server started listening.",
               (clock_monotonic_ms() - api->started_ms) / 1000);
     if (api->relay)
         add_worker(text, api->relay);

@@ -117,7 +117,7 @@ static int post_chat(struct request *request)
     json_members_end(&body);
     if (body.length > BODY_BYTES_MAX)
         return problem_set(&request->problem, 413, "too_large",
-                           "with its notes the chat has more than %zu MiB: leave out earlier messages",
+                           "the chat request exceeds %zu MiB once the notes are added: leave out earlier messages",
                            BODY_BYTES_MAX >> 20);
     return pass_on(request, &body);
 }

@@ -103,8 +103,8 @@ int search_queue_enter(struct search_queue *queue, const char *space, struct que
     if (is_admitted)
         return 0;
     return problem_set(problem, 503, "busy",
-                       "the search in the space \"%s\" was not begun, since too many others are waiting; try again, "
-                       "and send fewer at once",
+                       "the search in the space \"%s\" was not started, because too many other searches are waiting; "
+                       "try again, and send fewer at once",
                        space);
 }
 

@@ -28,7 +28,7 @@ int api_search(struct request *request, struct query query, hit_taker *take, voi
     if (!query.has_exactness)
         query.may_approximate = api->may_approximate;
     if (embedder_complete_query(api->embedder, &query, &request->arena, &failure) &&
-        warn(request, "the embedding model gave no vector: ", &failure, searched))
+        warn(request, "the embedding model returned no vector: ", &failure, searched))
         return request->problem.status;
     struct search_queue *queue = queue_for(api, request->space);
     struct queued_search queued;
@@ -61,13 +61,18 @@ void api_add_caveats(struct buffer *answer, const struct searched *searched)
     struct warnings warnings;
     warnings.count = 0;
     if (searched->is_limit_cut)
-        api_warn(&warnings, "the limit is cut: a search ends after %d hits; narrow it by a filter, or list the notes",
+        api_warn(&warnings,
+                 "the limit was reduced: a search returns at most %d hits; narrow it with a filter, or "
+                 "list the notes",
                  LIMIT_MAX);
     else if (searched->outcome.is_at_limit)
-        api_warn(&warnings, "there may be more: a search ends after %d hits; narrow it by a filter, or list the notes",
+        api_warn(&warnings,
+                 "there may be more matches: a search returns at most %d hits; narrow it with a filter, "
+                 "or list the notes",
                  LIMIT_MAX);
     if (searched->outcome.is_page_cut)
-        api_warn(&warnings, "this page has ended before its limit, since its notes are large; ask for the next one");
+        api_warn(&warnings, "this page has fewer hits than the limit, because its notes are large; request the next "
+                            "page");
     if (searched->outcome.used_text_bytes)
         api_warn(&warnings,
                  "only the first %zu bytes of the query were used, since more would exceed the server's memory; use "

@@ -11,8 +11,8 @@ int api_accept_filter(struct request *request, struct filter *filter)
     for (const struct empty_value *empty = filter->empties; empty && api->refuses_empty_filters; empty = empty->next)
         if (empty->kind != EMPTY_ARGUMENT)
             return problem_invalid(&request->problem, empty->name,
-                                   "this filter value is empty, as from an unset variable; give it a value, or leave "
-                                   "it out (with defaults: \"1.1\" it only gets a warning)");
+                                   "this filter value is empty, perhaps because a variable is unset; give it a "
+                                   "value, or leave it out (with defaults: \"1.1\" it only gets a warning)");
 
     if (!(filter->unknowns = arena_take(&request->arena, 1, sizeof *filter->unknowns)))
         return problem_no_memory(&request->problem);
@@ -36,10 +36,11 @@ static void warn_of_empties(struct warnings *warnings, const struct filter *filt
             problem_invalid(&names, NULL, "%s%s%s", empty->name, names.status ? ", " : "", names.message);
 
     if (names.status && are_compared)
-        api_warn(warnings, "the filter has an empty text for %s; it equals only an empty value. Is a variable unset?",
+        api_warn(warnings, "the filter has an empty text for %s; it matches only an empty value. Is a variable unset?",
                  names.message);
     else if (names.status)
-        api_warn(warnings, "the filter has no value for %s; that is ignored, and excludes no memory", names.message);
+        api_warn(warnings, "the filter has no value for %s; that condition is ignored, and excludes no memory",
+                 names.message);
 }
 
 void api_warn_of_filter(struct warnings *warnings, const struct filter *filter, const char *outcome)

@@ -8,7 +8,7 @@
 int worker_sources_misread(struct problem *problem)
 {
     return problem_set(problem, 502, "bad_answer",
-                       "the worker's answer can't be read; server and worker have to be of the same release");
+                       "the worker's response can't be read; the server and the worker must be of the same release");
 }
 
 static int read_source(struct json_span entry, struct arena *arena, struct worker_source *source,
@@ -96,7 +96,8 @@ static int take_place(const struct note *note, void *context, struct problem *pr
 {
     struct buffer *place = context;
     if (!note->place)
-        return problem_set(problem, 400, "no_place", "this note has no place; add one to it, or give a bbox instead");
+        return problem_set(problem, 400, "no_place",
+                           "this note has no place; add a place to the note, or give a bbox instead");
     buffer_add(place, note->place);
     return place->failed ? problem_no_memory(problem) : 0;
 }

@@ -11,15 +11,12 @@
 #include "server/bridge/bridge.h"
 
 static const char usage[] =
-    "Usage: memories-mcp [OPTION]...\n"
-    "Passes the Model Context Protocol between standard input and output and a Memories Server.\n"
-    "\n"
-    "  --deployment ID    whose server it is; without this, MEMORIES_SERVER_URL, MEMORIES_SERVER_TOKEN and "
-    "MEMORIES_CA_CERTIFICATE name one\n"
-    "  --state-dir DIR    where the deployment is recorded\n"
-    "  --token-name NAME  a token of server.gateway.tokens, in place of the first one\n"
-    "  --space NAME       the space of the notes, for a token of all spaces\n"
-    "  --help, --version\n";
+    "Usage: memories-mcp [OPTION]...\nRelay Model Context Protocol messages between standard input and output and a "
+    "Memories Server.\n\n  --deployment ID    use the server of this deployment (default: the server given "
+    "by\n                     MEMORIES_SERVER_URL, MEMORIES_SERVER_TOKEN and MEMORIES_CA_CERTIFICATE)\n  --state-dir "
+    "DIR    the state directory that contains the deployment\n  --token-name NAME  use this token of "
+    "server.gateway.tokens instead of the first\n  --space NAME       the space to use, if the token is valid for "
+    "all spaces\n  --help, --version\n";
 
 int main(int count, char **arguments)
 {
@@ -36,7 +33,7 @@ int main(int count, char **arguments)
     command_line_read(&line, count, arguments);
     signal(SIGPIPE, SIG_IGN);
     if (curl_global_init(CURL_GLOBAL_DEFAULT))
-        errx(EXIT_FAILURE, "libcurl can't be set up");
+        errx(EXIT_FAILURE, "can't initialize libcurl");
     struct problem problem;
     int status = bridge_run(&options, &problem);
     curl_global_cleanup();

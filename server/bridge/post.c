@@ -109,12 +109,12 @@ int post_check(struct post *post, CURLcode result, struct problem *problem)
     const char *cause = *post->error ? post->error : curl_easy_strerror(result);
     if (result == CURLE_PEER_FAILED_VERIFICATION || result == CURLE_SSL_CACERT_BADFILE)
         return problem_set(problem, 502, "no_answer",
-                           "the Memories Server gave no answer (%s); MEMORIES_CA_CERTIFICATE must name the "
+                           "the Memories Server did not respond (%s); MEMORIES_CA_CERTIFICATE must name the "
                            "deployment's certificate authority",
                            cause);
     if (result)
         return problem_set(problem, SERVER_IS_OFF, "no_answer",
-                           "the Memories Server gave no answer (%s); %s. " START_ADVICE, cause,
+                           "the Memories Server did not respond (%s); %s. " START_ADVICE, cause,
                            post_is_misdirected(post, result) ? "nothing has changed" : "a change may have been made");
     struct json_span answer = { post->answer.data, post->answer.length };
     long status = number_of(post, CURLINFO_RESPONSE_CODE);
@@ -127,10 +127,10 @@ int post_check(struct post *post, CURLcode result, struct problem *problem)
     const char *reason = json_value_member_text(json_value_member(answer, "error"), "message", &post->arena);
     if (status >= 500) /* as of a gateway whose server has yet to start */
         return problem_set(problem, SERVER_IS_OFF, "refused",
-                           "the Memories Server answered with status %ld: %s. " START_ADVICE, status,
+                           "the Memories Server responded with status %ld: %s. " START_ADVICE, status,
                            reason ? reason : "it is not ready");
-    return problem_set(problem, 502, "refused", "the Memories Server answered with status %ld: %s", status,
-                       reason ? reason : "this is not MCP; check the URL, and that the server has started");
+    return problem_set(problem, 502, "refused", "the Memories Server responded with status %ld: %s", status,
+                       reason ? reason : "the response is not MCP; check the URL, and that the server has started");
 }
 
 void post_clear(struct post *post)

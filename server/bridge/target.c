@@ -54,7 +54,9 @@ static int find_token(struct target *target, json_object *document, const char *
     if (!token)
         return problem_invalid(problem, NULL, "there is no " TOKEN_VARIABLE "; choose another token with --token-name");
     if (!suits_header(token))
-        return problem_invalid(problem, NULL, "%s has a space, a line break or other characters that no token has",
+        return problem_invalid(problem, NULL,
+                               "%s contains a space, a line break or other characters that are not valid in a "
+                               "token",
                                variable);
     return (target->token = strdup(token)) ? 0 : problem_no_memory(problem);
 }

@@ -29,7 +29,7 @@ static size_t longest_run_beyond_ascii(const char *text)
 static int refuse(struct problem *problem)
 {
     return problem_invalid(problem, NULL,
-                           "the file is neither UTF-8 nor Windows-1252 throughout; save it as CSV UTF-8");
+                           "the file is neither valid UTF-8 nor valid Windows-1252; save it as CSV UTF-8");
 }
 
 static int convert(struct arena *arena, char **text, struct problem *problem)

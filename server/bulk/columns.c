@@ -119,13 +119,14 @@ static int refuse_file(const struct input *input, const char *start, struct prob
 {
     size_t length = (size_t)(input->window.end - start), shown = strcspn(start, "\r\n");
     if (text_begins_with(start, "PK\3\4") || text_begins_with(start, "\xD0\xCF\x11\xE0"))
-        return problem_invalid(problem, NULL, "this is a workbook or an archive, not CSV; save the sheet as CSV UTF-8");
+        return problem_invalid(problem, NULL,
+                               "the file is a workbook or an archive, not CSV; save the sheet as CSV UTF-8");
     if (memchr(start, '\0', length < SHOWN_BYTES ? length : SHOWN_BYTES))
         return problem_invalid(problem, NULL,
-                               "this is not text, or UTF-16 without a byte order mark; save it as CSV UTF-8");
+                               "the file is not text, or is UTF-16 without a byte order mark; save it as CSV UTF-8");
     if (*start == '{' || *start == '[')
         return problem_invalid(problem, NULL, "this is JSON, not CSV; %s",
-                               input->options.gives_no_advice ? "give the file the ending .json"
+                               input->options.gives_no_advice ? "give the file the extension .json"
                                                               : "send it as application/x-ndjson");
     if (!length)
         return problem_invalid(problem, NULL, "the file is empty; a table needs a header with the column \"text\"");
@@ -153,6 +154,6 @@ int columns_find_header(struct input *input, char *separator, struct problem *pr
     *separator = header.cells == 1 && header.has_own_text ? CSV_ONE_COLUMN : header.separator;
     input->line = header.line;
     if (start + strspn(start, ",;| \t\r\n") < header.at)
-        input_warn(input, WARNING_TITLE, "this is taken as the header, and the lines above it are left out");
+        input_warn(input, WARNING_TITLE, "this line is used as the header, and the lines above it are ignored");
     return text_window_move(window, (size_t)(header.at - window->at), problem);
 }

@@ -61,8 +61,8 @@ static int read_cell(struct scanner *scanner, struct arena *arena, struct csv_ce
         start = scanner->at;
         if (!(end = pass_quoted(scanner)) || !is_at_cell_end(scanner))
             return problem_invalid(problem, NULL,
-                                   "a cell begins with a quote and does not end with one; put the "
-                                   "whole cell into quotes, and double those within it");
+                                   "a cell begins with a quote but does not end with a quote; enclose the whole cell "
+                                   "in quotes, and double each quote inside it");
     } else {
         while (!is_at_cell_end(scanner))
             scanner->at++;
@@ -104,7 +104,7 @@ int csv_read_row(const struct text_window *window, char separator, struct arena 
     take(&scanner, '\r');
     take(&scanner, '\n');
     if (scanner.at == scanner.end && !window->is_last)
-        return problem_set(problem, 413, "too_large", "a row may have %zu bytes", TEXT_WINDOW_BYTES - 1);
+        return problem_set(problem, 413, "too_large", "a row is limited to %zu bytes", TEXT_WINDOW_BYTES - 1);
     row->bytes = (size_t)(scanner.at - window->at);
     row->lines = count_lines(window->at, scanner.at);
     return 0;

@@ -167,7 +167,7 @@ int date_style_parse(const char *order, const char *zone, struct date_style *sty
     else if (text_equals(order, "mdy"))
         style->order = DATE_MONTH_FIRST;
     else if (order)
-        return problem_invalid(problem, "dates", "\"%.60s\" is not an order of dates; they are dmy and mdy", order);
+        return problem_invalid(problem, "dates", "\"%.60s\" is not a date order; use dmy or mdy", order);
     if (!zone || parse_zone(zone, &(struct zone){ 0 }))
         return 0;
     for (const struct named_zone *each = named_zones; each->names && !style->changes && !strchr(zone, ' '); each++)
@@ -175,9 +175,9 @@ int date_style_parse(const char *order, const char *zone, struct date_style *sty
             style->changes = each->changes;
     if (style->changes)
         return 0;
-    problem_invalid(problem, "zone",
-                    "\"%.60s\" is not UTC, an offset such as -07:00, or a name such as Europe/Vienna%s", zone,
-                    named_zones->names ? "" : "; this server was built without tzdata, and knows no names");
+    problem_invalid(
+        problem, "zone", "\"%.60s\" is not UTC, an offset such as -07:00, or a name such as Europe/Vienna%s", zone,
+        named_zones->names ? "" : "; this server was built without tzdata, and does not support time zone names");
     problem->option = "zone";
     return problem->status;
 }
@@ -203,13 +203,13 @@ static int write_date(const char *text, struct date *date, const struct input *i
     enum date_order own = DATE_ORDER_UNKNOWN, order = input->options.dates.order;
     if (date_needs_order(text, &own)) {
         if (!order && !own) {
-            problem_invalid(problem, NULL, "\"%.60s\" may begin with the day or with the month", text);
+            problem_invalid(problem, NULL, "the date \"%.60s\" may begin with the day or with the month", text);
             return input_ask(input, OPTION_DATES, problem);
         }
         if (order && own && order != own)
             return problem_invalid(problem, NULL,
-                                   "\"%.60s\" is not a date with the %s first, as the others are; "
-                                   "write dates as 2026-05-03",
+                                   "\"%.60s\" is not a date with the %s first, unlike the other dates; write dates "
+                                   "as 2026-05-03",
                                    text, order == DATE_DAY_FIRST ? "day" : "month");
         order = order ? order : own;
     }
@@ -229,7 +229,7 @@ static int assume_zone(const char *text, const struct date *date, const struct c
         return 0;
     if (!change || date->year < NAMED_YEAR_FIRST || date->year > NAMED_YEAR_LAST) {
         problem_invalid(problem, NULL, "\"%.60s\" has no time zone%s", text,
-                        change ? ", and needs an offset: names hold from 1900 to 2099" : "");
+                        change ? ", and needs an offset: time zone names are supported only from 1900 to 2099" : "");
         return input_ask(input, OPTION_ZONE, problem);
     }
     struct tm day = { .tm_year = date->year - 1900, .tm_mon = date->month - 1, .tm_mday = date->day };
@@ -240,7 +240,7 @@ static int assume_zone(const char *text, const struct date *date, const struct c
     *zone = (struct zone){ offset < 0 ? '-' : '+', abs(offset) / 60, abs(offset) % 60 };
     if (change[1].local_minute - minute <= abs(leap))
         input_warn(input, WARNING_CLOCK_CHANGE,
-                   "the clocks of %s %s \"%.60s\"; it gets the offset from before their change", style->zone,
+                   "the clocks of %s %s \"%.60s\"; the UTC offset from before the clock change is used", style->zone,
                    leap > 0 ? "skip" : "repeat", text);
     return 0;
 }

@@ -16,7 +16,7 @@ static int read_string(struct json_reader reader, const char *name, struct arena
                        struct problem *problem)
 {
     if (reader.at == reader.end)
-        return problem_invalid(problem, name, "this member is missing or null; give it a string");
+        return problem_invalid(problem, name, "this field is missing or null; set it to a string");
     return member_read_text(&reader, arena, text, problem) ? problem_within(problem, "%s", name) : 0;
 }
 
@@ -136,7 +136,9 @@ static const char *find_owner(const struct tag_list *owners, const char *name, c
         return owner;
     if (count)
         input_warn(input, WARNING_NO_OWNER,
-                   "a relation gets no %s, since the memories have several; export each one's apart", name);
+                   "a relation gets no %s, because the memories have several different values; export the memories "
+                   "for each value separately",
+                   name);
     return NULL;
 }
 
@@ -286,7 +288,7 @@ int entity_next(struct entity *entity, struct arena *arena, struct note *note, s
         return problem->status;
     /* Each observation repeats them, so long ones would multiply the file's size. */
     if (strlen(name) + strlen(type) > ENTITY_BYTES_MAX)
-        return problem_invalid(problem, "name", "name and entityType may have %d bytes; shorten them",
+        return problem_invalid(problem, "name", "name and entityType are limited to %d bytes; shorten them",
                                ENTITY_BYTES_MAX);
     if (entity->has_more && member_read_text(&entity->observations, arena, &observation, problem))
         return problem_within(problem, "observations");

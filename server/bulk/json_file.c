@@ -61,7 +61,7 @@ static int conclude(const struct json_file *file, const struct input *input, int
     if (!status && !reader->error)
         return 0;
     if (reader->error && !window->is_last && reader->end - reader->at < TOKEN_BYTES_MAX)
-        problem_set(problem, 413, "too_large", "the JSON of one note may have %zu bytes", TEXT_WINDOW_BYTES);
+        problem_set(problem, 413, "too_large", "the JSON of one note is limited to %zu bytes", TEXT_WINDOW_BYTES);
     else if (reader->error)
         json_reader_problem(reader, window->line, window->column, problem);
     if (file->list && file->items)
@@ -165,7 +165,7 @@ static void borrow_text(struct input *input, struct note *note)
     if (note_check_size(note, &(struct problem){ 0 }))
         note->text = "";
     else if (rank)
-        input_warn(input, WARNING_TEXT_NAME, "the property \"%s\" is taken as the text", best->name);
+        input_warn(input, WARNING_TEXT_NAME, "the property \"%s\" is used as the text", best->name);
 }
 
 static struct json_span property_of(struct json_span feature, const char *name)
@@ -318,7 +318,7 @@ static int read_envelope(struct json_file *file, struct input *input, struct pro
         if (telltale && !telltale->value)
             return problem_invalid(problem, telltale->name, "an object can't be both a note and a list of notes");
         if (json_span_is(name, "next") && !file->is_geojson)
-            input_warn(input, WARNING_MORE_PAGES, "the export goes on in another page; import that one too");
+            input_warn(input, WARNING_MORE_PAGES, "the export continues on another page; import that page too");
         if (!json_span_is(name, "crs"))
             json_reader_skip(reader, NULL);
         else if (geometry_check_crs(reader, problem))
@@ -335,7 +335,7 @@ static int begin_envelope(struct json_file *file, enum shape shape, struct input
     if (status || file->list)
         return status;
     if (shape == SHAPE_COLLECTION)
-        return problem_invalid(problem, "features", "a FeatureCollection needs this member");
+        return problem_invalid(problem, "features", "a FeatureCollection requires this field");
     return problem_invalid(problem, NULL, "an array of notes is expected, not null");
 }
 

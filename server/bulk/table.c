@@ -11,7 +11,7 @@
 #include "server/notes/place.h"
 
 #define MINUS_SIGN "\xE2\x88\x92" /* U+2212, of Nordic locales */
-#define AXES_ADVICE "if they are no place, name them tag.X and tag.Y"
+#define AXES_ADVICE "if they are not coordinates, name them tag.X and tag.Y"
 
 /* ---- Rows ---- */
 
@@ -32,7 +32,7 @@ static int assign_role(struct table *table, struct column *column, struct proble
 {
     struct column **holder = &table->by_role[column->meaning.role];
     if (*holder && (*holder)->meaning.rank == column->meaning.rank)
-        return problem_invalid(problem, NULL, "the column \"%.60s\" comes twice; rename one", column->name);
+        return problem_invalid(problem, NULL, "the column \"%.60s\" appears twice; rename one", column->name);
     struct column *loser = column;
     if (!*holder || column->meaning.rank < (*holder)->meaning.rank) {
         loser = *holder;
@@ -50,7 +50,7 @@ static void settle_axes(struct table *table, struct input *input)
     if (x && y && !table->by_role[COLUMN_LONGITUDE] && !table->by_role[COLUMN_LATITUDE]) {
         table->by_role[COLUMN_LONGITUDE] = x;
         table->by_role[COLUMN_LATITUDE] = y;
-        input_warn(input, WARNING_AXES, "X and Y are taken as longitude and latitude; " AXES_ADVICE);
+        input_warn(input, WARNING_AXES, "X and Y are used as longitude and latitude; " AXES_ADVICE);
         return;
     }
     if (x)
@@ -93,12 +93,13 @@ static int read_header(struct table *table, struct input *input, struct problem 
     }
     const char *missing = table->by_role[COLUMN_DATE] ? NULL : input->options.date_name;
     if (missing || (!table->by_role[COLUMN_TIME] && (missing = input->options.time_name)))
-        return problem_invalid(problem, NULL, "the table has no column \"%.60s\"; name one of its header", missing);
+        return problem_invalid(problem, NULL, "the table has no column \"%.60s\"; name a column from its header",
+                               missing);
     settle_axes(table, input);
     input->is_exported = has_header_of_export(table);
     const struct column *text = table->by_role[COLUMN_TEXT];
     if (text && text->meaning.rank)
-        input_warn(input, WARNING_TEXT_NAME, "the column \"%s\" is taken as the text", text->name);
+        input_warn(input, WARNING_TEXT_NAME, "the column \"%s\" is used as the text", text->name);
     return 0;
 }
 
@@ -234,7 +235,7 @@ static int add_time(const struct table *table, const struct csv_row *row, struct
         return problem_invalid(problem, table->by_role[COLUMN_DATE]->name,
                                "the time of day \"%.60s\" needs a date; give both or neither", time);
     if (is_clock && !date)
-        input_warn(input, WARNING_YEAR, "\"%.60s\" is taken as a year; a time of day needs a column \"date\" beside it",
+        input_warn(input, WARNING_YEAR, "\"%.60s\" is read as a year; a time of day also requires a column \"date\"",
                    time);
     if (time && date && !is_clock)
         buffer_add_string(draft_tag(draft, table->by_role[COLUMN_DATE]->name), date);
@@ -346,7 +347,7 @@ static int add_geometry(const struct column *column, const char *text, struct in
     }
     if (!draft->has_place && column->meaning.role == COLUMN_GEOMETRY)
         input_warn(input, WARNING_GEOMETRY,
-                   "\"%.40s\" becomes a tag: a place is GeoJSON, or WKT in WGS 84 without curves", text);
+                   "\"%.40s\" becomes a tag: a place must be GeoJSON, or WKT in WGS 84 without curves", text);
     add_tag(draft, column->name, text);
     return 0;
 }
@@ -373,7 +374,8 @@ static int add_cell(const struct column *column, const char *text, struct input 
             return 0;
         }
         input_warn(input, WARNING_VECTOR,
-                   "\"%.40s\" becomes a tag: a vector is a JSON array, such as [0.1, -0.5], and not all zero", text);
+                   "\"%.40s\" becomes a tag: a vector must be a JSON array, such as [0.1, -0.5], and not all zero",
+                   text);
         add_tag(draft, column->name, text);
         return 0;
     case COLUMN_TAG:
@@ -434,8 +436,9 @@ static int read_note(struct table *table, struct input *input, struct arena *are
     if (status || is_filler(table, &row))
         return status;
     if (row.count < table->column_count)
-        input_warn(input, WARNING_SHORT_ROW, "the row has only %zu of %zu cells; the last ones are taken as empty",
-                   row.count, table->column_count);
+        input_warn(input, WARNING_SHORT_ROW,
+                   "the row has only %zu of %zu cells; the missing cells are treated as empty", row.count,
+                   table->column_count);
     if (!table->has_sought_order && needs_order(table, &row, &style->order) && !style->order) {
         table->has_sought_order = true;
         style->order = seek_order(input);

@@ -28,7 +28,8 @@ def changes(zone: zoneinfo.ZoneInfo) -> Iterator[datetime]:
 
 index = next(filter(Path.exists, (Path(directory, "tzdata.zi") for directory in zoneinfo.TZPATH)), None)
 if not index:
-    print("warning: tzdata.zi not found, so imports know no names of zones: apt-get install tzdata", file=sys.stderr)
+    print("warning: tzdata.zi not found, so imports will not support time zone names: apt-get "
+          "install tzdata", file=sys.stderr)
 lines = [line.split() for line in index.read_text().splitlines() if line.startswith(("Z ", "L "))] if index else []
 for name in sorted({line[1] for line in lines if line[0] == "Z"} & zoneinfo.available_timezones()):
     zone = zoneinfo.ZoneInfo(name)

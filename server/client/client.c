@@ -224,7 +224,7 @@ static int send_request(struct client *client, struct call *call)
 static const char *describe(int error)
 {
     if (error == EOWNERDEAD)
-        return "the client has gone";
+        return "the client has disconnected";
     return error == ECANCELED ? "this server is stopping" : strerror(error);
 }
 
@@ -249,7 +249,7 @@ static int receive(struct client *client, struct call *call, struct problem *pro
     if (flaw)
         return unanswered(client, flaw, problem);
     call->is_too_large = call->reply.body.length > call->reply_bytes_max;
-    return call->is_too_large ? unanswered(client, "it is too large", problem) : 0;
+    return call->is_too_large ? unanswered(client, "the response is too large", problem) : 0;
 }
 
 static int await_and_receive(struct client *client, struct call *call, struct problem *problem)
@@ -267,7 +267,7 @@ static int receive_reply(struct client *client, struct call *call, bool is_strea
             return status;
     }
     if (reply->is_unsent)
-        return unsent(client, "the gateway gets no connection to it, or does not trust its certificate", problem);
+        return unsent(client, "the gateway can't connect to it, or does not trust its certificate", problem);
     return 0;
 }
 
@@ -342,7 +342,7 @@ int client_read_line(struct client *client, struct call *call, int64_t until_ms,
 {
     while (!(*line = take_line(call, length))) {
         if (call->reply.part == REPLY_WHOLE)
-            return unanswered(client, "its stream has ended", problem);
+            return unanswered(client, "the response stream has ended", problem);
         int error = await(client, call, POLLIN, until_ms);
         if (error == ETIMEDOUT)
             return 0;

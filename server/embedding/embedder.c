@@ -54,9 +54,10 @@ static void pause_until(struct embedder *embedder, int64_t until_ms)
 static void change_model(struct embedder *embedder, const struct model *model)
 {
     if (*model->name)
-        fprintf(stderr, "memories-server: notes get the vectors \"%s\" of the model %s\n", model->mark, model->name);
+        fprintf(stderr, "memories-server: embedding notes with the vectors \"%s\" of the model %s\n", model->mark,
+                model->name);
     else
-        fprintf(stderr, "memories-server: notes get no more vectors: the worker has no model for embeddings\n");
+        fprintf(stderr, "memories-server: notes are no longer embedded: the worker has no model for embeddings\n");
     filler_clear(&embedder->filler);
     embedder->filler = (struct filler){ embedder->store, embedder->log, embedder->relay, .model = *model };
     embedder->step_ms = 0;
@@ -77,7 +78,7 @@ static void look_for_model(struct embedder *embedder)
     if (status == 503)
         return;
     if (status && !embedder->is_list_failing)
-        fprintf(stderr, "memories-server: can't learn the worker's models: %s\n", problem.message);
+        fprintf(stderr, "memories-server: can't list the worker's models: %s\n", problem.message);
     embedder->is_list_failing = status;
     if (!status && (strcmp(model.name, known->name) || strcmp(model.mark, known->mark)))
         change_model(embedder, &model);
@@ -88,9 +89,9 @@ static void report(struct embedder *embedder, const struct problem *problem)
     if (embedder->is_stopping)
         return;
     if (problem->status && !embedder->is_filler_failing)
-        fprintf(stderr, "memories-server: notes have to wait for their vectors: %s\n", problem->message);
+        fprintf(stderr, "memories-server: embedding of notes is delayed: %s\n", problem->message);
     if (!embedder->filler.pause_ms && embedder->is_filler_failing)
-        fprintf(stderr, "memories-server: notes get their vectors again\n");
+        fprintf(stderr, "memories-server: embedding of notes has resumed\n");
     embedder->is_filler_failing = embedder->filler.pause_ms;
 }
 
@@ -197,7 +198,7 @@ static void record_query(struct embedder *embedder, int status, const struct pro
     LOCK_SCOPE(&embedder->mutex);
     embedder->query_failure.status = 0;
     if (is_failure) /* the endpoint's own words may quote the query, which is not for other clients */
-        problem_set(&embedder->query_failure, status, "model_failing", "it has failed a moment ago (%s)",
+        problem_set(&embedder->query_failure, status, "model_failing", "a recent request to the model failed (%s)",
                     problem->code);
     embedder->query_ms = clock_monotonic_ms() + (asked_ms > QUERY_PAUSE_MS ? asked_ms : QUERY_PAUSE_MS);
 }

@@ -104,7 +104,8 @@ static void report_refusal(const struct note *note, const struct problem *proble
 {
     fprintf(
         stderr,
-        "memories-server: the note \"%s\" of the space %s gets no vector, and is found by full-text search only: %s\n",
+        "memories-server: the note \"%s\" of the space %s can't be embedded, and is found by full-text search only: "
+        "%s\n",
         note->id, note->space, problem->message);
 }
 

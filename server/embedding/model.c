@@ -16,7 +16,7 @@
 
 static int unreadable(const char *expected, struct problem *problem)
 {
-    return problem_set(problem, 502, "invalid_answer", "the answer of the model or its worker lacks %s", expected);
+    return problem_set(problem, 502, "invalid_answer", "the response of the model or its worker lacks %s", expected);
 }
 
 /* Puts the reader into the array `data`, which both answers have. */
@@ -71,7 +71,7 @@ static int read_vector(struct json_reader *reader, int64_t index, struct note *n
     struct json_reader number = json_member_reader(&members.index), vector = json_member_reader(&members.embedding);
     if ((members.index.value.length && !json_reader_integer(&number, &index)) || index < 0 ||
         (uint64_t)index >= count || notes[index].vector)
-        return unreadable("the \"index\" of another text in each item", problem);
+        return unreadable("a distinct \"index\" of an input text in each item", problem);
     int status = vector_read(&vector, arena, &notes[index].vector, &notes[index].dimensions, problem);
     if (status && status < 500)
         return problem_set(problem, 422, "invalid_vector", "the model's vector can't be used: %s", problem->message);

@@ -47,7 +47,7 @@ static bool count_reads(struct refresh *refresh, size_t reads)
     if (database_problem(&refresh->reader->database, refresh->problem))
         return false;
     if (refresh->factory->is_cancelled)
-        return !problem_set(refresh->problem, 503, "unavailable", "the server is stopping; ask again later");
+        return !problem_set(refresh->problem, 503, "unavailable", "the server is stopping; try again later");
     if (refresh->is_pinned || (refresh->reads += reads) < READS_PER_READER)
         return true;
     refresh->reads = 0;

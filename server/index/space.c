@@ -58,7 +58,7 @@ static void give_up_journal(struct index *index, struct space *space)
 
 static void report_loss(const char *how)
 {
-    fprintf(stderr, "memories-server: a part of the search index is %s; it is built again from the notes\n", how);
+    fprintf(stderr, "memories-server: a part of the search index is %s; rebuilding it from the notes\n", how);
 }
 
 static void open_manifest(struct index *index, struct space *space, struct snapshot *draft)

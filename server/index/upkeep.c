@@ -229,8 +229,8 @@ static void rest(const struct upkeep *upkeep)
     if (errno == ECANCELED || errno == EBADMSG)
         return;
     if (!upkeep->space->rest_until_ms)
-        fprintf(stderr, "memories-server: can't save the search index in notes/index: %m; searches go on, but need "
-                        "more memory and time until that is mended\n");
+        fprintf(stderr, "memories-server: can't save the search index in notes/index: %m; searches still work, but "
+                        "need more memory and time until this is fixed\n");
     upkeep->space->rest_until_ms = clock_monotonic_ms() + REST * upkeep->index->factory.settings.quiet_ms;
 }
 

@@ -32,7 +32,7 @@ static int catch_up(struct log *log, int64_t revision, struct problem *problem)
         status = etcd_ask_present(etcd, deadline_ms, &present, problem);
     } while (status && follower_pause(follower, deadline_ms));
     if (status)
-        return problem_set(problem, 503, "unavailable", "can't tell whether this server has the latest notes: %s",
+        return problem_set(problem, 503, "unavailable", "can't determine whether this server has the latest notes: %s",
                            problem->message);
     /* etcd's own revision may be that of another key, for which no event comes. */
     goal.checkpoint.revision = revision > present.revision ? revision : etcd_needed_revision(&present);

@@ -374,7 +374,8 @@ int etcd_change(struct log *log, struct change *changes, size_t count, int64_t *
     add_changes(&transaction, changes, count);
     if (transaction.bytes > TRANSACTION_BYTES_MAX)
         return problem_set(problem, 413, "too_large",
-                           "these %zu notes take %zu KiB in etcd, which writes %zu KiB at once; send fewer at a time",
+                           "these %zu notes need %zu KiB in etcd, but a transaction is limited to %zu KiB; send "
+                           "fewer at a time",
                            count, transaction.bytes >> 10, TRANSACTION_BYTES_MAX >> 10);
     if ((transaction.has_notes && etcd_check_quota(etcd, false, problem)) ||
         (log->hold_ms && count && !changes->is_embedding && etcd_new_receipt(etcd, &transaction.receipt, problem)))

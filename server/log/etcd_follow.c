@@ -69,8 +69,8 @@ static int add_pair(const struct pair *pair, bool is_deletion, struct batch *bat
     struct change change = { .is_deletion = true, .is_embedding = is_embedding, .note.revision = pair->revision };
     if (!split_key(pair, is_embedding ? ETCD_VECTORS : ETCD_NOTES, &batch->arena, &change.note)) {
         if (!is_deletion)
-            report_damage(pair, is_embedding ? "expected SPACE/ID behind " ETCD_VECTORS
-                                             : "expected SPACE/ID behind " ETCD_NOTES);
+            report_damage(pair, is_embedding ? "expected SPACE/ID after " ETCD_VECTORS
+                                             : "expected SPACE/ID after " ETCD_NOTES);
         return 0;
     }
     if (!change.note.space)

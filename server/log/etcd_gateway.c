@@ -41,12 +41,17 @@ static const struct {
     int status;
     const char *code, *advice;
 } errors[] = {
-    { "no leader", 503, "unavailable", "; a majority of the members has to run, and to reach this one" },
+    { "no leader", 503, "unavailable",
+      "; a majority of the etcd members must be running and able to reach this member" },
     { "too many requests", 503, "unavailable", "; try again later" },
     { "raft proposal dropped", 503, "unavailable", "; try again" },
     { "not supported for learner", 503, "unavailable", "; this member is still joining" },
-    { "CommonName of client", 503, "unavailable", "; the server can't keep notes in an etcd that has users" },
-    { "user name is empty", 503, "unavailable", "; the server can't keep notes in an etcd that has users" },
+    { "CommonName of client", 503, "unavailable",
+      "; the server can't store notes in an etcd cluster that has user authentication "
+      "enabled" },
+    { "user name is empty", 503, "unavailable",
+      "; the server can't store notes in an etcd cluster that has user authentication "
+      "enabled" },
     { "has been compacted", 410, LOG_FORGOTTEN, "" },
     { "request is too large", 413, "too_large", "; send fewer notes at once" },
     { "too many operations", 413, "too_large", "; send fewer notes at once" },

@@ -107,10 +107,10 @@ int etcd_check_past(struct etcd *etcd, const struct checkpoint *seen, int64_t se
                     const struct etcd_present *present, struct problem *problem)
 {
     if (!text_begins_with(seen->history, SHORT_TEXT(HISTORY_BYTES, HISTORY_OF_CLUSTER, present->cluster)))
-        return problem_set(problem, 410, "gone", "etcd is another cluster than before");
+        return problem_set(problem, 410, "gone", "etcd is now a different cluster than before");
     if (present->revision < seen->revision || (present->head_revision && present->head_revision < seen_head_revision) ||
         store_is_forked(etcd->follower.log.store))
-        return problem_set(problem, 410, ETCD_GONE_BACK, "etcd has gone back to an earlier state");
+        return problem_set(problem, 410, ETCD_GONE_BACK, "etcd has been rolled back to an earlier state");
     return 0;
 }
 
@@ -134,5 +134,5 @@ int etcd_ask_order(struct etcd *etcd, struct problem *problem)
     if (etcd_ask(etcd, "/v3/kv/range", &body, &found, &ignored) || !etcd_get_number(found, "count"))
         return problem->status;
     etcd_post(etcd, "/v3/kv/deleterange", &body, &deleted, &ignored); /* a key that stays is for no other store */
-    return problem_set(problem, 410, LOG_REPLACED, "%s, and that was ordered", problem->message);
+    return problem_set(problem, 410, LOG_REPLACED, "%s, and a reload of the notes was requested", problem->message);
 }

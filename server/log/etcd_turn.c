@@ -33,7 +33,7 @@ static int claim(struct etcd *etcd, bool *is_mine, struct problem *problem)
         return problem->status;
     etcd->lease = etcd_get_number(granted, "ID");
     if (!etcd->lease) /* a key without one would stay for ever */
-        return problem_set(problem, 503, "unavailable", "etcd has granted no lease");
+        return problem_set(problem, 503, "unavailable", "etcd did not grant a lease");
     buffer_add(&body, "{\"compare\":[{\"target\":\"MOD\",\"result\":\"EQUAL\",\"mod_revision\":\"0\",");
     etcd_add_text(&body, "\"key\":", ETCD_EMBEDDER, "");
     buffer_printf(&body, "}],\"success\":[{\"request_put\":{\"lease\":\"%" PRId64 "\",", (int64_t)etcd->lease);

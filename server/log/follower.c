@@ -54,7 +54,7 @@ static void note_failure(struct follower *follower, const struct problem *proble
     if (follower->is_detached && problem->status != 410) /* a log that is away has not become the right one */
         return;
     if (!follower->failing_since_ms || strcmp(problem->message, follower->failure.message))
-        fprintf(stderr, "memories-server: can't follow %s: %s\n", follower->name, problem->message);
+        fprintf(stderr, "memories-server: can't replicate from %s: %s\n", follower->name, problem->message);
     if (!follower->failing_since_ms)
         follower->failing_since_ms = clock_monotonic_ms();
     follower->failure = *problem;
@@ -120,7 +120,8 @@ int follower_start(struct follower *follower, const char *address, const char *h
     if (!error)
         return 0;
     release(follower);
-    return problem_set(problem, 503, "unavailable", "can't start to follow %s: %s", follower->name, strerror(error));
+    return problem_set(problem, 503, "unavailable", "can't start replicating from %s: %s", follower->name,
+                       strerror(error));
 }
 
 void follower_interrupt(struct log *log)
@@ -159,7 +160,7 @@ int follower_check_copy(struct follower *follower, struct problem *problem)
     if (!*follower_reached(follower).history || !store_lacks_supplements(follower->log.store))
         return 0;
     return problem_set(problem, 410, LOG_FORGOTTEN,
-                       "an earlier release has copied them without their times of writing");
+                       "an earlier release copied the notes without their created and updated times");
 }
 
 int follower_begin_load(struct follower *follower, struct problem *problem)
@@ -198,17 +199,18 @@ static int explain(const struct follower *follower, struct problem *problem)
         return problem_set(problem, 503, "unavailable", "this server is stopping");
     if (follower->is_detached)
         return problem_set(problem, 503, "detached",
-                           "%s. This server keeps its copy of the notes, answers reads and exports from it, and takes "
-                           "no writes; save the notes, and then restore a backup",
+                           "%s. This server keeps its copy of the notes and serves reads and exports from it, but "
+                           "rejects writes; save the notes, and then restore a backup",
                            follower->failure.message);
     if (follower->failing_since_ms)
         return problem_set(problem, 503, "unavailable", "this server %s: %s",
-                           is_whole ? "gets no changes" : "has not loaded the notes yet", follower->failure.message);
+                           is_whole ? "is not receiving changes" : "has not loaded the notes yet",
+                           follower->failure.message);
     if (!is_whole)
         return problem_set(problem, 503, "loading", "this server is loading the notes from %s; try again soon",
                            follower->name);
     if (!follower->is_in_touch)
-        return problem_set(problem, 503, "unavailable", "%s has not answered yet", follower->name);
+        return problem_set(problem, 503, "unavailable", "%s has not responded yet", follower->name);
     return 0;
 }
 

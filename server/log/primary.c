@@ -42,10 +42,11 @@ static const char *code_of(const char *code)
 static int take_gap(const struct reply *reply, const char *code, struct problem *problem)
 {
     if (text_equals(code, LOG_FORGOTTEN))
-        return problem_set(problem, 410, LOG_FORGOTTEN, "the primary has forgotten deletions that this server missed");
+        return problem_set(problem, 410, LOG_FORGOTTEN,
+                           "the primary no longer has the records of deletions that this server missed");
     if (reply->is_replaced)
-        return problem_set(problem, 410, LOG_REPLACED, "the primary's notes were restored, or given up");
-    return problem_set(problem, 410, "gone", "the primary has another store than before, or an earlier state of it");
+        return problem_set(problem, 410, LOG_REPLACED, "the primary's notes were restored from a backup, or discarded");
+    return problem_set(problem, 410, "gone", "the primary now has a different store, or an earlier state of its store");
 }
 
 static int take_error(const struct reply *reply, struct problem *problem)
@@ -59,7 +60,8 @@ static int take_error(const struct reply *reply, struct problem *problem)
         return take_gap(reply, code, problem);
     if (status == 401 || status == 403)
         return problem_set(problem, 503, "unavailable",
-                           "the primary refuses this replica's token (%d); it needs the right replicate in all spaces",
+                           "the primary rejects this replica's token (%d); the token needs the right `replicate` in "
+                           "all spaces",
                            status);
     bool is_about_notes = status == 400 || status == 404 || status == 412 || status == 413;
     if (message && (is_about_notes || status == 507)) {
@@ -67,8 +69,8 @@ static int take_error(const struct reply *reply, struct problem *problem)
         return where ? problem_within(problem, "%s", where) : status;
     }
     bool is_refusal = (status >= 400 && status < 500) || (status == 503 && message);
-    return problem_set(problem, is_refusal ? 503 : 504, "unavailable", "the primary answers %d%s%s", status,
-                       message ? ": " : "", message ? message : "");
+    return problem_set(problem, is_refusal ? 503 : 504, "unavailable", "the primary responded with status %d%s%s",
+                       status, message ? ": " : "", message ? message : "");
 }
 
 static int call_primary(struct follower *follower, struct call *call, struct problem *problem)
@@ -119,7 +121,7 @@ static int begin_load(struct follower *follower, const struct page *first, struc
 {
     char lineage[HISTORY_BYTES];
     if (follower->keeps_notes && *first->lineage && strcmp(first->lineage, store_lineage(follower->log.store, lineage)))
-        return problem_set(problem, 410, "gone", "the primary has another store than before");
+        return problem_set(problem, 410, "gone", "the primary now has a different store");
     return follower_begin_load(follower, problem);
 }
 
@@ -161,7 +163,7 @@ static int take_receipt(const struct reply *reply, struct change *changes, size_
     const char *history = json_get_string(json, "history");
     written->revision = json_get_int(json, "revision", 0);
     if (!history || written->revision <= 0 || json_count(existed) != count)
-        return problem_set(problem, 504, "outcome_unknown", "can't read the primary's answer");
+        return problem_set(problem, 504, "outcome_unknown", "can't read the primary's response");
     snprintf(written->history, sizeof written->history, "%s", history);
     for (size_t i = 0; i < count; i++) {
         changes[i].existed = json_object_get_boolean(json_object_array_get_idx(existed, i));
@@ -182,8 +184,8 @@ static int pass_on(struct follower *follower, struct change *changes, size_t cou
     int status = call_primary(follower, &call, problem);
     if (status == 400 && strstr(problem->where, "memory.tags.")) /* this server has found them valid */
         return problem_invalid(problem, "tags",
-                               "the primary is of an earlier release, in which a tag has one value; give one, or try "
-                               "again when it is updated");
+                               "the primary runs an earlier release, which allows only one value per tag; give one "
+                               "value, or try again after the primary is updated");
     if (!status)
         status = take_receipt(&call.reply, changes, count, written, problem);
     return status == 504 ? log_outcome_is_unknown(problem) : status;
@@ -201,7 +203,7 @@ static int ask_for_latest(struct follower *follower, const struct checkpoint *kn
         return problem_set(problem, 503, "unavailable", "%s", problem->message);
     struct json_reader reader = json_value_reader(json_value_member(json_value_in(&call.reply.body), "latest"));
     if (!json_reader_integer(&reader, latest))
-        return problem_set(problem, 503, "unavailable", "can't read the primary's answer");
+        return problem_set(problem, 503, "unavailable", "can't read the primary's response");
     return 0;
 }
 

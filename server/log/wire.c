@@ -255,7 +255,7 @@ static int read_history(struct json_reader *reader, struct page *page, char hist
     if (member_read_text(reader, &page->batch.arena, &name, problem))
         return problem->status;
     if (!wire_is_history(name))
-        return problem_invalid(problem, NULL, "this is not the name of a history");
+        return problem_invalid(problem, NULL, "this is not a valid history identifier");
     snprintf(history, HISTORY_BYTES, "%s", name);
     return 0;
 }
@@ -294,7 +294,8 @@ static int read_page(struct json_reader *reader, struct page *page, struct probl
     for (size_t i = 0; i < page->batch.count; i++) {
         int64_t revision = page->batch.changes[i].note.revision;
         if (!revision || revision > page->reached.revision)
-            return problem_invalid(problem, "changes", "expected a revision up to that of the page in each");
+            return problem_invalid(problem, "changes",
+                                   "expected each change to have a revision no higher than the revision of the page");
     }
     return 0;
 }
@@ -312,10 +313,11 @@ static int read_line(const char *line, size_t length, struct batch *batch, struc
         return problem->status;
     const struct note *note = &batch->changes[batch->count - 1].note;
     if (batch->changes[batch->count - 1].is_embedding)
-        return problem_invalid(problem, "embedding", "only the server makes these; give the memory a \"vector\"");
+        return problem_invalid(problem, "embedding",
+                               "only the server creates embeddings; give the memory a \"vector\" instead");
     for (size_t i = 0; i < batch->count - 1; i++)
         if (!strcmp(batch->changes[i].note.id, note->id) && !strcmp(batch->changes[i].note.space, note->space))
-            return problem_invalid(problem, "id", "a transaction changes each note once");
+            return problem_invalid(problem, "id", "a transaction may change each note only once");
     return 0;
 }
 
@@ -323,7 +325,7 @@ int wire_read_transaction(const char *lines, size_t length, struct batch *batch,
 {
     for (size_t at = 0, index = 0; at < length; index++) {
         if (index == CHANGES_MAX)
-            return problem_set(problem, 413, "too_large", "a transaction has up to %d changes", CHANGES_MAX);
+            return problem_set(problem, 413, "too_large", "a transaction is limited to %d changes", CHANGES_MAX);
         const char *end = memchr(lines + at, '\n', length - at);
         size_t line_bytes = end ? (size_t)(end - lines) - at : length - at;
         if (read_line(lines + at, line_bytes, batch, problem))

@@ -66,7 +66,9 @@ int guard_judge(struct guard *guard, const struct options *options, const struct
     api->awaits_notes = !finding->has_store && !finding->is_ordered && !may_begin;
     if (!api->awaits_notes)
         return 0;
-    fprintf(stderr, "memories-server: %s has no notes; waiting for them, or for the order to begin a store\n",
+    fprintf(stderr,
+            "memories-server: %s has no notes; waiting for them to be restored, or for --begin to create an "
+            "empty store\n",
             options->data);
     return plan_routes(guard, arena, problem);
 }
@@ -83,8 +85,8 @@ static void rescue(struct guard *guard)
         guard->next_rescue_ms = clock_monotonic_ms() + RESCUE_RETRY_MS;
     } else if (is_new) {
         fprintf(stderr,
-                "memories-server: the files of the notes were removed or replaced; what they had is saved in "
-                "%s/notes.rescued, with which the next start goes on\n",
+                "memories-server: the files of the notes were removed or replaced; their contents are saved in "
+                "%s/notes.rescued, which the server will use at its next start\n",
                 api->data);
     }
 }

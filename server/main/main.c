@@ -24,7 +24,7 @@ static int probe(const struct options *options, struct problem *problem)
     health_header(&answer, SERVER_LINEAGE_HEADER, lineage);
     int printed = options->lineage ? printf("%s\t%s\t%s\n", notes, worker, lineage)
                                    : printf("%s%s%s\n", notes, *worker ? "\t" : "", worker);
-    return printed >= 0 && !fflush(stdout) ? 0 : FAIL(problem, "can't print: %m");
+    return printed >= 0 && !fflush(stdout) ? 0 : FAIL(problem, "can't write to standard output: %m");
 }
 
 static int count_or_copy(const struct options *options, struct problem *problem)
@@ -33,7 +33,8 @@ static int count_or_copy(const struct options *options, struct problem *problem)
     if (options->snapshot ? data_make_snapshot(options->data, options->output, &notes, problem)
                           : data_count_notes(options->data, &notes, problem))
         return problem->status;
-    return printf("%" PRId64 "\n", notes) < 0 || fflush(stdout) ? FAIL(problem, "can't print: %m") : 0;
+    return printf("%" PRId64 "\n", notes) < 0 || fflush(stdout) ? FAIL(problem, "can't write to standard output: %m")
+                                                                : 0;
 }
 
 static int act(const struct options *options, struct problem *problem)

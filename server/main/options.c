@@ -17,71 +17,49 @@
 #define NOT_GIVEN (-1)
 
 static const char usage[] =
-    "Usage: memories-server [OPTION]…\n"
-    "Keep notes with text, place and time, and find them again, over HTTP until SIGTERM or SIGINT.\n"
-    "Without a token it answers only GET /healthz, /readyz and /v1/info.\n"
-    "\n"
-    "  --listen ADDRESS     IP address to listen on (default: 127.0.0.1)\n"
-    "  --port N             TCP port, 0 for any free one (default: 8000)\n"
-    "  --deployment ID      the deployment this server belongs to\n"
-    "  --node NAME          the node it runs on (default: $MEMORIES_NODE_NAME)\n"
-    "  --role ROLE          the node's role\n"
-    "  --data DIRECTORY     where the notes are kept; /healthz fails while it can't be written\n"
-    "  --expect-notes       if there are no notes, wait for them or for --begin\n"
-    "  --witness FILE       the same, unless FILE can be created, as at the first start\n"
-    "  --request-timeout SECONDS\n"
-    "                       how long a request may take to arrive (default: 10)\n"
-    "  --memory-mib N       keep within this memory (default: the limit of its cgroup)\n"
-    "  --approximate-search\n"
-    "                       a search by vector is exact only if it says \"exact\": true\n"
-    "\n"
-    "Tokens ($MEMORIES_SERVER_TOKEN is one more, which writes in all spaces):\n"
-    "  --tokens FILE        lines NAME read|write|replicate SPACE|* [SHA256]\n"
-    "  --digests FILE       lines SHA256 NAME, for tokens that have no hash there\n"
-    "  --plain              take tokens by plain HTTP from anybody, not only from loopback\n"
-    "\n"
-    "The gateway:\n"
-    "  --gateway            put HAProxy in front: TLS and plain HTTP on one port, and rates\n"
-    "  --certificate FILE   its certificate (PEM), with the key unless there is --key FILE\n"
-    "  --site-certificate FILE\n"
-    "                       a chain and key for clients that ask for one of its names\n"
-    "  --rate N             requests of one token in 10 s (default: 20000)\n"
-    "  --write-rate N       those of them that write (default: 10000)\n"
-    "  --gateway-for HOST:PORT\n"
-    "                       be only the gateway, before this HTTP service; may be repeated\n"
-    "  --health-path PATH   where that service tells its health\n"
-    "\n"
-    "Behind a load balancer (with either, SIGTERM first lets the gateway's clients finish):\n"
-    "  --proxy-port N       a second port, whose connections begin with the PROXY protocol\n"
-    "  --hold SECONDS       how long requests wait for a primary or an etcd that is away\n"
-    "\n"
-    "Replicas:\n"
-    "  --primary HOST:PORT  follow that server, with the token in --primary-token FILE\n"
-    "  --etcd HOST:PORT     keep the log in etcd, which has --etcd-quota-mib N (default: 2048)\n"
-    "  --authority FILE     reach either by TLS, through the gateway, and trust this authority\n"
-    "  --upstream-name NAME\n"
-    "                       the name that its certificate must have (default: HOST)\n"
-    "  --client-certificate FILE, --client-key FILE\n"
-    "                       what to show there\n"
-    "\n"
-    "Sources and models:\n"
-    "  --worker HOST:PORT   ask this memories-worker, with the token in --worker-token FILE\n"
-    "  --worker-authority FILE\n"
-    "                       reach it by TLS, through the gateway, and trust this authority\n"
-    "\n"
-    "The same as memories-gateway, in place of the server (its --port is 8436):\n" INGRESS_USAGE "\n"
-    "In place of serving:\n"
-    "  --check              end with 0 if the server at --listen and --port is well\n"
-    "  --probe              the same, and print whether it has the notes: ready, or why not\n"
-    "  --lineage            with --probe: print also which notes it has, and their revision\n"
-    "  --begin              let the server of DIRECTORY begin a store if it has none, and\n"
-    "                       let its replicas drop other notes for those that it has\n"
-    "  --count              print the number of notes in DIRECTORY\n"
-    "  --snapshot           copy the notes to DIRECTORY/notes.snapshot, and print their number\n"
-    "  --drop-snapshot      remove that copy, unless it is the only one\n"
-    "  --output DIRECTORY   with these two: the copy lies in this directory\n"
-    "  --help               print this text\n"
-    "  --version            print the version\n";
+    "Usage: memories-server [OPTION]…\nStore and search notes with text, place and time, over HTTP, until SIGTERM or "
+    "SIGINT.\nWithout a token, only GET /healthz, /readyz and /v1/info are allowed.\n\n  --listen ADDRESS     IP "
+    "address to listen on (default: 127.0.0.1)\n  --port N             TCP port, 0 for any free port (default: "
+    "8000)\n  --deployment ID      the deployment this server belongs to\n  --node NAME          the node it runs on "
+    "(default: $MEMORIES_NODE_NAME)\n  --role ROLE          the node's role\n  --data DIRECTORY     where notes are "
+    "stored; /healthz fails while it is not writable\n  --expect-notes       if there is no store, wait for a "
+    "restore or for --begin\n  --witness FILE       like --expect-notes, unless FILE can be created (first start)\n  "
+    "--request-timeout SECONDS\n                       how long a request may take to arrive (default: 10)\n  "
+    "--memory-mib N       memory limit (default: the limit of the server's cgroup)\n  "
+    "--approximate-search\n                       make vector search approximate unless it sets \"exact\": "
+    "true\n\nTokens ($MEMORIES_SERVER_TOKEN is an additional token that can write in all spaces):\n  --tokens "
+    "FILE        lines NAME read|write|replicate SPACE|* [SHA256]\n  --digests FILE       lines SHA256 NAME, for "
+    "tokens that have no hash in --tokens\n  --plain              accept tokens over plain HTTP from any address, "
+    "not only loopback\n\nThe gateway:\n  --gateway            run HAProxy in front: TLS and plain HTTP on one port, "
+    "rate limits\n  --certificate FILE   the gateway's certificate (PEM), and its key unless --key FILE is set\n  "
+    "--site-certificate FILE\n                       a certificate chain and key for clients that request its host "
+    "names\n  --rate N             requests allowed per token in 10 s (default: 20000)\n  --write-rate N       write "
+    "requests allowed per token in 10 s (default: 10000)\n  --gateway-for HOST:PORT\n                       run only "
+    "the gateway, in front of this HTTP service; may be repeated\n  --health-path PATH   the health check path of "
+    "that service\n\nBehind a load balancer (with either option, SIGTERM waits for the gateway's clients):\n  "
+    "--proxy-port N       a second port, whose connections begin with the PROXY protocol\n  --hold SECONDS       how "
+    "long requests wait while the primary or etcd is unavailable\n\nReplicas:\n  --primary HOST:PORT  replicate from "
+    "this server, with the token in --primary-token FILE\n  --etcd HOST:PORT     keep the log in etcd, whose quota "
+    "is --etcd-quota-mib N (default: 2048)\n  --authority FILE     connect to the primary or etcd by TLS, through "
+    "the gateway,\n                       and trust this certificate authority\n  --upstream-name "
+    "NAME\n                       the name required in the upstream's certificate (default: HOST)\n  "
+    "--client-certificate FILE, --client-key FILE\n                       the client certificate and key to present "
+    "to the primary or etcd\n\nSources and models:\n  --worker HOST:PORT   use this memories-worker, with the token "
+    "in --worker-token FILE\n  --worker-authority FILE\n                       connect to the worker by TLS, through "
+    "the gateway,\n                       and trust this certificate authority\n\nRunning as memories-gateway "
+    "instead of as the server (--port is then 8436):\n" INGRESS_USAGE
+    "\nOther actions, instead of serving:\n  --check              exit with 0 if the "
+    "server at --listen and --port is healthy\n  --probe              like --check, "
+    "and print \"ready\" or why the notes are unavailable\n  --lineage            "
+    "with --probe: also print the store's lineage and revision\n  "
+    "--begin              let the server of DIRECTORY create a store if it has none, "
+    "and\n                       let its replicas replace their notes with this "
+    "server's notes\n  --count              print the number of notes in "
+    "DIRECTORY\n  --snapshot           copy the notes to DIRECTORY/notes.snapshot, "
+    "and print their number\n  --drop-snapshot      remove the snapshot, unless it "
+    "is the only copy of the notes\n  --output DIRECTORY   with --snapshot or "
+    "--drop-snapshot: the snapshot's directory\n  --help               print this "
+    "text\n  --version            print the version\n";
 
 static void read_arguments(int count, char **arguments, struct options *options)
 {
@@ -145,23 +123,24 @@ static void check_combinations(const struct options *options)
         const char *why;
     } checks[] = {
         { options->check + options->probe + options->count + options->snapshot + options->drop_snapshot > 1,
-          "--check, --probe, --count, --snapshot and --drop-snapshot exclude each other" },
+          "--check, --probe, --count, --snapshot and --drop-snapshot are mutually exclusive" },
         { (options->snapshot || options->drop_snapshot) && !options->data,
           "--snapshot and --drop-snapshot need --data" },
         { options->begin && (!options->data || options->check || options->probe || options->count ||
                              options->snapshot || options->drop_snapshot),
-          "--begin needs --data, and does nothing else" },
+          "--begin needs --data, and can't be combined with another action" },
         { options->lineage && !options->probe, "--lineage needs --probe" },
         { options->output && !options->snapshot && !options->drop_snapshot,
           "--output needs --snapshot or --drop-snapshot" },
         { (options->expect_notes || options->witness) && (!options->data || options_upstream(options)),
-          "--expect-notes and --witness are for a primary: they need --data, and take no --primary or --etcd" },
+          "--expect-notes and --witness are for a primary: they need --data, and can't be combined with --primary or "
+          "--etcd" },
         { options->count && !options->data, "--count needs --data" },
         { options->digests && !options->tokens, "--digests needs --tokens" },
-        { options->primary && options->etcd, "--primary and --etcd exclude each other" },
-        { !options->primary != !options->primary_token, "--primary and --primary-token need each other" },
+        { options->primary && options->etcd, "--primary and --etcd are mutually exclusive" },
+        { !options->primary != !options->primary_token, "--primary and --primary-token must be given together" },
         { is_front && (options_upstream(options) || options->data),
-          "--gateway-for keeps no notes: it takes no --data, --primary or --etcd" },
+          "--gateway-for stores no notes: it can't be combined with --data, --primary or --etcd" },
         { options->health_path && !is_front, "--health-path needs --gateway-for" },
         { (options->certificate || options->site_certificate) && !has_gateway, "a certificate needs --gateway" },
         { (options->rate || options->write_rate) && !has_gateway, "--rate and --write-rate need --gateway" },
@@ -173,13 +152,14 @@ static void check_combinations(const struct options *options)
         { (options->upstream_name || options->client_certificate) && !options->authority,
           "--upstream-name and --client-certificate need --authority" },
         { options->client_key && !options->client_certificate, "--client-key needs --client-certificate" },
-        { !options->worker != !options->worker_token, "--worker and --worker-token need each other" },
-        { options->worker && is_front, "--gateway-for keeps no notes: it takes no --worker" },
+        { !options->worker != !options->worker_token, "--worker and --worker-token must be given together" },
+        { options->worker && is_front, "--gateway-for stores no notes: it can't be combined with --worker" },
         { options->worker_authority && !(options->gateway && options->worker),
           "--worker-authority needs --gateway and --worker" },
         { ingress->file && (has_gateway || options->data || options->tokens || options_upstream(options) ||
                             options->worker || options->hold_s),
-          "--ingress is only a gateway: it takes no options for notes, tokens, replicas or --gateway" },
+          "--ingress is only a gateway: it can't be combined with options for notes, tokens or replicas, or with "
+          "--gateway" },
         { !ingress->file &&
               (ingress->control || ingress->drain_s != NOT_GIVEN || ingress->drains_on_stop || ingress->proxy_from),
           "--control, --drain, --drain-on-stop and --proxy-from need --ingress" },

@@ -290,7 +290,7 @@ static void announce(const struct server *server)
             options->address, server->daemon.port, options->deployment ? options->deployment : "-",
             options->node ? options->node : "-");
     if (server->api.missing && server->daemon.tokens.count)
-        fprintf(stderr, "memories-server: keeps no notes, since %s\n", server->api.missing);
+        fprintf(stderr, "memories-server: can't store notes, because %s\n", server->api.missing);
 }
 
 /* Long polls are answered at once, and their clients ask elsewhere. */

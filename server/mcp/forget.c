@@ -10,7 +10,7 @@
 
 #define MAX_COUNT_DEFAULT 20 /* under the rule forget_needs_count */
 #define EXAMPLES_MAX 10
-#define IS_EMPTY "this is empty, so nothing is deleted; give it a value, or leave it out"
+#define IS_EMPTY "this argument is empty, so nothing is deleted; give it a value, or leave it out"
 
 static int add_example(const struct note *note, void *context, struct problem *problem)
 {
@@ -46,7 +46,9 @@ static int forget_one(struct request *request, const char *id, struct buffer *re
     int status = log_change(api->log, &change, 1, &revision, &request->problem);
     if (status == 404)
         return problem_set(&request->problem, status, "not_found",
-                           "there is no memory \"%s\": it is forgotten already, or recall finds its right id", id);
+                           "there is no memory \"%s\": it is already deleted, or the id is wrong; use recall to find "
+                           "the id",
+                           id);
     if (status)
         return status;
     buffer_add_member(result, "{\"id\":", id);
@@ -84,11 +86,11 @@ static int check_filter(struct json_span filter, bool has_id, struct problem *pr
     for (struct json_span name, value; json_reader_member(&reader, &name) && json_reader_skip(&reader, &value);) {
         if (is_given(&(struct json_member){ .value = value }) != has_id)
             continue;
-        problem_invalid(problem, NULL, has_id ? "forget takes either an id, or any of " FILTER_MEMBERS : IS_EMPTY);
+        problem_invalid(problem, NULL, has_id ? "forget accepts either an id, or any of " FILTER_MEMBERS : IS_EMPTY);
         return problem_within(problem, "%.*s", SPAN_SHOWN(name));
     }
     if (!has_id && !json_value_count(filter))
-        return problem_invalid(problem, "id", "the id of a memory is required, which recall finds; or a filter");
+        return problem_invalid(problem, "id", "the id of a memory or a filter is required; use recall to find the id");
     return 0;
 }
 

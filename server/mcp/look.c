@@ -112,7 +112,8 @@ static int find_place(struct request *request, struct look *look)
     if (memory ? worker_sources_find_place(request, memory, &look->outline) : fetch_geometry(request, look))
         return request->problem.status;
     if (!look->outline.length || !place_box(look->outline.data, &box))
-        return problem_invalid(&request->problem, "feature", "it has no geometry; give a point or a bbox instead");
+        return problem_invalid(&request->problem, "feature",
+                               "the feature has no geometry; give a point or a bbox instead");
     look_arguments_set_box(&look->arguments, box);
     if (box.west == box.east && box.south == box.north)
         buffer_clear(&look->outline);
@@ -149,14 +150,13 @@ static void add_hint(struct buffer *result, const struct survey *survey)
         has_cut_feature |= survey->findings[i].has_cut_feature;
     }
     if (has_more)
-        buffer_add(&hint,
-                   " Where a source has more, repeat the call with that source and its after; if it names no after, "
-                   "with that source and a lower limit.");
+        buffer_add(&hint, " If a source has more results, repeat the call with that source and its \"after\" value; if "
+                          "it has no such value, repeat the call with that source and a lower limit.");
     if (has_cut_feature)
-        buffer_add(&hint, " Some properties are cut. One source and a lower limit leave room for more of them; long "
-                          "values are whole in GET /v1/sources/SOURCE/items/ID.");
+        buffer_add(&hint, " Some properties are truncated. To see more of them, query one source with a lower limit; "
+                          "GET /v1/sources/SOURCE/items/ID returns long values in full.");
     if (survey->unasked.length)
-        buffer_printf(&hint, " These sources were not asked; give one as source:%s", survey->unasked.data);
+        buffer_printf(&hint, " These sources were not queried; give one as source:%s", survey->unasked.data);
     result->failed |= hint.failed || survey->unasked.failed;
     if (hint.length)
         buffer_add_member(result, ",\"hint\":", hint.data + 1);

@@ -61,7 +61,8 @@ static int read_limit(struct json_reader *reader, int *limit, struct problem *pr
 static int read_radius(struct json_reader *reader, double *radius_m, struct problem *problem)
 {
     if (!json_reader_double(reader, radius_m) || *radius_m < 0 || *radius_m > RADIUS_MAX_M)
-        return problem_invalid(problem, NULL, "metres from 0 to %d are expected; for more, give a bbox", RADIUS_MAX_M);
+        return problem_invalid(problem, NULL, "expected a radius from 0 to %d metres; for a larger area, give a bbox",
+                               RADIUS_MAX_M);
     return 0;
 }
 
@@ -86,8 +87,8 @@ static int read_member(size_t member, struct json_reader *reader, struct arena *
         return read_limit(reader, &arguments->limit, problem);
     case MEMBER_COUNT:
         return problem_invalid(problem, NULL,
-                               "look has no such argument; it has point, bbox, feature, memory, radius_m, datetime, "
-                               "source, measure, picture, limit and after");
+                               "look has no such argument; it accepts point, bbox, feature, memory, radius_m, "
+                               "datetime, source, measure, picture, limit and after");
     default:
         return member_read_text(reader, arena, texts[member], problem);
     }
@@ -115,7 +116,7 @@ int look_arguments_parse(struct json_span object, struct arena *arena, struct lo
                                "give either a point, [longitude, latitude], or a bbox, [west, south, east, north], "
                                "or a feature, SOURCE/ID, or the id of a memory");
     if (arguments->after && !arguments->source)
-        return problem_invalid(problem, "after", "this goes on in one source; give its name as source");
+        return problem_invalid(problem, "after", "paging continues in only one source; give its name as source");
     look_arguments_set_box(arguments, arguments->box);
     return 0;
 }

@@ -65,7 +65,8 @@ static int ask(struct finding *finding, const struct look *look, const char *rou
         .timeout_ms = look->deadline_ms - clock_monotonic_ms(),
     };
     if (question.timeout_ms <= 0)
-        return problem_set(&finding->problem, 504, "timeout", "no time was left for it; ask for this source alone");
+        return problem_set(&finding->problem, 504, "timeout",
+                           "the call ran out of time before this source was queried; query this source alone");
     return worker_sources_ask(look->request, &question, answer, &finding->problem);
 }
 

@@ -167,7 +167,8 @@ static int run_tool(struct call *call, const struct tool *tool, struct json_span
     const char *rate = request_header(request, WRITE_RATE_HEADER);
     if (tool->right == RIGHT_WRITE && rate)
         return problem_set(&request->problem, 429, "rate_limit_exceeded",
-                           "this token has reached its rate of %.12s changes; nothing has changed: try again later",
+                           "this token has reached its rate limit of %.12s changes; nothing has changed: try again "
+                           "later",
                            rate);
     if (quota_take(call->quota, tool->right == RIGHT_WRITE, clock_monotonic_ms(), &request->problem))
         return request->problem.status;
@@ -216,7 +217,8 @@ static void call_tool(struct call *call)
     if (normal.failed)
         call->request->answer.failed = true;
     else if (!exists(call, tool))
-        refuse(call, 200, INVALID_PARAMS, "there is no tool \"%.60s\"; tools/list names them", name ? name : "");
+        refuse(call, 200, INVALID_PARAMS, "there is no tool \"%.60s\"; tools/list returns the available tools",
+               name ? name : "");
     else if (json_value_kind(arguments) != JSON_KIND_OBJECT)
         refuse(call, 200, INVALID_PARAMS, "the arguments must be an object, not %s",
                json_kind_name(json_value_kind(arguments)));
@@ -243,7 +245,8 @@ static void dispatch(struct call *call)
         }
     /* To a legacy client, 404 says that its session is over. */
     refuse(call, call->era == MODERN ? 404 : 200, METHOD_NOT_FOUND,
-           "there is no method \"%.60s\" in this revision; the server offers tools/list and tools/call", call->method);
+           "there is no method \"%.60s\" in this protocol revision; the server offers tools/list and tools/call",
+           call->method);
 }
 
 /* ---- Checks: each has answered if it returns false ---- */
@@ -296,7 +299,7 @@ static bool find_era(struct call *call)
         return true;
     if (!text_equals(revision, MODERN_REVISION))
         return refuse(call, 400, UNSUPPORTED_REVISION,
-                      "the server speaks the revisions from 2024-10-07 to " MODERN_REVISION);
+                      "the server supports the protocol revisions from 2024-10-07 to " MODERN_REVISION);
     call->era = MODERN;
     if (!in_body || json_value_kind(json_value_member(meta, META "clientCapabilities")) != JSON_KIND_OBJECT)
         return refuse(call, 400, INVALID_PARAMS,
@@ -310,7 +313,8 @@ static bool check_batch(struct call *call, struct json_span batch)
     const char *revision = request_header(call->request, REVISION_HEADER);
     size_t count = json_value_count(batch);
     if (revision && (!text_is_listed(revision, legacy_revisions) || strcmp(revision, LAST_REVISION_WITH_BATCHES) > 0))
-        return refuse(call, 400, INVALID_REQUEST, "this revision has no batches; send each message by itself");
+        return refuse(call, 400, INVALID_REQUEST,
+                      "this protocol revision does not support batches; send each message separately");
     if (!count || count > BATCH_MESSAGES_MAX)
         return refuse(call, 400, INVALID_REQUEST, "a batch must have 1 to %d messages", BATCH_MESSAGES_MAX);
     return true;

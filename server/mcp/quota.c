@@ -21,7 +21,7 @@ int quota_take(struct quota *quota, bool is_write, int64_t now_ms, struct proble
     bool has_no_write = is_write && quota->writes >= quota->writes_max;
     if (has_no_write || (quota->calls && quota->calls >= quota->calls_max))
         return problem_set(problem, 429, "rate_limit_exceeded",
-                           "this token has reached its rate of %s, so this call was not made: try again later",
+                           "this token has reached its rate limit of %s, so this call was not made: try again later",
                            has_no_write ? "changes" : "requests");
     if (quota->calls && now_ms - quota->begun_ms >= QUOTA_TIME_MS)
         return problem_set(problem, 504, "timeout",

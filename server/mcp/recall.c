@@ -99,9 +99,9 @@ static int answer_with_note(const struct note *note, void *context, struct probl
         buffer_add(recall->result, "{\"memories\":[");
         excerpt_write(recall->result, memory, &excerpt);
         buffer_add(recall->result, "]");
-        buffer_add(&hint, excerpt.is_cut
-                              ? "This is a piece of the memory. For a cut place or tags, give \\\"part\\\" too. "
-                              : "");
+        buffer_add(&hint, excerpt.is_cut ? "This is only a part of the memory. To read a truncated place or tags, give "
+                                           "\\\"part\\\" too. "
+                                         : "");
     }
     end_result(recall->result, excerpt.next_offset, &hint);
     return 0;
@@ -148,10 +148,11 @@ static const char *why_nothing(const struct recall *recall)
     if (recall->query.offset || paging_goes_on(&recall->query))
         return "There are no further memories. ";
     if (filter_conditions(&recall->query.filter))
-        return "No memory fits. Try fewer filters: datetime and bbox pass only memories that have a time or a place, "
-               "and tags must be spelt exactly. A list asks for all of its values; for any of them, or to compare, "
-               "give a tag an object with in, ne, gte or lt. ";
-    return recall->query.text ? "No memory fits. Try other words, or no query for those that were written last. "
+        return "No memory matches. Try fewer filters: datetime and bbox match only memories that have a time or a "
+               "place, and tags must be spelt exactly. A list requires all of its values; to match any of them, or "
+               "to compare, give a tag an object with in, ne, gte or lt. ";
+    return recall->query.text ? "No memory matches. Try other words, or omit the query to get the most recently "
+                                "written memories. "
                               : "Nothing has been remembered yet. ";
 }
 
@@ -181,12 +182,15 @@ static void answer_with_hits(struct recall *recall, struct searched *searched)
     buffer_add(recall->result, "]");
     api_add_caveats(recall->result, searched);
     if (cut_count)
-        buffer_printf(&hint, "Cut to fit: %zu of these memories. To read one whole, call recall with only its id. ",
+        buffer_printf(&hint,
+                      "Truncated to fit: %zu of these memories. To read one in full, call recall with only "
+                      "its id. ",
                       cut_count);
     if (recall->query.limit > recall->limit)
-        buffer_printf(&hint, "The limit is cut to %d. ", RECALL_LIMIT_MAX);
+        buffer_printf(&hint, "The limit was reduced to %d. ", RECALL_LIMIT_MAX);
     if (is_at_limit)
-        buffer_printf(&hint, "A search ends after %d memories: reach others by filters, such as updated. ", LIMIT_MAX);
+        buffer_printf(&hint, "A search returns at most %d memories: use filters, such as updated, to find others. ",
+                      LIMIT_MAX);
     else if (!recall->hit_count)
         buffer_add(&hint, why_nothing(recall));
     if (recall->query.cursor && next) {

@@ -15,7 +15,8 @@ static int write_removals(struct json_span names, struct buffer *patch, struct p
         if (!json_reader_string(&reader, &name) ||
             !(json_span_is(name, "place") || json_span_is(name, "time") || json_span_is(name, "tags")))
             return problem_invalid(problem, "remove",
-                                   "place, time and tags can be removed; for one tag, give \"tags\": {\"NAME\": []}");
+                                   "only place, time and tags can be removed; to remove one tag, give \"tags\": "
+                                   "{\"NAME\": []}");
         buffer_printf(patch, "\"%.*s\":null,", SPAN_WHOLE(name));
     }
     json_members_end(patch);
@@ -35,7 +36,8 @@ static int change(struct request *request, const char *id, struct json_span memb
     if (status != 404)
         return status;
     return problem_set(&request->problem, status, "not_found",
-                       "there is no memory \"%s\": recall finds its right id, and a new one needs a text", id);
+                       "there is no memory \"%s\": use recall to find the id, or give a text to create a new memory",
+                       id);
 }
 
 static int add(struct request *request, struct json_span members, struct receipt *receipt)
@@ -59,7 +61,8 @@ int remember_call(struct request *request, struct json_span arguments, struct bu
         tool_read_id(members.id.value, &request->arena, &id, problem))
         return problem->status;
     if (!id && members.remove.value.length)
-        return problem_invalid(problem, "remove", "this needs the id of a memory; recall finds it");
+        return problem_invalid(problem, "remove",
+                               "this argument requires the id of a memory; use recall to find the id");
     if (id ? change(request, id, arguments, members.remove.value, &receipt) : add(request, arguments, &receipt))
         return problem->status;
 

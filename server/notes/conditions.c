@@ -17,7 +17,7 @@
 #define PARTS_MAX 100   /* inner filters, and tests of tags: each may cost a pass over the space */
 #define VALUES_MAX 1000 /* that tags are compared with */
 #define EMPTIES_MAX 10  /* of each kind, that a warning names */
-#define IS_EMPTY "this is empty; fill it, or leave it out"
+#define IS_EMPTY "this condition is empty; fill it, or leave it out"
 
 struct reading {
     struct json_reader reader;
@@ -83,8 +83,8 @@ static int spend(struct reading *reading, size_t parts, size_t values)
 {
     if ((reading->parts += parts) > PARTS_MAX || (reading->values += values) > VALUES_MAX || reading->depth > DEPTH_MAX)
         return problem_invalid(reading->problem, NULL,
-                               "a filter may have %d levels, %d inner filters and operators, and %d values; give the "
-                               "values of one tag as {\"in\": [...]}, or divide the request",
+                               "a filter is limited to %d levels, %d inner filters and operators, and %d values; "
+                               "give the values of one tag as {\"in\": [...]}, or split the request",
                                DEPTH_MAX, PARTS_MAX, VALUES_MAX);
     return 0;
 }
@@ -141,7 +141,8 @@ static int read_bound(struct reading *reading, bool is_included, struct range_bo
     if (member_read_scalar(&reading->reader, reading->arena, &text, reading->problem))
         return reading->problem->status;
     if (bound->value.text || !*text)
-        return problem_invalid(reading->problem, NULL, "a range takes one bound at each end, and no empty one");
+        return problem_invalid(reading->problem, NULL,
+                               "a range accepts one bound at each end, and a bound must not be empty");
     *bound = (struct range_bound){ comparand_of(text, strlen(text)), is_included };
     bound->value.is_time |= !strcmp(text, "now") && period_is_valid(text, &bound->value.time);
     if (!bound->value.is_number && !bound->value.is_time && isdigit((unsigned char)text[strspn(text, " +-.,<=>$€£")]))
@@ -261,7 +262,7 @@ static int read_member(struct reading *reading, size_t member, struct filter *fi
 {
     struct problem *problem = reading->problem;
     if (member == MEMBER_COUNT)
-        return problem_invalid(problem, NULL, "a %s has no such member; it has %s" FILTER_MEMBERS,
+        return problem_invalid(problem, NULL, "a %s has no such field; it accepts %s" FILTER_MEMBERS,
                                is_top_of_search(reading) ? "search" : "filter",
                                is_top_of_search(reading) ? reading->others : "");
     if (json_reader_null(&reading->reader))

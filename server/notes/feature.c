@@ -49,7 +49,7 @@ static int read_tag(struct reading *reading, struct json_span name)
     enum json_kind kind = json_reader_peek(reading->reader);
     if (kind == JSON_KIND_OBJECT)
         return problem_invalid(reading->problem, NULL,
-                               "%s can't become a tag; leave the property out, as ogr2ogr does with -select",
+                               "%s can't become a tag; remove the property, for example with ogr2ogr -select",
                                json_kind_name(kind));
     size_t prefix = strlen(TAG_PREFIX);
     if (name.length > prefix && !memcmp(name.bytes, TAG_PREFIX, prefix))

@@ -16,7 +16,8 @@
 static int not_a_box(struct problem *problem)
 {
     return problem_invalid(problem, NULL,
-                           "a box is 4 numbers: west,south,east,north; or 6: west,south,lowest,east,north,highest");
+                           "a bounding box is 4 numbers: west,south,east,north; or 6: "
+                           "west,south,lowest,east,north,highest");
 }
 
 static int box_of_numbers(const double *numbers, size_t count, struct box *box, struct problem *problem)
@@ -26,12 +27,13 @@ static int box_of_numbers(const double *numbers, size_t count, struct box *box, 
     *box = (struct box){ numbers[0], numbers[1], numbers[count / 2], numbers[count / 2 + 1] };
     if (!geometry_fit_degrees(&box->west, 180) || !geometry_fit_degrees(&box->east, 180))
         return problem_invalid(problem, NULL,
-                               "west (%g) and east (%g) must be from -180 to 180; across 180°, west is the greater one",
+                               "west (%g) and east (%g) must be from -180 to 180; for a box that crosses 180°, west "
+                               "is greater than east",
                                box->west, box->east);
     if (!geometry_fit_degrees(&box->south, 90) || !geometry_fit_degrees(&box->north, 90) || box->south > box->north)
         return problem_invalid(problem, NULL,
-                               "south (%g) and north (%g) must be from -90 to 90, and south not the greater one; the "
-                               "order is west,south,east,north",
+                               "south (%g) and north (%g) must be from -90 to 90, and south must not exceed north; "
+                               "the order is west,south,east,north",
                                box->south, box->north);
     return 0;
 }

@@ -72,9 +72,9 @@ static int check_position(struct position *position, struct problem *problem)
 
 static int wrong_depth(struct json_reader *reader, const struct geometry_type *type, struct problem *problem)
 {
-    return problem_invalid(problem, NULL, "%s is not expected here: a %s has numbers, %d %s deep",
-                           json_kind_name(json_reader_peek(reader)), type->name, type->depth + 1,
-                           type->depth ? "arrays" : "array");
+    return problem_invalid(
+        problem, NULL, "%s is not expected here: the coordinates of a %s are numbers nested %d %s deep",
+        json_kind_name(json_reader_peek(reader)), type->name, type->depth + 1, type->depth ? "arrays" : "array");
 }
 
 static int copy_position(struct json_reader *reader, struct writing *writing, const struct geometry_type *type,
@@ -179,7 +179,7 @@ static int find_members(struct json_reader *reader, struct json_reader members[M
 static int unknown_type(struct json_span name, struct problem *problem)
 {
     if (json_span_is(name, "Feature") || json_span_is(name, "FeatureCollection"))
-        return problem_invalid(problem, "type", "a %.*s is not a geometry; give a feature's member \"geometry\"",
+        return problem_invalid(problem, "type", "a %.*s is not a geometry; give the field \"geometry\" of a feature",
                                SPAN_SHOWN(name));
     return problem_invalid(problem, "type",
                            "a geometry needs one of the types Point, MultiPoint, LineString, MultiLineString, Polygon, "
@@ -221,7 +221,7 @@ static int copy_geometry(struct json_reader *reader, struct writing *writing, in
 
     size_t content = type->depth < 0 ? GEOMETRIES : COORDINATES;
     if (!members[content].at)
-        return problem_invalid(writing->problem, member_names[content], "a %s needs this member", type->name);
+        return problem_invalid(writing->problem, member_names[content], "a %s requires this field", type->name);
     buffer_printf(&writing->text, "{\"type\":\"%s\",\"%s\":", type->name, member_names[content]);
     status = content == GEOMETRIES ? copy_collection(&members[content], writing, nesting)
                                    : copy_coordinates(&members[content], writing, type);

@@ -20,7 +20,7 @@ int member_find(struct json_span name, const char *const *names, size_t count, u
     if (*index == count)
         return 0;
     if (*seen & 1u << *index)
-        return problem_invalid(problem, NULL, "this member comes twice; give it once");
+        return problem_invalid(problem, NULL, "this field appears twice; give it once");
     *seen |= 1u << *index;
     return 0;
 }
@@ -163,7 +163,7 @@ static int add_name(struct tag_list *list, struct tag tag, struct problem *probl
     if (list->count >= NOTE_TAG_NAMES_MAX && count_names(list) >= NOTE_TAG_NAMES_MAX)
         return problem_invalid(problem, NULL, "there are more than %d tags; leave some out", NOTE_TAG_NAMES_MAX);
     if (find_name(list, tag.name, &end))
-        return problem_invalid(problem, NULL, "this tag comes twice; give it once, with an array of its values");
+        return problem_invalid(problem, NULL, "this tag appears twice; give it once, with an array of its values");
     return insert_tag(list, end, tag, problem);
 }
 

@@ -57,14 +57,15 @@ static int read_member(size_t member, struct json_reader *reader, struct arena *
 
 static int unknown_member(struct json_span name, struct problem *problem)
 {
-    const char *advice = "Put values of your own into tags";
+    const char *advice = "Put custom values into tags";
     if (json_span_is(name, "type") || json_span_is(name, "geometry") || json_span_is(name, "features"))
         advice = "Send GeoJSON to POST /v1/memories as application/geo+json";
     else if (json_span_is(name, "space"))
         advice = "Import an export of all spaces with space=*";
 
     return problem_invalid(problem, NULL,
-                           "a note has no member \"%.*s\"; it has id, text, place, time, tags, vector and model. %s",
+                           "a note has no field \"%.*s\"; its fields are id, text, place, time, tags, vector and "
+                           "model. %s",
                            SPAN_SHOWN(name), advice);
 }
 
@@ -118,10 +119,11 @@ int note_check_size(const struct note *note, struct problem *problem)
         bytes += strlen(note->tags[i].name) + strlen(note->tags[i].value);
     if (bytes <= NOTE_BYTES_MAX)
         return 0;
-    return problem_set(
-        problem, 413, "too_large", "text, place and tags have %zu bytes, and may have %zu; %s", bytes, NOTE_BYTES_MAX,
-        place_bytes > bytes / 2 ? "simplify the shape, as ogr2ogr does with -simplify 0.01 -lco COORDINATE_PRECISION=5"
-                                : "divide the note into several");
+    return problem_set(problem, 413, "too_large", "text, place and tags have %zu bytes, but the limit is %zu; %s",
+                       bytes, NOTE_BYTES_MAX,
+                       place_bytes > bytes / 2 ? "simplify the shape, for example with ogr2ogr -simplify 0.01 -lco "
+                                                 "COORDINATE_PRECISION=5"
+                                               : "divide the note into several");
 }
 
 /* A UUID of version 7 (RFC 9562, with the finer clock of its section 6.2): notes are listed as they were written, and
@@ -132,7 +134,7 @@ int note_ensure_id(struct note *note, struct arena *arena, struct problem *probl
         return 0;
     unsigned char random[8];
     if (getrandom(random, sizeof random, 0) != sizeof random)
-        return problem_set(problem, 500, "no_randomness", "the server can't make an id (%s); give one",
+        return problem_set(problem, 500, "no_randomness", "the server can't generate an id (%s); give the note an id",
                            strerror(errno));
     random[0] = 0x80 | (random[0] & 0x3F); /* the variant */
     char digits[2 * sizeof random + 1], *id = arena_take(arena, UUID_BYTES, 1);

@@ -28,7 +28,7 @@ static int unknown_parameter(struct request *request, const char *name, bool wit
         buffer_printf(&known, "%s, ", *others);
     if (known.failed)
         return problem_no_memory(&request->problem);
-    return problem_invalid(&request->problem, name, "this route has no parameter \"%.60s\"; it has %sspace", name,
+    return problem_invalid(&request->problem, name, "this route has no parameter \"%.60s\"; it accepts %sspace", name,
                            known.data);
 }
 
@@ -40,7 +40,7 @@ static int check_parameters(struct request *request, bool with_filter, const cha
             return unknown_parameter(request, name, with_filter, others);
         for (size_t earlier = 0; earlier < i && !is_tag(name); earlier++)
             if (!strcmp(name, request->parameters[earlier].name))
-                return problem_invalid(&request->problem, name, "this parameter comes twice; give it once");
+                return problem_invalid(&request->problem, name, "this parameter appears twice; give it once");
     }
     return 0;
 }

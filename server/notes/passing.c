@@ -236,7 +236,7 @@ void filter_explain(const struct filter *filter, const struct note *note, struct
         problem_invalid(reason, NULL,
                         "the tag \"%.60s\" of the memory \"%.60s\" is \"%.60s\", which can't be compared with the "
                         "bound \"%.40s\"; numbers such as 1200.5, times such as 2026-05-03 and other texts compare "
-                        "only with their own kind",
+                        "only with values of the same kind",
                         found->name, note->id, found->value, unfit_bound(range, found->value));
     else if (tag_is_wildcard(wanted))
         problem_invalid(reason, NULL,
@@ -245,7 +245,8 @@ void filter_explain(const struct filter *filter, const struct note *note, struct
                         found->name);
     else
         problem_invalid(reason, NULL,
-                        "the tag \"%.60s\" of the memory \"%.60s\" is \"%.60s\", which may or may not mean \"%.40s\"; "
-                        "ask for that spelling too, or store and ask for numbers such as 1200.5, without quotes",
+                        "the tag \"%.60s\" of the memory \"%.60s\" is \"%.60s\", which may or may not mean "
+                        "\"%.40s\"; add that spelling to the filter, or store and query numbers such as 1200.5, "
+                        "without quotes",
                         found->name, note->id, found->value, wanted->value);
 }

@@ -111,7 +111,7 @@ static const char *take_offset(const char **at, int64_t *us)
     int hours, minutes = 0;
     if (!take(at, "+-") || !digits_read(at, 2, &hours) ||
         ((take(at, ":") || is_digit(**at)) && !digits_read(at, 2, &minutes)) || hours >= 24 || minutes >= 60)
-        return "it must end in its zone: Z for UTC, or an offset such as +02:00";
+        return "it must end with a time zone: Z for UTC, or an offset such as +02:00";
     *us = (hours * 60 + minutes) * (is_behind ? -MINUTE_US : MINUTE_US);
     return NULL;
 }
@@ -238,7 +238,7 @@ int writing_time_parse(const char *text, int64_t *instant_us, struct problem *pr
     if (read_moment(text, strlen(text), false, &moment) || moment.zone.is_day || moment.form == NOW ||
         !instant_write(moment.begins_us, written))
         return problem_invalid(problem, NULL,
-                               "\"%.*s\" is not a time of writing: give an instant with its zone, such as "
+                               "\"%.*s\" is not a valid timestamp: give a date and time with its zone, such as "
                                "2026-05-03T14:00:00Z, or leave it out",
                                PERIOD_BYTES_MAX, text);
     *instant_us = moment.begins_us;

@@ -69,7 +69,9 @@ int prompt_read(struct prompt *prompt, struct json_span messages, struct problem
         }
     }
     if (!content.name)
-        return problem_invalid(problem, NULL, "`memories` needs a message with the role \"user\" to put the notes in");
+        return problem_invalid(problem, NULL,
+                               "`memories` needs a message with the role \"user\", into which the notes are "
+                               "inserted");
     if (read_content(prompt, &content, problem))
         return problem_within(problem, "[%zu].content", question_index);
     return prompt->question.failed ? problem_no_memory(problem) : 0;

@@ -49,7 +49,9 @@ static int read_base64(struct json_span string, float *numbers, size_t *count, s
     if (!text || !decoded)
         return problem_no_memory(problem);
     if (!base64_decode(decoded, &bytes, text, length, BASE64_SPACES) || bytes % sizeof(float))
-        return problem_invalid(problem, NULL, "the string is not base64 of float32; or give an array of numbers");
+        return problem_invalid(problem, NULL,
+                               "the string is not base64 of float32 values; correct it, or give an array of "
+                               "numbers");
     if (bytes > NOTE_DIMENSIONS_MAX * sizeof(float))
         return too_long(problem);
     *count = bytes / sizeof(float);
@@ -68,7 +70,9 @@ static int check_numbers(const float *numbers, size_t count, struct problem *pro
     for (size_t i = 0; i < count; i++)
         if (numbers[i] != 0)
             return 0;
-    return problem_invalid(problem, NULL, "a vector that is empty or all zero is near to nothing; leave it out");
+    return problem_invalid(problem, NULL,
+                           "a vector that is empty or all zero can't be compared with other vectors; leave "
+                           "it out");
 }
 
 int vector_read(struct json_reader *reader, struct arena *arena, const float **vector, size_t *dimensions,

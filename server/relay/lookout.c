@@ -46,9 +46,9 @@ static void *watch(void *context)
         if (!client_pause(lookout->client, 0))
             break;
         if (problem.status && !was_away)
-            fprintf(stderr, "memories-server: sources and models have to wait: %s\n", problem.message);
+            fprintf(stderr, "memories-server: sources and models are unavailable: %s\n", problem.message);
         if (!problem.status && was_away)
-            fputs("memories-server: the worker answers\n", stderr);
+            fputs("memories-server: the worker is responding\n", stderr);
         was_away = problem.status;
         pthread_mutex_lock(&lookout->mutex);
         lookout->latest = problem;
@@ -63,7 +63,7 @@ int lookout_start(struct client *client, struct lookout **started, struct proble
     if (!lookout)
         return problem_no_memory(problem);
     *lookout = (struct lookout){ .client = client, .mutex = PTHREAD_MUTEX_INITIALIZER };
-    problem_set(&lookout->latest, 503, "worker_away", "the worker has not answered yet");
+    problem_set(&lookout->latest, 503, "worker_away", "the worker has not responded yet");
     int error = pthread_create(&lookout->thread, NULL, watch, lookout);
     if (error)
         return FAIL(problem, "can't start a thread: %s", strerror(error));

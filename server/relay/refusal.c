@@ -32,8 +32,8 @@ int refusal_of_token(const struct reply *reply, struct problem *problem)
     if (!reply->is_challenge)
         return 0;
     return problem_set(problem, 503, "worker_away",
-                       "the worker does not take this server's token: --worker-token of the server and --token of the "
-                       "worker have to hold the same one");
+                       "the worker rejects this server's token: --worker-token of the server and --token of the "
+                       "worker must contain the same token");
 }
 
 int refusal_read(const struct reply *reply, struct problem *problem)
@@ -43,7 +43,7 @@ int refusal_read(const struct reply *reply, struct problem *problem)
     const char *message = json_get_string(error, "message"), *where = json_get_string(error, "param");
     if (!message || reply->status < 400)
         return problem_set(problem, 502, OTHER_CODE,
-                           "the worker has answered with the status %d and no reason; see that it is a "
+                           "the worker responded with the status %d and no reason; check that it is a "
                            "memories-worker of the server's version",
                            reply->status);
     problem_invalid(problem, where, "%s", message);

@@ -93,8 +93,7 @@ static int take_place(struct relay *relay, struct trip *trip, struct problem *pr
     }
     relay->busy++;
     return problem_set(problem, 503, "worker_busy",
-                       "%u requests are waiting for sources and models already; try again in a moment",
-                       RELAY_CALLS_MAX);
+                       "%u requests are already waiting for sources and models; try again shortly", RELAY_CALLS_MAX);
 }
 
 /* Closing the connection ends the worker's request, if that still runs. */
@@ -113,14 +112,15 @@ static int unanswered(struct trip *trip, struct problem *problem)
     if (trip->has_place && !trip->call.is_abandoned)
         trip->relay->unanswered++;
     if (trip->call.is_too_large)
-        return problem_set(problem, 502, "too_large", "the worker's answer has more than %zu MiB: ask for less",
+        return problem_set(problem, 502, "too_large", "the worker's response has more than %zu MiB: request less data",
                            RELAY_ANSWER_BYTES_MAX >> 20);
     if (clock_monotonic_ms() >= trip->call.deadline_ms)
         return problem_set(problem, 503, "worker_away",
-                           "no answer has come in time: the worker, or the model or source that it asks, is slow. "
+                           "the request timed out: the worker, or the model or source that it queries, is slow. "
                            "Notes are not affected; try again");
     return problem_set(problem, 503, "worker_away",
-                       "%s. Notes are not affected; try again, and if it lasts, read the log of memories-worker",
+                       "%s. Notes are not affected; try again, and if the error persists, read the log of "
+                       "memories-worker",
                        problem->message);
 }
 

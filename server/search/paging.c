@@ -51,7 +51,9 @@ static uint64_t fingerprint_of(struct json_reader *reader, bool is_query)
 static int not_a_cursor(struct problem *problem)
 {
     return problem_invalid(problem, "cursor",
-                           "\"" CURSOR_START "\" is expected for the first page, and then the last next_cursor");
+                           "\"" CURSOR_START
+                           "\" is expected for the first page, and the previous response's next_cursor for "
+                           "later pages");
 }
 
 int paging_parse_query(struct json_span json, struct arena *arena, struct query *query, struct problem *problem)
@@ -177,8 +179,8 @@ static int follow_cursor(struct search *search, struct query query, struct walk 
         return not_a_cursor(problem);
     if (!cursor_read(cursor, query.cursor))
         return problem_invalid(problem, "cursor",
-                               "it belongs to another search, or has been changed; repeat the space and all members of "
-                               "the first page, of which only the limit may change");
+                               "the cursor belongs to another search, or has been changed; repeat the space and all "
+                               "fields of the first request, and change only the limit");
 
     const struct period since = { .begins_us = cursor->begun_us + 1, .ends_us = INT64_MAX };
     const struct filter newer = { .created = &since };

@@ -347,7 +347,7 @@ static int add_phrase(struct phrases *phrases, enum phrase_kind kind, struct key
             return 0;
         return problem_invalid(
             problem, "query",
-            "require_phrases takes up to %d phrases of up to %d bytes; ask with fewer or shorter ones", PHRASES_MAX,
+            "require_phrases accepts up to %d phrases of up to %d bytes; use fewer or shorter phrases", PHRASES_MAX,
             PHRASE_BYTES_MAX);
     }
     struct phrase *phrase = &phrases->items[phrases->count++];
@@ -542,6 +542,6 @@ int phrases_problem(const struct phrases *phrases, struct problem *problem)
     if (phrases->cost <= COST_MAX)
         return database_problem(&phrases->reader->database, problem);
     return problem_invalid(problem, "query",
-                           "too many notes have all words of the required phrases to read them all; "
+                           "too many notes contain all words of the required phrases, so they can't all be checked; "
                            "add a filter or a rarer word in quotes, or leave out require_phrases");
 }

@@ -132,7 +132,7 @@ static int check_model(const struct visit *visit, const struct query *query, str
         return problem_no_memory(problem);
     return problem_invalid(problem, "vector",
                            "no note in this space has a vector of the model \"%s\" with %zu numbers; send %sa vector "
-                           "of a model that they have: %s",
+                           "of a model that the notes use: %s",
                            query->model, query->dimensions, text_or_null(query->text) ? "" : "a query text, or ",
                            known.data);
 }
@@ -230,8 +230,8 @@ static size_t half_of(const char *text)
 static int refuse_size(struct problem *problem)
 {
     return problem_set(problem, 413, "too_large",
-                       "this search needs more than the %zu MiB that one may take of the server's %zu MiB; use fewer "
-                       "words or a filter, or give the server more memory",
+                       "this search needs more than the %zu MiB that one search may use of the server's %zu MiB; use "
+                       "fewer words or a filter, or give the server more memory",
                        allowance_bytes_max() >> 20, budget_of(SHARE_ALL) >> 20);
 }
 

@@ -97,7 +97,7 @@ static int check_ids(const struct change *changes, size_t count, struct problem 
         for (size_t j = 0; j < i; j++)
             if (!strcmp(changes[i].note.id, changes[j].note.id) &&
                 !strcmp(changes[i].note.space, changes[j].note.space))
-                return problem_invalid(problem, NULL, "the id \"%s\" comes twice in one transaction",
+                return problem_invalid(problem, NULL, "the id \"%s\" appears twice in one transaction",
                                        changes[i].note.id);
     return 0;
 }

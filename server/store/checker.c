@@ -53,7 +53,7 @@ static bool check(struct store *store)
         return false;
     }
     if (database->failure && files_are_in_place(&store->files)) {
-        fprintf(stderr, "memories-server: %s has failed its check\n", store->files.database_path);
+        fprintf(stderr, "memories-server: %s has failed its integrity check\n", store->files.database_path);
         files_suspect(&store->files);
         store->checker.suspects_damage = true;
     }

@@ -116,8 +116,8 @@ int files_check_format(struct database *database, const char *path, struct probl
                            "%s is not a store of notes; restore a backup, or choose another directory", path);
     if (format > STORE_FORMAT)
         return problem_set(problem, 500, "store_too_new",
-                           "%s has format %" PRId64 ", and this server knows format %d; run the later release that has "
-                           "written it",
+                           "%s has format %" PRId64
+                           ", but this server supports format %d; run the later release that wrote it",
                            path, format, STORE_FORMAT);
     return 0;
 }
@@ -227,7 +227,8 @@ static int ensure_database(const struct files *files, enum store_role role, stru
         return files_problem(problem, "open", files->database_path);
     if (!fstatat(files->directory, WAL_FILE, &file, 0))
         return problem_set(problem, 500, "store_damaged",
-                           "%s is missing, but its log is there; restore a backup, or move its directory away",
+                           "%s is missing, but its write-ahead log exists; restore a backup, or move its directory "
+                           "away",
                            files->database_path);
     return create_database(files, role, problem);
 }
@@ -332,7 +333,9 @@ static bool set_aside(const struct files *files, const struct problem *why)
     for (size_t i = 0; i < SQLITE_FILES; i++)
         if (renameat(files->directory, sqlite_files[i], aside, sqlite_files[i]) && errno != ENOENT)
             return false;
-    fprintf(stderr, "memories-server: %.*s; it is set aside in %s beside it, and the notes are loaded again\n",
+    fprintf(stderr,
+            "memories-server: %.*s; the store is set aside in the neighbouring directory %s, and the notes "
+            "are loaded again\n",
             (int)strcspn(why->message, ";"), why->message, name);
     return true;
 }

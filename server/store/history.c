@@ -147,14 +147,15 @@ static int check_point(struct reader *reader, const struct point *present, const
         return problem->status;
     if (!is_past)
         return problem_set(problem, 410, "unknown_history",
-                           "revision %" PRId64 " of this history is not in the store's past, as after a restore from a "
-                           "backup; begin again at revision 0",
+                           "revision %" PRId64
+                           " of this history is unknown to the store, for example after a restore from a "
+                           "backup; start again at revision 0",
                            asked->revision);
     if (MAX(asked->revision, asked->began) < reader->state.forgotten)
         return problem_set(problem, 410, "changes_forgotten",
                            "the deletions up to revision %" PRId64
-                           " are forgotten; begin again at revision 0, and pass "
-                           "on the history of each answer",
+                           " are no longer recorded; start again at revision 0, and send the history value of each "
+                           "response with the next request",
                            reader->state.forgotten);
     return 0;
 }

@@ -149,7 +149,9 @@ static int rewrite(struct store *store)
 static void report_delay(struct store *store, int64_t waste_bytes, const char *why)
 {
     if (!store->writer.shrinking.is_reported)
-        fprintf(stderr, "memories-server: %s keeps about %lld MiB of deleted notes' disk space for now, since %s\n",
+        fprintf(stderr,
+                "memories-server: %s can't release about %lld MiB of deleted notes' disk space yet, because "
+                "%s\n",
                 store->files.database_path, (long long)(waste_bytes >> 20), why);
     store->writer.shrinking.is_reported = true;
 }
@@ -186,7 +188,7 @@ static int64_t try_rewrite(struct store *store, const struct size *size, double 
     if (failure) {
         report_delay(store, waste_bytes,
                      failure == SQLITE_INTERRUPT
-                         ? "rewriting it needs a pause in the writes; it is tried again"
+                         ? "rewriting it needs a pause in the writes; the server will retry"
                          : SHORT_TEXT(128, "rewriting it has failed: %s; check the disk", sqlite3_errstr(failure)));
         shrinking->backoff_ms = MIN(MAX(2 * shrinking->backoff_ms, BACKOFF_MS_MIN), BACKOFF_MS_MAX);
         shrinking->rest_until_ms = clock_monotonic_ms() + shrinking->backoff_ms;

@@ -86,7 +86,7 @@ int store_snapshot(const char *directory, const char *target, struct problem *pr
     database_open(&source, path, SQLITE_OPEN_READONLY | SQLITE_OPEN_NOFOLLOW);
     int status = files_check_format(&source, path, problem);
     if (!status && !has_room(directory, &owner))
-        status = problem_set(problem, 507, "disk_full", "there is no room for a copy of %s", path);
+        status = problem_set(problem, 507, "disk_full", "there is not enough disk space for a copy of %s", path);
     return status ? status : write_copy(&source, &owner, target, problem);
 }
 
@@ -156,8 +156,8 @@ int store_share(const char *directory, const char *target, struct problem *probl
     AUTO_FD int freeze = freeze_begin(store);
     if (freeze < 0 && errno == EPROTO)
         return problem_set(problem, 507, "disk_full",
-                           "there is no room for a copy of %s, and its server is of a release that needs one; restart "
-                           "the server, or free some disk space",
+                           "there is not enough disk space for a copy of %s, and the running server's release "
+                           "requires a copy; restart the server, or free some disk space",
                            path);
     if (freeze < 0)
         return files_problem(problem, "freeze", path);

@@ -178,8 +178,8 @@ int store_check_files(struct store *store, struct problem *problem)
         return 0;
     store_interrupt(store); /* no more changes will come */
     return problem_set(problem, 503, "store_displaced",
-                       "the files of the notes were removed or replaced while the server ran, so it takes no writes; "
-                       "make a backup or an export, and then restart it");
+                       "the files of the notes were removed or replaced while the server was running, so it rejects "
+                       "writes; make a backup or an export, and then restart the server");
 }
 
 int store_check_progress(struct store *store, int64_t limit_ms, struct problem *problem)
@@ -196,7 +196,8 @@ int store_check_progress(struct store *store, int64_t limit_ms, struct problem *
     int64_t sync_ms = MIN(files_bytes(&store->files, WAL_FILE) / SYNCED_BYTES_PER_MS, SYNC_MS_MAX);
     if (MIN(lasted_ms, idle_ms) - sync_ms <= limit_ms)
         return 0;
-    return problem_set(problem, 503, "store_stalled", "a write to the notes has not ended for %d s; check their disk",
+    return problem_set(problem, 503, "store_stalled",
+                       "a write to the notes has not finished after %d s; check the server's disk",
                        (int)(lasted_ms / 1000));
 }
 

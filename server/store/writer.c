@@ -132,7 +132,7 @@ static void run_group(struct store *store, struct job *group)
         transact_all(store, group);
         if (!store_check_files(store, &problem))
             return;
-        problem_set(&problem, 504, "outcome_unknown", "the change may or may not be kept: %s", problem.message);
+        problem_set(&problem, 504, "outcome_unknown", "the change may or may not have been saved: %s", problem.message);
     }
     for (struct job *job = group; job; job = job->next) {
         *job->problem = problem;

@@ -13,27 +13,24 @@
 #include "server/transfer/transfer.h"
 
 static const char usage[] =
-    "Usage: " TRANSFER_PROGRAM " --file FILE --from TOPOLOGY --scratch DIRECTORY [OPTION]…\n"
-    "Count the notes in the data of a backup, and convert them. memories runs this program by itself.\n"
-    "\n"
-    "  --file FILE          has the data\n"
-    "  --offset N           where they begin (default: 0)\n"
-    "  --from TOPOLOGY      whose data they are: standalone, consensus or swarmed\n"
-    "  --to TOPOLOGY        write them to standard output as the data of this one\n"
-    "  --list               FILE only lists the files, as by find -printf '%y %s %P\\0%l\\0'; it gets only a report\n"
-    "  --scratch DIRECTORY  an empty directory, which also gets " TRANSFER_REPORT "\n"
-    "\n"
-    "A workload's files, in place of notes:\n"
-    "  --files              take these\n"
-    "  --data-directory     the target has a place for %d\n"
-    "  --volume NAME        the target has this volume; may be repeated\n"
-    "  --move NAME:PATH     that volume gets this directory of a standalone's %d; may be repeated\n"
-    "  --keep PATHS         the target keeps these, a JSON array\n"
-    "  --only-kept          its programs see no other files of %d\n"
-    "  --previous-data PATH where the source had %d\n"
-    "  --in-container       the workload is an image, and not built by a recipe\n"
-    "  --help               print this text\n"
-    "  --version            print the version\n";
+    "Usage: " TRANSFER_PROGRAM " --file FILE --from TOPOLOGY --scratch DIRECTORY [OPTION]…\nCount the notes in the "
+    "data of a backup, and convert them. memories runs this program automatically.\n\n  "
+    "--file FILE          the file that contains the data\n  --offset N           the "
+    "byte at which the data starts (default: 0)\n  --from TOPOLOGY      the source "
+    "topology: standalone, consensus or swarmed\n  --to TOPOLOGY        write the data to "
+    "standard output, converted for this topology\n  --list               FILE is only a "
+    "file list, from find -printf '%y %s %P\\0%l\\0'; write only a report\n  --scratch "
+    "DIRECTORY  an empty working directory, which also receives " TRANSFER_REPORT
+    "\n\nConverting a workload's files instead of notes:\n  --files              "
+    "convert the workload's files\n  --data-directory     the target has a data "
+    "directory (%d)\n  --volume NAME        the target has this volume; may be "
+    "repeated\n  --move NAME:PATH     move this directory of a standalone "
+    "deployment's %d to volume NAME; may be repeated\n  --keep PATHS         the "
+    "paths that the target keeps, as a JSON array\n  --only-kept          the "
+    "target's programs see no other files of %d\n  --previous-data PATH the path of "
+    "%d in the source\n  --in-container       the workload is an image, and not "
+    "built by a recipe\n  --help               print this text\n  "
+    "--version            print the version\n";
 
 struct options {
     const char *file, *keep;
@@ -81,7 +78,7 @@ static void read_options(int count, char **arguments, struct options *options, s
     transfer->from = read_topology("--from", from);
     transfer->to = read_topology("--to", to);
     if (transfer->takes_files && (transfer->from == CONSENSUS || transfer->to == CONSENSUS))
-        wrong_usage("--files: a consensus has no workload");
+        wrong_usage("--files: a consensus cluster has no workload");
     if (transfer->is_list && (transfer->from == CONSENSUS || transfer->to))
         wrong_usage("--list can't be combined with --from consensus or --to");
 }
@@ -104,7 +101,7 @@ static int run(const struct options *options, struct transfer *transfer, struct 
     if (file < 0 || fstat(file, &info))
         return FAIL(problem, "can't open %s: %m", options->file);
     if (options->offset > info.st_size)
-        return FAIL(problem, "--offset: %s is shorter", options->file);
+        return FAIL(problem, "--offset: %s is shorter than the offset", options->file);
     transfer->source = (struct source){ file, (uint64_t)options->offset, (uint64_t)(info.st_size - options->offset) };
 
     AUTO_JSON json_object *keep = transfer->keep = json_tokener_parse(options->keep ? options->keep : "[]");

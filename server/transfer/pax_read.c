@@ -209,7 +209,7 @@ int pax_walk(const struct source *source, pax_visitor *visit, void *context, str
 
         struct pax_member member;
         if (!describe(&header, &extension, &member) || member.stored_bytes > source->bytes - at)
-            return refuse(problem, at, "a member that is damaged or of an unknown kind");
+            return refuse(problem, at, "an entry that is damaged or of an unknown kind");
         member.content_at = at;
         if (visit(&member, context, problem))
             return problem->status;

@@ -10,12 +10,12 @@
 int source_read(const struct source *source, void *into, size_t count, uint64_t at, struct problem *problem)
 {
     if (at > source->bytes || count > source->bytes - at)
-        return FAIL(problem, "the data end too early");
+        return FAIL(problem, "the data ends too early");
 
     ssize_t got = read_all_at(source->fd, into, count, source->offset + at);
     if (got < 0)
         return FAIL(problem, "can't read the data: %m");
-    return (size_t)got == count ? 0 : FAIL(problem, "the file has become shorter");
+    return (size_t)got == count ? 0 : FAIL(problem, "the file was truncated while it was being read");
 }
 
 int output_write(FILE *output, const void *bytes, size_t count, struct problem *problem)
@@ -32,7 +32,7 @@ int transfer_leave_out(struct transfer *transfer, const char *kind, int64_t coun
         return problem_no_memory(problem);
 
     if (!json_get(kinds, kind) && json_object_object_length(kinds) >= LEFT_OUT_KINDS_MAX)
-        kind = "files in further places";
+        kind = "files in other locations";
     return json_set_int(kinds, kind, json_get_int(kinds, kind, 0) + count) ? problem_no_memory(problem) : 0;
 }
 

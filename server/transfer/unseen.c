@@ -89,7 +89,7 @@ int unseen_account(struct transfer *transfer, const struct pax_member *member, c
     if (member_is_special(member))
         return transfer_advise(transfer, "sockets and devices",
                                SHORT_TEXT(TEXT_BYTES,
-                                          "remove those such as %.200s, or have the program create them in /tmp",
+                                          "remove files such as %.200s, or make the program create them in /tmp",
                                           member->name),
                                problem);
 

@@ -86,12 +86,12 @@ static void give_up(struct fetch *fetch)
     struct transfer *transfer = fetch->transfer;
     transfer->has_ended = true;
     if (is_interrupted)
-        problem_set(&transfer->problem, 503, "stopping", "the worker is stopping; try again in a moment");
+        problem_set(&transfer->problem, 503, "stopping", "the worker is stopping; try again shortly");
     else if (is_abandoned(fetch))
         problem_set(&transfer->problem, 400, "client_gone", "the client has closed its connection");
     else
         problem_set(&transfer->problem, 504, "timeout", "%s %s in time; try again later", transfer->shown.text,
-                    transfer->has_head ? "has not finished its reply" : "has not answered");
+                    transfer->has_head ? "has not finished its reply" : "has not responded");
 }
 
 /* Until the head has come, or after it more of the body, or the end. */
@@ -162,9 +162,9 @@ static int judge_head(struct fetch *fetch, struct problem *problem)
         return 0;
     if (fetch->status != 206 && (fetch->offset || length < 0 || length > fetch->count))
         return problem_set(problem, 502, "no_ranges",
-                           "%s ignores the header Range; put the file on a server that answers range requests", url);
+                           "%s ignores the header Range; put the file on a server that supports range requests", url);
     if (fetch->status == 206 && !has_range_asked_for(fetch))
-        return problem_set(problem, 502, "bad_reply", "%s answers with another range of bytes than was asked for", url);
+        return problem_set(problem, 502, "bad_reply", "%s returned a different range of bytes than was requested", url);
     return 0;
 }
 

@@ -17,7 +17,8 @@ int reach_validate(const struct reach *reach, struct problem *problem)
             return problem_invalid(problem, "allow_addresses", "\"%s\" is not an IP address or a CIDR like 10.0.0.0/8",
                                    reach->addresses[i]);
     if (reach->authority && !strstr(reach->authority, "-----BEGIN CERTIFICATE-----"))
-        return problem_invalid(problem, "authority", "this is not a certificate in PEM; give the text, not a path");
+        return problem_invalid(problem, "authority",
+                               "this is not a certificate in PEM; give the certificate's contents, not a path");
     return 0;
 }
 
@@ -33,8 +34,8 @@ int reach_check(const struct reach *reach, const char *text, struct problem *pro
             return 0;
     }
     return problem_set(problem, 502, "out_of_reach",
-                       "%s is not fetched: it lies below no address that the configuration names; if you trust it, "
-                       "add its beginning to the source's assets_from",
+                       "%s is not fetched: it is not under any URL in the configuration; if you trust it, add its "
+                       "URL prefix to the source's assets_from",
                        url_shown(text).text);
 }
 

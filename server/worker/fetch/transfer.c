@@ -50,7 +50,7 @@ static size_t take_header(char *line, size_t one, size_t count, void *data)
     transfer->heard_ms = clock_monotonic_ms();
     transfer->head_bytes += count;
     if (transfer->head_bytes > HEAD_BYTES_MAX)
-        return refuse_size(transfer, "head of the reply", HEAD_BYTES_MAX);
+        return refuse_size(transfer, "header of the reply", HEAD_BYTES_MAX);
     long status = 0;
     curl_easy_getinfo(transfer->easy, CURLINFO_RESPONSE_CODE, &status);
     if (count && (*line == '\r' || *line == '\n') && status >= 200) {
@@ -187,18 +187,20 @@ static void explain(struct transfer *transfer, CURLcode code)
     struct problem *problem = &transfer->problem;
     if (*transfer->refused_address && (code == CURLE_COULDNT_CONNECT || code == CURLE_ABORTED_BY_CALLBACK))
         problem_set(problem, 502, "out_of_reach",
-                    "%s is not fetched: its host has the address %s, which is not public; if that is meant, add it "
-                    "to allow_addresses",
+                    "%s is not fetched: its host has the address %s, which is not public; if that is intended, add "
+                    "the address to allow_addresses",
                     url, transfer->refused_address);
     else if (code == CURLE_PEER_FAILED_VERIFICATION)
         problem_set(problem, 502, "unreachable",
-                    "%s is not trusted: %s; if it has an authority of its own, give that as `authority`", url, reason);
+                    "%s is not trusted: %s; if it uses a private certificate authority, set `authority` to that CA "
+                    "certificate",
+                    url, reason);
     else if (code == CURLE_OPERATION_TIMEDOUT)
-        problem_set(problem, 504, "timeout", "%s does not answer: %s; try again later", url, reason);
+        problem_set(problem, 504, "timeout", "%s does not respond: %s; try again later", url, reason);
     else if (transfer->has_head)
-        problem_set(problem, 502, "bad_reply", "the reply from %s broke off: %s; try again", url, reason);
+        problem_set(problem, 502, "bad_reply", "the reply from %s was interrupted: %s; try again", url, reason);
     else
-        problem_set(problem, 502, "unreachable", "%s gives no reply: %s; check the address, or try again later", url,
+        problem_set(problem, 502, "unreachable", "%s sent no reply: %s; check the address, or try again later", url,
                     reason);
 }
 

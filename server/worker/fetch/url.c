@@ -59,7 +59,7 @@ static bool has_part(const struct url *url, CURLUPart part)
 static const char *check_text(const char *text)
 {
     if (!strncasecmp(text, "s3://", strlen("s3://")))
-        return "is in a bucket that is read with an AWS account, as a rule at the reader's cost; use a catalogue or "
+        return "is in a bucket that requires an AWS account, usually at the reader's cost; use a catalogue or "
                "collection whose files have https addresses";
     if (strncasecmp(text, "http://", strlen("http://")) && strncasecmp(text, "https://", strlen("https://")))
         return "does not begin with http:// or https://";
@@ -89,7 +89,7 @@ const char *url_parse(const char *text, struct url *url)
     if (has_part(url, CURLUPART_ZONEID))
         return "names a network interface";
     if (may_lead_up(url->path))
-        return "has a path that a server could take for one in another directory";
+        return "has a path that a server could resolve to another directory";
     unescape(url->path, "/%");
     if (*url->host == '[') {
         size_t length = strlen(url->host) - strlen("[]");

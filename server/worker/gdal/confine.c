@@ -62,7 +62,10 @@ static int close_file_systems(struct problem *problem)
         (*prefix)[strlen(*prefix) - 1] = '\0';
         bool is_new = CSLFindString(closed_prefixes, *prefix) == prefix - closed_prefixes;
         if ((is_new && VSIInstallPluginHandler(*prefix, callbacks)) || !VSIIsLocal(path))
-            status = FAIL(problem, "this release of GDAL keeps its way out by %s; build with another one", *prefix);
+            status = FAIL(problem,
+                          "this release of GDAL does not allow disabling its virtual file system %s; build "
+                          "with another release",
+                          *prefix);
     }
     VSIFreeFilesystemPluginCallbacksStruct(callbacks);
     return status;

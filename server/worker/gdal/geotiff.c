@@ -104,7 +104,7 @@ static struct pixel place_of(const struct blocks *blocks, size_t block)
 static int refuse_box(const struct geotiff *geotiff, struct problem *problem)
 {
     return problem_set(problem, 400, "window_too_large",
-                       "this box needs more than %d MiB of the pixels of %s; ask for a smaller one", UNPACKED_MIB_MAX,
+                       "this box needs more than %d MiB of the pixels of %s; request a smaller box", UNPACKED_MIB_MAX,
                        url_shown(geotiff->file.url).text);
 }
 
@@ -201,7 +201,7 @@ static int unpack(struct geotiff *geotiff, GDALRasterBandH band, struct pixel pl
                   struct problem *problem)
 {
     if (clock_monotonic_ms() > geotiff->file.allowance->deadline_ms)
-        return problem_set(problem, 504, "timeout", "%s was not read in time; ask for a smaller box",
+        return problem_set(problem, 504, "timeout", "%s was not read in time; request a smaller box",
                            url_shown(geotiff->file.url).text);
     CPLErrorReset();
     /* Some codecs only warn of damaged data. */

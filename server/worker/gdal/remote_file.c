@@ -50,7 +50,7 @@ static int check_version(struct remote_file *file, struct fetch *fetch, struct p
     if (version.failed || file->version.failed)
         return problem_no_memory(problem);
     if (strcmp(version.data, file->version.data))
-        return problem_set(problem, 502, "source_changed", "%s has changed while it was read; ask again",
+        return problem_set(problem, 502, "source_changed", "%s has changed while it was read; try again",
                            url_shown(file->url).text);
     return 0;
 }
@@ -62,18 +62,20 @@ static int fetch_range(struct remote_file *file, struct fetch *fetch, struct pro
     if (fetch->status == 416 && file->piece_count)
         return check_version(file, fetch, problem); /* it has become shorter */
     if (fetch->status != 200 && fetch->status != 206)
-        return problem_set(problem, 502, "bad_source", "%s is answered with the status %d; %s",
+        return problem_set(problem, 502, "bad_source", "the request for %s returned the status %d; %s",
                            url_shown(file->url).text, fetch->status,
-                           fetch->status >= 500 || fetch->status == 429 ? "try again later"
-                                                                        : "the file must be there, and need no key");
+                           fetch->status >= 500 || fetch->status == 429
+                               ? "try again later"
+                               : "the file must exist, and be readable without a key");
     if (fetch->total_bytes < 0)
-        return problem_set(problem, 502, "bad_reply", "the server of %s does not tell the file's length",
+        return problem_set(problem, 502, "bad_reply", "the server of %s does not report the file's length",
                            url_shown(file->url).text);
     int status = check_version(file, fetch, problem);
     while (!status && !fetch->is_whole)
         status = fetch_continue(fetch, problem);
     if (!status && (int64_t)fetch->reply.length != MIN(fetch->count, file->total_bytes - fetch->offset))
-        return problem_set(problem, 502, "bad_reply", "the reply from %s has fewer bytes than it says; try again",
+        return problem_set(problem, 502, "bad_reply",
+                           "the reply from %s has fewer bytes than its header declares; try again",
                            url_shown(file->url).text);
     return status;
 }
@@ -84,8 +86,8 @@ static int add_piece(struct remote_file *file, size_t index, struct byte_range r
     struct problem *problem = &allowance->problem;
     if (range.count > allowance->left_bytes || file->piece_count == PIECES_MAX)
         return problem_set(problem, 400, "window_too_large",
-                           "this box needs more than %d MiB or %d ranges of %s and the scene's other files; ask for a "
-                           "smaller one",
+                           "this box needs more than %d MiB or %d ranges of %s and the scene's other files; request "
+                           "a smaller box",
                            (int)(SOURCE_BYTES_MAX >> 20), PIECES_MAX, url_shown(file->url).text);
     AUTO_FETCH struct fetch fetch = {
         .reach = allowance->reach,

@@ -78,7 +78,7 @@ static bool allow_scratch(int ruleset, const char *scratch, uint64_t rights)
 int confine_writing(const char *cache, const char *scratch, bool *has_landlock, struct problem *problem)
 {
     if (prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0))
-        return FAIL(problem, "can't renounce new privileges: %m");
+        return FAIL(problem, "can't set no_new_privs for the process: %m");
     long version = syscall(SYS_landlock_create_ruleset, NULL, 0, LANDLOCK_CREATE_RULESET_VERSION);
     if (!(*has_landlock = version > 0))
         return 0;

@@ -15,7 +15,7 @@ static int probe(const struct options *options, struct problem *problem)
     if (socket_probe_health(options->address, options->port, &answer, problem))
         return problem->status;
     return puts(health_header(&answer, WORKER_HEALTH_HEADER, state)) < 0 || fflush(stdout)
-               ? FAIL(problem, "can't print: %m")
+               ? FAIL(problem, "can't write to standard output: %m")
                : 0;
 }
 

@@ -9,35 +9,28 @@
 #define MEMORY_MIB_MOST (1 << 20)
 
 static const char usage[] =
-    "Usage: memories-worker --settings FILE --token FILE [OPTION]…\n"
-    "Read maps and satellite data and ask models for a memories-server, until SIGTERM or SIGINT.\n"
-    "\n"
-    "  --settings FILE      the sources and models, as JSON\n"
-    "  --token FILE         the one token that it takes\n"
-    "  --cache DIRECTORY    the only place where it writes (default: a temporary one)\n"
-    "  --listen ADDRESS     IP address to listen on (default: 127.0.0.1)\n"
-    "  --port N             TCP port, 0 for any free one (default: 8001)\n"
-    "  --plain              take the token by plain HTTP from anybody, not only from loopback\n"
-    "  --memory-mib N       the most memory that it may allocate (default: no limit)\n"
-    "  --gateway            put HAProxy in front, for TLS\n"
-    "  --certificate FILE   its certificate (PEM), with the key unless there is --key FILE\n"
-    "\n"
-    "In place of serving:\n"
-    "  --check              read the settings, and open the sources that are files\n"
-    "  --probe              print \"ready\" and end with 0 if the worker at --listen and --port is well\n"
-    "  --help               print this text\n"
-    "  --version            print the version\n";
+    "Usage: memories-worker --settings FILE --token FILE [OPTION]…\nRead maps and satellite data and query models "
+    "for a memories-server, until SIGTERM or SIGINT.\n\n  --settings FILE      the sources and models, as JSON\n  "
+    "--token FILE         the file with the only token that the worker accepts\n  --cache DIRECTORY    the only "
+    "directory the worker writes to (default: a temporary directory)\n  --listen ADDRESS     IP address to listen on "
+    "(default: 127.0.0.1)\n  --port N             TCP port, 0 for any free port (default: 8001)\n  "
+    "--plain              accept the token over plain HTTP from any address, not only loopback\n  --memory-mib "
+    "N       memory limit (default: no limit)\n  --gateway            run HAProxy in front, for TLS\n  --certificate "
+    "FILE   the gateway's certificate (PEM), and its key unless --key FILE is set\n\nOther actions, instead of "
+    "serving:\n  --check              read the settings, and open the sources that are files\n  --probe              "
+    "print \"ready\" and exit with 0 if the worker at --listen and --port is healthy\n  --help               print "
+    "this text\n  --version            print the version\n";
 
 static void check(const struct options *options)
 {
     if (options->check && options->probe)
-        wrong_usage("--check and --probe exclude each other");
+        wrong_usage("--check and --probe are mutually exclusive");
     if (!options->probe && !options->settings)
         wrong_usage("--settings is missing");
     if (!options->probe && !options->check && !options->token)
         wrong_usage("--token is missing");
     if (options->gateway != (options->certificate != NULL))
-        wrong_usage("--gateway and --certificate need each other");
+        wrong_usage("--gateway and --certificate must be given together");
     if (options->key && !options->certificate)
         wrong_usage("--key needs --certificate");
     command_line_check_address("--listen", options->address);

@@ -149,7 +149,8 @@ static int answer_stream(struct model_call *call, struct request *request)
         return request->problem.status;
     /* OpenAI's clients would see neither a chunk nor an error. */
     return problem_set(&request->problem, 502, "invalid_answer",
-                       "the model \"%s\" does not answer with a stream; ask without `stream`, or check its url",
+                       "the model \"%s\" did not respond with a stream; send the request without `stream`, or check "
+                       "the model's url",
                        call->translation.model->name);
 }
 

@@ -99,8 +99,9 @@ static int choose_model(struct request *request, const struct json_member *membe
     if (!(*model = find_model(request, name)))
         return request->problem.status;
     if ((*model)->use != use)
-        return problem_invalid(&request->problem, "model", "the model \"%s\" is for %s; /v1/models shows those for %s",
-                               name, use_names[(*model)->use], use_names[use]);
+        return problem_invalid(&request->problem, "model",
+                               "the model \"%s\" is for %s; /v1/models lists the models for %s", name,
+                               use_names[(*model)->use], use_names[use]);
     return 0;
 }
 
@@ -143,7 +144,7 @@ static int check_mark(struct request *request, const struct json_member *member,
     if (expected && !strcmp(expected, mark.data))
         return 0;
     problem_set(&request->problem, 409, "model_changed",
-                "the model \"%s\" now makes the vectors \"%s\"; read /v1/models again", model->name, mark.data);
+                "the model \"%s\" now produces the vectors \"%s\"; read /v1/models again", model->name, mark.data);
     return problem_within(&request->problem, "vectors");
 }
 

@@ -94,14 +94,14 @@ int refusal_explain(const struct model_settings *model, int status, struct json_
         return pass_on(name, status, &words, problem);
     if (status >= 401 && status <= 403)
         return problem_set(problem, 502, "model_key_refused",
-                           "the endpoint of the model \"%s\" refuses the server (%d: " WORDS
-                           "); check its `key` in server.models, and give that again with memories update --secret",
+                           "the endpoint of the model \"%s\" denied access (%d: " WORDS
+                           "); check its `key` in server.models, and set the key again with memories update --secret",
                            name, status, words.message);
     if (status == 503 && strstr(words.message, "Loading model"))
-        return problem_set(problem, 503, "model_loading", "the model \"%s\" is loading; try again in a moment", name);
+        return problem_set(problem, 503, "model_loading", "the model \"%s\" is loading; try again shortly", name);
     if (status == 501 || (status >= 300 && status < 500 && status != 408 && status != 409))
         return problem_set(problem, 502, "model_misconfigured",
-                           "the endpoint of the model \"%s\" answers %d (" WORDS
+                           "the endpoint of the model \"%s\" returned status %d (" WORDS
                            "); check its `url`, `model` and `use` in server.models",
                            name, status, words.message);
     return problem_set(problem, 502, "model_failed", "the model \"%s\" has failed (%d: " WORDS "); try again", name,

@@ -122,7 +122,7 @@ int translate_whole(const struct translation *translation, struct json_span repl
     if (!add_whole(translation, reply, answer, problem))
         return 0;
     return problem_set(problem, 502, "invalid_answer",
-                       "the answer of the model \"%s\" is not one of OpenAI's API (%s%s%s); check its url",
+                       "the response of the model \"%s\" does not follow OpenAI's API (%s%s%s); check its url",
                        translation->model->name, problem->where, *problem->where ? ": " : "", problem->message);
 }
 
@@ -153,7 +153,8 @@ int translate_events(const struct translation *translation, struct json_span pie
             end++;
         if (line->length + end - begin > EVENT_LINE_BYTES_MAX)
             return problem_set(problem, 502, "invalid_answer",
-                               "the stream of the model \"%s\" has a line of more than %zu MiB; ask without `stream`",
+                               "the stream of the model \"%s\" has a line of more than %zu MiB; send the request "
+                               "without `stream`",
                                translation->model->name, EVENT_LINE_BYTES_MAX >> 20);
         buffer_add_bytes(line, piece.bytes + begin, end - begin);
         if (end < piece.length) {

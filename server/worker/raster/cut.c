@@ -199,8 +199,8 @@ static struct window shrink(struct window part, const bool *is_wanted, int strid
 static int refuse_size(int64_t count, struct problem *problem)
 {
     problem_set(problem, 400, "window_too_large",
-                "the box covers about %.1f million pixels of the scene, and a value may have 1024 x 1024; ask for a "
-                "smaller box, or for a picture",
+                "the box covers about %.1f million pixels of the scene, but a value is limited to 1024 x 1024; "
+                "request a smaller box, or a picture",
                 (double)count / 1e6);
     return problem_within(problem, "bbox");
 }
@@ -307,8 +307,8 @@ static int add_tiles(struct cut *cut, const struct sheet *sheet, struct problem 
         struct window part = shrink(tile, flags_at(sheet, tile.column, tile.row), sheet->window.width);
         if ((int64_t)cut->count + area_of(part) > CUT_PIXELS_MAX)
             return problem_set(problem, 400, "window_too_large",
-                               "the outline spreads over more than 2 million pixels of the scene; ask for a smaller "
-                               "place, or for a picture");
+                               "the outline spreads over more than 2 million pixels of the scene; request a smaller "
+                               "area, or a picture");
         if (area_of(part))
             cut->parts[cut->part_count++] = part;
         for (int row = part.row; row < part.row + part.height; row++, cut->count += (size_t)part.width)
@@ -325,7 +325,7 @@ static int add_sheets(struct cut *cut, const struct stencil *stencil, int64_t de
     for (sheet->window = (struct window){ 0 }; next_square(stencil->window, SHEET_SIDE, &sheet->window);) {
         if (clock_monotonic_ms() > deadline_ms)
             return problem_set(problem, 504, "timeout",
-                               "the outline was not rasterized in time; ask for a smaller place");
+                               "the outline was not rasterized in time; request a smaller area");
         if (stencil_rasterize(stencil, sheet->window, sheet->is_inside, problem) || add_tiles(cut, sheet, problem))
             return problem->status;
     }

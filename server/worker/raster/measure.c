@@ -37,7 +37,8 @@ int raster_measure(const struct reading *reading, struct statistics *statistics,
 {
     *statistics = (struct statistics){ 0 };
     if (reading->formula == FORMULA_COLOR)
-        return problem_invalid(problem, "measure", "a measure of colours has no value; ask for its picture with f=png");
+        return problem_invalid(problem, "measure",
+                               "a colour measure has no numeric value; request its picture with f=png");
     AUTO_SCENE struct scene scene;
     AUTO_CUT struct cut cut = { 0 };
     const struct grid *grid;
@@ -53,6 +54,6 @@ int raster_measure(const struct reading *reading, struct statistics *statistics,
     summarize(&scene, &cut, statistics);
     if (!isfinite(statistics->deviation))
         return problem_set(problem, 502, "bad_source",
-                           "the scene has numbers too large to add up; if they stand for no data, set `nodata`");
+                           "the scene has numbers too large to add up; if they represent missing data, set `nodata`");
     return 0;
 }

@@ -51,11 +51,11 @@ int outline_read(const char *place, struct arena *arena, const struct outline **
 {
     struct box box;
     if (!place_box(place, &box))
-        return problem_set(problem, 400, "no_place", "it has no geometry; give a bbox instead");
+        return problem_set(problem, 400, "no_place", "the feature or note has no geometry; give a bbox instead");
     size_t count = place_vertices(place, NULL);
     if (count > OUTLINE_VERTICES_MAX)
         return problem_invalid(problem, NULL,
-                               "its outline has %zu positions, and may have %d; reduce them with ogr2ogr -simplify",
+                               "the outline has %zu positions, but the limit is %d; reduce them with ogr2ogr -simplify",
                                count, OUTLINE_VERTICES_MAX);
     struct outline *outline = arena_take(arena, 1, sizeof *outline);
     struct vertex *vertices = arena_take(arena, count, sizeof *vertices);

@@ -61,8 +61,7 @@ static int open_file(struct scene *scene, const char *url, struct scene_file **o
     if (geotiff_open(url, &scene->allowance, &file->geotiff, problem))
         return problem->status;
     if (!grid_of_dataset(file->geotiff.dataset, &file->grid))
-        return problem_set(problem, 502, "bad_source",
-                           "%s does not say where on the Earth it lies; give it a grid with gdalwarp -of COG",
+        return problem_set(problem, 502, "bad_source", "%s is not georeferenced; give it a grid with gdalwarp -of COG",
                            url_shown(url).text);
     return 0;
 }

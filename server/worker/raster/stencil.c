@@ -177,7 +177,8 @@ int stencil_open(struct stencil *stencil, const struct outline *outline, const s
     }
     if (pen.has_failed)
         return problem_invalid(problem, NULL, "the outline %s the scene's projection; give a bbox instead",
-                               pen.steps > STEPS_MAX ? "has too many long edges for" : "reaches beyond the map of");
+                               pen.steps > STEPS_MAX ? "has too many long edges for"
+                                                     : "extends beyond the valid area of");
     stencil->window = window_of(stencil->parts, from_degrees->to);
     return 0;
 }

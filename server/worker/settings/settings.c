@@ -96,7 +96,8 @@ static const char *take_name(struct keys *keys)
     if (!keys->status &&
         (!strchr(NAME_BEGINNINGS, *name) || name[strspn(name, NAME_BEGINNINGS "_-")] || strlen(name) > NAME_BYTES_MAX))
         keys->status = problem_invalid(keys->problem, "name",
-                                       "expected up to %d small letters, digits, _ and -, with a letter or digit first",
+                                       "expected up to %d lowercase letters, digits, _ and -, with a letter or digit "
+                                       "first",
                                        NAME_BYTES_MAX);
     return name;
 }
@@ -118,7 +119,8 @@ static int read_source(struct keys *keys, void *entry)
     *source = (struct source_settings){ .entry = keys->object };
     source->name = take_name(keys);
     if (!keys->status && !strcmp(source->name, "memories"))
-        return problem_invalid(keys->problem, "name", "the collection of notes has this name: choose another one");
+        return problem_invalid(keys->problem, "name",
+                               "this name is reserved for the collection of notes: choose another name");
     source->kind = need_text(keys, "kind");
     source->title = take_text(keys, "title");
     source->description = take_text(keys, "description");
@@ -152,7 +154,7 @@ static const char *take_key(struct keys *keys)
     const char *path = take_text(keys, "key_file");
     if (!path)
         return NULL;
-    if (!text_file_read_token("can't take the key in", path, &key, keys->problem))
+    if (!text_file_read_token("can't read the key in", path, &key, keys->problem))
         return keep_text(keys, key, strlen(key));
     keys->status = problem_within(keys->problem, "key_file");
     return NULL;
@@ -197,7 +199,7 @@ static int read_entry(json_object *list, size_t index, entry_reader *read, struc
     json_object *name = json_object_object_get(keys.object, "name");
     for (size_t i = 0; i < index; i++)
         if (json_object_equal(name, json_object_object_get(json_object_array_get_idx(list, i), "name")))
-            return problem_invalid(keys.problem, "name", "\"%s\" comes twice: give each a name of its own",
+            return problem_invalid(keys.problem, "name", "\"%s\" appears twice: give each entry a unique name",
                                    json_object_get_string(name));
     return 0;
 }

@@ -149,7 +149,7 @@ static int read_note_place(struct request *request, const char **place)
     if (!request->body_bytes)
         return problem_invalid(
             &request->problem, NULL,
-            "the server has not sent the note's place; server and worker have to be of the same release");
+            "the server has not sent the note's place; the server and the worker must be of the same release");
     struct json_reader reader = json_reader_of(request->body, request->body_bytes);
     return geometry_read(&reader, &request->arena, place, &request->problem);
 }
@@ -160,7 +160,7 @@ static int answer_value(const struct sources *sources, const struct source *sour
     const char *place = NULL;
     if (!!feature + !!memory + !!request_parameter(request, "bbox") > 1)
         return problem_invalid(&request->problem, feature ? "feature" : "memory",
-                               "a value has one place; give only one of bbox, feature and memory");
+                               "a value is computed for one place; give only one of bbox, feature and memory");
     if (feature && find_feature(sources, request, feature, &place))
         return problem_within(&request->problem, "feature");
     if (memory && read_note_place(request, &place))
@@ -185,7 +185,7 @@ int sources_answer(struct sources *sources, struct request *request)
         return kind->answer_items(source->state, request);
     if (!strcmp(rest, "/value") && kind->answer_value)
         return answer_value(sources, source, request);
-    return problem_set(&request->problem, 404, "not_found", "below /v1/sources/%s there is only:%s%s%s",
+    return problem_set(&request->problem, 404, "not_found", "not found; the only paths below /v1/sources/%s are:%s%s%s",
                        source->settings->name, kind->answer_items ? " items" : "", kind->answer_item ? " items/ID" : "",
                        kind->answer_value ? " value" : "");
 }

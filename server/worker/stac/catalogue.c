@@ -52,7 +52,7 @@ static int explain_refusal(const struct paging *paging, int http_status, struct 
     const char *advice = http_status == 429 || http_status >= 500   ? "try again later"
                          : http_status == 401 || http_status == 403 ? "only catalogues without a login can be used"
                                                                     : "check the source's url and collection";
-    return problem_set(problem, 502, "catalogue_failed", "the catalogue %s answers with status %d%s%s; %s",
+    return problem_set(problem, 502, "catalogue_failed", "the catalogue %s responded with status %d%s%s; %s",
                        url_shown(paging->url.data).text, http_status, *words.text ? ": " : "", words.text, advice);
 }
 
@@ -108,8 +108,8 @@ static void begin_url(struct paging *paging)
 static int unknown_collection(const struct catalogue *catalogue, const char *collection, struct problem *problem)
 {
     return problem_set(problem, 502, "unknown_collection",
-                       "the catalogue %s has no collection \"%.60s\"; check the source's url, and take its collection "
-                       "from the list at /collections there",
+                       "the catalogue %s has no collection \"%.60s\"; check the source's url, and choose a "
+                       "collection from the catalogue's list at /collections",
                        url_shown(catalogue->url).text, collection);
 }
 

@@ -128,8 +128,8 @@ static void add_warnings(struct buffer *answer, const struct sample *sample)
     else if (scene_coverage(sample->scene, sample->question) < 1)
         buffer_printf(&list, ",\"the scene covers only a part of the %s\"", place);
     if (statistics->is_of_touched)
-        buffer_add(&list, ",\"no pixel has its centre in the outline, so the value is of the pixels that it touches, "
-                          "which show its surroundings too\"");
+        buffer_add(&list, ",\"no pixel has its centre in the outline, so the value is computed from the pixels that "
+                          "the outline touches, which include its surroundings\"");
     if (has_negative_offset(sample) && statistics->negative * 100 > statistics->clear * NEGATIVE_PERCENT_MAX)
         buffer_printf(&list,
                       ",\"%" PRId64 "%% of the clear pixels are negative in a band. Unless this is dark water, the "

@@ -23,7 +23,7 @@ int item_page_read(const struct buffer *text, const char *url, struct item_page 
     if (!reader.error && span_kind(page->items) == JSON_KIND_ARRAY)
         return 0;
     return problem_set(problem, 502, "bad_catalogue",
-                       "the answer of %s is not a GeoJSON FeatureCollection; the source's url has to be the landing "
+                       "the response of %s is not a GeoJSON FeatureCollection; the source's url must be the landing "
                        "page of a STAC API",
                        url_shown(url).text);
 }
@@ -65,7 +65,7 @@ int item_page_follow(const struct item_page *page, const struct buffer *first_bo
         return problem_no_memory(problem);
     if (!href || page->next.length > LINK_BYTES_MAX)
         return problem_set(problem, 502, "bad_catalogue",
-                           "the link of %s to its next page has no address, or is too long; ask for a shorter period",
+                           "the link of %s to its next page has no address, or is too long; request a shorter period",
                            url_shown(url->data).text);
 
     AUTO_BUFFER struct buffer former_url = *url, former_body = *body;
@@ -78,7 +78,8 @@ int item_page_follow(const struct item_page *page, const struct buffer *first_bo
     struct json_reader headers = span_enter(link[HEADERS], JSON_KIND_OBJECT);
     if (are_equal(url, &former_url) && are_equal(body, &former_body) && span_next_member(&headers, &name, &value))
         return problem_set(problem, 502, "bad_catalogue",
-                           "%s names its next page by headers alone, which are not sent; ask for a shorter period",
+                           "%s requires request headers for its next page, which the worker does not send; request a "
+                           "shorter period",
                            url_shown(url->data).text);
     return 0;
 }

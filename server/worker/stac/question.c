@@ -20,7 +20,7 @@ static int read_bookmark(const char *text, struct bookmark *bookmark, struct pro
     if (length < sizeof time)
         memcpy(time, text, length);
     if (strchr(time, '/') || period_parse(time, &period, problem) || period.begins_us != period.ends_us)
-        return problem_invalid(problem, "after", "\"%.60s\" is not the `after` of an earlier answer", text);
+        return problem_invalid(problem, "after", "\"%.60s\" is not an `after` value from a previous response", text);
     *bookmark = (struct bookmark){ period.begins_us, text[length] ? text + length + 1 : NULL };
     return 0;
 }

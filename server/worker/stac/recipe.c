@@ -50,7 +50,7 @@ static int read_band(json_object *value, const char *where, struct recipe *recip
         if (!strcmp(recipe->bands[*index], name))
             return 0;
     if (recipe->band_count == RECIPE_BANDS_MAX)
-        return problem_invalid(problem, where, "a source can use at most %d bands; make two sources of it",
+        return problem_invalid(problem, where, "a source can use at most %d bands; split it into two sources",
                                RECIPE_BANDS_MAX);
     recipe->bands[recipe->band_count++] = name;
     return 0;
@@ -69,7 +69,8 @@ static int read_measure(json_object *entry, struct recipe *recipe, struct measur
 
     json_object *bands = json_get(entry, "bands");
     if (json_count(bands) != measure->band_count)
-        return problem_invalid(problem, "bands", "the formula %s takes a list of %zu", name, measure->band_count);
+        return problem_invalid(problem, "bands", "the formula %s requires a list of bands of length %zu", name,
+                               measure->band_count);
     int status = 0;
     for (size_t i = 0; !status && i < measure->band_count; i++)
         status = read_band(json_object_array_get_idx(bands, i), "bands", recipe, &measure->bands[i], problem);
@@ -87,7 +88,8 @@ static int read_measures(json_object *measures, struct recipe *recipe, struct pr
         if (recipe_find_measure(recipe, name))
             continue;
         if (recipe->measure_count == MEASURES_MAX)
-            return problem_invalid(problem, "measures", "a source can have at most %d, with its preset's",
+            return problem_invalid(problem, "measures",
+                                   "a source can have at most %d measures, including the measures of its preset",
                                    MEASURES_MAX);
         struct measure *measure = &recipe->measures[recipe->measure_count++];
         measure->name = name;
@@ -144,7 +146,8 @@ static int read_numbers(json_object *entry, struct recipe *recipe, struct proble
         read_number(entry, "timeout_s", &timeout_s, problem))
         return problem->status;
     if (recipe->scale == 0)
-        return problem_invalid(problem, "scale", "with 0 all pixels would be alike; 1 leaves them as they are");
+        return problem_invalid(problem, "scale",
+                               "a scale of 0 would make all pixels equal; use 1 to leave them unchanged");
     if (recipe->cloud_cover_max < 0 || recipe->cloud_cover_max > 100)
         return problem_invalid(problem, "cloud_cover_max", "give a percentage from 0 to 100");
     if (timeout_s < 1 || timeout_s * MS_PER_S > SOURCE_TIMEOUT_MS)
@@ -158,7 +161,7 @@ static int read_preset(json_object *value, struct recipe *recipe, struct problem
     if (!value)
         return 0;
     if (!name_of(value) || !(recipe->preset = preset_find(name_of(value))))
-        return problem_invalid(problem, "preset", "there is no preset \"%.60s\"; there are " PRESET_NAMES,
+        return problem_invalid(problem, "preset", "there is no preset \"%.60s\"; the presets are " PRESET_NAMES,
                                json_object_get_string(value));
     recipe->preset_keys = json_tokener_parse(recipe->preset->keys);
     return recipe->preset_keys ? 0 : problem_no_memory(problem);

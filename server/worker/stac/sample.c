@@ -32,12 +32,13 @@ static int check_asset(struct sample *sample, size_t band, bool is_mask)
     if (!url)
         return problem_set(
             &sample->problem, 502, "missing_asset",
-            "the scene %.100s has no asset and no band \"%.60s\"; name one that it has in the source's %s",
+            "the scene %.100s has no asset and no band \"%.60s\"; name an existing asset or band in the source's %s",
             sample->scene->id, name, is_mask ? "mask, or set mask: false" : "measures");
     if (!strncmp(url, "s3://", strlen("s3://")))
         return problem_set(&sample->problem, 502, "unsupported_asset",
-                           "the band \"%.60s\" has only an address at s3://%.*s, which takes an AWS account and may be "
-                           "paid by the reader; use a catalogue or collection whose files have https addresses",
+                           "the band \"%.60s\" has only an address at s3://%.*s, which requires an AWS account and "
+                           "may be charged to the reader; use a catalogue or collection whose files have https "
+                           "addresses",
                            name, (int)strcspn(url + strlen("s3://"), "/?#"), url + strlen("s3://"));
     return 0;
 }

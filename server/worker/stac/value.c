@@ -26,7 +26,7 @@ static int read_format(struct request *request, struct order *order)
 {
     const char *format = request_parameter(request, "f"), *accepted = request_header(request, "Accept");
     if (format && strcmp(format, "png") && strcmp(format, "json"))
-        return problem_invalid(&request->problem, "f", "there is no format \"%.60s\"; there are json and png", format);
+        return problem_invalid(&request->problem, "f", "there is no format \"%.60s\"; use json or png", format);
     /* A browser that asks for a page lists pictures too. */
     order->is_picture = format ? !strcmp(format, "png")
                                : accepted && strstr(accepted, PNG_MEDIA_TYPE) && !strstr(accepted, "text/html");
@@ -60,8 +60,8 @@ static int read_measure(struct request *request, const struct recipe *recipe, st
            order->measure < &recipe->measures[recipe->measure_count - 1])
         order->measure++;
     if (order->measure->formula == FORMULA_COLOR && !order->is_picture)
-        return problem_invalid(&request->problem, "measure", "\"%.60s\" has only a picture; ask for it with f=png",
-                               order->measure->name);
+        return problem_invalid(&request->problem, "measure",
+                               "the measure \"%.60s\" has only a picture; request it with f=png", order->measure->name);
     return 0;
 }
 

@@ -64,11 +64,12 @@ static int fetch_file(const struct download *download, struct problem *problem)
         return problem->status;
     if (fetch.status != 200)
         return problem_set(
-            problem, 502, "source_failed", "the server of its file answers with status %d; %s", fetch.status,
+            problem, 502, "source_failed", "the download of the source's file returned status %d; %s", fetch.status,
             fetch.status / 100 == 3 ? "redirects are not followed, so give the final address as `url`" : "check `url`");
     if (fetch.total_bytes > DOWNLOAD_BYTES_MAX)
         return problem_set(problem, 502, "reply_too_large",
-                           "its file has more than %d MiB; download it, and give it as `path`", DOWNLOAD_MIB_MAX);
+                           "the source's file has more than %d MiB; download it, and give it as `path`",
+                           DOWNLOAD_MIB_MAX);
     AUTO_FD int fd = open(download->new_path.data, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
     if (fd < 0)
         return cannot_write(download, problem);
@@ -90,7 +91,7 @@ static int fetch_map(const struct download *download, struct map **result, struc
     if (fetch_file(download, problem))
         return problem->status;
     if (map_open(download->new_path.data, &download->choice, &map, problem))
-        return problem_set(problem, 502, "source_failed", "what `url` gives can't be used: %s", problem->message);
+        return problem_set(problem, 502, "source_failed", "the file at `url` can't be used: %s", problem->message);
     if (rename(download->new_path.data, download->path.data))
         return cannot_write(download, problem);
     *result = STEAL(map);
@@ -165,7 +166,7 @@ int download_get(struct download *download, int64_t patience_ms, struct map **ma
     if (!*map && download->problem.status)
         *problem = download->problem;
     else if (!*map)
-        problem_set(problem, 503, "source_loading", "its file is still being fetched; try again later");
+        problem_set(problem, 503, "source_loading", "the source's file is still being fetched; try again later");
     return *map ? 0 : problem->status;
 }
 

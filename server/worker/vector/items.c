@@ -45,7 +45,7 @@ static int refuse_name(const struct fields *fields, struct problem *problem)
         buffer_printf(&names, "%s%s", i ? ", " : ", and the fields ", fields->items[i].name);
     if (names.failed)
         return problem_no_memory(problem);
-    return problem_invalid(problem, NULL, "this source has no such parameter or field; it has %s", names.data);
+    return problem_invalid(problem, NULL, "this source has no such parameter or field; it accepts %s", names.data);
 }
 
 static int read_condition(struct page *page, const struct parameter *parameter, struct condition *condition)
@@ -95,7 +95,8 @@ static int read_parameters(struct page *page, struct walk *walk)
         const struct parameter *parameter = &request->parameters[i];
         for (size_t earlier = 0; earlier < i; earlier++)
             if (!strcmp(parameter->name, request->parameters[earlier].name))
-                return problem_invalid(&request->problem, parameter->name, "this parameter comes twice; give it once");
+                return problem_invalid(&request->problem, parameter->name,
+                                       "this parameter appears twice; give it once");
         if (text_is_among(parameter->name, own_parameters, ARRAY_COUNT(own_parameters))
                 ? read_own(page, parameter, walk)
                 : read_condition(page, parameter, &conditions[walk->condition_count++]))
@@ -193,7 +194,7 @@ static int visit_one(struct map *map, int64_t deadline_ms, struct page *page, co
         return problem->status;
     if (!page->count)
         return problem_set(problem, 404, "not_found",
-                           "this source has no feature with the id \"%.60s\"; to find one by a field, ask for "
+                           "this source has no feature with the id \"%.60s\"; to find a feature by a field, request "
                            "items?FIELD=VALUE",
                            id);
     return 0;

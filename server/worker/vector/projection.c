@@ -46,8 +46,8 @@ static int parse_system(const char *crs, OGRSpatialReferenceH *system, struct pr
         return problem_no_memory(problem);
     if (import_system(*system, crs) != OGRERR_NONE || !is_on_earth(*system))
         return FAIL(problem,
-                    "`crs`: \"%.60s\" is not a reference system of maps; give a name such as EPSG:28992, a PROJ "
-                    "string or WKT",
+                    "`crs`: \"%.60s\" is not a coordinate reference system for maps; give a name such as EPSG:28992, "
+                    "a PROJ string or WKT",
                     crs);
     OSRSetAxisMappingStrategy(*system, OAMS_TRADITIONAL_GIS_ORDER);
     return 0;
@@ -86,7 +86,9 @@ int projection_init(struct projection *projection, OGRLayerH layer, const char *
         return 0;
     if (!(projection->to_degrees = OCTNewCoordinateTransformation(system, wgs84)) ||
         !(projection->from_degrees = OCTNewCoordinateTransformation(wgs84, system)))
-        return FAIL(problem, "PROJ knows no way from \"%.80s\" to WGS 84; correct it with `crs`, or convert the file",
+        return FAIL(problem,
+                    "PROJ has no transformation from \"%.80s\" to WGS 84; correct it with `crs`, or convert "
+                    "the file",
                     OSRGetName(system));
     return 0;
 }

@@ -21,7 +21,7 @@ struct source {
 static int read_text(json_object *entry, const char *key, const char **text, struct problem *problem)
 {
     *text = json_get_string(entry, key);
-    return json_get(entry, key) && !(*text && **text) ? problem_invalid(problem, key, "expected a text") : 0;
+    return json_get(entry, key) && !(*text && **text) ? problem_invalid(problem, key, "expected a string") : 0;
 }
 
 static int open_download(struct source *source, const struct source_settings *settings,

@@ -81,7 +81,7 @@ class Budget(unittest.TestCase):
         self.load("large", [{"id": str(number), "text": "Hail" + " " * 60000} for number in range(100)])
         for member, start in ("offset", 0), ("cursor", "start"):
             first = self.search("large", query="hail", limit=100, **{member: start})
-            self.assertIn("this page has ended before its limit", first["warnings"][0])
+            self.assertIn("this page has fewer hits than the limit", first["warnings"][0])
 
             second = self.search("large", query="hail", limit=100, **{member: first[f"next_{member}"]})
             self.assertCountEqual([hit["id"] for hit in first["memories"] + second["memories"]], map(str, range(100)))

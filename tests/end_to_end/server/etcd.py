@@ -111,7 +111,7 @@ class WithEtcd(Case):
             for _ in range(5):
                 self.member.put("user", "raises the revision")
         await_detached(server)
-        self.assertIn("gone back", server.log())
+        self.assertIn("rolled back", server.log())
         self.put(away.start(), "instead", "x")
         self.expect(patiently(away, "DELETE", "/v1/memories/instead"), 200)
         away.stop()
@@ -137,7 +137,7 @@ class WithEtcd(Case):
         await_detached(server)
         self.order_reload(server)
         self.assertEqual(sorted(texts(server)), [*"abcdefgh", "kept"])
-        self.assertIn("another cluster", server.log())
+        self.assertIn("a different cluster", server.log())
 
         self.member.do("kv/deleterange", key=encode(PREFIX), range_end=encode(PREFIX[:-1] + "0"))
         self.assertEqual(texts(server), {})

@@ -128,7 +128,7 @@ class Filters(unittest.TestCase):
                 self.assertEqual(ids(self.ask("GET", "/v1/memories", filter=asked, limit=limit)), wanted[:limit], asked)
             preview = self.tool("forget", {**asked, "dry_run": True})
             if negates_a_list(asked):
-                self.assertIn("a list spares only", preview)
+                self.assertIn("a list protects only", preview)
                 continue
             self.assertEqual((preview["count"], [each["id"] for each in preview["examples"]]),
                              (len(wanted), wanted[:10]), asked)
@@ -193,7 +193,7 @@ class Filters(unittest.TestCase):
         self.assertEqual((preview["count"], preview["deleted"]), (30, 0))
         self.assertEqual(self.ask("DELETE", "/v1/memories", None, 409, all=True, max_count=29)["error"]["param"],
                          "max_count")
-        self.assertIn("30 memories pass", self.tool("forget", {"created": "2026", "max_count": 20}))
+        self.assertIn("30 memories match", self.tool("forget", {"created": "2026", "max_count": 20}))
         self.assertEqual(self.tool("forget", {"id": "n0001", "dry_run": True})["count"], 1)
         self.assertIn("max_count", self.tool("forget", {"id": "n0001", "max_count": 0}))
         self.assertTrue(self.tool("forget", {"id": "n0001", "tags": {}, "max_count": ""})["deleted"])
@@ -206,7 +206,7 @@ class Filters(unittest.TestCase):
         with Server(environment={"MEMORIES_SERVER_FORGET_NEEDS_COUNT": "true"}) as other:
             self.enterContext(patch.dict(globals(), server=other))
             self.fill(30)
-            self.assertRegex(self.tool("forget", {"created": "2026"}), '30 memories pass.*defaults: "1.1"')
+            self.assertRegex(self.tool("forget", {"created": "2026"}), '30 memories match.*defaults: "1.1"')
             self.assertNotIn("defaults", self.tool("forget", {"created": "2026", "max_count": 20}))
             self.assertEqual(self.tool("forget", {"created": "2026", "max_count": 30})["count"], 30)
 
@@ -232,8 +232,8 @@ class Filters(unittest.TestCase):
                               (self.ask("POST", "/v1/search", {"offset": 1e30}), 0),
                               (self.ask("GET", "/v1/memories", limit=1001), 1000)):
             self.assertEqual((len(ids(answer)), answer.get("next_offset")), (count, None))
-            self.assertIn("limit is cut", answer["warnings"][0])
-        self.assertIn("limit is cut", self.tool("recall", {"limit": 101})["hint"])
+            self.assertIn("limit was reduced", answer["warnings"][0])
+        self.assertIn("limit was reduced", self.tool("recall", {"limit": 101})["hint"])
         both = {"query": "hail", "vector": [1, 2, 3]}
         self.assertNotIn("warnings", self.ask("POST", "/v1/search", both))
         for mistaken in {**both, "model": "typo"}, {**both, "vector": [1, 2]}, {"query": "zzz", "vector": [1]}:

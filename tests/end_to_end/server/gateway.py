@@ -126,7 +126,7 @@ class Front(unittest.TestCase):
             self.assertEqual([fails("recall") for _ in range(3)], [False] * 3)
             failures = [fails("remember", text=f"hail {number}") for number in range(12)]
             self.assertEqual(failures[:2], [False] * 2)
-            self.assertIn("its rate of 2 changes", next(filter(None, failures), ""))
+            self.assertIn("its rate limit of 2 changes", next(filter(None, failures), ""))
             self.assertFalse(fails("recall"))
             self.assertEqual(len(server.ask("GET", "/v1/memories").json["memories"]), failures.count(False))
 

@@ -52,7 +52,7 @@ class Index(unittest.TestCase):
         self.server.command[0] = program()
         self.server.start()
         recovered = self.answers()
-        self.assertNotIn("built again", self.server.log())
+        self.assertNotIn("rebuilding it", self.server.log())
         self.server.stop()
         shutil.rmtree(self.folder)
         self.server.start()
@@ -103,7 +103,7 @@ class Index(unittest.TestCase):
 
         wait_until(is_replaced, "the files of format 1 to go")
         self.assertEqual([self.find("user"), self.find("Acme")], [["parts"], ["parts"]])
-        self.assertNotIn("built again", self.server.log())
+        self.assertNotIn("rebuilding it", self.server.log())
         self.server.stop()
         self.assertFalse([file for file in self.files() if b"xylophon" in file.read_bytes()])
         shutil.rmtree(self.folder)
@@ -128,7 +128,7 @@ class Index(unittest.TestCase):
 
         wait_until(is_replaced, "the files of format 2 to go")
         self.assertEqual(self.find("Schäden"), ["hail"])
-        self.assertNotIn("built again", self.server.log())
+        self.assertNotIn("rebuilding it", self.server.log())
 
 
 if __name__ == "__main__":

@@ -118,7 +118,7 @@ class Damaged(unittest.TestCase):
         self.restart_damaged(self.primary)
         self.assertEqual(self.primary.process.wait(PATIENCE_S), 1)
         self.primary.process = None
-        self.assertRegex(self.primary.log(), "has failed its check\n.*notes.db is damaged.*restore a backup")
+        self.assertRegex(self.primary.log(), "has failed its integrity check\n.*notes.db is damaged.*restore a backup")
         again = subprocess.run([*self.primary.command, "--port", "0"], capture_output=True, timeout=PATIENCE_S)
         self.assertIn(b"notes.db is damaged", again.stderr)
         self.assertNotIn(b"listens", again.stderr)

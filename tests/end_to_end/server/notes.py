@@ -121,7 +121,7 @@ class Edits(Case):
         self.ask(413, "PATCH", self.PATH, {"tags": {"long": "x" * 65500}})
         self.ask(415, "PATCH", self.PATH, b"[]", {"Content-Type": "application/json-patch+json"})
         for param, words, patch in (("text", "needs a text", {"text": None}), ("id", "can't be changed", {"id": "b"}),
-                                    ("tag", "no member", {"tag": None}), (None, "an object", []), (None, "JSON", b""),
+                                    ("tag", "no field", {"tag": None}), (None, "an object", []), (None, "JSON", b""),
                                     ("text", "twice", b'{"text": "a", "text": "b"}')):
             self.assert_refused(param, words, "PATCH", self.PATH, patch)
         self.assertEqual(self.ask(200, "GET", self.PATH).json, before)
@@ -174,7 +174,7 @@ class Routes(Case):
         revision = self.ask(200, "PUT", path, HAIL, {"If-Match": tag}).json["revision"]
         self.ask(412, "DELETE", path, None, {"If-Match": tag})
         for wrong in "0", "-1", "latest", '"1", "2"':
-            self.assert_refused("If-Match", "one revision", "PUT", path, HAIL, {"If-Match": wrong})
+            self.assert_refused("If-Match", "a single revision", "PUT", path, HAIL, {"If-Match": wrong})
         self.ask(200, "DELETE", path, None, {"If-Match": str(revision)})
 
     def test_any_id_works_in_paths_and_links(self):
@@ -188,7 +188,7 @@ class Routes(Case):
             path = page["links"] and page["links"][0]["href"].removeprefix(self.server.url)
         self.assertEqual(listed, ids)
         self.assert_refused("id", "256", "PUT", "/v1/memories/" + "x" * 257, HAIL)
-        self.assert_refused("id", "another id", "PUT", "/v1/memories/a", {**HAIL, "id": "b"})
+        self.assert_refused("id", "differs from the id", "PUT", "/v1/memories/a", {**HAIL, "id": "b"})
         self.ask(400, "PUT", "/v1/memories/a%0Ab", HAIL)
 
     def test_several_are_stored_together_or_not_at_all(self):

@@ -115,7 +115,7 @@ class Paging(unittest.TestCase):
             pages.append(page)
             self.server.ask("DELETE", f"/v1/memories?tag.page={3 - number}")
         self.assertEqual(ids(pages), [str(number) for number in range(1199, 199, -1)])
-        self.assertIn("a search ends after 1000 hits", pages[-1]["warnings"][0])
+        self.assertIn("a search returns at most 1000 hits", pages[-1]["warnings"][0])
 
     def test_each_page_warns_of_unknown_notes_and_quotes_no_deleted_one(self) -> None:
         self.write([note_of(number, tags={"area": "5"}) for number in range(30)])
@@ -132,9 +132,9 @@ class Paging(unittest.TestCase):
         pages = list(self.pages({"query": "hail", "limit": 250}))
         self.assertEqual(len(set(ids(pages))), 1000)
         self.assertEqual(["warnings" in page for page in pages], [False, False, False, True])
-        self.assertIn("a search ends after 1000 hits", pages[-1]["warnings"][0])
+        self.assertIn("a search returns at most 1000 hits", pages[-1]["warnings"][0])
         self.assertEqual(self.search({"query": "hail", "offset": 990})["warnings"], pages[-1]["warnings"])
-        self.assertIn("A search ends after 1000", list(self.pages({"limit": 100}, self.recall))[-1]["hint"])
+        self.assertIn("A search returns at most 1000", list(self.pages({"limit": 100}, self.recall))[-1]["hint"])
 
         self.server.ask("DELETE", "/v1/memories/0")
         self.assertNotIn("warnings", self.search({"query": "hail", "offset": 990}))

@@ -50,7 +50,7 @@ class Program(unittest.TestCase):
         for options, said in (
                 ("--certificate c", "needs --gateway"),
                 ("--snapshot", "need --data"),
-                ("--primary localhost:1", "need each other"),
+                ("--primary localhost:1", "must be given together"),
                 ("--primary far.example:1 --primary-token t", "needs TLS"),
                 ("--etcd 127.0.0.1:1 --gateway --authority a", "give --upstream-name"),
                 ("--etcd localhost", "expected HOST:PORT"),

@@ -95,7 +95,7 @@ class WithPrimary(Replication):
     def test_bad_requests_change_nothing(self):
         for query, status, words in (("after=-1", 400, "after"), ("after=" + "9" * 20, 400, "after"),
                                      ("wait=soon", 400, "wait"), ("history=%22", 400, "history"),
-                                     ("since=1", 400, "since"), ("after=7", 410, "begin again")):
+                                     ("since=1", 400, "since"), ("after=7", 410, "start again")):
             self.expect(self.primary.ask("GET", "/v1/changes?" + query), status, words)
         good = {"space": "default", "id": "a", "memory": {"text": "x"}}
         self.expect(self.primary.ask("POST", "/v1/changes", lines([good]), headers=LINES), 403)
@@ -216,7 +216,7 @@ class WithPrimary(Replication):
         lineage, notes = lineage_header(server), os.path.join(server.data, "notes")
         server.stop()
         os.rename(notes, notes + ".away")
-        self.expect(server.start().ask("PUT", "/v1/memories/b", {"text": "x"}), 503, "begins none by itself")
+        self.expect(server.start().ask("PUT", "/v1/memories/b", {"text": "x"}), 503, "does not create an empty store")
         self.assertEqual(lineage_header(server), ["none"])
         os.rename(notes + ".away", notes)
         wait_until(lambda: lineage_header(server) == lineage, "the notes to be found")
@@ -230,7 +230,7 @@ class WithPrimary(Replication):
 
     def test_a_refused_token_is_named_and_not_shown(self):
         replica = self.replica(self.port, "wrong-secret")
-        wait_until(lambda: "refuses this replica's token" in notes_header(replica), "the reason")
+        wait_until(lambda: "rejects this replica's token" in notes_header(replica), "the reason")
         self.assertNotIn("wrong-secret", replica.log())
 
 
@@ -275,7 +275,7 @@ class WithScriptedPrimary(Replication):
         self.assertEqual(texts(self.server), {"1": "x", "2": "x"})
 
     def test_the_old_notes_go_when_the_new_ones_are_there(self):
-        forgotten = reply(410, {"error": {"code": "changes_forgotten", "message": "begin again"}})
+        forgotten = reply(410, {"error": {"code": "changes_forgotten", "message": "start again"}})
         self.give_page(1)
         self.primary.replies["GET"].put(forgotten)
         self.give_page(2, has_more=True)

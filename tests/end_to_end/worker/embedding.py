@@ -14,7 +14,7 @@ from etcd_cluster import PREFIX, Cluster, encode
 from following import LINES, TOKENS, Case, lines, patiently
 from harness import Server, wait_until
 
-FAILING, WORKING = "have to wait for their vectors", "get their vectors again"
+FAILING, WORKING = "embedding of notes is delayed", "embedding of notes has resumed"
 QUERY = "the query"
 NO_NOTES = QUERY, "test", "corn", "cattle"
 
@@ -135,7 +135,7 @@ class OwnStore(WithModel):
         self.assertEqual(sorted(by_vector(server)), ["after", "before", "long"])
         self.assertEqual(search(server, "poison")["memories"][0]["id"], "bad")
         self.assertEqual(max(len(text.encode()) for text in self.sent()), 1999)  # no half of a character
-        self.assertIn('the note "bad" of the space default gets no vector', server.log())
+        self.assertIn('the note "bad" of the space default can\'t be embedded', server.log())
         self.assertNotIn(FAILING, server.log())
         server.stop()
         self.endpoint.reset()
@@ -209,7 +209,7 @@ class OwnStore(WithModel):
         answer = search(server, "cow")
         self.assertEqual([(hit["id"], hit["found_by"]) for hit in answer["memories"]], [("cow", ["text"])])
         self.assertIn("full-text only", answer["warnings"][0])
-        wait_until(lambda: "a moment ago" in recall()["warnings"][0], "a search that does not ask the model")
+        wait_until(lambda: "a recent request" in recall()["warnings"][0], "a search that does not ask the model")
         self.endpoint.hanging = False
         self.assertEqual(wait_until(lambda: recall()["memories"], "the model to be asked again")[0]["id"], "maize")
         self.expect(server.ask("POST", "/v1/memories", answer), 200)
@@ -317,7 +317,7 @@ class WithEtcd(WithModel):
         self.member.put("ballast", "x" * 900_000)
         wait_until(lambda: int(self.member.do("maintenance/status")["dbSizeInUse"]) > 900_000, "etcd to count it")
         server = self.server("--etcd", self.member.address, "--etcd-quota-mib", "1")
-        wait_until(lambda: "embeddings are written up to 70 %" in server.log(), "the log to tell")
+        wait_until(lambda: "embeddings are only written up to 70 %" in server.log(), "the log to tell")
         self.assertEqual((self.sent(), gauge(server, "embeddings_waiting")), ([], 1))
 
 

@@ -122,12 +122,13 @@ class Guard(DrivenCase):
 
     def test_time_is_limited(self):
         half = b"HTTP/1.1 200 OK\r\nContent-Length: 4\r\n\r\nha"
-        self.assert_fails(self.fetch(self.raw(b"", then_wait=True), timeout_ms=50), "504 timeout.*has not answered")
+        self.assert_fails(self.fetch(self.raw(b"", then_wait=True), timeout_ms=50), "504 timeout.*has not responded")
         self.assert_fails(self.fetch(self.raw(half, then_wait=True), silence_ms=50), "504 timeout")
         self.assertEqual(self.fetch("/hello")["reply"], "hello")
 
     def test_replies_that_are_not_whole(self):
-        self.assert_fails(self.fetch(self.raw(b"HTTP/1.1 200 OK\r\nContent-Length: 4\r\n\r\nha")), "502.*broke off")
+        self.assert_fails(self.fetch(self.raw(b"HTTP/1.1 200 OK\r\nContent-Length: 4\r\n\r\nha")),
+                          "502.*was interrupted")
         self.assert_fails(self.fetch(self.raw(b"HTTP/1.1 200 OK\r\nContent-")), "^502")
         self.assert_fails(self.fetch(self.raw(b"SSH-2.0\r\n")), "502 unreachable")
 
@@ -141,7 +142,7 @@ class Guard(DrivenCase):
                       "bytes 2-4/99999999999999999999"):
             result = self.fetch(lambda exchange: exchange.reply(206, b"234", headers={"Content-Range": wrong}),
                                 offset=2, count=3)
-            self.assert_fails(result, "another range")
+            self.assert_fails(result, "a different range")
 
     def test_stopping_ends_a_request(self):
         with Driver() as driver:

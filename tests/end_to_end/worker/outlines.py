@@ -94,7 +94,7 @@ class Outlines(unittest.TestCase):
         self.put("bed", rectangle(15.1, 48.66, 15.100001, 48.660001))
         value, = self.ask("memory=bed").json["values"]
         self.assertEqual(value["mean"], self.ask("bbox=15.1,48.66").json["values"][0]["mean"])
-        self.assertIn("that it touches", value["warnings"][0])
+        self.assertIn("that the outline touches", value["warnings"][0])
 
     def test_look(self):
         self.put("plot", PLOT)

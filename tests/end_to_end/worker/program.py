@@ -31,14 +31,14 @@ class Mistakes(unittest.TestCase):
         return output
 
     def test_options(self):
-        self.refused(2, "--gateway and --certificate need each other", "--gateway")
+        self.refused(2, "--gateway and --certificate must be given together", "--gateway")
         self.refused(1, "--cache /nonexistent: No such file", "--cache", "/nonexistent")
         self.refused(1, "--token /dev/null: expected one word", "--token", "/dev/null")
 
     def test_settings_are_refused_with_the_key_that_is_wrong(self):
         for settings, message in (
-                ({"models": [MODEL, MODEL]}, 'models[1].name: "large" comes twice'),
-                ({"models": [{**MODEL, "key_file": "/nonexistent"}]}, "models[0].key_file: can't take the key"),
+                ({"models": [MODEL, MODEL]}, 'models[1].name: "large" appears twice'),
+                ({"models": [{**MODEL, "key_file": "/nonexistent"}]}, "models[0].key_file: can't read the key"),
                 ({"sources": [{"name": "memories", "kind": "vector"}]}, "sources[0].name: the collection of notes")):
             self.worker.configure(settings)
             self.refused(1, f"--settings {self.worker.settings_path}: {message}")

@@ -493,7 +493,7 @@ class BadFiles(Case):
     def test_other_formats_and_other_files(self):
         virtual = gdal.Translate("", self.band.path, format="VRT").GetMetadata("xml:VRT")[0]
         self.assert_fails(self.measure_bytes(virtual), "is not a GeoTIFF")
-        self.assert_fails(self.measure([self.raster(noise(), code=None)]), "does not say where")
+        self.assert_fails(self.measure([self.raster(noise(), code=None)]), "is not georeferenced")
         self.assert_fails(self.measure([self.raster(noise(kind="complex64"), driver="GTiff", options="")]), "complex")
         pointing = self.raster(noise(), driver="GTiff", options="")
         gdal.Open(pointing.path, gdal.GA_Update).SetMetadataItem("OVERVIEW_FILE", self.band.path, "OVERVIEWS")
@@ -528,7 +528,7 @@ class BadFiles(Case):
         self.assert_fails(self.measure([self.band], timeout_ms=0), "504 timeout")
         self.assert_fails(self.measure([self.band, "s3://bucket/b.tif"]), "out_of_reach.*reader's cost")
         result = self.measure([self.site.url + "/missing?signature=secret"])
-        self.assert_fails(result, "/missing is answered with the status 404")
+        self.assert_fails(result, "/missing returned the status 404")
         self.assertNotIn("secret", result["error"])
 
 

@@ -199,8 +199,8 @@ class Plain(WithWorker, Case):
         token = self.enterContext(tempfile.NamedTemporaryFile("w"))
         print("another-token", file=token, flush=True)
         with Server(*self.worker.server_options[:3], token.name) as server:
-            self.check_error(server.ask("GET", "/v1/sources"), 503, "worker_away", "does not take this server's token")
-            await_state(server, "does not take this server's token")
+            self.check_error(server.ask("GET", "/v1/sources"), 503, "worker_away", "rejects this server's token")
+            await_state(server, "rejects this server's token")
             self.assertNotIn("another-token", server.log())
 
     def test_the_token_does_not_leave_the_machine_in_the_clear(self):

@@ -282,7 +282,7 @@ class Refusals(unittest.TestCase):
                              (source("a", layers, layer="roads"), "names no reference system; give it as `crs`"),
                              (source("a", quoted), "geometries that can't be read"),
                              (source("a", metres), "1 of 1 features are not on Earth"),
-                             (source("a", metres, crs="/etc/passwd"), "is not a reference system")):
+                             (source("a", metres, crs="/etc/passwd"), "is not a coordinate reference system")):
             worker = Worker({"sources": [entry]}, "--check")
             with self.subTest(words), worker.directory:
                 result = subprocess.run(worker.command, env=worker.environment, capture_output=True, text=True)

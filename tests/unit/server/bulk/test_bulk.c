@@ -78,7 +78,7 @@ START_TEST(errors_name_line_and_feature)
         { "[{'text':'a'}", "", "ends too early" },
         { "{'results':[{'id':'a','user_id':'b'}]}", "results[0].memory", "missing or null" },
         { "{'results':[],'text':'a'}", "text", "both a note and a list" },
-        { "{'type':'entity','text':'a'}", "type", "no member" },
+        { "{'type':'entity','text':'a'}", "type", "no field" },
         { "{'name':'A','entityType':'b','observations':['c',1]}", "observations", "a string is expected" },
         { "{'type':'relation','from':'A','relationType':'b'}", "to", "missing" },
     };
@@ -88,7 +88,7 @@ START_TEST(errors_name_line_and_feature)
         { "{'features':[" FEATURE("a") ",", "features[1]", "ends too early" },
         { "{'features':[" FEATURE("a") "]", "", "ends too early" },
         { "{'features':{}}", "features", "an array" },
-        { "{'type':'FeatureCollection'}", "features", "needs this member" },
+        { "{'type':'FeatureCollection'}", "features", "requires this field" },
         { "{'type':'Point','coordinates':[1,2]}", "type", "\"Feature\"" },
     };
     for (size_t i = 0; i < ARRAY_COUNT(lines); i++)

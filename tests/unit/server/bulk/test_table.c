@@ -47,12 +47,12 @@ START_TEST(each_way_to_save_gives_the_same_note)
         { "text | time | lng | lat | parcel\n Dürr, 5 € | 'Jul 20, 2026' | -0.5 | 048.6 | 004 \n" },
         { ",text,time,lon,lat,tag.parcel\n0,'Dürr, 5 €',20-Jul-2026,-0.5,48.6,004\n,text,time,lon,lat,tag.parcel\n" },
         { "Notes;;\nNote;of July\n\ntext;time;lon;lat;parcel\nDürr, 5 €;2026/7/20;-0.5;48.6;004",
-          "line 4: this is taken as the header" },
+          "line 4: this line is used as the header" },
         { "text;time;lon;lat;parcel\nD\xFCrr, 5 \x80;2026-07-20;-0.5;48.6;004", "Windows-1252" },
-        { "X,Y,text,time,parcel,\n-0.5,48.6,'Dürr, 5 €',2026/07/20,'004'", "taken as longitude and latitude" },
+        { "X,Y,text,time,parcel,\n-0.5,48.6,'Dürr, 5 €',2026/07/20,'004'", "used as longitude and latitude" },
         { "WKT,text,time,parcel\n'POINT (-0.5 48.6)','Dürr, 5 €',2026/07/20,'004'" },
         { "wkt_geom\ttext\ttime\tparcel\nPointM (-0.5 48.6 7)\tDürr, 5 €\t2026-07-20\t004" },
-        { "Comment;time;lon;lat;parcel\nDürr, 5 €;2026-07-20;-0.5;48.6;004", "is taken as the text" },
+        { "Comment;time;lon;lat;parcel\nDürr, 5 €;2026-07-20;-0.5;48.6;004", "is used as the text" },
         { "text;time;lon;lat;parcel;crop\nDürr, 5 €;2026-07-20;-0.5;48.6;004", "only 5 of 6 cells" },
     };
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++)
@@ -66,7 +66,7 @@ END_TEST
 START_TEST(columns_get_their_roles)
 {
     assert_read("text\na, b; c\ntext", "'text':'a, b; c'\n'text':'text'\n", NULL);
-    assert_read("note,kind\na,text", "'text':'a','tags':{'kind':'text'}\n", "is taken as the text");
+    assert_read("note,kind\na,text", "'text':'a','tags':{'kind':'text'}\n", "is used as the text");
     assert_read("note,text,place,lon,lat\na,b,Graz,NA,NA", "'text':'b','tags':{'note':'a','place':'Graz'}\n", NULL);
     options.text_name = "Notiz";
     assert_read("text,notiz\na,b", "'text':'b','tags':{'text':'a'}\n", NULL);
@@ -112,7 +112,7 @@ START_TEST(dates_are_not_guessed)
                 "'text':'c','time':'2026-03-05T00:05:09Z'\n",
                 NULL);
     assert_read("text,day,time\na,b,1430", "'text':'a','time':'1430-01-01/1430-12-31','tags':{'day':'b'}\n",
-                "taken as a year");
+                "read as a year");
     assert_read("text,time\na,3/5/2026 2:10:09 pm UTC", "'text':'a','time':'2026-03-05T14:10:09Z'\n", NULL);
     ck_assert_int_eq(date_style_parse(NULL, "Europe/Vien", &options.dates, &problem), 400);
     options.dates = (struct date_style){ 0 };
@@ -126,7 +126,7 @@ START_TEST(errors_name_line_and_cause)
         { "id,text\r1,'a\rb'\rTotal,", "text", "line 4, text: the row has no text" },
         { "id,text\n1,a, b", "", "line 2: column 3 has \"b\"" },
         { "id,text\n1,'a\n2,b", "", "line 2: a cell begins with a quote" },
-        { "text,Text\na,b", "", "comes twice" },
+        { "text,Text\na,b", "", "appears twice" },
         { "text,time\na,3/5/2026", "time", "dates=dmy" },
         { "text,time\na,13/5/2026\nb,5/13/2026", "time",
           "line 3, time: \"5/13/2026\" is not a date with the day first" },

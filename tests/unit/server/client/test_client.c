@@ -127,7 +127,7 @@ START_TEST(a_call_ends_at_its_limits)
     start((struct step[]){
         { .reply = "HTTP/1.1 200 OK\r\n\r\nmore than sixteen bytes" }, { "", .interrupts = true }, { 0 } });
     ck_assert_int_eq(ask(false), 504);
-    ck_assert_str_eq(problem.message, "got no reply from the peer: it is too large");
+    ck_assert_str_eq(problem.message, "got no reply from the peer: the response is too large");
     ck_assert_int_eq(ask(false), 504);
     ck_assert_str_eq(problem.message, "got no reply from the peer: this server is stopping");
     finish();

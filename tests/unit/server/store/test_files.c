@@ -30,7 +30,7 @@ static const struct {
     size_t kept_bytes, spoiled_byte; /* without SQL */
     const char *part;
 } harms[] = {
-    { "PRAGMA user_version = 3", .part = "notes.db has format 3, and this server knows format 2" },
+    { "PRAGMA user_version = 3", .part = "notes.db has format 3, but this server supports format 2" },
     { "PRAGMA application_id = 7; PRAGMA journal_mode = DELETE", .part = "notes.db is not a store of notes" },
     { "DROP TABLE state", .part = "notes.db is damaged" },
     { "DROP TABLE tag", .part = "notes.db is damaged" },

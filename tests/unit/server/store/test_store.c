@@ -86,8 +86,8 @@ START_TEST(a_restored_backup_refuses_the_future_that_it_has_undone)
 
     store = open_store("backup", STORE_PRIMARY);
     for (int i = 0; i < 3; i++) {
-        FAILS(read_page(store, &future, 9), 410, "begin again at revision 0");
-        FAILS(read_page(store, &halfway, 9), 410, "begin again at revision 0");
+        FAILS(read_page(store, &future, 9), 410, "start again at revision 0");
+        FAILS(read_page(store, &halfway, 9), 410, "start again at revision 0");
         OK(change_one(store, writing("e", "other")));
     }
     expect_changes(store, &past, "3.0 default/c '3'\n6.0 default/e 'other'\n");
@@ -96,7 +96,7 @@ START_TEST(a_restored_backup_refuses_the_future_that_it_has_undone)
         { "", 7 }, { "", -1 }, { "another", 1 }, { ".x", 1 }, { ".1.99", 1 }
     };
     for (size_t i = 0; i < ARRAY_COUNT(strangers); i++)
-        FAILS(read_page(store, (struct checkpoint[]){ strangers[i] }, 9), 410, "not in the store's past");
+        FAILS(read_page(store, (struct checkpoint[]){ strangers[i] }, 9), 410, "unknown to the store");
     store_close(store);
 }
 
@@ -112,7 +112,7 @@ START_TEST(forgotten_deletions_send_back_only_those_who_need_them)
     for (size_t i = 5; i < ARRAY_COUNT(ids); i++)
         OK(change_one(store, deleting(ids[i])));
 
-    FAILS(read_page(store, &before, 9), 410, "up to revision 13 are forgotten");
+    FAILS(read_page(store, &before, 9), 410, "up to revision 13 are no longer recorded");
     FAILS(read_page(store, &slow, 9), 410, "forgotten");
     expect_changes(store, &(struct checkpoint){ "", 13 }, "14.0 default/i\n15.0 default/j\n");
     for (int page = 0; page < 7; page++)
@@ -253,7 +253,7 @@ START_TEST(a_write_that_hangs_is_told_until_it_ends)
     start_threads(&thread, 1, create_note, &shared);
     while (!store_check_progress(shared.store, 10, &stall))
         usleep(1000);
-    ck_assert_ptr_nonnull(strstr(stall.message, "check their disk"));
+    ck_assert_ptr_nonnull(strstr(stall.message, "check the server's disk"));
     OK(store_check_progress(shared.store, INT64_MAX, &stall));
     shared.is_held = false;
     join_threads(&thread, 1);
