@@ -61,7 +61,7 @@ updater_modules = \
 	node/updater/commands.py node/updater/cron.py node/updater/database.py node/updater/executables.py \
 	node/updater/files.py node/updater/fill.py node/updater/gateway.py node/updater/handler.py node/updater/health.py \
 	node/updater/heap.py node/updater/jobs.py node/updater/launchers.py node/updater/layout.py node/updater/manifest.py \
-	node/updater/master.py node/updater/node.py node/updater/overlap.py node/updater/processes.py \
+	node/updater/log_times.py node/updater/master.py node/updater/node.py node/updater/overlap.py node/updater/processes.py \
 	node/updater/programs.py node/updater/recipes.py node/updater/release.py node/updater/relocate.py \
 	node/updater/routes.py node/updater/runner.py node/updater/sandbox.py node/updater/saved_build.py \
 	node/updater/settings.py node/updater/state.py node/updater/store.py node/updater/timetable.py \

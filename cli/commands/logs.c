@@ -347,6 +347,14 @@ static int print_application_first(struct printer *printer)
     return EXIT_OK;
 }
 
+static int follow_application(struct printer *printer)
+{
+    AUTO_JSON json_object *skipped = json_object_new_object();
+    printer->skipped = skipped;
+    report_advice(printer->program, "Following the application's logs. To follow all logs, add --timestamps.");
+    return print_logs(printer);
+}
+
 /* Reads from the record whether there is only one node, and how long the origins of its lines are. */
 static void learn_layout(struct printer *printer)
 {
@@ -378,5 +386,7 @@ int run_logs(struct program *program)
         learn_layout(&printer);
     if (printer.has_clock && !printer.service && !printer.follow)
         return print_application_first(&printer);
+    if (printer.has_clock && !printer.service && printer.omits_node)
+        return follow_application(&printer);
     return print_logs(&printer);
 }

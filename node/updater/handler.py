@@ -27,6 +27,7 @@ from .kept import report_written
 from .kept_list import refresh_list, refresh_regularly
 from .launchers import listen_for_launchers
 from .layout import DATABASE, GATEWAY, Layout
+from .log_times import note_log_times
 from .manifest import files_in
 from .memory import guard_memory
 from .node import Node
@@ -342,6 +343,7 @@ class Handler:
         spawn(self.sweep_regularly)
         spawn(refresh_regularly, node)
         spawn(limit_log, node.layout)
+        spawn(note_log_times, node.layout)
         spawn(guard_memory, node.layout)
         if data_lack_release(node) and node.update_lock.acquire():
             self.task = Task("", Update(node, self.versions, node.state.settings, Occasion()))

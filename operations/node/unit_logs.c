@@ -8,6 +8,7 @@
 #include "common/base/clock.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "operations/bootstrap/shipment.h"
 #include "operations/node/enter.h"
 #include "operations/node/node_command.h"
 #include "operations/node/units.h"
@@ -28,6 +29,14 @@ extern const char script_unit_logs[];
 bool unit_logs_are_readable(struct session *session)
 {
     return units_are_used(session) && !exec_check(session, NULL);
+}
+
+bool unit_logs_may_have_times(struct session *session)
+{
+    json_each(record_nodes(session->record), node)
+        if (!shipment_of(node))
+            return false;
+    return unit_logs_are_readable(session);
 }
 
 /* ---- The script's output ---- */
@@ -112,11 +121,22 @@ static void reading_clear(struct reading *reading)
     json_object_put(reading->shown);
 }
 
+/* The names of a node's units are those of its directories, with a "-" behind them. */
+static int add_times_variable(json_object *words, const struct session *session)
+{
+    const char *prefix = units_prefix(session);
+    int length = (int)strlen(prefix) - 1;
+    return json_add_string(words, "env") ||
+           json_add_format(words, "LOG_TIMES=/etc/%.*s/shipping/private/log-times", length, prefix);
+}
+
 /* The script's command line. Logs that appear after the first round are read from their beginning. New reference. */
 static json_object *command_for(const struct reading *reading, json_object *sizes)
 {
     AUTO_JSON json_object *words = json_object_new_array();
     AUTO_FREE char *lines = text_format("%u", sizes ? 0 : reading->wanted->lines);
+    if (reading->wanted->timestamps && add_times_variable(words, reading->session))
+        return NULL;
     int failed = json_add_string(words, "sh") || json_add_string(words, "-c") ||
                  json_add_string(words, script_unit_logs) || json_add_string(words, "sh") ||
                  json_add_string(words, units_log_directory(reading->session)) || json_add_string(words, lines);
@@ -147,6 +167,10 @@ static int read_node(struct reading *reading, const char *node, memories_error *
     if (parser.line == LINE_OF_LOG)
         send(&parser, "\n", 1);
     reading->is_stopped = parser.is_stopped;
+    if (!failed && reading->wanted->timestamps && !json_first_entry(sizes))
+        return error_with_hint(error, MEMORIES_UNSUPPORTED,
+                               "update the deployment, or omit the options that require timestamps",
+                               "%s does not record when its log lines are written", node);
     if (json_set_string(reading->shown, node, parser.shown) ||
         (!failed && json_set(reading->sizes, node, json_ref(sizes))))
         return error_no_memory(error);
@@ -185,9 +209,10 @@ static int read_round(struct reading *reading, memories_error **error)
         if (!node)
             continue;
         int failed = read_node(reading, node, &problem);
+        bool lacks_times = failed == MEMORIES_UNSUPPORTED && reading->wanted->timestamps;
         reading->missed += failed != 0;
         if (failed == MEMORIES_CANCELLED || failed == MEMORIES_NO_MEMORY ||
-            (reading->is_first && reading->missed == count))
+            (reading->is_first && (reading->missed == count || lacks_times)))
             return error_move(error, STEAL(problem));
         if (failed)
             warn_once(reading, node, problem);
@@ -203,6 +228,8 @@ static int follow(struct reading *reading, memories_error **error)
     struct session *session = reading->session;
     int failed = 0;
     reading->is_first = false;
+    if (reading->wanted->timestamps) /* an empty piece says that all further lines are new */
+        reading->is_stopped |= session->environment.on_stream("", "", 0, session->environment.user_data) != 0;
     while (!failed && !reading->is_stopped) {
         clock_wait(reading->missed ? REFRESH_AFTER_MS : POLL_AFTER_MS, &session->context->cancel);
         if (atomic_load(&session->context->cancel))

@@ -2,7 +2,8 @@
  * unit_logs.h - the logs of a cloud's nodes, read from the nodes themselves
  *
  * Without the cloud's log service the logs are only files on the nodes (units.h). They are read in the way of
- * `memories exec`, which takes a login for each node. The files do not say when a line was written.
+ * `memories exec`, which takes a login for each node. The files do not say when a line was written, but a node's
+ * receiver notes that (node/updater/log_times.py).
  */
 #ifndef OPERATIONS_NODE_UNIT_LOGS_H
 #define OPERATIONS_NODE_UNIT_LOGS_H
@@ -13,7 +14,11 @@
 /* Whether the logs of this deployment's nodes can be read in this way. */
 bool unit_logs_are_readable(struct session *session);
 
-/* Sends the logs to session->environment.on_stream, as a provider does. wanted->timestamps must be false. */
+/* Whether their lines may have times too. */
+bool unit_logs_may_have_times(struct session *session);
+
+/* Sends the logs to session->environment.on_stream, as a provider does. With wanted->timestamps it fails with
+ * MEMORIES_UNSUPPORTED if a node has no times. */
 int unit_logs_read(struct session *session, const struct log_request *wanted, memories_error **error);
 
 /* Reads the output of unit_logs.sh for one node, in pieces that may end anywhere. Set the first three members. */

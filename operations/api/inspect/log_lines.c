@@ -226,7 +226,10 @@ static int read_provider(struct reader *reader, bool has_services, memories_erro
     struct session *session = reader->session;
     AUTO_ERROR memories_error *problem = NULL;
     int failed = logs_of_nodes(session, &session->environment, &reader->wanted, &problem);
-    if (failed == MEMORIES_UNSUPPORTED && !has_services && !reader->wanted.console && unit_logs_are_readable(session))
+    bool needs_files = failed == MEMORIES_UNSUPPORTED && !has_services && !reader->wanted.console;
+    if (needs_files && unit_logs_may_have_times(session))
+        return unit_logs_read(session, &reader->wanted, error);
+    if (needs_files && unit_logs_are_readable(session))
         advise_plain_logs(session, &problem);
     if (failed != MEMORIES_UNSUPPORTED || !has_services)
         return failed ? error_move(error, STEAL(problem)) : 0;

@@ -43,6 +43,12 @@ expect 0 memories update shop shop.yaml
 serves 8001 two
 equal "$(memories exec shop --service workload -- printenv KEY) $(on_host 1 cat /opt/shop/shipped)" "hush shipped"
 memories logs shop | finds 'GET /page'
+sleep 3
+since=$(date -u +%FT%TZ)
+curl -sS -m 5 --noproxy '*' -o /dev/null http://10.0.0.11:8001/later
+expect 0 memories logs shop --since "$since" --timestamps
+contains "$out" 'GET /later'
+echo "$out" | lacks 'GET /page'
 memories exec shop -- rm released
 expect 0 memories restore shop backup --yes
 equal "$(curl -sS -m 5 --noproxy '*' http://10.0.0.11:8001/builder)" 65533
