@@ -152,8 +152,7 @@ static const char *describe_room(struct cluster *cluster, const struct servers *
                             ? plugin_format(call, "the %s of %s", least->part, least->node)
                             : plugin_format(call, "the storage quota of %" PRIu64 " MiB", cluster->quota_bytes >> 20);
     const char *number = least->notes_left ? plugin_format(call, "about %" PRId64, least->notes_left) : "no";
-    return cluster_format(cluster, "%s more notes fit in %s", cluster_keep(cluster, number),
-                          cluster_keep(cluster, limit));
+    return cluster_format(cluster, "%s more notes fit %s", cluster_keep(cluster, number), cluster_keep(cluster, limit));
 }
 
 int32_t servers_describe_room(struct cluster *cluster, const char **text)

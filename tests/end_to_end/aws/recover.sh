@@ -64,7 +64,7 @@ aws_is '[(one["id"], one["state"]) for one in state["instance"]]' "[('$instance'
 expect 0 memories status "$id"
 
 # What is not as the configuration says is told, and shows in the plan; what is gone, too.
-differences_are_told "firewall/rules: rules is not"
+differences_are_told "firewall/rules: rules differs from the configuration"
 expect 0 memories plan --deployment "$id" "$test_dir/other.yaml"
 contains "$out" "4 operations"
 contains "$out" "update node/node1 (aws.instance)"
