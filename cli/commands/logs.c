@@ -351,7 +351,7 @@ static int follow_application(struct printer *printer)
 {
     AUTO_JSON json_object *skipped = json_object_new_object();
     printer->skipped = skipped;
-    report_advice(printer->program, "Following the application's logs. To follow all logs, add --timestamps.");
+    report_advice(printer->program, "Following the application's logs. For another log, add --service NAME.");
     return print_logs(printer);
 }
 

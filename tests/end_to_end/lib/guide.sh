@@ -5,6 +5,7 @@
 #     ```diff FILE         a change of it: lines that begin with "-" go, those with "+" come, the others stay
 #     ```console           after "$ " a command (after "> " more of it), then what it prints, where … is anything
 #     ```console fails     the same; the last command fails
+#     ```console terminal  the same as the first, on a wide terminal
 #     ```console needs X   the same as the first, if the program X is installed
 
 # shown LINE works|fails COMMAND EXPECTED: in this shell, as a person's "cd" and "export" last.
@@ -29,6 +30,11 @@ $out" ;;
     esac
 }
 
+on_terminal() {
+    NO_COLOR=1 script --quiet --return --command "stty cols 300; $*" /dev/null >"$test_dir/screen" || return
+    tr -d '\r' <"$test_dir/screen"
+}
+
 # edited FILE: applies the diff on standard input, whose former lines have to be there exactly once
 edited() {
     python3 -c 'import pathlib, sys
@@ -47,7 +53,7 @@ read_guide() {
 function quoted(text) { gsub(/\x27/, "\x27\\\x27\x27", text); return "\x27" text "\x27" }
 function flush() { if (command != "") print "shown " at " works " quoted(command) " " quoted(expected); command = expected = "" }
 /^```console needs / && system("command -v " $3 " >/dev/null") { print "skip_part line " NR " needs " $3; next }
-/^```console/ { console = 1; fails = /fails$/; next }
+/^```console/ { console = 1; fails = /fails$/; runner = /terminal$/ ? "on_terminal " : ""; next }
 /^```$/ && console {
     if (fails) { print "shown " at " fails " quoted(command) " " quoted(expected); command = expected = "" } else flush()
     console = 0
@@ -59,7 +65,7 @@ function flush() { if (command != "") print "shown " at " works " quoted(command
     print (/^```diff/ ? "edited " : "cat >>") name " <<\x27END_OF_BLOCK\x27"
     next
 }
-console && /^\$ / { flush(); command = substr($0, 3); at = NR; next }
+console && /^\$ / { flush(); command = runner substr($0, 3); at = NR; next }
 console && /^> / && expected == "" { command = command "\n" substr($0, 3); next }
 console { expected = expected $0 "\n"; next }
 name { print }
