@@ -34,6 +34,7 @@ cli_libcli_la_SOURCES = \
 	cli/commands/init.c \
 	cli/commands/logs.c \
 	cli/commands/look.c \
+	cli/commands/maintenance.c \
 	cli/commands/metrics.c \
 	cli/commands/migrate.c \
 	cli/commands/plan.c \

@@ -44,7 +44,7 @@ enum words {
     WORDS_JOB,
     WORDS_RELEASE,
     WORDS_STATUS,
-    WORDS_CONDITION, /* "status=running" */
+    WORDS_CONDITION,  /* "status=running" */
     WORDS_ASSIGNMENT, /* "network.cidr=10.0.0.0/16" */
     WORDS_ENVIRONMENT,
     WORDS_TOPOLOGY,
@@ -53,7 +53,8 @@ enum words {
     WORDS_COMMAND,
     WORDS_SECRET, /* "password=FILE" */
     WORDS_ACTION, /* its name, and then its arguments */
-    WORDS_STATE,  /* a verb of `state`, and then its argument */
+    WORDS_ON_OFF,
+    WORDS_STATE, /* a verb of `state`, and then its argument */
 };
 
 /* A constant one is written { OPTION(NODE), OPTION(LINES) }. */
@@ -172,6 +173,7 @@ int run_delete(struct program *program);
 int run_resume(struct program *program);
 int run_action(struct program *program);
 int run_defragment(struct program *program);
+int run_maintenance(struct program *program);
 int run_backup(struct program *program);
 int run_backups(struct program *program);
 int run_restore(struct program *program);

@@ -227,6 +227,14 @@ const struct command commands[] = {
         .run = run_rotate,
     },
     {
+        .name = "maintenance",
+        .arguments = "ID on|off",
+        .summary = "Turn the maintenance page of an application on or off",
+        .details = "While the page is on, visitors get status 503, and the application keeps running.",
+        .words = { WORDS_DEPLOYMENT, WORDS_ON_OFF },
+        .run = run_maintenance,
+    },
+    {
         .name = "defragment",
         .arguments = "ID",
         .summary = "Reclaim free space in the databases of a cluster",

@@ -40,6 +40,8 @@ static int apply_options(const struct program *program, memories_config *config,
             failed = setters[i].set(config, program_value(program, setters[i].option), error);
     for (const char *const *set = program_values(program, OPTION_SET); !failed && set && *set; set++)
         failed = memories_config_set(config, *set, error);
+    for (const char *const *file = program_values(program, OPTION_SECRETS_FILE); !failed && file && *file; file++)
+        failed = memories_config_load_secrets(config, *file, error);
     return failed;
 }
 

@@ -77,9 +77,9 @@ static unsigned gaps_of_deploy(const struct program *program)
 /* An option that requests a change of its own must not also ship the directory. */
 static unsigned gaps_of_update(const struct program *program)
 {
-    const struct option_set own_change = { OPTION(SET),    OPTION(SECRET),          OPTION(ROLLBACK),
-                                           OPTION(REPAIR), OPTION(ALLOW_DOWNGRADE), OPTION(TAKE_OVER_ARCHIVE),
-                                           OPTION(REBUILD) };
+    const struct option_set own_change = { OPTION(SET),     OPTION(SECRET),          OPTION(ROLLBACK),
+                                           OPTION(REPAIR),  OPTION(ALLOW_DOWNGRADE), OPTION(TAKE_OVER_ARCHIVE),
+                                           OPTION(REBUILD), OPTION(SECRETS_FILE) };
     if (program->settings.argument_count)
         return GAP_NONE;
     return has_any(program, own_change) ? GAP_ID : GAP_ID | GAP_FILE;
@@ -104,6 +104,13 @@ static unsigned gaps_of_rollback(const struct program *program)
     if (settings->argument_count == 1 && read_count(settings->arguments[0], &release))
         return GAP_ID;
     return gaps_of_most(program);
+}
+
+static unsigned gaps_of_maintenance(const struct program *program)
+{
+    static const char *const states[] = { "on", "off", NULL };
+    const struct settings *settings = &program->settings;
+    return settings->argument_count == 1 && text_is_listed(settings->arguments[0], states) ? GAP_ID : GAP_NONE;
 }
 
 static unsigned gaps_of_backup(const struct program *program)
@@ -159,7 +166,7 @@ static gaps_fn *find_rule(const struct command *command)
         { "deploy", gaps_of_deploy },     { "exec", gaps_of_exec },         { "migrate", gaps_of_migrate },
         { "plan", gaps_of_deploy },       { "recover", gaps_of_recover },   { "restore", gaps_of_restore },
         { "rollback", gaps_of_rollback }, { "run", gaps_of_exec },          { "state", gaps_of_state },
-        { "update", gaps_of_update },     { "validate", gaps_of_validate },
+        { "update", gaps_of_update },     { "validate", gaps_of_validate }, { "maintenance", gaps_of_maintenance },
     };
     const struct rule *rule = ARRAY_FIND(rules, ARRAY_COUNT(rules), command, command->name);
     if (rule)

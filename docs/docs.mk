@@ -10,7 +10,7 @@ EXTRA_DIST += scripts/key_reference.py
 dist_man_MANS += docs/man/memories-standalone.5 docs/man/memories-consensus.5 docs/man/memories-swarmed.5 docs/man/memories-postgres.5 \
 	docs/man/memories-local.5 docs/man/memories-ssh.5 docs/man/memories-aws.5 docs/man/memories-gcp.5 docs/man/memories-azure.5
 dist_man_MANS += docs/man/memories.1 docs/man/memories.3 docs/man/memories.yaml.5 docs/man/memories-autoscale.1 docs/man/memories-backup.1 docs/man/memories-restore.1 docs/man/memories-delete.1 \
-	docs/man/memories-action.1 docs/man/memories-agent.1 docs/man/memories-defragment.1 docs/man/memories-migrate.1 docs/man/memories-deploy.1 docs/man/memories-doctor.1 docs/man/memories-events.1 docs/man/memories-export.1 docs/man/memories-heal.1 docs/man/memories-help.1 docs/man/memories-import.1 docs/man/memories-list.1 \
+	docs/man/memories-action.1 docs/man/memories-agent.1 docs/man/memories-defragment.1 docs/man/memories-maintenance.1 docs/man/memories-migrate.1 docs/man/memories-deploy.1 docs/man/memories-doctor.1 docs/man/memories-events.1 docs/man/memories-export.1 docs/man/memories-heal.1 docs/man/memories-help.1 docs/man/memories-import.1 docs/man/memories-list.1 \
 	docs/man/memories-logs.1 docs/man/memories-metrics.1 docs/man/memories-plan.1 docs/man/memories-plugins.1 docs/man/memories-recover.1 \
 	docs/man/memories-env.1 docs/man/memories-exec.1 docs/man/memories-run.1 docs/man/memories-resume.1 docs/man/memories-rotate.1 \
 	docs/man/memories-init.1 docs/man/memories-releases.1 docs/man/memories-rollback.1 \

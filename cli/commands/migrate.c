@@ -44,8 +44,10 @@ static int print_result(struct program *program, json_object *result)
 
 static int undo(struct program *program)
 {
-    static const enum option_id of_file[] = { OPTION_MIGRATE_DRY_RUN, OPTION_SET,      OPTION_SECRET,
-                                              OPTION_TOPOLOGY,        OPTION_PROVIDER, OPTION_ENV };
+    static const enum option_id of_file[] = {
+        OPTION_MIGRATE_DRY_RUN, OPTION_SET,      OPTION_SECRET, OPTION_SECRETS_FILE,
+        OPTION_TOPOLOGY,        OPTION_PROVIDER, OPTION_ENV
+    };
     for (size_t i = 0; i < ARRAY_COUNT(of_file); i++)
         if (program_has(program, of_file[i]))
             return report_usage(program, "--undo can't be combined with --%s", option_descriptions[of_file[i]].name);

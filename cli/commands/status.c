@@ -35,6 +35,7 @@ const char *const status_known_fields[] = {
     "alerts",
     "warnings",
     "load_balancer",
+    "maintenance",
     "address_checks",
     "room",
     "site_certificates",
@@ -249,6 +250,7 @@ static int print_status(struct program *program, json_object *json)
     print_number("Applied Index", json_get(json, "applied_index"));
     print_field("Status", json_get_string(json, "status"));
     print_field("Message", json_get_string(json, "message"));
+    print_field("Maintenance", json_get_string(json_get(json, "maintenance"), "state"));
     if (json_object_object_get_ex(json, "interrupted", NULL))
         status_print_interrupted(json_get_string(json, "deployment_id"), json);
     print_field("Capacity", json_get_string(json_get(json, "room"), "message"));

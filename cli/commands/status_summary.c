@@ -476,11 +476,22 @@ static bool has_idle_gateway(json_object *gateways)
 
 /* ---- The whole ---- */
 
+static void print_maintenance(json_object *page)
+{
+    if (json_says(page, "state", "on"))
+        form_row(LABEL("Maintenance"), DOUBTFUL("on"), ": visitors get status 503 (turned on %s)",
+                 time_of(page, "since").text);
+    else if (page)
+        form_row(LABEL("Maintenance"), DOUBTFUL("incomplete"), ": not every gateway confirms that the page is %s",
+                 json_get_string_or(page, "wanted", "on"));
+}
+
 static void print_rows(json_object *status)
 {
     const char *capacity = json_get_string(json_get(status, "room"), "message");
     print_heading(status);
     print_urls(status);
+    print_maintenance(json_get(status, "maintenance"));
     print_release(status);
     print_leader(status);
     if (!json_count(json_get(status, "services")))

@@ -232,9 +232,9 @@ int run_update(struct program *program)
     if (settings->argument_count < 2 && program_has(program, OPTION_ENV))
         return report_usage(program, "--env selects an environment of a file: memories update ID FILE --env NAME");
     if (settings->argument_count < 2 && !program_has(program, OPTION_SET) && !program_has(program, OPTION_SECRET) &&
-        !program_has(program, OPTION_ALLOW_DOWNGRADE) && !program_has(program, OPTION_TAKE_OVER_ARCHIVE) &&
-        !program_has(program, OPTION_REPAIR) && !program_has(program, OPTION_REBUILD) &&
-        program_has(program, OPTION_ROLLBACK))
+        !program_has(program, OPTION_SECRETS_FILE) && !program_has(program, OPTION_ALLOW_DOWNGRADE) &&
+        !program_has(program, OPTION_TAKE_OVER_ARCHIVE) && !program_has(program, OPTION_REPAIR) &&
+        !program_has(program, OPTION_REBUILD) && program_has(program, OPTION_ROLLBACK))
         return change(program, memories_roll_back, NULL);
     int code = settings->argument_count < 2 ? configuration_recorded(program, &config)
                                             : configuration_open(program, settings->arguments[1], &config);

@@ -185,6 +185,9 @@ static void offer_words(struct program *program, enum words kind, const char *pr
     case WORDS_STATE:
         offer_state(program, typed);
         break;
+    case WORDS_ON_OFF:
+        offer_each(prefix, typed, (const char *const[]){ "on", "off", NULL });
+        break;
     case WORDS_METRIC:
         offer_each(prefix, typed, metrics);
         break;

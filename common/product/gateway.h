@@ -44,6 +44,12 @@
 /* In a node gateway's answer to its health check: the port of such a route. */
 #define GATEWAY_NO_TARGET_HEADER "Memories-No-Target"
 
+/* The key of a configuration for the maintenance page (operations/record/maintenance.h), the limit of a user's page,
+ * and the end of the header Proxy-Status with which gateways send the page. */
+#define MAINTENANCE_KEY "maintenance_page"
+#define MAINTENANCE_PAGE_BYTES_MAX 65536
+#define MAINTENANCE_DETAILS "details=\"maintenance\""
+
 /* For a provider that does not say how long its balancer needs to follow a check. */
 #define GATEWAY_DRAIN_S 30
 

@@ -16,6 +16,6 @@
 #define LIBRARY_VERBS                                                                                           \
     " action autoscale backup backups defragment delete deploy doctor env events exec export heal import init"  \
     " interrupt list logs metrics migrate plan plugins recover releases restart restore resume rollback rotate" \
-    " run scale schema services show start state status stop update validate wait "
+    " maintenance run scale schema services show start state status stop update validate wait "
 
 #endif

@@ -268,6 +268,15 @@ MEMORIES_API int memories_config_set_secret(memories_config *config, const char 
  * file. MEMORIES_INVALID also if it has a NUL character. Since 1.2. */
 MEMORIES_API int memories_config_set_secret_bytes(memories_config *config, const char *name, const void *bytes,
                                                   size_t count, memories_error **error);
+/* Reads many secrets from a dotenv file of at most 256 KiB; "-" is standard input. NAME=VALUE gives `secret:NAME` its
+ * value, exactly. A later file overrides an earlier one, and memories_config_set_secret overrides both. The call that
+ * uses the configuration names the entries that nothing refers to in a warning, and does not store them. It fails with
+ * MEMORIES_INVALID if no entry is used, or if a used value is empty or ambiguous. The file is never shipped to nodes.
+ * After a failure the configuration is unchanged. Errors name the line, never a value. Since 1.2. */
+MEMORIES_API int memories_config_load_secrets(memories_config *config, const char *path, memories_error **error);
+/* The same for the content of such a file. name: what errors call it. Since 1.2. */
+MEMORIES_API int memories_config_parse_secrets(memories_config *config, const void *bytes, size_t count,
+                                               const char *name, memories_error **error);
 /* NULL if unknown. If MEMORIES_PROVIDER is set in the environment, memories_deploy uses that provider instead (since
  * 1.2). Without any provider a new deployment is on "local" (since 1.2), and an update keeps the deployment's. */
 MEMORIES_API const char *memories_config_topology(const memories_config *config);
@@ -560,6 +569,17 @@ MEMORIES_API memories_deployment *memories_restart(memories_context *context, co
  */
 MEMORIES_API char *memories_defragment(memories_context *context, const char *id, uint32_t flags,
                                        memories_error **error);
+
+/* Makes the gateways respond to all HTTP requests for the application with status 503 and a maintenance page, until
+ * memories_maintenance_off. The application keeps running. Updates, rollbacks and restarts leave the page as it is.
+ * message: plain text for the built-in page, or NULL. page_file: an HTML file of at most 64 KiB in place of that page,
+ * or NULL. Succeeds only when every gateway has confirmed that it serves the page. Returns {"deployment_id", "state":
+ * "on", "since", "message", "changed"}, which the caller frees with memories_free. MEMORIES_UNSUPPORTED: no gateway
+ * passes HTTP to an application, or a gateway is too old. Since 1.2. */
+MEMORIES_API char *memories_maintenance_on(memories_context *context, const char *id, const char *message,
+                                           const char *page_file, memories_error **error);
+/* Lets requests reach the application again. Returns the same JSON, with "state": "off". Since 1.2. */
+MEMORIES_API char *memories_maintenance_off(memories_context *context, const char *id, memories_error **error);
 
 /* migrate: only tell what would be done. Since 1.2. */
 #define MEMORIES_MIGRATE_DRY_RUN 1u

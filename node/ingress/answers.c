@@ -6,6 +6,7 @@
 #include "common/base/cleanup.h"
 
 #define RETRY_LATER "Retry-After: 60\r\n"
+#define BUFFER_BYTES 16384 /* HAProxy's default */
 
 /* One with a `name` is given by a rule. The others are those of HAProxy's failures. */
 static const struct answer {
@@ -34,21 +35,50 @@ static const struct answer {
     { 504, "Gateway Timeout", "http_response_timeout", "The application has not answered in time.", NULL, "" },
 };
 
-int answers_write_files(const char *directory, struct problem *problem)
+/* A generation that has begun without a page responds with the cause. */
+static const struct answer maintenance_answer = {
+    503,           "Service Unavailable", "destination_unavailable; " MAINTENANCE_DETAILS, MAINTENANCE_CAUSE,
+    "maintenance", RETRY_LATER,
+};
+
+static int write_response(const char *directory, const char *file, const struct answer *answer, const char *html,
+                          struct problem *problem)
+{
+    AUTO_BUFFER struct buffer body = { 0 };
+    if (html)
+        buffer_add(&body, html);
+    else
+        buffer_printf(&body, "%s\n", answer->cause);
+    if (body.failed)
+        return problem_no_memory(problem);
+
+    AUTO_BUFFER struct buffer text = { 0 };
+    buffer_printf(&text,
+                  "HTTP/1.1 %u %s\r\nContent-Type: %s\r\nContent-Length: %zu\r\nCache-Control: no-store\r\n"
+                  "Proxy-Status: " ANSWER_SENDER "; error=%s\r\n%s\r\n%s",
+                  answer->status, answer->reason, html ? "text/html; charset=utf-8" : "text/plain", body.length,
+                  answer->error, answer->headers, buffer_text(&body));
+    return haproxy_write_file(directory, file, &text, problem);
+}
+
+int answers_write_files(const char *directory, const struct maintenance *maintenance, struct problem *problem)
 {
     for (const struct answer *answer = answers; answer < answers + ARRAY_COUNT(answers); answer++) {
-        AUTO_BUFFER struct buffer text = { 0 };
         const char *file = answer->name ? SHORT_TEXT(NAME_MAX, "%s.http", answer->name)
                                         : SHORT_TEXT(NAME_MAX, "%u.http", answer->status);
-        buffer_printf(&text,
-                      "HTTP/1.1 %u %s\r\nContent-Type: text/plain\r\nContent-Length: %zu\r\nCache-Control: no-store\r\n"
-                      "Proxy-Status: " ANSWER_SENDER "; error=%s\r\n%s\r\n%s\n",
-                      answer->status, answer->reason, strlen(answer->cause) + 1, answer->error, answer->headers,
-                      answer->cause);
-        if (haproxy_write_file(directory, file, &text, problem))
+        if (write_response(directory, file, answer, NULL, problem))
             return problem->status;
     }
-    return 0;
+    return write_response(directory, "maintenance.http", &maintenance_answer, maintenance->page, problem);
+}
+
+/* A response of HAProxy's own has to fit one buffer, beside its head. */
+void answers_write_global(struct buffer *text, const struct maintenance *maintenance)
+{
+    size_t page_bytes = maintenance->page ? strlen(maintenance->page) : 0;
+    buffer_printf(text, "    set-var " MAINTENANCE_VARIABLE " bool(%d)\n", maintenance->page != NULL);
+    if (page_bytes > BUFFER_BYTES / 2)
+        buffer_printf(text, "    tune.bufsize %d\n", BUFFER_BYTES + MAINTENANCE_PAGE_BYTES_MAX);
 }
 
 void answers_write_defaults(struct buffer *text)

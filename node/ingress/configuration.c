@@ -99,6 +99,7 @@ static void write_global(struct buffer *text, const struct haproxy_setup *setup)
                   ".endif\n",
                   connections_max(setup), haproxy_count_threads(),
                   setup->settings->trusted_proxies ? SHARED_WINDOW_BYTES : WINDOW_BYTES, CACHED_SESSIONS_MAX);
+    answers_write_global(text, &setup->settings->maintenance);
     buffer_add(text, protocol_choice);
     site_policy_write_global(text, setup->settings);
 }

@@ -12,6 +12,12 @@
 #include "node/ingress/stats.h"
 
 #define CLOSING_VARIABLE "proc.closing" /* while it is true, HTTP clients are told to close */
+/* While it is true, HTTP routes respond with the maintenance page. Earlier generations follow it too, since a client
+ * may still have a connection to them. */
+#define MAINTENANCE_VARIABLE "proc.maintenance"
+/* A request that gets the page has this mark behind its termination state in the log. */
+#define MAINTENANCE_MARK_VARIABLE "txn.mark"
+#define MAINTENANCE_MARK "maintenance"
 
 #define PROXIES_FILE "proxies.list" /* `trusted_proxies` of the settings */
 #define INGRESS_OPEN_FILES_MIN 1024
@@ -47,12 +53,16 @@ void ingress_write_server(struct buffer *text, const struct server *server);
  * 9209) ---- */
 
 #define ANSWER_SENDER "memories-gateway" /* Proxy-Status begins with it */
+#define MAINTENANCE_CAUSE "The site is down for maintenance."
 
 /* The beginning of a rule that gives an answer of answers.c. A condition may follow. */
 #define ANSWER(status, name) "    http-request return status " #status " errorfile " name ".http"
 
 /* Writes a file for each answer into HAProxy's directory. */
-int answers_write_files(const char *directory, struct problem *problem);
+int answers_write_files(const char *directory, const struct maintenance *maintenance, struct problem *problem);
+
+/* The lines of `global` for the maintenance page. */
+void answers_write_global(struct buffer *text, const struct maintenance *maintenance);
 
 /* The lines of `defaults` by which HAProxy gives these answers in place of its own. */
 void answers_write_defaults(struct buffer *text);

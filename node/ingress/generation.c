@@ -51,8 +51,8 @@ static int write_files(const char *directory, const struct haproxy_setup *setup,
         haproxy_write_file(directory, SITE_ROUTES_FILE, &routes, problem) ||
         haproxy_write_file(directory, SITE_SHORTCUTS_FILE, &shortcuts, problem) ||
         haproxy_write_text(directory, PROXIES_FILE, proxies ? proxies : "", problem) ||
-        answers_write_files(directory, problem) || entry_write_files(directory, setup->settings, problem) ||
-        site_policy_write_script(directory, problem))
+        answers_write_files(directory, &setup->settings->maintenance, problem) ||
+        entry_write_files(directory, setup->settings, problem) || site_policy_write_script(directory, problem))
         return problem->status;
     return haproxy_write_file(directory, CONFIGURATION_FILE, &configuration, problem);
 }
@@ -103,6 +103,7 @@ int generation_start(const char *program, const struct haproxy_setup *setup, con
         return problem_no_memory(problem);
     generation->haproxy = (struct haproxy){ .program = program, .directory = generation->scratch.path, .messages = -1 };
     generation->messages = -1;
+    generation->is_in_maintenance = setup->settings->maintenance.page;
     if (remember_routes(generation, setup->settings, problem) || start(generation, setup, initial, problem)) {
         generation_end(generation);
         return problem->status;
@@ -123,14 +124,15 @@ bool generation_has_failed(struct generation *generation, struct problem *proble
     return has_ended || placeholders_feed(&generation->placeholders, problem);
 }
 
-static int set_closing(struct generation *generation, bool is_closing, struct problem *problem)
+/* present: the value that the variable has. */
+static int set_variable(const struct generation *generation, const char *name, bool *present, bool wanted,
+                        struct problem *problem)
 {
-    if (generation->is_closing == is_closing)
+    if (*present == wanted)
         return 0;
-    if (runtime_run(generation->scratch.path, NULL, problem,
-                    "experimental-mode on;set var " CLOSING_VARIABLE " bool(%d)", is_closing))
+    if (runtime_run(generation->scratch.path, NULL, problem, "experimental-mode on;set var %s bool(%d)", name, wanted))
         return problem->status;
-    generation->is_closing = is_closing;
+    *present = wanted;
     return 0;
 }
 
@@ -217,7 +219,9 @@ int generation_reconcile(struct generation *generation, const struct desired_sta
     bool has_changed = retires && !generation->is_retired;
     generation->has_stats = false;
     if (read_stats(generation, problem) || (has_changed && retire(generation, problem)) ||
-        set_closing(generation, retires || desired->is_closing, problem))
+        set_variable(generation, CLOSING_VARIABLE, &generation->is_closing, retires || desired->is_closing, problem) ||
+        set_variable(generation, MAINTENANCE_VARIABLE, &generation->is_in_maintenance,
+                     desired->settings->maintenance.page, problem))
         return problem->status;
     for (int pass = 0; pass < PASSES_MAX; pass++, has_changed = false) {
         for (size_t i = 0; i < generation->stats.backend_count; i++)

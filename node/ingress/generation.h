@@ -65,7 +65,7 @@ struct generation {
     struct stats stats;
     bool has_stats;    /* `stats` was read after the last command */
     int64_t silent_ms; /* for how long HAProxy has not answered */
-    bool is_closing, is_retired;
+    bool is_closing, is_in_maintenance, is_retired;
 };
 
 /* What all generations are to do now. */

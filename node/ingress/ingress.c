@@ -85,6 +85,7 @@ static int run_round(struct ingress *ingress, struct problem *problem)
     phase_advance(phase, &report->traffic);
     report->health = ingress->proxy.settings.health;
     report->lacks_http2 = ingress->proxy.lacks_http2;
+    snprintf(report->maintenance_id, sizeof report->maintenance_id, "%s", proxy_maintenance_id(&ingress->proxy) ?: "");
     memcpy(report->message, ingress->watch.refusal.message, sizeof report->message);
     status_publish(&ingress->status, report);
     bool is_asked = control_answer(&ingress->control, phase, &ingress->proxy);

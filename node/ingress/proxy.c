@@ -79,6 +79,7 @@ static int digest_setup(const struct haproxy_setup *setup, uint64_t *setup_diges
     serving.is_draining = false;
     ingress_write_configuration(&text, &serving, NULL);
     buffer_add_string(&text, setup->settings->trusted_proxies);
+    buffer_add_string(&text, setup->settings->maintenance.page);
     site_rules_write_routes(&text, setup->settings);
     buffer_add_string(&text, setup->settings->sites.default_pair);
     buffer_add_string(&text, setup->settings->fallback_authority);
@@ -275,6 +276,14 @@ int proxy_reconcile(struct proxy *proxy, bool are_targets_held, bool is_closing,
     }
     traffic_sum_up(traffic, &desired, proxy->generations, proxy->generation_count);
     return 0;
+}
+
+const char *proxy_maintenance_id(const struct proxy *proxy)
+{
+    for (size_t i = 0; i < proxy->generation_count; i++)
+        if (!proxy->generations[i]->is_in_maintenance)
+            return NULL;
+    return proxy->settings.maintenance.id;
 }
 
 void proxy_close(struct proxy *proxy)

@@ -42,6 +42,9 @@ int proxy_renew(struct proxy *proxy, struct problem *problem);
 int proxy_reconcile(struct proxy *proxy, bool are_targets_held, bool is_closing, struct traffic *traffic,
                     struct problem *problem);
 
+/* That of the maintenance page if every generation serves one; otherwise NULL. */
+const char *proxy_maintenance_id(const struct proxy *proxy);
+
 /* From now on, new clients are refused. */
 void proxy_close(struct proxy *proxy);
 

@@ -21,7 +21,7 @@
 
 /* HAProxy escapes all but printable ASCII in these fields, and within braces also " { | and }. The path has no space.
  */
-#define RECORD_FORMAT "%%ci %%HM %%HV %%ST %%B %%Ta %%ts %%hr %%hs %%HPO"
+#define RECORD_FORMAT "%%ci %%HM %%HV %%ST %%B %%Ta %%ts%%[var(" MAINTENANCE_MARK_VARIABLE ")] %%hr %%hs %%HPO"
 enum field { DETAIL, CLIENT, METHOD, PROTOCOL, STATUS, BYTES, TIME, ENDING, HOST, AGENT, SENDER, PATH, FIELD_COUNT };
 
 void request_log_write_rules(struct buffer *text, enum log_detail detail, int fd)
@@ -76,6 +76,9 @@ static const char *shorten(const char *address, char text[INET6_ADDRSTRLEN])
  * a timeout), a rule (L), HAProxy (P), or nobody (-). From D as its second, the target's answer had begun. */
 static const char *find_cause(const char *const *fields)
 {
+    if (strstr(fields[ENDING], MAINTENANCE_MARK))
+        return MAINTENANCE_CAUSE;
+
     char who = *fields[ENDING];
     unsigned status = (unsigned)strtoul(fields[STATUS], NULL, 10);
     const char *own = answers_find_cause(status, who == 'L');

@@ -8,6 +8,7 @@
 #include <sys/socket.h>
 
 #include "common/base/array.h"
+#include "common/base/base64.h"
 #include "common/base/buffer.h"
 #include "common/base/cleanup.h"
 #include "common/base/fnv.h"
@@ -459,11 +460,42 @@ static int read_hidden_files(const struct json_member *member, struct settings *
     return 0;
 }
 
+static bool is_maintenance_id(const char *text)
+{
+    size_t bytes = strspn(text, GATEWAY_ALPHANUMERICS ".:-");
+    return bytes && !text[bytes] && bytes <= MAINTENANCE_ID_BYTES_MAX;
+}
+
+static int read_maintenance(struct json_span object, struct settings *settings, struct problem *problem)
+{
+    static const struct text_form id_form = { is_maintenance_id, "at most 32 letters, digits and . : -" };
+    JSON_MEMBERS(members, id, page);
+    struct maintenance *maintenance = &settings->maintenance;
+    if (json_members_take(object, members.all, NULL, problem) ||
+        read_text(&members.id, &id_form, &settings->arena, &maintenance->id, problem))
+        return problem->status;
+
+    const char *encoded = members.page.value.length ? json_member_text(&members.page, &settings->arena) : NULL;
+    if (!maintenance->id || !encoded)
+        return problem_invalid(problem, maintenance->id ? "page" : "id", "expected a string");
+
+    size_t count = BASE64_COUNT_MAX(strlen(encoded));
+    char *page = arena_take(&settings->arena, count + 1, 1);
+    if (!page)
+        return problem_no_memory(problem);
+    if (!base64_decode(page, &count, encoded, strlen(encoded), 0) || count > MAINTENANCE_PAGE_BYTES_MAX)
+        return problem_invalid(problem, "page", "expected at most 64 KiB as base64");
+
+    page[count] = '\0';
+    maintenance->page = page;
+    return 0;
+}
+
 /* Unknown members are passed over, here and in a route: a running gateway may be older than its file. */
 static int read_document(const char *text, struct settings *settings, struct problem *problem)
 {
     JSON_MEMBERS(members, hold_s, resolver, fallback_authority, routes, sites, acme, health, trusted_proxies,
-                 request_log, reuse_connections, retry_reads, http2, hidden_files);
+                 request_log, reuse_connections, retry_reads, http2, hidden_files, maintenance);
     if (json_members_take((struct json_span){ text, strlen(text) }, members.all, NULL, problem) ||
         read_number(&members.hold_s, HOLD_MAX_S, &settings->hold_s, problem) ||
         read_proxies(&members.trusted_proxies, settings, problem) ||
@@ -480,6 +512,8 @@ static int read_document(const char *text, struct settings *settings, struct pro
         return problem_within(problem, "sites");
     if (members.health.value.length && read_health(members.health.value, settings, problem))
         return problem_within(problem, "health");
+    if (members.maintenance.value.length && read_maintenance(members.maintenance.value, settings, problem))
+        return problem_within(problem, "maintenance");
     return acme_settings_read(&members.acme, &settings->arena, &settings->acme, problem);
 }
 

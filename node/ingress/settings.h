@@ -13,6 +13,7 @@
 #define INGRESS_ROUTES_MAX (GATEWAY_ROUTES_MAX + GATEWAY_SITES_MAX)
 #define INGRESS_PORTS_MAX (GATEWAY_ROUTES_MAX + 2)
 #define SITES_PUBLIC_PORT 443
+#define MAINTENANCE_ID_BYTES_MAX 32
 
 enum protocol { PROTOCOL_AUTO, PROTOCOL_HTTP, PROTOCOL_TCP };
 
@@ -78,6 +79,12 @@ struct health_check {
     char path[GATEWAY_PATH_BYTES_MAX + 1]; /* empty: a connection is enough */
 };
 
+/* All zero unless HTTP routes respond with a maintenance page. */
+struct maintenance {
+    const char *id; /* for /status */
+    const char *page;
+};
+
 /* At first all zero. */
 struct settings {
     struct arena arena;
@@ -96,6 +103,7 @@ struct settings {
     size_t port_count;
     struct sites sites;
     struct health_check health;
+    struct maintenance maintenance;
     struct acme_settings acme;
 };
 

@@ -151,10 +151,20 @@ static void write_compression(struct buffer *text)
                "    http-response del-header Content-Encoding if { res.hdr(content-encoding) -m str identity }\n");
 }
 
+static void write_maintenance(struct buffer *text)
+{
+    buffer_add(text, "    acl is_in_maintenance var(" MAINTENANCE_VARIABLE ") -m bool\n");
+    buffer_add(text, "    http-request set-var(" MAINTENANCE_MARK_VARIABLE ") str(" MAINTENANCE_MARK
+                     ") if is_in_maintenance\n");
+    buffer_add(text, AWAIT_SMALL_BODY " if is_in_maintenance\n");
+    buffer_add(text, ANSWER(503, "maintenance") " if is_in_maintenance\n");
+}
+
 void site_policy_write(struct buffer *text, const struct ingress_route *route)
 {
     if (route->redirect_to)
         write_redirect(text, route->redirect_to);
+    write_maintenance(text);
     if (route->max_requests_per_minute)
         write_rate_limit(text, route->max_requests_per_minute);
     if (route->max_body_bytes)

@@ -177,6 +177,10 @@ static int answer_status(struct request *request)
     buffer_add_string(text, *report.message ? report.message : NULL);
     if (report.lacks_http2)
         buffer_add(text, ",\"lacks_http2\":true");
+    if (*report.maintenance_id)
+        buffer_add_member(text, ",\"maintenance\":", report.maintenance_id);
+    else
+        buffer_add(text, ",\"maintenance\":false");
     buffer_add(text, ",\"routes\":[");
     for (size_t i = 0; i < report.traffic.route_count; i++) {
         const struct route_traffic *route = &report.traffic.routes[i];

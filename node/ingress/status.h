@@ -20,6 +20,7 @@ struct status {
         struct traffic traffic;
         struct health_check health;
         bool lacks_http2;
+        char maintenance_id[MAINTENANCE_ID_BYTES_MAX + 1]; /* of the page that is served; or empty */
         char message[sizeof(struct problem){ 0 }.message]; /* why the last settings are not in force; or empty */
     } report;
 };

@@ -14,6 +14,7 @@
 #include "operations/packing/packing.h"
 #include "operations/record/defaults.h"
 #include "operations/record/find.h"
+#include "operations/record/maintenance.h"
 #include "operations/record/pending.h"
 #include "operations/session/recorded_plugin.h"
 
@@ -88,6 +89,7 @@ memories_config *memories_export(memories_context *context, const char *id, memo
         return NULL;
 
     json_object_object_del(config, REBUILT_KEY);
+    json_object_object_del(config, MAINTENANCE_KEY);
     memories_config exported = { .file = (char *)"",
                                  .topology = (char *)record_topology(record),
                                  .provider = (char *)record_provider(record),
@@ -234,7 +236,14 @@ int export_fill(memories_context *context, memories_config *config, memories_err
     return error_move(error, filling.wrong);
 }
 
-json_object *export_settle(memories_context *context, const memories_config *config, json_object *record,
+/* The entries of dotenv files are settled once, so their warnings are not repeated. */
+static void take_secrets(memories_config *config, memories_config *settled)
+{
+    json_replace(&config->secrets, STEAL(settled->secrets));
+    json_replace(&config->secret_entries, NULL);
+}
+
+json_object *export_settle(memories_context *context, memories_config *config, json_object *record,
                            memories_error **error)
 {
     AUTO_JSON json_object *recorded = json_copy(record_config(record));
@@ -246,8 +255,13 @@ json_object *export_settle(memories_context *context, const memories_config *con
         return NULL;
     if (!settled || context_settle_typed(context, settled, topology, provider, error) ||
         export_fill(context, settled, error) || defaults_choose(context, settled, record, error) ||
-        packing_replace_paths(context, settled, topology, provider, record, error))
+        packing_replace_paths(context, settled, topology, provider, record, error) ||
+        secret_entries_require(context, settled, record_secrets(record), error))
         return NULL;
+
+    take_secrets(config, settled);
+    if (maintenance_keep(settled->config, record))
+        return error_null(error);
     json_object *wanted = settled->config ? json_ref(settled->config) : json_object_new_object();
     return wanted ? wanted : error_null(error);
 }

@@ -21,7 +21,7 @@ int export_keep_references(struct store *from, struct store *to, json_object *re
 
 /* The whole configuration that `config`, from memories_config_recorded or elsewhere, means for the deployment of this
  * record. New reference; NULL with an error. */
-json_object *export_settle(memories_context *context, const memories_config *config, json_object *record,
+json_object *export_settle(memories_context *context, memories_config *config, json_object *record,
                            memories_error **error);
 
 #endif

@@ -1,4 +1,5 @@
 /* planning.c - asks the topology for a spec, and checks its answer; see blueprint.h */
+#include "common/product/gateway.h"
 #include "common/product/sites.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
@@ -84,6 +85,23 @@ static int require_gateways(const struct plugin *topology, const struct blueprin
     return 0;
 }
 
+static int require_maintenance_gateway(const struct blueprint *blueprint, memories_error **error)
+{
+    json_object *balancer = json_get(blueprint->spec, "load_balancer");
+    if (!json_get(blueprint->config, MAINTENANCE_KEY) || json_get(balancer, "maintenance"))
+        return 0;
+
+    error_set(error, MEMORIES_UNSUPPORTED,
+              "a maintenance page requires a gateway that passes HTTP requests to an application, and this "
+              "configuration has no such gateway");
+    if (json_get(blueprint->present_config, MAINTENANCE_KEY))
+        error_hint(error, "first turn the maintenance page off with: memories maintenance ID off");
+    else
+        error_hint(error, "for a web application, add network.domain or `network.load_balancer: true` to the "
+                          "configuration, and update the deployment; otherwise use: memories stop ID");
+    return MEMORIES_UNSUPPORTED;
+}
+
 json_object *blueprint_known_members(const struct plugin *topology, json_object *spec)
 {
     AUTO_JSON json_object *known = json_object_new_object();
@@ -112,7 +130,8 @@ int blueprint_ask_topology(const struct plugin *topology, const struct plugin *p
 
     int failed =
         FIRST_FAILURE(call_document(topology, environment, "plan", blueprint->request, &blueprint->spec, error),
-                      accept_spec(topology, blueprint->spec, error), require_gateways(topology, blueprint, error));
+                      accept_spec(topology, blueprint->spec, error), require_gateways(topology, blueprint, error),
+                      require_maintenance_gateway(blueprint, error));
     if (failed)
         return failed;
 

@@ -14,6 +14,7 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/base/secret.h"
+#include "operations/config/config.h"
 #include "operations/pki/tokens.h"
 
 /* 32 characters out of 62 are 190 bits. */
@@ -79,14 +80,8 @@ json_object *secret_values_settle(json_object *texts, json_object *given, json_o
     AUTO_JSON json_object *values = recorded ? json_copy(recorded) : json_object_new_object();
     AUTO_JSON json_object *used = json_object_new_object();
     int failed = values && used ? 0 : error_no_memory(error);
-    json_each_string_while(texts, text, !failed) {
-        const char *name = secret_name(text);
-        if (name && json_set_bool(used, name, true))
-            failed = error_no_memory(error);
-        for (struct secret_insert insert = { .end = text }; secret_next_insert(&insert);)
-            if (*insert.name && json_set_bool(used, insert.name, true))
-                failed = error_no_memory(error);
-    }
+    json_each_string_while(texts, text, !failed)
+        failed = config_note_secret_names(text, used) ? error_no_memory(error) : 0;
     json_each_member(used, name, yes)
         if (!failed)
             failed = settle_one(values, name, given, error);

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "common/base/buffer.h"
+#include "common/product/gateway.h"
 #include "core/base/error.h"
 #include "core/base/secret.h"
 #include "operations/bootstrap/notes.h"
@@ -68,6 +69,8 @@ static int check_value(struct blueprint *blueprint, json_object *value, struct b
 {
     if (path->failed)
         return error_no_memory(error);
+    if (text_equals(path->data, "config." MAINTENANCE_KEY)) /* nothing is expanded in the page */
+        return 0;
     if (json_object_is_type(value, json_type_string))
         return check_text(blueprint, json_object_get_string(value), path->data, takes_secrets, error);
     size_t length = path->length;

@@ -55,7 +55,8 @@ int care_change_record(struct session *session, const struct update *update, con
 {
     AUTO_JSON json_object *changes = json_object_new_object();
     if (record_set_config(changes, json_ref(blueprint->config)) ||
-        record_set_secrets(changes, json_ref(blueprint->secrets)) || session_put_sources(session, changes))
+        record_set_secrets(changes, json_ref(blueprint->secrets)) || session_put_sources(session, changes) ||
+        set_values_put(update->set_values, changes, session->record))
         return error_no_memory(error);
     session_say_new_notes(session, blueprint->notes);
     plan_details_say(session, blueprint);

@@ -92,6 +92,8 @@ int change_carry_out(struct session *session, const struct update *update, uint3
     session_audit(session, reasons[update->reason].word,
                   update->detail ? json_ref(update->detail) : describe(session, before));
     unattended_say(session, before);
+    if (update->set_values)
+        session_say_notes(session, update->set_values->notes);
     if (care.only_care)
         return settle_untouched(session, !(flags & MEMORIES_NO_WAIT), error);
     return realize(session, former, flags, error);

@@ -14,6 +14,7 @@ operations_sources += \
 	%D%/releases.c %D%/releases.h \
 	%D%/rollback.c %D%/rollback.h \
 	%D%/service_restart.c %D%/service_restart.h \
+	%D%/set_values.c %D%/set_values.h \
 	%D%/successors.c %D%/successors.h \
 	%D%/update.h \
 	%D%/update_check.c \

@@ -77,7 +77,7 @@ static int add_pending(const struct redesign *redesign, json_object *changes)
            pending_put(changes, record, PENDING_SURVIVOR, json_ref(survivor)) ||
            (update->restoring && (pending_put(changes, record, PENDING_RESTORING, json_ref(update->restoring)) ||
                                   record_set_goal(changes, "running"))) ||
-           session_put_sources(redesign->session, changes);
+           session_put_sources(redesign->session, changes) || set_values_put(update->set_values, changes, record);
 }
 
 static int add_software(const struct redesign *redesign, json_object *changes)
@@ -193,6 +193,14 @@ int redesign_record(struct session *session, const struct update *update, uint32
     return failed;
 }
 
+static char *plan_text(struct session *session, const struct update *update, const struct blueprint *blueprint,
+                       json_object *recorded, memories_error **error)
+{
+    if (update->set_values && json_add_all(blueprint->notes, update->set_values->notes))
+        return error_null(error);
+    return session_plan_text(session, blueprint, recorded, error);
+}
+
 static char *full_plan_text(struct session *session, const struct update *update, memories_error **error)
 {
     struct redesign redesign = { .session = session, .update = *update };
@@ -205,7 +213,7 @@ static char *full_plan_text(struct session *session, const struct update *update
         failed = certificates_expect_login_key(redesign.blueprint.resources, error);
     if (!failed)
         failed = named_addresses_note(session, &redesign.blueprint, error);
-    char *text = failed ? NULL : session_plan_text(session, &redesign.blueprint, present, error);
+    char *text = failed ? NULL : plan_text(session, update, &redesign.blueprint, present, error);
     redesign_clear(&redesign);
     return text;
 }
@@ -218,5 +226,5 @@ char *redesign_plan_text(struct session *session, const struct update *update, m
     if (!blueprint.only_care)
         return full_plan_text(session, update, error);
     AUTO_JSON json_object *recorded = session_recorded(session, error);
-    return recorded ? session_plan_text(session, &blueprint, recorded, error) : NULL;
+    return recorded ? plan_text(session, update, &blueprint, recorded, error) : NULL;
 }

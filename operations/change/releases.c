@@ -11,6 +11,7 @@
 #include "operations/blueprint/used.h"
 #include "operations/packing/packing.h"
 #include "operations/preview/differences.h"
+#include "operations/record/maintenance.h"
 
 /* An origin is read with each record, so it has to stay small. */
 #define CHANGES_MAX 20
@@ -18,6 +19,12 @@
 static json_object *pins_of(json_object *design)
 {
     return json_get_object(record_spec(design), "pinned");
+}
+
+static bool have_same_config(json_object *release, json_object *design)
+{
+    AUTO_JSON json_object *one = maintenance_omitted(release), *other = maintenance_omitted(design);
+    return one && other && json_equal(one, other);
 }
 
 /* The design may have more secrets: values stay on record when nothing refers to them any more. */
@@ -28,8 +35,7 @@ bool releases_are_same(json_object *release, json_object *design)
         if (secret_is_name(name) && !secret_values_agree(secrets, record_secrets(design), name))
             return false;
     }
-    return json_same_members(record_config(release), record_config(design)) &&
-           json_same_members(pins_of(release), pins_of(design)) &&
+    return have_same_config(release, design) && json_same_members(pins_of(release), pins_of(design)) &&
            json_same_members(uses_get(record_spec(release), "used"), uses_get(record_spec(design), "used"));
 }
 

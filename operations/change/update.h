@@ -3,6 +3,7 @@
 #define OPERATIONS_CHANGE_UPDATE_H
 
 #include "operations/blueprint/blueprint.h"
+#include "operations/change/set_values.h"
 #include "operations/session/session.h"
 
 struct update {
@@ -29,6 +30,7 @@ struct update {
     const char *failure;           /* if this change rolls an update back: why that has failed; else NULL */
     json_object *restoring;        /* PENDING_RESTORING for prepared data that come with it, or NULL; borrowed */
     json_object *detail;           /* for the audit trail; the caller owns it; NULL: the configuration */
+    const struct set_values *set_values; /* NULL: the recorded ones stay */
 };
 
 /* ---- update_check.c: what a topology says of an update before it is recorded ----

@@ -14,6 +14,7 @@
 #include "operations/config/config.h"
 #include "operations/preview/differences.h"
 #include "operations/record/care.h"
+#include "operations/record/maintenance.h"
 #include "operations/session/events.h"
 #include "operations/session/protection.h"
 #include "operations/session/topology_request.h"
@@ -238,7 +239,7 @@ static json_object *find_kept(struct session *session, int64_t number, memories_
         return number == STORE_LATEST_RELEASE ? refuse_none(session, error) : refuse_unknown(session, number, error);
     json_object *secrets = json_ensure_object(release, "secrets");
     if (secret_values_add_missing(secrets, record_secrets(session->record)) ||
-        protection_keep(session, record_config(release)))
+        protection_keep(session, record_config(release)) || maintenance_keep(record_config(release), session->record))
         return error_null(error);
     return keep_archive(session, release, error) ? NULL : STEAL(release);
 }

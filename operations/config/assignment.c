@@ -25,11 +25,6 @@ static size_t index_of(json_object *step)
     return (size_t)json_object_get_int(step);
 }
 
-static json_object *get_child(json_object *container, json_object *step)
-{
-    return key_of(step) ? json_get(container, key_of(step)) : json_object_array_get_idx(container, index_of(step));
-}
-
 static int put_child(json_object *container, json_object *step, json_object *child)
 {
     if (key_of(step))
@@ -67,8 +62,8 @@ static int assign(json_object *container, json_object *steps, size_t at, json_ob
         return failed;
     if (!next)
         return put_child(container, step, json_ref(value)) ? error_no_memory(error) : 0;
-    if (get_child(container, step))
-        return assign(get_child(container, step), steps, at + 1, value, error);
+    if (key_path_child(container, step))
+        return assign(key_path_child(container, step), steps, at + 1, value, error);
     AUTO_JSON json_object *child = key_of(next) ? json_object_new_object() : json_object_new_array();
     failed = child ? assign(child, steps, at + 1, value, error) : error_no_memory(error);
     return failed ? failed : put_child(container, step, STEAL(child)) ? error_no_memory(error) : 0;
@@ -169,6 +164,13 @@ static int set_value(memories_config *config, const char *path, const char *assi
     return is_open && note_typed(config, path, steps, text, value) ? error_no_memory(error) : 0;
 }
 
+static int note_path(memories_config *config, const char *path, memories_error **error)
+{
+    if (!config->set_paths)
+        config->set_paths = json_object_new_array();
+    return json_add_string(config->set_paths, path) ? error_no_memory(error) : 0;
+}
+
 /* An error names the path alone: the value may be a secret. */
 int memories_config_set(memories_config *config, const char *assignment, memories_error **error)
 {
@@ -183,7 +185,7 @@ int memories_config_set(memories_config *config, const char *assignment, memorie
                              : fail_without_value(path, error);
     if (failed && path && *path)
         error_where(error, "%s", path);
-    return failed;
+    return failed ? failed : note_path(config, path, error);
 }
 
 memories_config *config_on_top(const memories_config *config, json_object *recorded, memories_error **error)
@@ -205,7 +207,7 @@ static void remove_key(json_object *container, json_object *steps)
 {
     size_t last = json_count(steps) - 1;
     for (size_t i = 0; i < last; i++)
-        container = get_child(container, json_object_array_get_idx(steps, i));
+        container = key_path_child(container, json_object_array_get_idx(steps, i));
     if (key_of(json_object_array_get_idx(steps, last)))
         json_object_object_del(container, key_of(json_object_array_get_idx(steps, last)));
 }

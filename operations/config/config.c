@@ -289,9 +289,19 @@ void memories_config_free(memories_config *config)
     json_object_put(config->typed);
     json_object_put(config->environments);
     json_object_put(config->secrets);
+    json_object_put(config->secret_entries);
+    json_object_put(config->secret_files);
+    json_object_put(config->listed_secrets);
+    json_object_put(config->set_paths);
     free(config->backup);
     memories_backup_file_free(config->backup_file);
     free(config);
+}
+
+/* false: no memory. */
+static bool keep_copy(json_object **copy, json_object *original)
+{
+    return !original || (*copy = json_copy(original));
 }
 
 memories_config *config_copy(const memories_config *config, memories_error **error)
@@ -309,10 +319,12 @@ memories_config *config_copy(const memories_config *config, memories_error **err
         text_keep(&copy->backup, config->backup) && text_keep(&copy->directory, config->directory) &&
         text_keep(&copy->text, config->text) &&
         (!config->config || (copy->config = config_copy_tree(config->config))) &&
-        (!config->assignments || (copy->assignments = json_copy(config->assignments))) &&
+        keep_copy(&copy->assignments, config->assignments) &&
         (!config->environments || (copy->environments = config_copy_tree(config->environments))) &&
-        (!config->typed || (copy->typed = json_copy(config->typed))) &&
-        (!config->secrets || (copy->secrets = json_copy(config->secrets))))
+        keep_copy(&copy->typed, config->typed) && keep_copy(&copy->set_paths, config->set_paths) &&
+        keep_copy(&copy->secrets, config->secrets) && keep_copy(&copy->secret_entries, config->secret_entries) &&
+        keep_copy(&copy->secret_files, config->secret_files) &&
+        keep_copy(&copy->listed_secrets, config->listed_secrets))
         return STEAL(copy);
     return error_null(error);
 }

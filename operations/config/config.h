@@ -34,7 +34,13 @@ struct memories_config {
     json_object *typed;       /* assigned values that may be meant as text (config_settle_typed); or NULL */
     json_object
         *secrets; /* {name: value} of the secrets that the caller has given; null: a new value is to be made; or NULL */
-    char *backup; /* a backup whose data a new deployment gets; or NULL */
+    /* {name: {"value", "where"}} of dotenv files, until those in use are among `secrets`; or NULL. An entry may have a
+     * "warning", or a "problem" with a "hint". */
+    json_object *secret_entries;
+    json_object *secret_files;         /* [{"text", "path"}] of these files, by which packing knows them; or NULL */
+    json_object *listed_secrets;       /* the names of workload.secrets, once they are variables; or NULL */
+    json_object *set_paths;            /* the paths that memories_config_set was given; or NULL */
+    char *backup;                      /* a backup whose data a new deployment gets; or NULL */
     memories_backup_file *backup_file; /* that backup, if it is open already; or NULL */
     json_object *environments;         /* those of the file, until one is chosen; or NULL */
     enum defaults defaults;            /* set by defaults_choose (operations/record/defaults.h) or an export */
@@ -50,6 +56,11 @@ memories_config *config_on_top(const memories_config *config, json_object *recor
 int config_settle_typed(const memories_config *config, const struct schema *schema, memories_error **error);
 DEFINE_CLEANUP(cleanup_config, memories_config, memories_config_free)
 #define AUTO_CONFIG __attribute__((cleanup(cleanup_config), unused))
+
+/* secrets.c: sets a secret to exactly this text. NULL: a new random one is wanted. 0 or MEMORIES_NO_MEMORY. */
+int config_set_secret_text(memories_config *config, const char *name, const char *text);
+/* secrets.c: adds {name: true} for each secret that a text refers to. 0 or MEMORIES_NO_MEMORY. */
+int config_note_secret_names(const char *text, json_object *names);
 
 /* The provider that replaces the one in every configuration: MEMORIES_PROVIDER in memories(1); NULL: none. */
 const char *config_provider_for_all(void);
@@ -137,5 +148,11 @@ int key_path_parse(const char *text, json_object **steps, memories_error **error
 size_t key_path_length(const char *assignment);
 /* Whether one of them is the other, or leads to it. */
 bool key_path_overlaps(json_object *one, json_object *other);
+/* Whether the first path is the second, or leads to it. */
+bool key_path_leads_to(const char *outer, const char *inner);
+/* The value at a path; NULL if there is none. Borrowed. */
+json_object *key_path_find(json_object *tree, const char *path);
+/* The value that one step leads to; NULL if there is none. Borrowed. */
+json_object *key_path_child(json_object *container, json_object *step);
 
 #endif

@@ -100,3 +100,29 @@ bool key_path_overlaps(json_object *one, json_object *other)
             return false;
     return true;
 }
+
+bool key_path_leads_to(const char *outer, const char *inner)
+{
+    AUTO_JSON json_object *first = NULL, *second = NULL;
+    if (key_path_parse(outer, &first, NULL) || key_path_parse(inner, &second, NULL))
+        return false;
+    return json_count(first) <= json_count(second) && key_path_overlaps(first, second);
+}
+
+json_object *key_path_child(json_object *container, json_object *step)
+{
+    if (json_object_is_type(step, json_type_string))
+        return json_get(container, json_object_get_string(step));
+    return json_at(container, (size_t)json_object_get_int(step));
+}
+
+json_object *key_path_find(json_object *tree, const char *path)
+{
+    AUTO_JSON json_object *steps = NULL;
+    if (key_path_parse(path, &steps, NULL))
+        return NULL;
+
+    json_each(steps, step)
+        tree = key_path_child(tree, step);
+    return tree;
+}

@@ -36,8 +36,8 @@ static int check_text(const char *name, const char *text, size_t length, memorie
     return text[strspn(text, "\r\n")] ? 0 : error_set(error, MEMORIES_INVALID, "the secret %s is empty", name);
 }
 
-/* Sets the value for variables and arguments, which serves for files too. NULL: a new random one is wanted. */
-static int set_text(memories_config *config, const char *name, const char *text)
+/* The value for variables and arguments serves for files too. */
+int config_set_secret_text(memories_config *config, const char *name, const char *text)
 {
     if (!config->secrets && !(config->secrets = json_object_new_object()))
         return MEMORIES_NO_MEMORY;
@@ -67,7 +67,7 @@ int memories_config_set_secret_bytes(memories_config *config, const char *name, 
         return failed;
     encoding_drop_line_end(text, length);
     bool differs = strlen(text) != count || memcmp(text, bytes, count) != 0;
-    failed = set_text(config, name, text) || (differs && set_content(config, name, bytes, count));
+    failed = config_set_secret_text(config, name, text) || (differs && set_content(config, name, bytes, count));
     return failed ? error_no_memory(error) : 0;
 }
 
@@ -77,5 +77,17 @@ int memories_config_set_secret(memories_config *config, const char *name, const 
         return memories_config_set_secret_bytes(config, name, value, strlen(value), error);
     if (check_name(config, name, error))
         return MEMORIES_INVALID;
-    return set_text(config, name, NULL) ? error_no_memory(error) : 0;
+    return config_set_secret_text(config, name, NULL) ? error_no_memory(error) : 0;
+}
+
+int config_note_secret_names(const char *text, json_object *names)
+{
+    const char *name = secret_name(text);
+    if (name && json_set_bool(names, name, true))
+        return MEMORIES_NO_MEMORY;
+
+    for (struct secret_insert insert = { .end = text }; secret_next_insert(&insert);)
+        if (*insert.name && json_set_bool(names, insert.name, true))
+            return MEMORIES_NO_MEMORY;
+    return 0;
 }

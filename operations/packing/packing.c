@@ -78,8 +78,12 @@ void packing_begin(struct packing *packing)
 
 void packing_remember_secrets(memories_context *context, const memories_config *given)
 {
-    if (given && !context_check(context, NULL))
-        fingerprints_add(context, given->secrets);
+    if (!given || context_check(context, NULL))
+        return;
+
+    fingerprints_add(context, given->secrets);
+    json_each(given->secret_files, file)
+        private_files_remember(context, file);
 }
 
 static void packed_free(struct packed *packed)
@@ -186,15 +190,26 @@ static void warn_of_links(memories_context *context, const char *path, const str
 struct selection {
     const struct packing *packing;
     const char *top;
+    const char *real_top; /* without links; or NULL */
     bool withholds_settings;
     bool is_static_site;
     json_object *withheld, *shipped, *suspects; /* paths below `top` */
 };
 
+static bool was_secrets_file(const struct selection *selection, const char *path)
+{
+    AUTO_FREE char *real_path =
+        text_format("%s%s", selection->real_top ?: selection->top, path + strlen(selection->top));
+    return !real_path || private_files_is_secrets_path(selection->packing, real_path);
+}
+
 /* A tree's is_private. The server of a static site refuses only the names that begin with a dot. */
 static bool is_withheld(const char *path, const struct stat *info, void *user_data)
 {
     const struct selection *selection = user_data;
+    if (S_ISREG(info->st_mode) && was_secrets_file(selection, path))
+        return true;
+
     enum privacy privacy = private_files_classify(selection->packing, path, info);
     if (privacy == PRIVACY_SUSPECT)
         json_add_string(selection->suspects, path + strlen(selection->top) + 1);
@@ -265,8 +280,10 @@ static const struct packed *pack(struct packing *packing, const memories_config 
     json_object *workload = json_get(config->config, "workload");
     AUTO_JSON json_object *withheld = json_object_new_array(), *shipped = json_object_new_array();
     AUTO_JSON json_object *suspects = json_object_new_array();
+    AUTO_FREE char *real_top = realpath(path, NULL);
     struct selection selection = { .packing = packing,
                                    .top = path,
+                                   .real_top = real_top,
                                    .withholds_settings = defaults_have(config->defaults, RULE_WITHHOLD_PRIVATE_FILES),
                                    .is_static_site = json_get(workload, "static"),
                                    .withheld = withheld,
@@ -374,7 +391,7 @@ static void warn_of_old_selection(memories_context *context, const memories_conf
     context_say(context, MEMORIES_EVENT_WARNING, NULL, "pack", text);
 }
 
-int packing_replace_paths(memories_context *context, const memories_config *config, const char *topology,
+int packing_replace_paths(memories_context *context, memories_config *config, const char *topology,
                           const char *provider, json_object *record, memories_error **error)
 {
     const struct plugin *planner = context_topology(context, topology, config->config, error);
@@ -384,6 +401,9 @@ int packing_replace_paths(memories_context *context, const memories_config *conf
     const struct schema *schema = config_schema(planner, maker, error);
     if (!schema)
         return MEMORIES_FAILED;
+    if (secret_entries_settle(context, config, planner->description, schema, error))
+        return MEMORIES_INVALID;
+
     AUTO_JSON json_object *places = schema_bundles(schema, config->config, "config");
     if (!json_count(places))
         return places ? 0 : error_no_memory(error);

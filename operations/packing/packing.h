@@ -14,6 +14,8 @@
 
 enum packing_purpose { PACK_TO_LOOK, PACK_TO_KEEP };
 
+struct schema;
+
 struct packing {
     memories_context *context; /* may be NULL, as the argument of a public call */
     enum packing_purpose purpose;
@@ -43,7 +45,7 @@ void packing_remember_secrets(memories_context *context, const memories_config *
 /* Packs what the keys with the formats "bundle" and "file-bundle" name, after checking the configuration. A path is
  * read once in a call, however often it comes. A bundle that a reference names is taken from the configuration's backup
  * if the state directory lacks it. The paths of `backup` become absolute. record: the deployment's, or NULL. */
-int packing_replace_paths(memories_context *context, const memories_config *config, const char *topology,
+int packing_replace_paths(memories_context *context, memories_config *config, const char *topology,
                           const char *provider, json_object *record, memories_error **error);
 
 /* private_files.c: learns what the call was given, and the registers of `record` and of this machine's other
@@ -60,6 +62,9 @@ enum privacy {
     PRIVACY_SECRET,   /* a secret's file, or version control: withheld under all defaults */
 };
 enum privacy private_files_classify(const struct packing *packing, const char *path, const struct stat *info);
+/* These add a dotenv file of config->secret_files to the fingerprints, and tell whether a real path was that of one. */
+void private_files_remember(memories_context *context, json_object *file);
+bool private_files_is_secrets_path(const struct packing *packing, const char *real_path);
 /* Whether a file name is .env or a similar one. */
 bool private_files_is_env_file(const char *name);
 
@@ -79,6 +84,17 @@ int packing_tell_files(const memories_context *context, json_object *request);
 /* Removes the bundles that no configuration on record refers to, as the end of a call with PACK_TO_KEEP does. A failure
  * is a warning. */
 void packing_sweep(memories_context *context);
+
+/* ---- secret_entries.c: workload.secrets, and the entries of dotenv files ---- */
+
+/* For packing_replace_paths: turns workload.secrets into variables, and the entries that the configuration refers to
+ * into its secrets. topology: its description. */
+int secret_entries_settle(memories_context *context, memories_config *config, json_object *topology,
+                          const struct schema *schema, memories_error **error);
+/* Afterwards: refuses a name of workload.secrets that has no value, neither given nor among `recorded` (may be NULL).
+ * With a dotenv file, it warns of each other secret that will get a random value. */
+int secret_entries_require(memories_context *context, const memories_config *config, json_object *recorded,
+                           memories_error **error);
 
 /* ---- sources.c: the files behind a deployment's references, as far as they were named by absolute paths ----
  *

@@ -22,6 +22,8 @@
 #define CONFIGURATION_NAMES "*.@(yaml|yml|json)*"
 /* The name of the configuration's text among the secrets. add_secret takes no name with a slash. */
 #define OWN_CONFIGURATION "/configuration"
+/* A dotenv file is edited between commands, so its path counts as a secret too, behind this prefix. */
+#define SECRETS_PATH "file of secrets at "
 #define TELLING_BYTES 4 /* less, such as "1", is in many files by chance: then their names decide */
 /* A key file may also hold a chain of certificates. */
 #define KEY_FILE_BYTES 16384
@@ -147,6 +149,29 @@ static int add_own_deployment(struct packing *packing, json_object *record, memo
     return add_register(packing, &secrets, REGISTER_WITH_RELEASES, true, error);
 }
 
+/* {"text", "path"} by which a dotenv file is recognized. New reference; NULL without memory. */
+static json_object *marks_of(json_object *file)
+{
+    const char *path = json_get_string(file, "path");
+    AUTO_JSON json_object *marks = json_build(JSON_REF("text", json_get(file, "text")));
+    return !marks || (path && json_set_format(marks, "path", SECRETS_PATH "%s", path)) ? NULL : STEAL(marks);
+}
+
+void private_files_remember(memories_context *context, json_object *file)
+{
+    AUTO_JSON json_object *marks = marks_of(file);
+    fingerprints_add(context, marks);
+}
+
+static int add_secrets_file(struct packing *packing, json_object *file)
+{
+    AUTO_JSON json_object *marks = marks_of(file);
+    json_each_member(marks, kind, mark)
+        if (add_secret(packing, "dotenv", json_object_get_string(mark)))
+            return MEMORIES_NO_MEMORY;
+    return marks ? 0 : MEMORIES_NO_MEMORY;
+}
+
 static int add_command(struct packing *packing, const memories_config *config, memories_error **error)
 {
     int failed = add_secret(packing, "passphrase", state_passphrase(packing->context));
@@ -154,6 +179,8 @@ static int add_command(struct packing *packing, const memories_config *config, m
         failed |= add_secret(packing, "passphrase", config->backup_file->passphrase);
     json_each_member(config->secrets, name, value)
         failed |= add_secret(packing, name, json_object_get_string(value));
+    json_each(config->secret_files, file)
+        failed |= add_secrets_file(packing, file);
     return failed ? error_no_memory(error) : 0;
 }
 
@@ -209,6 +236,12 @@ static bool is_encoded_secret(const struct packing *packing, const char *bytes, 
         return false;
     return secret_forms_add(&forms, bytes, count) || secret_forms_overlap(&forms, &packing->forms) ||
            fingerprints_match(&packing->fingerprints, &forms);
+}
+
+bool private_files_is_secrets_path(const struct packing *packing, const char *real_path)
+{
+    AUTO_FREE char *mark = text_format(SECRETS_PATH "%s", real_path);
+    return !mark || is_encoded_secret(packing, mark, strlen(mark));
 }
 
 static bool is_suspect(const struct packing *packing, const char *name, const char *text)

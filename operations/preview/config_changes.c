@@ -13,6 +13,7 @@
 #include "operations/config/care_keys.h"
 #include "operations/record/care.h"
 #include "operations/record/defaults.h"
+#include "operations/record/maintenance.h"
 
 #define BOOTSTRAP "bootstrap"
 
@@ -27,12 +28,6 @@ json_object *config_changes_mark_secrets(json_object *config, json_object *old_v
             return NULL;
     }
     return marks ? secret_values_put(config, marks) : NULL;
-}
-
-static json_object *config_of(json_object *design)
-{
-    json_object *config = record_config(design);
-    return config ? json_ref(config) : json_object_new_object();
 }
 
 static json_object *shown_of(const struct session *session, json_object *config, bool reveals, memories_error **error)
@@ -62,8 +57,8 @@ json_object *config_changes(const struct session *session, json_object *before, 
                             memories_error **error)
 {
     AUTO_JSON json_object *lines = json_object_new_array();
-    AUTO_JSON json_object *old_config = config_of(before);
-    AUTO_JSON json_object *new_config = config_of(after);
+    AUTO_JSON json_object *old_config = maintenance_omitted(before);
+    AUTO_JSON json_object *new_config = maintenance_omitted(after);
     AUTO_JSON json_object *marked =
         config_changes_mark_secrets(new_config, record_secrets(before), record_secrets(after));
     if (!lines || !old_config || !marked)

@@ -134,6 +134,14 @@ const struct step path_to_running[] = {
     { 0 },
 };
 
+const struct step path_to_shipped[] = {
+    { fetch_bundles, ALWAYS, .after = { NULL } },
+    { session_prepare_secrets, ALWAYS, .after = { NULL } },
+    { older_state_guard, ALWAYS, .after = { session_prepare_secrets } },
+    { ship_all, ALWAYS, .after = { fetch_bundles, older_state_guard } },
+    { 0 },
+};
+
 const struct step path_to_stopped[] = {
     /* A dropped action must not come back after a failed stop. The archive needs running nodes. */
     { action_drop_if_moot, ALWAYS, .after = { NULL } },

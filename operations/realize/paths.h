@@ -28,6 +28,7 @@ struct step {
 
 /* A walk ends with its first failure, with a step that releases the lease, or with a row of zeros. */
 extern const struct step path_to_running[];
+extern const struct step path_to_shipped[]; /* it keeps the lease */
 extern const struct step path_to_stopped[];
 extern const struct step path_to_deleted[];
 

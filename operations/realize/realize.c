@@ -121,6 +121,18 @@ static void note_failure(struct session *session, int code, const memories_error
         session_set_goal(session, NULL, "failed", &ignored); /* a first deployment may still be deleted again */
 }
 
+int session_realize_shipments(struct session *session, const char *status, memories_error **error)
+{
+    AUTO_ERROR memories_error *problem = NULL;
+    int failed = walk(session, path_to_shipped, true, &problem);
+    if (!failed)
+        return session_settle(session, status, error);
+
+    note_failure(session, failed, problem);
+    error_deployment(&problem, session->id);
+    return error_move(error, STEAL(problem));
+}
+
 int session_realize(struct session *session, bool wait, memories_error **error)
 {
     return session_realize_beside_nodes(session, NULL, wait, error);

@@ -13,6 +13,10 @@ int session_realize(struct session *session, bool wait, memories_error **error);
  */
 int session_realize_beside_nodes(struct session *session, json_object *former, bool wait, memories_error **error);
 
+/* For a design that changes only the settings of shipped gateways. It does not wait for the workload, which may be
+ * down, and gives the deployment this status again. */
+int session_realize_shipments(struct session *session, const char *status, memories_error **error);
+
 /* ---- renew.c: brings new certificates to the nodes, where one run of the engine does not do ---- */
 
 /* Brings all nodes that stay up to date, and with that the certificates on them. *all: no node was left out. */

@@ -24,7 +24,7 @@ static const struct {
     [PENDING_UNDONE] = { "undone", true, true },          [PENDING_RETIRING] = { "retiring", true, true },
     [PENDING_UNCHECKED] = { "unchecked", true, true },    [PENDING_RESTORED] = { "restored", false, true },
     [PENDING_TAKEOVER] = { "takeover", true, true },      [PENDING_FAILURE] = { "after_failure", false, false },
-    [PENDING_MIGRATION] = { "migration", true, true },
+    [PENDING_MIGRATION] = { "migration", true, true },    [PENDING_SET_VALUES] = { "set_values", true, true },
 };
 
 json_object *pending_get(json_object *record, enum pending work)

@@ -42,6 +42,7 @@ enum pending {
     PENDING_PROGRAMS,    /* whether an update replaces the nodes' own programs (operations/node/own_programs.h) */
     PENDING_SOFTWARE,    /* the versions that made the design, see operations/record/software.h */
     PENDING_MIGRATION,   /* {"phase", "from", "to", …}, see operations/record/migration.h */
+    PENDING_SET_VALUES,  /* {path: fingerprint} of what --set has given, see operations/change/set_values.h */
     PENDING_ORIGIN, /* {"number", …}: to be kept with the configuration as a release (operations/change/releases.h) */
 };
 

@@ -4,6 +4,7 @@ operations_sources += \
 	%D%/find.c %D%/find.h \
 	%D%/fingerprints.c %D%/fingerprints.h \
 	%D%/lineage.c %D%/lineage.h \
+	%D%/maintenance.c %D%/maintenance.h \
 	%D%/migration.c %D%/migration.h \
 	%D%/names.c %D%/names.h \
 	%D%/pending.c %D%/pending.h \

@@ -10,6 +10,7 @@
 #include "core/base/true_clock.h"
 #include "core/store/resource.h"
 #include "operations/bootstrap/shipment.h"
+#include "operations/record/maintenance.h"
 #include "operations/session/addresses.h"
 #include "operations/session/resources.h"
 #include "operations/session/verdict.h"
@@ -88,6 +89,7 @@ static int take_answer(json_object *entry, const struct memories_http_response *
                      JSON_TEXT("message", json_get_string(body, "message")),
                      JSON_REF("certificates", json_get_array(body, "certificates")),
                      JSON_OPTIONAL_REF("lacks_http2", json_get(body, "lacks_http2")),
+                     JSON_OPTIONAL_REF("maintenance", json_get(body, "maintenance")),
                      JSON_REF("routes", json_get_array(body, "routes")));
 }
 
@@ -272,7 +274,7 @@ int gateways_report(struct session *session, json_object *resources, json_object
     json_object *report = json_set_new_object(status, "load_balancer");
     if (json_set(report, "members", members) || json_set_string(report, "address", address) ||
         json_set_bool(report, "internal", json_get_bool(balancer, "internal", false)) ||
-        add_ports(session, resources, report))
+        add_ports(session, resources, report) || maintenance_report(session->record, members, status))
         return error_no_memory(error);
 
     AUTO_JSON json_object *items = site_status_take_items(members);

@@ -6,6 +6,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/text.h"
+#include "common/product/gateway.h"
 
 #define TIMEOUT_MS 3000
 
@@ -42,6 +43,9 @@ int site_probe_add(struct site_probe *probe, const char *name, const char *host,
  * Server. A name may lead to a CDN, which answers with a server's error if it can't get to the site. */
 static bool has_arrived(const struct memories_http_request *request, const struct memories_http_response *response)
 {
+    if (strstr(text_find_header(response->headers, "proxy-status") ?: "", MAINTENANCE_DETAILS))
+        return true;
+
     bool is_waiting = response->status == 503 && text_equals(text_find_header(response->headers, "retry-after"), "60");
     if (!text_begins_with(request->url, "https") && request->connect_to)
         return (is_waiting || response->status == 308) && !text_find_header(response->headers, "server");

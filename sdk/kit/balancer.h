@@ -58,6 +58,9 @@ const char *balancer_add_secret(struct balancer_setup *plan, struct spec *spec, 
                                 const char *reference);
 const char *balancer_write_settings(struct spec *spec, json_object *settings);
 
+/* Adds the configuration's maintenance page, if it has one, to the settings and marks the spec's load_balancer. */
+void balancer_add_maintenance(struct spec *spec, json_object *settings);
+
 /* For spec_finish, when all members are known: lets the nodes' gateways fetch certificates from each other. */
 void balancer_introduce_peers(struct spec *spec);
 

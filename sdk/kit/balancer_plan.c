@@ -498,6 +498,15 @@ static void add_http_keys(struct spec *spec, json_object *document, json_object 
         spec->failed |= gateway_settings_disable_features(settings);
 }
 
+/* memories itself reaches the Memories Server through the gateways. */
+static bool serves_application(const struct planner *planner)
+{
+    for (size_t i = 0; i < planner->options->offer_count; i++)
+        if (planner->options->offers[i].is_server)
+            return false;
+    return gateway_settings_have_http(planner->settings);
+}
+
 int32_t balancer_plan(struct balancer_setup *plan, struct spec *spec, const struct balancer_options *options)
 {
     int32_t code = balancer_begin_files(plan, spec, options);
@@ -516,6 +525,8 @@ int32_t balancer_plan(struct balancer_setup *plan, struct spec *spec, const stru
     if (code)
         return code;
     add_http_keys(spec, document, settings);
+    if (serves_application(&planner))
+        balancer_add_maintenance(spec, settings);
     int checked = spec_inner_port(spec, GATEWAY_CHECK_PORT);
     spec_open(spec, &(struct spec_opening){ GATEWAY_SERVICE, "tcp", SPEC_OPERATORS, &checked, 1 });
     plan->files[0].content = balancer_write_settings(spec, settings);

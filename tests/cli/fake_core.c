@@ -463,6 +463,11 @@ int memories_config_set_secret_bytes(memories_config *config, const char *name, 
     return memories_config_set_secret(config, name, value, error);
 }
 
+int memories_config_load_secrets(memories_config *config, const char *path, memories_error **error)
+{
+    return memories_config_set_secret(config, "from", path, error);
+}
+
 int memories_config_set_backup_file(memories_config *config, memories_backup_file *file, memories_error **error)
 {
     (void)error;
@@ -883,6 +888,27 @@ memories_deployment *memories_migrate_undo(memories_context *context, const char
 {
     (void)flags;
     return change(context, id, "running", error);
+}
+
+static char *set_maintenance(memories_context *context, const char *id, const char *state, memories_error **error)
+{
+    memories_deployment *deployment = change(context, id, "running", error);
+    char *text = deployment ? text_format("{\"deployment_id\":\"%s\",\"state\":\"%s\",\"changed\":true}",
+                                          memories_deployment_id(deployment), state)
+                            : NULL;
+    memories_deployment_free(deployment);
+    return text;
+}
+
+char *memories_maintenance_on(memories_context *context, const char *id, const char *message, const char *page_file,
+                              memories_error **error)
+{
+    return set_maintenance(context, id, "on", error);
+}
+
+char *memories_maintenance_off(memories_context *context, const char *id, memories_error **error)
+{
+    return set_maintenance(context, id, "off", error);
 }
 
 char *memories_defragment(memories_context *context, const char *id, uint32_t flags, memories_error **error)

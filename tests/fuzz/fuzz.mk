@@ -327,3 +327,18 @@ tests_fuzz_fuzz_state_CFLAGS = $(fuzz_cflags) $(OPENSSL_CFLAGS)
 tests_fuzz_fuzz_state_LDFLAGS = $(AM_LDFLAGS) $(fuzz_flags)
 tests_fuzz_fuzz_state_LDADD = $(fuzz_libs)
 endif
+
+# A dotenv file
+EXTRA_DIST += tests/fuzz/corpus-dotenv
+check_PROGRAMS += tests/fuzz/replay_dotenv
+tests_fuzz_replay_dotenv_SOURCES = tests/fuzz/fuzz_dotenv.c tests/fuzz/replay.c
+tests_fuzz_replay_dotenv_CPPFLAGS = $(AM_CPPFLAGS) -DCORPUS='"corpus-dotenv"'
+tests_fuzz_replay_dotenv_CFLAGS = $(fuzz_cflags)
+tests_fuzz_replay_dotenv_LDADD = $(fuzz_libs)
+if FUZZING
+fuzz_programs += tests/fuzz/fuzz_dotenv
+tests_fuzz_fuzz_dotenv_SOURCES = tests/fuzz/fuzz_dotenv.c
+tests_fuzz_fuzz_dotenv_CFLAGS = $(fuzz_cflags)
+tests_fuzz_fuzz_dotenv_LDFLAGS = $(AM_LDFLAGS) $(fuzz_flags)
+tests_fuzz_fuzz_dotenv_LDADD = $(fuzz_libs)
+endif

@@ -6,6 +6,7 @@ operations_sources += \
 	%D%/defragment.c \
 	%D%/deploy.c %D%/deploy.h \
 	%D%/heal.c \
+	%D%/maintenance.c \
 	%D%/manage.c \
 	%D%/migrate.c \
 	%D%/recover.c \

@@ -21,6 +21,7 @@
 #include "operations/blueprint/rebuild.h"
 #include "operations/bootstrap/bootstrap.h"
 #include "operations/change/releases.h"
+#include "operations/change/set_values.h"
 #include "operations/config/config.h"
 #include "operations/logs/kept_logs.h"
 #include "operations/packing/packing.h"
@@ -28,6 +29,7 @@
 #include "operations/realize/deletion.h"
 #include "operations/realize/realize.h"
 #include "operations/record/defaults.h"
+#include "operations/record/maintenance.h"
 #include "operations/session/events.h"
 #include "operations/session/lease.h"
 #include "operations/session/options.h"
@@ -169,6 +171,8 @@ static memories_config *complete(memories_context *context, const memories_confi
     AUTO_CONFIG memories_config *config = config_copy_to_deploy(given, error);
     if (!config || export_fill(context, config, error))
         return NULL;
+    if (maintenance_keep(config->config, NULL))
+        return error_null(error);
     if (!config->backup)
         return STEAL(config);
 
@@ -210,6 +214,9 @@ static int plan_new(memories_context *context, const char *id, const struct plug
                     const struct plugin *provider, memories_config *config, struct blueprint *blueprint,
                     memories_error **error)
 {
+    if (!config->backup && secret_entries_require(context, config, blueprint->secrets, error))
+        return MEMORIES_INVALID;
+
     const struct call_environment environment = context_environment(context, id);
     int failed =
         FIRST_FAILURE(blueprint_begin(context, topology, provider, &environment, config, NULL, blueprint, error),
@@ -253,6 +260,8 @@ struct session *deploy_design(memories_context *context, memories_config *config
 {
     if (blueprint->predecessor && rebuild_keep(config->config, record_config(blueprint->predecessor)))
         return error_null(error);
+    if (maintenance_keep(config->config, blueprint->predecessor))
+        return error_null(error);
     return export_fill(context, config, error) ? NULL : design(context, config, 0, blueprint, error);
 }
 
@@ -266,6 +275,15 @@ char *memories_plan(memories_context *context, const memories_config *given, mem
     AUTO_BLUEPRINT struct blueprint blueprint = { 0 };
     AUTO_SESSION struct session *session = design(context, config, MEMORIES_ALLOW_DATA_LOSS, &blueprint, error);
     return session ? session_plan_text(session, &blueprint, NULL, error) : NULL;
+}
+
+static int put_set_values(const struct session *session, const memories_config *config, json_object *record,
+                          memories_error **error)
+{
+    AUTO_SET_VALUES struct set_values values = { 0 };
+    if (set_values_follow(session, config, config->config, &values, error))
+        return MEMORIES_FAILED;
+    return set_values_put(&values, record, record) ? error_no_memory(error) : 0;
 }
 
 /* Designs the deployment and puts it on record, under an id that is free. The session has the lease. */
@@ -283,6 +301,8 @@ static struct session *design_and_record(memories_context *context, memories_con
             failed = error_no_memory(&problem);
         if (!failed)
             failed = archiver_put_takeover(record, record, flags, &problem);
+        if (!failed)
+            failed = put_set_values(session, config, record, &problem);
         if (!failed && config->backup)
             failed = restore_put_wanted(session, record, config->backup_file, &problem);
         if (!failed && !session_begin(session, record, &problem))

@@ -93,7 +93,7 @@ static int put_on_record_with_release(struct session *session, json_object *stat
         json_set_all(secrets, record_secrets(session->record)) ||
         secret_values_add_missing(secrets, json_get(whole, "secrets")))
         return error_no_memory(error);
-    const memories_config config = { .file = source->name, .config = wanted, .backup_file = source };
+    memories_config config = { .file = source->name, .config = wanted, .backup_file = source };
     const struct update update = {
         .reason = FOR_UPDATE, .config = wanted, .former_secrets = secrets, .restoring = state
     };

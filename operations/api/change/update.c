@@ -12,6 +12,7 @@
 #include "operations/change/change.h"
 #include "operations/change/redesign.h"
 #include "operations/change/rollback.h"
+#include "operations/change/set_values.h"
 #include "operations/change/update.h"
 #include "operations/config/config.h"
 #include "operations/node/private_store.h"
@@ -69,7 +70,7 @@ static void learn_node_passwords(memories_context *context, json_object *record)
 }
 
 /* A session with the whole configuration that `config` means for the deployment, which is *wanted, a new reference. */
-static struct session *open_update(memories_context *context, const char *id, const memories_config *config,
+static struct session *open_update(memories_context *context, const char *id, memories_config *config,
                                    json_object **wanted, memories_error **error)
 {
     AUTO_JSON json_object *record = config ? find_record(context, id, error) : NULL;
@@ -130,8 +131,8 @@ static int find_drift(struct session *session, json_object **drift, memories_err
 
 /* opened: the configuration that the session began with. If `config` consists of changes to the recorded one, they are
  * applied to what is on record now. New reference. */
-static json_object *settle_locked(struct session *session, const memories_config *config, json_object *opened,
-                                  uint32_t flags, memories_error **error)
+static json_object *settle_locked(struct session *session, memories_config *config, json_object *opened, uint32_t flags,
+                                  memories_error **error)
 {
     AUTO_JSON json_object *wanted =
         config->assignments ? export_settle(session->context, config, session->record, error) : json_ref(opened);
@@ -143,7 +144,7 @@ static json_object *settle_locked(struct session *session, const memories_config
     return failed ? error_null(error) : STEAL(wanted);
 }
 
-static memories_deployment *update_locked(struct session *session, const memories_config *config, json_object *opened,
+static memories_deployment *update_locked(struct session *session, memories_config *config, json_object *opened,
                                           uint32_t flags, memories_error **error)
 {
     AUTO_JSON json_object *wanted = settle_locked(session, config, opened, flags, error);
@@ -159,10 +160,15 @@ static memories_deployment *update_locked(struct session *session, const memorie
     if (flags & MEMORIES_REPAIR && find_drift(session, &drift, error))
         return NULL;
 
+    AUTO_SET_VALUES struct set_values set_values = { 0 };
+    if (set_values_follow(session, config, wanted, &set_values, error))
+        return NULL;
+
     const struct update update = { .reason = FOR_UPDATE,
                                    .config = wanted,
                                    .drift = drift,
                                    .secrets = config->secrets,
+                                   .set_values = &set_values,
                                    .file = config->file,
                                    .is_rebuild = flags & MEMORIES_REBUILD,
                                    .takeover = flags & MEMORIES_TAKE_OVER_ARCHIVE,
@@ -212,10 +218,14 @@ char *memories_plan_update(memories_context *context, const char *id, const memo
     AUTO_CONFIG memories_config *config = config_copy(given, error);
     AUTO_JSON json_object *wanted = NULL;
     AUTO_SESSION struct session *session = open_update(context, id, config, &wanted, error);
-    if (!session)
+    AUTO_SET_VALUES struct set_values set_values = { 0 };
+    if (!session || set_values_follow(session, config, wanted, &set_values, error))
         return NULL;
-    const struct update update = {
-        .reason = FOR_UPDATE, .config = wanted, .secrets = config->secrets, .file = config->file
-    };
+
+    const struct update update = { .reason = FOR_UPDATE,
+                                   .config = wanted,
+                                   .secrets = config->secrets,
+                                   .set_values = &set_values,
+                                   .file = config->file };
     return redesign_plan_text(session, &update, error);
 }

@@ -7,8 +7,6 @@ operations_sources += \
 	%D%/import_state.c \
 	%D%/leftovers.c \
 	%D%/mounts.c \
-	%D%/notation.c \
-	%D%/notation.h \
 	%D%/passwords.c \
 	%D%/ports.c \
 	%D%/services.c \

@@ -4,8 +4,8 @@
 #include <string.h>
 #include <strings.h>
 
+#include "operations/config/notation.h"
 #include "operations/tools/compose/compose.h"
-#include "operations/tools/compose/notation.h"
 
 #define LETTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
 #define DIGITS "0123456789"

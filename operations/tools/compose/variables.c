@@ -7,8 +7,9 @@
 #include "common/base/utf8.h"
 #include "core/base/file.h"
 #include "operations/config/config.h"
+#include "operations/config/dotenv.h"
+#include "operations/config/notation.h"
 #include "operations/tools/compose/compose.h"
-#include "operations/tools/compose/notation.h"
 
 /* ---- Interpolation ---- */
 
@@ -107,70 +108,32 @@ void variables_interpolate(struct import *import, json_object *value, const char
 
 /* ---- Files ---- */
 
-/* Appends what stands between the quote at *at and its partner, and goes past that. false: there is none. */
-static bool scan_quoted(const char **at, struct buffer *value)
+static const char *read_value(struct import *import, const struct dotenv_value *written, const char *key, bool is_raw,
+                              json_object *earlier)
 {
-    static const char letters[] = "nrt\\\"", meanings[] = "\n\r\t\\\"";
-    const char quote = **at, *next = *at + 1;
-    for (; *next && *next != quote; next++) {
-        char escaped = *next == '\\' ? next[1] : '\0';
-        const char *letter = escaped && quote == '"' ? strchr(letters, escaped) : NULL;
-        if (letter)
-            buffer_add_bytes(value, meanings + (letter - letters), 1);
-        else if (escaped == '$' && quote == '"')
-            buffer_add(value, "$$");
-        else if (escaped == quote)
-            buffer_add_bytes(value, &quote, 1);
-        else
-            buffer_add_bytes(value, next, escaped ? 2 : 1);
-        next += escaped != '\0';
-    }
-    *at = next + (*next == quote);
-    return *next == quote;
-}
-
-/* Up to the line's end or a comment, without the spaces before these. */
-static size_t unquoted_length(const char *at)
-{
-    size_t length = strcspn(at, "\n");
-    const char *comment = memmem(at - 1, length + 1, " #", 2);
-    if (comment)
-        length = comment < at ? 0 : (size_t)(comment - at);
-    while (length && (at[length - 1] == ' ' || at[length - 1] == '\t'))
-        length--;
-    return length;
-}
-
-/* *at follows the equals sign, and goes to the value's last line. */
-static const char *scan_value(struct import *import, const char **at, const char *key, json_object *earlier)
-{
-    struct buffer text = { 0 };
-    *at += strspn(*at, " \t");
-    char first = **at;
-    if (first != '"' && first != '\'')
-        buffer_add_bytes(&text, *at, unquoted_length(*at));
-    else if (!scan_quoted(at, &text))
+    if (!written->is_closed)
         import_fail(import, key, "close it", "a quotation mark is not closed");
+
+    struct buffer text = { 0 };
+    dotenv_unescape(written, &text);
     const char *value = import_finish(import, &text);
-    return first == '\'' ? value : expanded(import, value, key, earlier);
+    return is_raw || written->quote == '\'' ? value : expanded(import, value, key, earlier);
 }
 
-/* NAME=VALUE or NAME: VALUE, also behind "export "; NAME alone has the value that it has here. */
+/* NAME alone has the value that it has here. *at goes to the entry's last line. */
 static void scan_line(struct import *import, const char **at, const char *path, bool is_raw, json_object *variables)
 {
-    *at += strncmp(*at, "export ", strlen("export ")) ? 0 : strlen("export ");
-    size_t length = strcspn(*at, "=: \t\n");
-    const char *name = import_format(import, "%.*s", (int)length, *at), *value = NULL;
-    *at += length + strspn(*at + length, " \t");
-    if (length && (**at == '=' || **at == ':')) {
-        *at += 1;
-        value = is_raw ? import_format(import, "%.*s", (int)strcspn(*at, "\n"), *at)
-                       : scan_value(import, at, import_format(import, "%.200s: %.200s", path, name), variables);
-    } else if (length && (!**at || **at == '\n')) {
+    const struct dotenv_entry entry = dotenv_scan_entry(*at, is_raw ? DOTENV_COMPOSE_RAW : DOTENV_COMPOSE);
+    const char *name = import_format(import, "%.*s", entry.name_length, entry.name), *value = NULL;
+    *at = entry.value.rest;
+    if (*name && entry.separator)
+        value =
+            read_value(import, &entry.value, import_format(import, "%.200s: %.200s", path, name), is_raw, variables);
+    else if (*name && (!**at || **at == '\n'))
         value = variables_get(import, name);
-    } else {
+    else
         import_fail(import, path, "write NAME=VALUE on each line, and # before comments", "a line sets no variable");
-    }
+
     if (value) {
         import_check(import, json_set_string(variables, name, value));
         passwords_remember(import, name, value);

@@ -2,7 +2,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "operations/tools/compose/notation.h"
+#include "operations/config/dotenv.h"
+#include "operations/config/notation.h"
 #include "operations/tools/init/project.h"
 
 /* Longer results are cut. */
@@ -145,31 +146,24 @@ bool syntax_lies_in(const char *path, json_object *folders)
 
 /* ---- Files of variables ---- */
 
-/* A value in quotes, or a pasted key, may have further lines, which can look like assignments. */
-static const char *end_of_value(const char *at)
+/* Its first line. */
+static const char *read_value(struct project *project, const struct dotenv_value *value)
 {
-    if (*at && strchr("\"'`", *at)) {
-        for (char quote = *at++; *at && *at != quote; at++)
-            at += *at == '\\' && at[1];
-    } else if (text_begins_with(at, "-----BEGIN")) {
-        const char *end = strstr(at, "-----END");
-        at = end ? end : at + strlen(at);
-    }
-    return at + strcspn(at, "\n");
+    int length = (int)strcspn(value->text, (char[]){ '\n', value->quote, '\0' });
+    return project_format(project, "%.*s", length < value->length ? length : value->length, value->text);
 }
 
-/* Its first line, without quotes and a comment. */
-static const char *read_value(struct project *project, const char *at)
+static bool is_assignment(const struct dotenv_entry *entry)
 {
-    if (*at && strchr("\"'`", *at))
-        return project_format(project, "%.*s", (int)strcspn(at + 1, (char[]){ *at, '\n', '\0' }), at + 1);
+    return entry->separator == '=' && strspn(entry->name, WORD_CHARACTERS ".-") == (size_t)entry->name_length;
+}
 
-    int length = 0;
-    while (at[length] && at[length] != '\n' && !(at[length] == '#' && strchr(" \t", at[length - 1])))
-        length++;
-    while (length && strchr(" \t", at[length - 1]))
-        length--;
-    return project_format(project, "%.*s", length, at);
+/* A value in quotes, or a pasted key, may have further lines, which can look like assignments. */
+static const char *end_of_entry(const char *at, const struct dotenv_entry *entry)
+{
+    if (*at != '#')
+        at = is_assignment(entry) ? entry->value.rest : dotenv_scan_value(at, DOTENV_GENERAL).rest;
+    return strchrnul(at, '\n');
 }
 
 json_object *syntax_assignments(struct project *project, const char *file)
@@ -178,27 +172,18 @@ json_object *syntax_assignments(struct project *project, const char *file)
     const char *at = project_read(project, file);
     const char *remark = at;
 
-    for (; *(at += strspn(at, " \t\n")); at = end_of_value(at)) {
-        bool is_comment = *at == '#';
-        const char *word = at + strspn(at, "# \t");
-        word = text_after(word, "export ") ?: word;
-        word += strspn(word, " ");
-        size_t length = strspn(word, WORD_CHARACTERS ".-");
-        const char *value = text_after(word + length + strspn(word + length, " \t"), "=");
-        if (!value)
+    for (struct dotenv_entry entry; *(at += strspn(at, " \t\n")); at = end_of_entry(at, &entry)) {
+        entry = dotenv_scan_entry(at + strspn(at, "# \t"), DOTENV_GENERAL);
+        if (!is_assignment(&entry))
             continue;
 
-        value += strspn(value, " \t");
-        const char *end = value + strcspn(value, "\n");
-        const char *name = project_format(project, "%.*s", (int)length, word);
+        const char *end = strchrnul(at, '\n');
+        const char *name = project_format(project, "%.*s", entry.name_length, entry.name);
         const char *text = project_format(project, "%.*s", (int)(end - remark), remark);
         project->no_memory |=
-            json_add_object(assignments, JSON_TEXT("name", name), JSON_TEXT("value", read_value(project, value)),
-                            JSON_TEXT("remark", text), JSON_BOOL("is_comment", is_comment)) != 0;
-
+            json_add_object(assignments, JSON_TEXT("name", name), JSON_TEXT("value", read_value(project, &entry.value)),
+                            JSON_TEXT("remark", text), JSON_BOOL("is_comment", *at == '#')) != 0;
         remark = end;
-        if (!is_comment)
-            at = value;
     }
     return assignments;
 }

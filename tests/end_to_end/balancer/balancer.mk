@@ -16,7 +16,7 @@ system_tests += %D%/standalone_booted.sh
 plain_tests += %D%/drain_lease.sh %D%/server_standalone.sh %D%/server_turns.sh %D%/server_updates.sh
 
 # swarmed
-system_tests += %D%/swarm_gateways.sh %D%/swarm_nodes.sh %D%/swarm_turns.sh %D%/swarm_versions.sh
+system_tests += %D%/swarm_gateways.sh %D%/swarm_maintenance.sh %D%/swarm_nodes.sh %D%/swarm_turns.sh %D%/swarm_versions.sh
 
 # The core's part
 sanitized_tests += %D%/keys.sh

@@ -10,3 +10,4 @@ system_tests += %D%/crash.sh %D%/migrate_application.sh %D%/migrate_crash.sh
 EXTRA_DIST += tests/end_to_end/lib/migration.sh
 EXTRA_DIST += %D%/at_terminal.py %D%/crash_walk.py %D%/topology-acting.c %D%/topology_idle.py %D%/topology_waiting.py
 sanitized_tests += %D%/protect.sh
+sanitized_tests += %D%/dropped_values.sh %D%/secrets_file.sh

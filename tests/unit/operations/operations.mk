@@ -38,6 +38,8 @@ check_PROGRAMS += %D%/config/test_assignment %D%/config/test_parse \
 if !PARTIAL_BUILD
 check_PROGRAMS += %D%/config/test_check
 endif
+check_PROGRAMS += %D%/config/test_secrets_file
+%C%_config_test_secrets_file_LDADD = $(unit_libs)
 %C%_config_test_assignment_LDADD = $(unit_libs)
 %C%_config_test_care_keys_LDADD = $(unit_libs)
 %C%_config_test_check_LDADD = $(unit_libs)

@@ -3,7 +3,7 @@
 import json
 import os
 from contextlib import contextmanager
-from typing import Any, ContextManager, Iterator, List, Mapping, NamedTuple, Optional, Union
+from typing import IO, Any, ContextManager, Iterator, List, Mapping, NamedTuple, Optional, Union
 
 from ._call import Call, Document, Path, encode, options_of
 from ._library import ArchiveOptions, take_text
@@ -13,6 +13,8 @@ from .errors import Invalid, NotFound, invalid
 Changes = Mapping[str, Any]
 Config = Union[Mapping[str, Any], Path]
 Secrets = Mapping[str, Union[str, bytes, "os.PathLike[str]", None]]
+SecretsFile = Union[Path, IO[str], IO[bytes]]
+SecretsFiles = Union[SecretsFile, List[SecretsFile]]
 
 
 class Overrides(NamedTuple):
@@ -24,6 +26,7 @@ class Overrides(NamedTuple):
     changes: Optional[Changes] = None
     secrets: Optional[Secrets] = None
     environment: Optional[str] = None
+    secrets_file: Optional[SecretsFiles] = None
 
 
 def _plain(value: object) -> object:
@@ -51,6 +54,23 @@ def _set_secret(call: Call, config: int, name: str, value: Union[str, bytes, "os
         return
     data = _secret_bytes(name, value)
     call.check(call.library.memories_config_set_secret_bytes(config, encode(name), data, len(data), call.error))
+
+
+def _load_secrets(call: Call, config: int, file: SecretsFile) -> None:
+    """From the path of a dotenv file, or from an open one."""
+    if isinstance(file, (str, os.PathLike)):
+        call.check(call.library.memories_config_load_secrets(config, encode(file), call.error))
+        return
+    if not hasattr(file, "read"):
+        raise TypeError(f"secrets_file must be a path or an open file, not {type(file).__name__}")
+    data, name = _secret_bytes("secrets_file", file.read()), str(getattr(file, "name", "secrets_file"))
+    call.check(call.library.memories_config_parse_secrets(config, data, len(data), encode(name), call.error))
+
+
+def _secrets_files(given: Optional[SecretsFiles]) -> List[SecretsFile]:
+    if given is None:
+        return []
+    return given if isinstance(given, list) else [given]
 
 
 def _check(overrides: Overrides) -> None:
@@ -84,6 +104,8 @@ def _overridden(call: Call, config: int, overrides: Overrides) -> Iterator[int]:
                 call.check(getattr(library, f"memories_config_set_{what}")(config, encode(value), call.error))
         for assignment in assignments(overrides.changes):
             call.check(library.memories_config_set(config, encode(assignment), call.error))
+        for file in _secrets_files(overrides.secrets_file):
+            _load_secrets(call, config, file)
         for secret, given in (overrides.secrets or {}).items():
             _set_secret(call, config, secret, given)
         yield config

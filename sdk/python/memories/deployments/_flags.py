@@ -28,6 +28,6 @@ def own_flags(command: str, /, **keywords: bool) -> int:
     return _combine(OWN_FLAGS, command, keywords)
 
 
-def if_set(**keywords: bool) -> Dict[str, Any]:
+def if_set(**keywords: object) -> Dict[str, Any]:
     """Leaves out false keywords, which a manager's subclass that was written for an earlier release does not take."""
     return {keyword: value for keyword, value in keywords.items() if value}

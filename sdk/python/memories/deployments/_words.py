@@ -38,6 +38,7 @@ METHODS = {
     "logs --service": "get_log_lines",
     "logs --since": "get_log_lines",
     "logs --until": "get_log_lines",
+    "maintenance": "set_maintenance",
     "metrics": "get_metrics",
     "migrate": "migrate_deployment",
     "migrate --undo": "undo_migration",
@@ -148,6 +149,8 @@ def _call(part: Part) -> str:
     arguments = [_literal(word) for word in part["arguments"]]
     if part["command"] in ("deploy", "plan", "validate") and len(arguments) == 1:
         arguments[0] = f"config={arguments[0]}"
+    if part["command"] == "maintenance" and len(arguments) == 2:
+        arguments[1] = str(part["arguments"][1] == "on")
     return f"{method}({', '.join(arguments + _keywords(part))})"
 
 

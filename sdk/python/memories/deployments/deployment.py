@@ -10,7 +10,7 @@ from contextlib import suppress
 from typing import TYPE_CHECKING, Any, Callable, Dict, Optional, Type, TypeVar
 
 from ._call import Document, Path, Result, id_listener
-from ._config import Changes, Config, Secrets, as_document, checked
+from ._config import Changes, Config, Secrets, SecretsFiles, as_document, checked
 from ._flags import if_set
 from .errors import NotFound, invalid
 from .manager import DeploymentManager
@@ -150,21 +150,33 @@ class Deployment:
 
     # ---- A new deployment ----
 
-    def validate(self, *, changes: Optional[Changes] = None, secrets: Optional[Secrets] = None) -> Document:
+    def validate(
+        self,
+        *,
+        changes: Optional[Changes] = None,
+        secrets: Optional[Secrets] = None,
+        secrets_file: Optional[SecretsFiles] = None,
+    ) -> Document:
         """Raises Invalid with all that is wrong with the configuration."""
-        return self.manager.validate(**self._design(changes, secrets))
+        return self.manager.validate(**self._design(changes, secrets, secrets_file))
 
     def plan(
-        self, *, changes: Optional[Changes] = None, secrets: Optional[Secrets] = None, reveal: bool = False
+        self,
+        *,
+        changes: Optional[Changes] = None,
+        secrets: Optional[Secrets] = None,
+        secrets_file: Optional[SecretsFiles] = None,
+        reveal: bool = False,
     ) -> Document:
         """What `deploy` would do. Nothing is changed."""
-        return self.manager.plan(**self._design(changes, secrets), reveal=reveal)
+        return self.manager.plan(**self._design(changes, secrets, secrets_file), reveal=reveal)
 
     def deploy(
         self,
         *,
         changes: Optional[Changes] = None,
         secrets: Optional[Secrets] = None,
+        secrets_file: Optional[SecretsFiles] = None,
         keep_on_failure: bool = False,
         wait: bool = True,
         take_over_archive: bool = False,
@@ -177,7 +189,7 @@ class Deployment:
         allow_data_loss: go on although data are lost, as of nodes that are replaced."""
         if self._is_in_with:
             raise RuntimeError(f"`with` has deployed {self._id} already")
-        design, former = self._design(changes, secrets), self._id
+        design, former = self._design(changes, secrets, secrets_file), self._id
         listening = id_listener.set(lambda made: setattr(self, "_id", made))
         try:
             result = self.manager.deploy(**design, keep_on_failure=keep_on_failure, wait=wait,
@@ -193,7 +205,8 @@ class Deployment:
         self._knows_config = True
         return result
 
-    def _design(self, changes: Optional[Changes], secrets: Optional[Secrets]) -> Dict[str, Any]:
+    def _design(self, changes: Optional[Changes], secrets: Optional[Secrets],
+                secrets_file: Optional[SecretsFiles]) -> Dict[str, Any]:
         said = self._read_config()
         for key in [key for key, taken in self._taken.items() if said[key] and getattr(self, key) == taken]:
             self._taken[key] = said[key]
@@ -206,6 +219,7 @@ class Deployment:
             "changes": changes,
             "secrets": {**self._secrets, **(secrets or {})},
             "env": self.env,
+            **if_set(secrets_file=secrets_file),
         }
 
     # ---- Changing ----
@@ -216,6 +230,7 @@ class Deployment:
         *,
         changes: Optional[Changes] = None,
         secrets: Optional[Secrets] = None,
+        secrets_file: Optional[SecretsFiles] = None,
         env: Optional[str] = None,
         allow_data_loss: bool = False,
         allow_downgrade: bool = False,
@@ -243,6 +258,7 @@ class Deployment:
             roll_back=roll_back,
             reveal=reveal,
             wait=wait,
+            **if_set(secrets_file=secrets_file),
             **if_set(allow_downgrade=allow_downgrade),
             **if_set(take_over_archive=take_over_archive),
             **if_set(repair=repair),
@@ -258,13 +274,15 @@ class Deployment:
         *,
         changes: Optional[Changes] = None,
         secrets: Optional[Secrets] = None,
+        secrets_file: Optional[SecretsFiles] = None,
         env: Optional[str] = None,
         reveal: bool = False,
     ) -> Document:
         """What `update` would do."""
         wanted = self._wanted(config, changes)
         env = env if wanted is None else env or self.env
-        return self.manager.plan_update(self.id, wanted, changes=changes, secrets=secrets, env=env, reveal=reveal)
+        return self.manager.plan_update(self.id, wanted, changes=changes, secrets=secrets, env=env, reveal=reveal,
+                                        **if_set(secrets_file=secrets_file))
 
     def _wanted(self, config: Optional[Config], changes: Optional[Changes]) -> Optional[Config]:
         """None: the configuration on record."""
@@ -299,6 +317,7 @@ class Deployment:
     migrate = _with_own_id(DeploymentManager.migrate_deployment)
     undo_migration = _with_own_id(DeploymentManager.undo_migration)
     defragment = _with_own_id(DeploymentManager.defragment_deployment)
+    set_maintenance = _with_own_id(DeploymentManager.set_maintenance)
     push = _with_own_id(DeploymentManager.push_deployment)
     pull = _with_own_id(DeploymentManager.pull_deployment)
     forget_state = _with_own_id(DeploymentManager.forget_state)

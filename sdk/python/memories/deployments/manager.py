@@ -33,6 +33,7 @@ from ._config import (
     Config,
     Overrides,
     Secrets,
+    SecretsFiles,
     archive_options,
     assignments,
     backup_config,
@@ -215,6 +216,7 @@ class DeploymentManager:
         name: Optional[str] = None,
         changes: Optional[Changes] = None,
         secrets: Optional[Secrets] = None,
+        secrets_file: Optional[SecretsFiles] = None,
         env: Optional[str] = None,
     ) -> Document:
         """Raises Invalid with all that is wrong with a configuration, or returns topology, provider and notes. It needs
@@ -222,7 +224,8 @@ class DeploymentManager:
 
         def work(call: Call) -> Any:
             text = ctypes.c_void_p()
-            with new_config(call, config, Overrides(topology, provider, name, changes, secrets, env)) as made:
+            overrides = Overrides(topology, provider, name, changes, secrets, env, secrets_file)
+            with new_config(call, config, overrides) as made:
                 call.do("validate", made, ctypes.byref(text))
             return json.loads(take_text(text.value))
 
@@ -466,12 +469,13 @@ class DeploymentManager:
         name: Optional[str] = None,
         changes: Optional[Changes] = None,
         secrets: Optional[Secrets] = None,
+        secrets_file: Optional[SecretsFiles] = None,
         env: Optional[str] = None,
         reveal: bool = False,
     ) -> Document:
         """What `deploy` would do: spec, resources, operations, notes, and calls. Nothing is changed. reveal: as in
         `get_config`."""
-        overrides = Overrides(topology, provider, name, changes, secrets, env)
+        overrides = Overrides(topology, provider, name, changes, secrets, env, secrets_file)
         return self._work(_question_about("plan", config, overrides), reveal=reveal)
 
     def plan_update(
@@ -481,6 +485,7 @@ class DeploymentManager:
         *,
         changes: Optional[Changes] = None,
         secrets: Optional[Secrets] = None,
+        secrets_file: Optional[SecretsFiles] = None,
         env: Optional[str] = None,
         reveal: bool = False,
     ) -> Document:
@@ -488,7 +493,8 @@ class DeploymentManager:
         data_loss, deleted_data and has_effect. Nothing is changed. reveal: as in `get_config`."""
 
         def work(call: Call) -> Any:
-            with changed_config(call, config, Overrides(changes=changes, secrets=secrets, environment=env)) as made:
+            overrides = Overrides(changes=changes, secrets=secrets, environment=env, secrets_file=secrets_file)
+            with changed_config(call, config, overrides) as made:
                 return call.ask("plan_update", encode(deployment), made)
 
         return self._work(work, reveal=reveal)
@@ -577,6 +583,7 @@ class DeploymentManager:
         name: Optional[str] = None,
         changes: Optional[Changes] = None,
         secrets: Optional[Secrets] = None,
+        secrets_file: Optional[SecretsFiles] = None,
         env: Optional[str] = None,
         keep_on_failure: bool = False,
         wait: bool = True,
@@ -591,7 +598,8 @@ class DeploymentManager:
         allow_data_loss: go on although data are lost, as of nodes that are replaced."""
 
         def work(call: Call, flags: int) -> int:
-            with new_config(call, config, Overrides(topology, provider, name, changes, secrets, env)) as made:
+            overrides = Overrides(topology, provider, name, changes, secrets, env, secrets_file)
+            with new_config(call, config, overrides) as made:
                 return self._deploy(call, made, flags)
 
         flags = common_flags("deploy", keep_on_failure=keep_on_failure, take_over_archive=take_over_archive,
@@ -611,6 +619,7 @@ class DeploymentManager:
         config: Optional[Config] = None,
         changes: Optional[Changes] = None,
         secrets: Optional[Secrets] = None,
+        secrets_file: Optional[SecretsFiles] = None,
         env: Optional[str] = None,
         keep_on_failure: bool = False,
         wait: bool = True,
@@ -625,7 +634,7 @@ class DeploymentManager:
         take_over_archive: write the archive in place of the deployment that has it.
         leave_archive: for a rehearsal: leave the archive to the original.
         allow_data_loss: go on although data are lost, as of nodes that are replaced."""
-        overrides = Overrides(None, provider, name, changes, secrets, env)
+        overrides = Overrides(None, provider, name, changes, secrets, env, secrets_file)
 
         def work(call: Call, flags: int) -> int:
             with open_backup(call, file, _time(at, "microseconds"), passphrase, secrets, partial=partial) as backup:
@@ -647,13 +656,15 @@ class DeploymentManager:
         name: Optional[str] = None,
         changes: Optional[Changes] = None,
         secrets: Optional[Secrets] = None,
+        secrets_file: Optional[SecretsFiles] = None,
         env: Optional[str] = None,
     ) -> Document:
         """Puts a deployment of discover_deployments on record, and changes nothing of it. config: the one that it was
         deployed with."""
 
         def work(call: Call, _flags: int) -> int:
-            with new_config(call, config, Overrides(topology, provider, name, changes, secrets, env)) as made:
+            overrides = Overrides(topology, provider, name, changes, secrets, env, secrets_file)
+            with new_config(call, config, overrides) as made:
                 return call.get("recover", encode(deployment_id), made)
 
         return self._change("recover", work, wait=True)
@@ -667,6 +678,7 @@ class DeploymentManager:
         *,
         changes: Optional[Changes] = None,
         secrets: Optional[Secrets] = None,
+        secrets_file: Optional[SecretsFiles] = None,
         env: Optional[str] = None,
         allow_data_loss: bool = False,
         allow_downgrade: bool = False,
@@ -696,7 +708,8 @@ class DeploymentManager:
 
         def work(call: Call, flags: int) -> int:
             call.library.memories_context_set_reveal(call.context, reveal)
-            with changed_config(call, config, Overrides(changes=changes, secrets=secrets, environment=env)) as made:
+            overrides = Overrides(changes=changes, secrets=secrets, environment=env, secrets_file=secrets_file)
+            with changed_config(call, config, overrides) as made:
                 return call.get("update", encode(deployment), made, flags)
 
         return self._change("update", work, wait, flags, after=deployment)
@@ -710,6 +723,7 @@ class DeploymentManager:
         provider: Optional[str] = None,
         changes: Optional[Changes] = None,
         secrets: Optional[Secrets] = None,
+        secrets_file: Optional[SecretsFiles] = None,
         env: Optional[str] = None,
         allow_data_loss: bool = False,
         dry_run: bool = False,
@@ -718,7 +732,7 @@ class DeploymentManager:
         "expected_pause_s", and unless it is a dry run the new "deployment_id" and "pause_ms".
         allow_data_loss: go on although the new one can't take all data; the old one keeps them."""
         flags = common_flags("migrate", allow_data_loss=allow_data_loss) | (MIGRATE_DRY_RUN if dry_run else 0)
-        overrides = Overrides(topology=topology, provider=provider, changes=changes, secrets=secrets, environment=env)
+        overrides = Overrides(topology, provider, None, changes, secrets, env, secrets_file)
 
         def work(call: Call) -> Any:
             with new_config(call, config, overrides) as made:
@@ -924,6 +938,20 @@ class DeploymentManager:
         work = _change_of("restart", deployment, options)
         flags = common_flags("restart", from_cache=from_cache)
         return self._change("restart", work, wait, flags, after=deployment)
+
+    def set_maintenance(self, deployment: str, on: bool, *, message: Optional[str] = None,
+                        page: Optional[Path] = None) -> Document:
+        """Turns the maintenance page on or off. While the page is on, visitors get status 503, and the application
+        keeps running. Returns "state", "since", "message" and "changed" once every gateway has confirmed the state.
+        message: plain text for the built-in page. page: an HTML file to serve in place of the built-in page."""
+        if not isinstance(on, bool):
+            raise TypeError(f"on must be True or False, not {type(on).__name__}")
+        if not on and (message is not None or page is not None):
+            raise invalid("on", "a message or a page can only be given to turn the page on", "leave both out")
+        _background.settle(self._settings, deployment)
+        if not on:
+            return self._ask("maintenance_off", encode(deployment), title="maintenance")
+        return self._ask("maintenance_on", encode(deployment), encode(message), encode(page), title="maintenance")
 
     def defragment_deployment(self, deployment: str, *, keep_revisions: bool = False) -> Document:
         """Gives free room in a cluster's databases back, in turns. Returns the sizes of the "members". A full cluster

@@ -5,7 +5,7 @@
 #include "operations/realize/paths.h"
 #include "operations/realize/settle.h"
 
-static const struct step *const paths[] = { path_to_running, path_to_stopped, path_to_deleted };
+static const struct step *const paths[] = { path_to_running, path_to_shipped, path_to_stopped, path_to_deleted };
 
 static bool precedes(const struct step *path, const struct step *step, session_step *take)
 {

@@ -1,6 +1,6 @@
 /* notation.h - variables and words as Compose files write them. Dockerfiles and files of variables do likewise. */
-#ifndef OPERATIONS_TOOLS_COMPOSE_NOTATION_H
-#define OPERATIONS_TOOLS_COMPOSE_NOTATION_H
+#ifndef OPERATIONS_CONFIG_NOTATION_H
+#define OPERATIONS_CONFIG_NOTATION_H
 
 #include <stdbool.h>
 

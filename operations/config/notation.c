@@ -1,5 +1,5 @@
 /* notation.c - variables and words as Compose files write them, see notation.h */
-#include "operations/tools/compose/notation.h"
+#include "operations/config/notation.h"
 
 #include <string.h>
 
