@@ -219,9 +219,10 @@ static void print_job(struct form_label *label, json_object *job)
     form_row(label, state_of_job(job), "%s", buffer_text(&text));
 }
 
-static void print_jobs(json_object *jobs)
+static void print_jobs(json_object *status)
 {
     struct form_label *label = LABEL("Jobs");
+    json_object *jobs = is_stopped(status) ? NULL : json_get_array(status, "jobs");
     AUTO_JSON json_object *scheduled = json_object_new_array();
     json_each(jobs, job) {
         bool is_quiet = is_good(state_of_job(job)) && json_says(job, "state", "scheduled");
@@ -440,13 +441,20 @@ static void print_once(struct form_label *label, json_object *said, const char *
     form_row(label, NO_STATE, "%s", text);
 }
 
+static bool is_problem(json_object *status, json_object *condition)
+{
+    bool repeats_status = json_says(condition, "message", json_get_string(status, "status"));
+    bool is_off = is_stopped(status) && json_says(condition, "part", PART_GATEWAY);
+    return !condition_is_healthy(condition) && !repeats_status && !is_off;
+}
+
 static void print_problems(json_object *status)
 {
     AUTO_JSON json_object *said = json_object_new_array();
     json_add_string(said, json_get_string_or(status, "message", ""));
 
     json_each(conditions_of_status(status), condition)
-        if (!condition_is_healthy(condition) && !json_says(condition, "message", json_get_string(status, "status")))
+        if (is_problem(status, condition))
             print_once(LABEL("Problem"), said, json_get_string(condition, "message"));
     json_object *members = json_get_array(status, "members"), *member = json_at(members, 0);
     if (json_count(members) == 1 && !is_stopped(status))
@@ -496,16 +504,16 @@ static void print_rows(json_object *status)
     print_leader(status);
     if (!json_count(json_get(status, "services")))
         print_programs(status);
-    print_jobs(json_get_array(status, "jobs"));
+    print_jobs(status);
     print_part(status, "Database", PART_DATABASE, DATABASE_SERVICE);
     print_part(status, "Cache", PART_CACHE, CACHE_SERVICE);
     print_uses(status);
     if (capacity)
         form_row(LABEL("Capacity"), NO_STATE, "%s", capacity);
     print_backups(status);
-    print_certificates(status);
     if (is_stopped(status))
         return;
+    print_certificates(status);
     print_usage(status, LABEL("Disk"), json_get_array(status, "space"), read_disk);
     print_usage(status, LABEL("Memory"), json_get_array(status, "node_memory"), read_memory);
 }
@@ -516,6 +524,8 @@ static void print_remaining_fields(json_object *status)
     static const char *const in_rows[] = { "untried", "last_backup", "last_backup_url", "degraded_by", NULL };
     for (const char *const *name = in_rows; *name; name++)
         json_object_object_del(status, *name);
+    if (is_stopped(status))
+        json_object_object_del(status, "stopped_resources");
     print_other_fields_at(status, status_known_fields, FORM_MARGIN);
 }
 
