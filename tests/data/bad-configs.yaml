@@ -277,14 +277,14 @@ cases:
       scaling: {target_cpu_utilization: 170}
     expect:
       - 'x.yaml:1: config.scaling.target_cpu_utilization: must be at most 100, found 170'
-      - '  The target for the average CPU utilization of the nodes, in percent; for example 70'
+      - '  The target for the average CPU utilization of the nodes, in percent. Autoscaling requires this key. A swarm also needs `swarm.max_nodes` and at least one worker; for example 70'
   - name: 'range: negative cooldown'
     topology: standalone
     text: |
       scaling: {scale_up_cooldown: -1}
     expect:
       - 'x.yaml:1: config.scaling.scale_up_cooldown: must be at least 0, found -1'
-      - '  How long autoscaling waits after it has added nodes, in seconds; for example 300'
+      - '  How long autoscaling waits after it has added nodes before it adds more, in seconds. The default is 300; for example 300'
   - name: 'range: retention of no days'
     topology: standalone
     text: |
