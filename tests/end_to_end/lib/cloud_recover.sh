@@ -41,7 +41,7 @@ unchanged() {
 differences_are_told() {
     sed 's/infinity/1d/; s/8000-8010/8443/; s/threshold: 80/threshold: 90/; s/days: 30}/days: 90}/' "$test_dir/watched.yaml" >"$test_dir/other.yaml"
     recover_from "$test_dir/other.yaml"
-    for told in "node/node1: bootstrap is not" "$1" "threshold is not" "retention_days is not"; do contains "$err" "$told"; done
+    for told in "node/node1: bootstrap differs" "$1" "threshold differs" "retention_days differs"; do contains "$err" "$told"; done
 }
 
 # An update mends them.

@@ -48,13 +48,13 @@ is_healed "the load balancer is unresponsive: its HAProxy was suspended by a sig
 is_healed "the load balancer is unresponsive: its supervisor does not respond" "$(supervisor balancer)"
 
 echo "the programs of a node"
-is_healed "memories-gateway on node1 does nothing" "$(program --ingress)"
-is_healed "receiver on node1 does nothing" "$(program 'receiver.py serve')"
+is_healed "memories-gateway on node1 is suspended by a signal" "$(program --ingress)"
+is_healed "receiver on node1 is suspended by a signal" "$(program 'receiver.py serve')"
 expect 0 memories delete notes
 
 echo "a workload without a health check"
 deploy plain 'workload: {command: [sh, -c, "sleep 1000; :"]}'
-is_healed "workload on node1 does nothing" "$(pgrep -P "$(program 'sleep 1000')")"
+is_healed "workload on node1 is suspended by a signal" "$(pgrep -P "$(program 'sleep 1000')")"
 is_healed "node1 does not report the state of its programs" "$(supervisor nodes/node1)"
 expect 0 memories delete plain
 

@@ -85,7 +85,7 @@ for verb in flush delete; do
     wait_until 10 has_rules
 done
 reaches_not web cache || fail "cache's firewall has not come back"
-warns_of_firewall() { memories status cache --json | finds "can't be loaded again"; }
+warns_of_firewall() { memories status cache --json | finds "can't be reloaded"; }
 saved=$(memories show cache --json | jq -er '.resources[] | select(.node) | .outputs.data_directory')/../../../firewall.nft
 mv "$saved" "$saved.away"
 expect 0 memories exec cache -- nft flush table inet memories

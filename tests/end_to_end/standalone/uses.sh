@@ -60,7 +60,7 @@ refused "it provides no environment variables" app.yaml --name other --set 'uses
 refused "can't use another deployment" notes.yaml --name other --set 'uses=[notes]'
 refused "its nodes are only reachable from this machine" app.yaml --name other --provider ssh --set 'hosts=[nowhere.invalid]'
 id=$(eval "$(memories env notes)" && echo "$MEMORIES_DEPLOYMENT")
-refused "gives MEMORIES_SERVER_URL too" app --set "uses=[notes, $id]"
+refused "also sets MEMORIES_SERVER_URL" app --set "uses=[notes, $id]"
 
 echo "the application can change while the other is away"
 expect 0 memories delete notes

@@ -36,7 +36,7 @@ refuses '{models: [{name: a, url: "http://a.example"}, {name: a, url: "http://b.
 refuses '{models: [{name: a, url: "https://me:key@a.example"}]}' "must not contain a user name or password"
 refuses '{models: [{name: a, file: parcels.geojson}]}' "not in GGUF format"
 refuses "{models: [{name: a, file: small.gguf, sha256: '$(printf '%064d' 0)'}]}" "has the SHA-256 $(sha256sum <small.gguf | cut -c 1-64)"
-refuses '{models: [{name: a, file: small.gguf, program: llama}]}' "with llama-server or bin/llama-server, found neither"
+refuses '{models: [{name: a, file: small.gguf, program: llama}]}' "with llama-server or bin/llama-server, found a directory with neither"
 command -v llama-server >/dev/null || refuses '{models: [{name: a, file: small.gguf}]}' "put llama-server into the PATH" 1
 echo '{topology: standalone, provider: aws, config: {server: {models: [{name: a, file: small.gguf}]}}}' >cloud.yaml
 expect 3 memories validate cloud.yaml
