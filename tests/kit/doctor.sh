@@ -122,4 +122,4 @@ expect 1 memories-plugin doctor "$test_dir/nothing.so"
 contains "$out" "No such file or directory"
 printf '\177ELF\2\1\1' >"$test_dir/first/provider-stub.so"
 expect 1 doctor provider-stub
-contains "$out" "link: it is cut short"
+contains "$out" "link: it is truncated"

@@ -44,7 +44,7 @@ refused 'query) echo oops >&2; exit 3 ;;' 'it has not answered `query` (exit 3):
 refused 'query) echo hello ;;' 'its answer to `query` is wrong'
 identity='"version": "1", "licence": "MIT"'
 refused "query) echo '{\"plugin\": {\"abi_minor\": 99, $identity, \"slots\": []}}' ;;" 'it requires plugin ABI 1.99'
-refused "query) echo '{\"plugin\": {\"abi_minor\": 4, $identity, \"slots\": [\"describe\"]}}' ;;" 'every topology has: plan'
+refused "query) echo '{\"plugin\": {\"abi_minor\": 4, $identity, \"slots\": [\"describe\"]}}' ;;" 'every topology must have: plan'
 refused "query) echo '{\"plugin\": {\"abi_minor\": 4, $identity, \"slots\": [\"plam\"]}}' ;;" 'no topology has a slot "plam"'
 refused 'plan) echo first >&2; echo last >&2; kill -9 $$ ;;' 'slot plan ended with signal 9: last'
 refused 'plan) echo null ;;' 'slot plan printed a wrong message'

@@ -89,7 +89,7 @@ for command in list "plan $three" "deploy $three" "doctor fake"; do
     # shellcheck disable=SC2086 # words
     expect 1 memories $command --state-dir "$latin1"
     contains "$err" "can't be used: its path is not UTF-8"
-    contains "$err" "choose another directory"
+    contains "$err" "choose another state directory"
     [ ! -e "$latin1" ] || fail "$command has created a state directory that it can't use"
 done
 expect 1 env -u MEMORIES_STATE_DIR HOME=here memories list
