@@ -109,7 +109,7 @@ int register_require_intact(const struct secret_register *secrets, json_object *
         return 0;
 
     error_set(error, MEMORIES_FAILED,
-              "the list of secret fingerprints of %s has a damaged row, so a previous secret may not be recognized",
+              "the stored list of secrets of %s has a damaged row, so a previous secret may not be recognized",
               record_id(secrets->record));
     if (!store_is_shared(secrets->store))
         error_hint(error,
