@@ -80,7 +80,7 @@ def openings(page):
 def product_text():
     """Its C, in which adjacent strings are joined."""
     text = "".join(file.read_text(encoding="utf-8") for folder in PRODUCT for file in (TOP / folder).rglob("*.c"))
-    return re.sub(r'"\s*\n\s*"', "", text)
+    return re.sub(r'"(\s*\n\s*|\s*PRI\w+\s*)"', "", text)
 
 
 class Manual(unittest.TestCase):
