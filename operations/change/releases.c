@@ -9,6 +9,7 @@
 #include "core/base/secret.h"
 #include "operations/blueprint/secret_values.h"
 #include "operations/blueprint/used.h"
+#include "operations/context/care_lock.h"
 #include "operations/packing/packing.h"
 #include "operations/preview/differences.h"
 #include "operations/record/maintenance.h"
@@ -266,6 +267,10 @@ json_object *releases_list(struct store *store, json_object *record, memories_er
 
 int releases_report(const struct session *session, json_object *status, memories_error **error)
 {
+    /* The agent asks too often: without an origin on record, this reads the whole audit trail. */
+    if (care_lock_is_ours())
+        return 0;
+
     AUTO_JSON json_object *list = releases_list(session->store, session->record, error);
     if (!list)
         return MEMORIES_FAILED;

@@ -90,7 +90,7 @@ expect 0 memories show "${id%?}"
 
 is_running() { expect 0 memories status "$1" --json; [ "$(json 'd["status"]')" = running ]; }
 wait_until 60 is_running one # a busy machine may be slow to answer
-equal "$(json "$keys")" "deployment_id status message leader term committed_index applied_index members room leader_node health_conditions data certificates space inventory not_backed_up"
+equal "$(json "$keys")" "deployment_id status message leader term committed_index applied_index members room leader_node health_conditions data certificates space node_memory deployment_name client_endpoints inventory not_backed_up current_release"
 equal "$(json '[(m["name"], m["healthy"], m["address"][:12]) for m in d["members"]]')" \
     "[('node1', True, 'https://127.'), ('node2', True, 'https://127.'), ('node3', True, 'https://127.')]"
 equal "$(json 'd["leader"] in ("node1", "node2", "node3"), sorted(m["role"] for m in d["members"])')" \
