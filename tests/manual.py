@@ -10,6 +10,13 @@ TOP = Path(__file__).resolve().parent.parent
 DOCS = TOP / "docs"
 PRODUCT = ["agent", "cli", "common", "core", "node", "operations", "plugins", "sdk", "server"]
 GUIDE_MAX_WORDS = 12_000
+TOP_MAX_FILES = 10
+OPERATOR_MAX_WORDS = 60_000
+OPERATOR_PAGES = ["README.md", "glossary.md", "known-problems.md",
+                  "guide/**/*.md", "operating/**/*.md", "providers/**/*.md", "topologies/**/*.md"]
+# The parts of the index, and the folders whose pages each part lists.
+PARTS = {"Guide": ["guide"], "Operating": ["operating"], "Providers and topologies": ["providers", "topologies"],
+         "SDK": ["sdk"], "Server": ["server"], "Internals": ["internals"], "In the source tree": []}
 
 # What a reader searches for, and a page that has it in a heading or in the first sentence below one.
 WORDS = {
@@ -77,6 +84,15 @@ def openings(page):
     return [" ".join(text.split()) for text in parts[::2] + sentences]
 
 
+def has_purpose_and_example(text):
+    """Whether a paragraph of prose, and later a fenced or indented block, come before the second `##` heading."""
+    text = re.sub(r"^```.*?^```$", "\n    example", text, flags=re.M | re.S)
+    opening = "".join(re.split(r"^(?=## )", text, flags=re.M)[:2])
+    blocks = [block for block in re.split(r"\n{2,}", opening) if block and not block.startswith(("#", "|", "<!--"))]
+    is_example = [block.startswith("    ") for block in blocks]
+    return any(is_example) and not is_example[0]
+
+
 def product_text():
     """Its C, in which adjacent strings are joined."""
     text = "".join(file.read_text(encoding="utf-8") for folder in PRODUCT for file in (TOP / folder).rglob("*.c"))
@@ -91,6 +107,33 @@ class Manual(unittest.TestCase):
         linked = {index} | {file for _, file, _ in links(index)}
         self.assertEqual([str(page.relative_to(TOP)) for page in pages()
                           if DOCS in page.parents and page not in linked], [])
+
+    def test_the_index_lists_each_page_under_the_part_of_its_folder(self):
+        sections = re.split(r"^## (.*)$", prose(DOCS / "README.md"), flags=re.M)[1:]
+        parts = dict(zip(sections[::2], sections[1::2]))
+        self.assertEqual(list(parts), list(PARTS))
+        self.assertEqual([f"{part}: {page.relative_to(DOCS)}" for part, folders in PARTS.items() for folder in folders
+                          for page in (DOCS / folder).rglob("*.md")
+                          if f"]({page.relative_to(DOCS)})" not in parts[part]], [])
+
+    def test_the_top_of_the_manual_has_few_files(self):
+        files = sorted(file.name for file in DOCS.iterdir() if file.is_file() and not file.name.startswith("."))
+        self.assertLessEqual(len(files), TOP_MAX_FILES, files)
+
+    def test_the_pages_for_operators_are_short(self):
+        words = sum(len(page.read_text(encoding="utf-8").split())
+                    for pattern in OPERATOR_PAGES for page in DOCS.glob(pattern))
+        self.assertIn(words, range(1, OPERATOR_MAX_WORDS + 1))
+
+    def test_each_page_begins_with_its_purpose_and_an_example(self):
+        self.assertEqual([str(page.relative_to(TOP)) for page in pages() if DOCS in page.parents
+                          and not has_purpose_and_example(page.read_text(encoding="utf-8"))], [])
+
+    def test_a_missing_or_misplaced_example_is_found(self):
+        self.assertTrue(has_purpose_and_example("# Title\n\nPurpose.\n\n## One\n\n```\n## example\n```\n\n## Two\n"))
+        for text in ["Purpose.\n", "    example\n\nPurpose.\n", "| table |\n\n    example\n",
+                     "Purpose.\n\n## One\n\n## Two\n\n    example\n"]:
+            self.assertFalse(has_purpose_and_example("# Title\n\n" + text), text)
 
     def test_links_and_anchors_resolve(self):
         self.assertEqual([f"{page.relative_to(TOP)}: {link}" for page in pages() for link, file, anchor in links(page)

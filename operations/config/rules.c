@@ -36,8 +36,8 @@ const struct rule default_rules[] = {
         .since = DEFAULTS_1_1,
         .scope = SCOPE_WORKLOAD,
         .is_protection = true,
-        .without = "root's commands can load code from the data directory or a build",
-        .with = "root's commands load no code from the data directory or a build",
+        .without = "commands that run as root can load code from the data directory or a build",
+        .with = "commands that run as root load no code from the data directory or a build",
     },
     {
         .name = RULE_BUILD_VARIABLES,
@@ -51,7 +51,7 @@ const struct rule default_rules[] = {
         .since = DEFAULTS_1_1,
         .scope = SCOPE_RELEASE,
         .without = "`release` runs once for each version",
-        .with = "`release` runs again in an update to earlier files",
+        .with = "`release` runs again when an update returns to an earlier version",
     },
     {
         .name = RULE_CLOSE_PORTS,
@@ -109,7 +109,7 @@ const struct rule default_rules[] = {
         .name = RULE_DROP_UNNAMED_SLOTS,
         .since = DEFAULTS_1_1,
         .scope = SCOPE_DATABASE,
-        .without = "logical slots that clients create are adopted",
+        .without = "logical replication slots that clients create are kept",
         .with = "new logical slots that `postgres.slots` does not name are dropped",
     },
     {
@@ -125,7 +125,7 @@ const struct rule default_rules[] = {
         .scope = SCOPE_SERVER,
         .is_protection = true,
         .without = "an imported row with a numeric id replaces the stored note",
-        .with = "an imported row with a numeric id is stored beside a different note",
+        .with = "an imported row with a numeric id is added if a different note has that id",
     },
     {
         .name = RULE_STRICT_STATUS,
@@ -159,8 +159,8 @@ const struct rule default_rules[] = {
         .name = RULE_LIMIT_SILENT_HOST,
         .since = DEFAULTS_1_2,
         .scope = SCOPE_SHARED_HOST,
-        .without = "a change waits until its time limit for a host that does not answer",
-        .with = "without `--timeout`, a change waits two minutes for a host that does not answer",
+        .without = "a change waits for an unresponsive host until the change times out",
+        .with = "without `--timeout`, a change waits two minutes for an unresponsive host",
     },
     {
         .name = RULE_BIND_VOLUMES,
@@ -190,8 +190,8 @@ const struct rule default_rules[] = {
         .name = RULE_IMPORT_CONVERTS_NUMBERS,
         .since = DEFAULTS_1_2,
         .scope = SCOPE_SERVER,
-        .without = "an import stores a table's numbers such as 12,5 as texts, with a warning",
-        .with = "an import converts a table's numbers such as 12,5, so that ranges find them",
+        .without = "an import stores a table's numbers such as 12,5 as text, with a warning",
+        .with = "an import converts a table's numbers such as 12,5, so that range filters match them",
     },
     {
         .name = RULE_WITHHOLD_TOKENS,
@@ -206,15 +206,15 @@ const struct rule default_rules[] = {
         .since = DEFAULTS_1_2,
         .scope = SCOPE_COMMANDS,
         .is_protection = true,
-        .without = "`commands` and `LD_` variables can lead root to a service's code unless the workload ships",
-        .with = "a workload with `commands` or an `LD_` variable ships, which needs port 8437",
+        .without = "unless the workload is shipped, `commands` and `LD_` variables can run a service's code as root",
+        .with = "a workload with `commands` or an `LD_` variable is shipped, which needs port 8437",
     },
     {
         .name = RULE_STRICT_SHIELD,
         .since = DEFAULTS_1_2,
         .scope = SCOPE_RESTORE_TEST,
         .is_protection = true,
-        .without = "a restore test can change files that no overlay covers",
+        .without = "a restore test can change this machine's files where no overlay protects them",
         .with = "a restore test can't change this machine's files, and needs Linux 5.12",
     },
     {
@@ -222,7 +222,7 @@ const struct rule default_rules[] = {
         .since = DEFAULTS_1_2,
         .scope = SCOPE_ARCHIVE,
         .is_protection = true,
-        .without = "`deploy --from` with the original's name takes over its archive if the original is silent",
+        .without = "`deploy --from` with the original's name takes over its archive if the original stopped writing",
         .with = "a script's `deploy --from` takes over an archive only with `--take-over-archive`",
     },
     {
@@ -230,7 +230,7 @@ const struct rule default_rules[] = {
         .since = DEFAULTS_1_2,
         .scope = SCOPE_ARCHIVE,
         .is_protection = true,
-        .without = "a rollback can turn the archive off, or take it back to a previous address",
+        .without = "a rollback can turn the archive off, or move it back to a previous address",
         .with = "a rollback changes none of the archive's settings",
     },
     {
@@ -244,8 +244,8 @@ const struct rule default_rules[] = {
         .name = RULE_ONE_LARGE_DISK,
         .since = DEFAULTS_1_2,
         .scope = SCOPE_NEW_ON_CLOUD,
-        .without = "a new node's first disk and its data disk both get `storage.size`",
-        .with = "`storage` describes only a new node's data disk, and `root_volume` only its first disk",
+        .without = "a new node's boot disk and its data disk both get `storage.size`",
+        .with = "`storage` describes only a new node's data disk, and `root_volume` only its boot disk",
     },
     {
         .name = RULE_GPU_DRIVER,
@@ -259,15 +259,15 @@ const struct rule default_rules[] = {
         .since = DEFAULTS_1_2,
         .scope = SCOPE_DOCKERFILE,
         .is_protection = true,
-        .without = "a Dockerfile's programs have the node's accounts, network and processes",
+        .without = "a Dockerfile's programs share the node's accounts, network and processes",
         .with = "a Dockerfile's programs run in containers, with the image's users and `ENTRYPOINT`",
     },
     {
         .name = RULE_PLAIN_BUILD_VARIABLES,
         .since = DEFAULTS_1_2,
         .scope = SCOPE_BUILD,
-        .without = "of `environment`, a build gets only public variables such as `VITE_URL`",
-        .with = "a build gets all variables of `environment` that are no secrets",
+        .without = "a build gets only the public variables of `environment`, such as `VITE_URL`",
+        .with = "a build gets all variables of `environment` that are not secrets",
     },
 };
 const size_t default_rule_count = ARRAY_COUNT(default_rules);
