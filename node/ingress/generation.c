@@ -120,7 +120,7 @@ bool generation_has_failed(struct generation *generation, struct problem *proble
     if (messages.length)
         fputs(messages.data, stderr);
     if (!has_ended && generation->silent_ms >= SILENCE_MS)
-        return FAIL(problem, "HAProxy has not answered for %lld s", (long long)(generation->silent_ms / 1000));
+        return FAIL(problem, "HAProxy has not responded for %lld s", (long long)(generation->silent_ms / 1000));
     return has_ended || placeholders_feed(&generation->placeholders, problem);
 }
 

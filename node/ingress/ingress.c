@@ -161,6 +161,6 @@ int ingress_run(const struct ingress_options *options, const char *address, long
     buffer_clear(&ingress.status.certificates);
     cleanup_fd(&ingress.signals);
     if (!status)
-        ingress_log("the gateway has ended");
+        ingress_log("the gateway has stopped");
     return status;
 }

@@ -119,7 +119,8 @@ static void note_http2(struct proxy *proxy, const struct settings *settings)
 
     bool lacks_http2 = answer.length && text_begins_with(answer.data, "ALPN=http/1.1");
     if (lacks_http2 && !proxy->lacks_http2)
-        ingress_log("sites get no HTTP/2, with which this HAProxy would make truncated responses look complete");
+        ingress_log("HTTP/2 is disabled for sites, because with HTTP/2 this HAProxy version makes truncated "
+                    "responses look complete");
     proxy->lacks_http2 = lacks_http2;
 }
 
@@ -143,7 +144,7 @@ static int add_generation(struct proxy *proxy, const struct haproxy_setup *setup
     if (generation_start(proxy->program, setup, initial, &generation, problem))
         return problem->status;
     if (proxy->generation_count == GENERATIONS_MAX) {
-        ingress_log("closes %u connections that are older than the last %d changes of its routes",
+        ingress_log("closing %u connections that are older than the last %d route changes",
                     proxy->generations[0]->stats.clients, GENERATIONS_MAX);
         end_generation(proxy, 0);
     }
@@ -178,7 +179,7 @@ int proxy_apply(struct proxy *proxy, struct settings *settings, struct problem *
     memcpy(proxy->setup.listeners, setup.listeners, sizeof setup.listeners);
     proxy->setup_digest = setup_digest;
     if (names_set(&proxy->names, &proxy->settings, problem))
-        ingress_log("can't follow the targets' new names: %s", problem->message);
+        ingress_log("can't update the targets' host names: %s", problem->message);
     return 0;
 }
 
@@ -203,7 +204,7 @@ static int restart_if_failed(struct proxy *proxy, struct problem *problem)
         return 0;
     if (haproxy_count_end(&generation->haproxy, &proxy->short_lives, problem))
         return problem->status;
-    ingress_log("starts HAProxy again: %s", problem->message);
+    ingress_log("restarting HAProxy: %s", problem->message);
     haproxy_kill(&generation->haproxy);
     if (add_generation(proxy, &proxy->setup, problem))
         return problem->status;
@@ -227,7 +228,7 @@ static void restart_if_full(struct proxy *proxy, const struct desired_state *des
     struct problem problem;
     if (newest(proxy) && !proxy->is_closed && is_full(newest(proxy), desired) &&
         add_generation(proxy, &proxy->setup, &problem))
-        ingress_log("can't make room for more targets: %s", problem.message);
+        ingress_log("can't add capacity for more targets: %s", problem.message);
 }
 
 /* HAProxy tells a client of HTTP/2 to leave only when its frontend has ended for good. So a drain of sites has a
@@ -248,7 +249,7 @@ static bool keep_generation(struct generation *generation, const struct desired_
     struct problem problem;
     bool was_retired = generation->is_retired;
     if (retires && generation_has_failed(generation, &problem)) {
-        ingress_log("has lost older connections: %s", problem.message);
+        ingress_log("lost the connections of a previous HAProxy process: %s", problem.message);
         return false;
     }
     if (generation_reconcile(generation, desired, retires, &problem)) {

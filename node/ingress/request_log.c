@@ -87,15 +87,16 @@ static const char *find_cause(const char *const *fields)
     if (who == 'P' && !status) /* HTTP/2 has no answer for a head that can't be read */
         return answers_find_cause(400, false);
     if (who == 'C' || (who == 'c' && status != 408))
-        return "The client has not sent or read everything.";
+        return "The client did not send the whole request or read the whole response.";
     bool has_failed_early = who && who != '-' && fields[ENDING][1] != 'D';
     if (own && (who == 'L' || who == 'P' || has_failed_early))
         return own;
     if (who == '-')
         return NULL;
     if (who != 'L')
-        return "The answer has been cut off.";
-    return status == 308 ? "The gateway has redirected it." : "The gateway has answered the authority's challenge.";
+        return "The response was truncated.";
+    return status == 308 ? "The gateway redirected the request."
+                         : "The gateway responded to the certificate authority's challenge.";
 }
 
 /* Nothing that a visitor has sent can pass for another field. */

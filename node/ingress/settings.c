@@ -95,7 +95,7 @@ static int read_named_file(const struct json_member *member, struct settings *se
     if (!path)
         return problem_invalid(problem, member->name, "expected the path of a file");
     if (read_file(settings, path, text, problem))
-        return problem_invalid(problem, member->name, "can't read its file: %s", problem->message);
+        return problem_invalid(problem, member->name, "can't read the file: %s", problem->message);
     return 0;
 }
 
@@ -159,9 +159,10 @@ static int read_primary_check(const struct json_member *member, size_t fallback_
     if (!member->value.length)
         return 0;
     if (!(route->check || route->has_steps) || route->protocol != PROTOCOL_TCP)
-        return problem_invalid(problem, member->name, "it needs a check, and the protocol tcp");
+        return problem_invalid(problem, member->name, "this setting requires a check and the protocol tcp");
     if (fallback_count || route->sends_proxy_protocol || route->sends_tls)
-        return problem_invalid(problem, member->name, "it excludes fallbacks, proxy_protocol and tls");
+        return problem_invalid(problem, member->name,
+                               "this setting can't be combined with fallbacks, proxy_protocol or tls");
     return read_number(member, UINT16_MAX, &route->primary_check_port, problem);
 }
 
@@ -232,7 +233,7 @@ static int read_port(const struct json_member *member, struct settings *settings
     if (read_number(member, UINT16_MAX, port, problem))
         return problem->status;
     if (settings_find_port(settings, *port))
-        return problem_invalid(problem, member->name, "another route has it too");
+        return problem_invalid(problem, member->name, "another route has the same value");
     settings->ports[settings->port_count++] = *port;
     return 0;
 }
@@ -524,11 +525,11 @@ int settings_read(const char *path, struct settings *settings, struct problem *p
         .digest = FNV1A_64_START, .hold_s = DEFAULT_HOLD_S, .reuses_connections = true, .offers_http2 = true
     };
     if (read_file(settings, path, &text, problem))
-        return FAIL(problem, "can't read the file of routes: %s", problem->message);
+        return FAIL(problem, "can't read the routes file: %s", problem->message);
     if (!read_document(text, settings, problem))
         return 0;
     struct problem cause = *problem;
-    return FAIL(problem, "the file of routes is refused: %s%s%s", cause.where, *cause.where ? ": " : "", cause.message);
+    return FAIL(problem, "the routes file is invalid: %s%s%s", cause.where, *cause.where ? ": " : "", cause.message);
 }
 
 void settings_clear(struct settings *settings)

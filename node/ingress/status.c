@@ -134,7 +134,8 @@ static int answer_peer(struct request *request)
 {
     const struct status *status = request->context;
     if (!acme_write_peer_report(status->acme, request->argument, &request->answer))
-        return problem_set(&request->problem, 404, "not_found", "this gateway orders no such certificate");
+        return problem_set(&request->problem, 404, "not_found",
+                           "this gateway does not manage the requested certificate");
     request->content_type = "text/plain";
     return 0;
 }
@@ -143,7 +144,7 @@ static int answer_advice(struct request *request)
 {
     const struct status *status = request->context;
     if (!acme_take_advice(status->acme, request->argument))
-        return problem_set(&request->problem, 403, "forbidden", "this is not signed with the gateways' key");
+        return problem_set(&request->problem, 403, "forbidden", "the request is not signed with the gateways' key");
     buffer_add(&request->answer, "{}");
     return 0;
 }
@@ -206,7 +207,7 @@ static int answer_workload(struct request *request)
     do {
         check = read_report(request->context).health;
         if (!check.target.port)
-            return problem_set(&request->problem, 404, "not_found", "this gateway has no health check of a workload");
+            return problem_set(&request->problem, 404, "not_found", "this gateway has no health check for a workload");
         buffer_clear(&request->answer);
         health_check_run(&check, host, &request->answer);
     } while (read_report(request->context).health.target.port != check.target.port);

@@ -15,7 +15,7 @@ unused_sectors_max=524288 # 256 MiB, for alignment and partition tables
 attempt() {
     said=$("$@" 2>&1) && return
     reason=$(printf '%s\n' "$said" | grep -e "^$1: " -e FAILED || printf '%s\n' "$said" | tail -n 1)
-    echo "the file system of $directory can't grow: \`$*\` has failed: $(printf %s "$reason" | tr '\n' ' ')" >&2
+    echo "the file system of $directory can't grow: \`$*\` failed: $(printf %s "$reason" | tr '\n' ' ')" >&2
     exit 1
 }
 

@@ -204,11 +204,11 @@ begin_install() {
     take_lock
     [ ! -e "$record/removing" ] || remove_all
     ! is_foreign ||
-        fail "this machine has another node in its place; if two deployments began in the same second, deploy again. \
+        fail "another node is installed in this node's location on the machine; if two deployments began in the same second, deploy again. \
 If this deployment was recovered without a login to this machine, recover it again into another state directory"
     for directory in "$configuration" "$data_top" "$logs" "$scripts"; do
         [ -d "$record" ] || ! is_there "$directory" ||
-            fail "$directory exists already, and would be deleted with the node: move it away"
+            fail "$directory already exists, and would be deleted with the node: move it away"
     done
     rm -rf "$coming"
     (umask 077 && mkdir -p "$coming" "$guests/originals")
@@ -299,7 +299,7 @@ is_redirected() {
 
 # write_file DIGEST MODE PATH. The caller has borrowed the path, and syncs it and its directory.
 write_file() {
-    ! is_redirected "$3" || fail "can't write $3: a symbolic link leads there"
+    ! is_redirected "$3" || fail "can't write $3: the path leads through a symbolic link"
     temporary=${3%/*}/.memories-new
     [ -d "${3%/*}/" ] || mkdir -p "${3%/*}/"
     install -T -m "$2" "$next/$1" "$temporary"
@@ -486,7 +486,7 @@ remove_all() {
     sync "$record"
     retire_all
     clean_after_docker 2>/dev/null || :
-    [ ! -e "$record/removal" ] || sh "$record/removal" >&2 || fail "the commands in $record/removal have failed"
+    [ ! -e "$record/removal" ] || sh "$record/removal" >&2 || fail "the commands in $record/removal failed"
     (lock_packages -n && drop_policy) || :
     for list in bootstrap.paths shipment.paths; do
         lines "$record/$list" | while IFS= read -r path; do give_back $list "$path"; done
@@ -572,5 +572,5 @@ list_nodes() {
     printf '\nmemories-listed\n'
 }
 
-[ "$(id -u)" = 0 ] || fail "only root can work on a node: log in as root, or allow sudo without a password"
+[ "$(id -u)" = 0 ] || fail "managing a node requires root: log in as root, or allow sudo without a password"
 [ -d /run/systemd/system ] || fail "a node needs systemd, which does not run on this machine"

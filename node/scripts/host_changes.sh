@@ -21,7 +21,7 @@ compare_system() {
     if [ "${built:-$now}" != "$now" ]; then
         echo "~build the application was built for $built, and may not start on $now"
     elif [ "${first_system:-$now}" != "$now" ] && [ -z "$is_stranded" ]; then
-        echo "~system it has started with $first_system, and now has $now"
+        echo "~system the node was set up on $first_system, and now runs $now"
     fi
 }
 
@@ -31,7 +31,7 @@ compare_packages() {
     present=$(dpkg-query -W -f '${db:Status-Status} ${Package}\n' $packages 2>/dev/null |
         sed -E '/^(not-installed|config-files) /d; s/.* //')
     removed=$(echo "$packages" | tr ' ' '\n' | grep -vxF -e "$present" | xargs)
-    [ -z "$removed" ] || echo "~packages packages that it needs were removed: $removed"
+    [ -z "$removed" ] || echo "~packages required packages were removed: $removed"
 }
 
 # compare_database SERVICE CLUSTER. A version that the node has asked for by its number is not outdated.
@@ -42,14 +42,14 @@ compare_database() {
     newest=${newest##*/}
     if [ ! -e "/usr/lib/postgresql/$version/bin/postgres" ]; then
         is_stranded=yes
-        echo "~database the data need PostgreSQL $version, which was removed; run there: apt-get install postgresql-$version." \
+        echo "~database the data needs PostgreSQL $version, which was removed; run on the node: apt-get install postgresql-$version." \
             "If the system has no such package, add a source first: /usr/share/postgresql-common/pgdg/apt.postgresql.org.sh"
     elif [ ! -e "$record" ] &&
         grep -sx -A 2 "Package: postgresql-$version" /var/lib/apt/extended_states | grep -qx 'Auto-Installed: 1'; then
-        echo "~autoremove after an upgrade of the system, apt may remove the PostgreSQL of the data;" \
-            "run there: apt-mark manual postgresql-$version"
+        echo "~autoremove after an upgrade of the system, apt may remove the PostgreSQL version that the data needs;" \
+            "run on the node: apt-mark manual postgresql-$version"
     elif [ "$newest" != "$version" ] && ! echo "$packages" | grep -qw "postgresql-$version"; then
-        echo "~database_version the data stay with PostgreSQL $version, though $newest is installed; to move them, see" \
+        echo "~database_version the database stays on PostgreSQL $version, although $newest is installed; to upgrade, see" \
             docs/topologies/postgres/upgrade.md
     fi
 }
@@ -85,13 +85,13 @@ check_gpus() {
     [ "$(systemctl is-active memories-bootstrap.service)" != activating ] || return 0
 
     if [ "$on_bus" = 0 ]; then
-        echo "~gpu its GPU does not answer: the machine has no GPU of NVIDIA on its PCI bus"
+        echo "~gpu the GPU does not respond: the machine has no NVIDIA GPU on its PCI bus"
     elif [ -e /usr/local/lib/memories/gpu-unfinished ]; then
-        echo "~gpu its GPU does not answer: the driver could not be installed, see $logs/bootstrap.log there"
+        echo "~gpu the GPU does not respond: the driver could not be installed, see $logs/bootstrap.log on the node"
     elif ! command -v nvidia-smi >/dev/null; then
-        echo "~gpu_driver its GPU does not answer: NVIDIA's driver is not installed; see docs/providers/gpus.md"
+        echo "~gpu_driver the GPU does not respond: NVIDIA's driver is not installed; see docs/providers/gpus.md"
     elif ! answer=$(ask_gpus); then
-        echo "~gpu its GPU does not answer: nvidia-smi has not ended within 5 s"
+        echo "~gpu the GPU does not respond: nvidia-smi timed out after 5 s"
     else
         count_gpus "$answer" $((expected > on_bus ? expected : on_bus))
     fi
@@ -102,9 +102,9 @@ count_gpus() {
     answering=$(echo "$1" | grep -c '^GPU [0-9]*: ')
     complaint=$(echo "$1" | grep -v -e '^GPU [0-9]*: ' -e '^ ' -e '^$' | head -n 1 | cut -b 1-200)
     if [ "$answering" -lt "$2" ]; then
-        echo "~gpu its GPU does not answer: nvidia-smi lists $answering of $2${complaint:+, and says: ${complaint%.}}"
+        echo "~gpu the GPU does not respond: nvidia-smi lists $answering of $2${complaint:+, and says: ${complaint%.}}"
     elif [ -e /run/memories-gpus ] && [ ! -e /dev/nvidia-uvm ]; then
-        echo "~gpu its GPU does not answer: /dev/nvidia-uvm is missing, which CUDA needs"
+        echo "~gpu the GPU does not respond: /dev/nvidia-uvm is missing, which CUDA needs"
     fi
 }
 

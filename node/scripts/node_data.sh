@@ -177,7 +177,7 @@ watch() {
         [ "$left" -gt 0 ] || break
         left=$((left - steady_s))
     done
-    fail "after their start these services have failed, or keep ending:$(printf '%s\n\n' "$before" "$after" | ailing)"
+    fail "these services failed or keep exiting after they were started:$(printf '%s\n\n' "$before" "$after" | ailing)"
 }
 
 # Fails if the node has booted since `put` began, and runs with the restored data. They may then have acknowledged writes.
@@ -218,7 +218,7 @@ drop() {
     free_blocks=$(stat --file-system --format=%a .)
     cd "$here"
     forget
-    [ "$free_blocks" != 0 ] || fail "the disk is full: it needs room for the new data beside the present ones"
+    [ "$free_blocks" != 0 ] || fail "the disk is full: a restore needs space for the new data in addition to the current data"
     exit 1
 }
 
@@ -234,12 +234,12 @@ receive() {
     moves_as_one || mkdir -m 0700 "$area"
     mkdir -m 0700 "$coming"
     cd -P "$coming"
-    { [ "$(pwd -P)" = "$here/${coming#./}" ] && [ -O . ]; } || fail "a program changes $here/${coming#./}"
+    { [ "$(pwd -P)" = "$here/${coming#./}" ] && [ -O . ]; } || fail "another program is modifying $here/${coming#./}"
     chmod g-s . # tar would leave this bit to the directories that inherit it
     tar --extract --file=- --numeric-owner --preserve-permissions --acls --xattrs --xattrs-include='*' \
         --exclude=./lost+found --exclude="./$area" || drop
     [ -z "$(find . -xdev '(' -type b -o -type c ')' -print -quit)" ] ||
-        fail "the backup has device files in it, which can't be data of a program"
+        fail "the backup contains device files, which are not valid application data"
     sync -f .
     cd "$here"
     mv -T "$coming" "$new"
@@ -250,7 +250,7 @@ receive() {
 fill() {
     ! moves_as_one || shift
     cd -P "$new"
-    { [ "$(pwd -P)" = "$here/${new#./}" ] && [ -O . ]; } || fail "a program changes $here/${new#./}"
+    { [ "$(pwd -P)" = "$here/${new#./}" ] && [ -O . ]; } || fail "another program is modifying $here/${new#./}"
     cd -P ".$1"
     shift
     "$@" || drop
@@ -302,7 +302,7 @@ make_keeping() {
 
 refuse_links() {
     for path in "$area" "$area"/*; do
-        [ ! -L "$path" ] || fail "$here/$path is a link, which memories has not made"
+        [ ! -L "$path" ] || fail "$here/$path is a link that memories did not create"
     done
 }
 
@@ -317,7 +317,7 @@ put() {
         remove "$new"
     fi
     # Where there was no such directory before, nothing is kept.
-    [ -e "$kept" ] || { moves_as_one && [ -e "$live" ]; } || fail "the data that are to be restored are not in $here/${new#./}"
+    [ -e "$kept" ] || { moves_as_one && [ -e "$live" ]; } || fail "the data to restore is not in $here/${new#./}"
     flush
 }
 

@@ -44,7 +44,7 @@ memory_remedy='add swap, use a larger machine, or have it use less memory'
 # explain_kill EXIT: a shell reports its child's signal 9 as 137.
 explain_kill() {
     case $1 in 'signal 9' | 'exit 137') ;; *) return ;; esac
-    case $memory_kills in *"/$unit,"*) echo "memories: the kernel has killed it for lack of memory; $memory_remedy" ;; esac
+    case $memory_kills in *"/$unit,"*) echo "memories: the kernel killed the service for lack of memory; $memory_remedy" ;; esac
 }
 
 # any_file NAME PATTERN: whether that file in /proc matches for one of the unit's processes.

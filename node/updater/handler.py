@@ -91,8 +91,9 @@ def check_record(stamp: Document | None) -> list[str]:
     if is_older(stamp, stored):
         problem = "the shared state is older than what this node has received"
         require(not stamp.get("is_strict"), f"{problem}; run `memories state push --from-cache` on the machine that "
-                "changed it last, or accept the older state with `memories update --allow-downgrade`", 400)
-        return [f"{problem}, so it may have previous secrets now"]
+                                            "last changed the state, or accept the older state with `memories "
+                                            "update --allow-downgrade`", 400)
+        return [f"{problem}, so the node may now have outdated secrets"]
 
     with suppress(OSError):
         save(RECORD_FILE, stamp)
@@ -157,7 +158,7 @@ class Handler:
             self.sweep()
             require(self.node.update_lock.acquire(timeout=2), self.describe_obstacle(), 200)  # The sender tries again.
             try:
-                require_space(self.node, "the shipment", size, files)
+                require_space(self.node, "the release payload", size, files)
             finally:
                 self.node.update_lock.release()
 
@@ -182,7 +183,7 @@ class Handler:
         try:
             update.settings = with_kept_programs(self.node, update.settings, update.occasion.kept_programs)
             if lacking := self.lacking_bundles(update):
-                task.answer = 409, {"message": "waiting for the files that are new", "bundles": lacking}
+                task.answer = 409, {"message": "waiting for the new files", "bundles": lacking}
             else:
                 task.answer = 200, action(update)
         except Exception as error:
@@ -205,8 +206,8 @@ class Handler:
         """A command goes on when its sender has given up, since a migration that is cut off may do harm."""
         child = self.node.processes.running.get(COMMAND)
         if self.task and child and child.is_alive():
-            return (f"waiting for {self.task.update.step} of an earlier update; "
-                    f"to end it, kill process {child.pid} of the node")
+            return (f"waiting for {self.task.update.step} of an earlier update; to abort that update, kill process "
+                    f"{child.pid} on the node")
         return "waiting for another update"
 
     def follow_task(self, document: Document, action: Callable[[Update], object]) -> Answer:
@@ -231,7 +232,7 @@ class Handler:
 
     def put_settings(self, body: IO[bytes], action: Callable[[Update], object]) -> Answer:
         text = body.read(1 << 23)
-        require(not body.read(1), "settings may have 8 MiB", 413)
+        require(not body.read(1), "the settings exceed the limit of 8 MiB", 413)
         document = json.loads(text)
         require("services" in document, "malformed request: the settings have no services", 400)
         warnings = check_record(document.pop("record", None))
@@ -328,7 +329,7 @@ class Handler:
         try:
             update.catch_up()
         except Exception as error:
-            print("the application does not start with these data:", as_refusal(error).message, flush=True)
+            print("the application does not start with this data:", as_refusal(error).message, flush=True)
         finally:
             self.node.update_lock.release()
 

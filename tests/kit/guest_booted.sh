@@ -159,7 +159,7 @@ expect 0 run install a "$(bootstrap "$(service db)" '' ', "commands": [["false"]
 becomes a "failed command 1 failed; see /var/log/memories_a/bootstrap.log"
 host ln -s /opt /var/lib/memories_a/data/sub
 expect 1 run install a "$(bootstrap "$(service db)" "$(file /etc/issue third)$(file %d/sub/file third)")" third
-contains "$err" "a symbolic link leads there"
+contains "$err" "leads through a symbolic link"
 becomes a "interrupted its installation has not ended"
 host rm /var/lib/memories_a/data/sub
 
@@ -184,7 +184,7 @@ export CLAIM=first RESERVED='port 80'
 install m '{}'
 CLAIM=second
 expect 1 run install m '{}' token
-contains "$err" "has another node in its place"
+contains "$err" "another node is installed in this node's location"
 expect 1 run install n '{}' token
 contains "$err" "port 80 belongs to another deployment"
 equal "$(state read m) $(state stop m) $(state remove m)" "absent absent absent"

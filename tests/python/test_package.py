@@ -478,7 +478,7 @@ except MemoriesError as error:
 
         def stop(event):
             texts.append(event["text"])
-            if texts[-1] == "switching the node off":
+            if texts[-1] == "stopping the node":
                 raise RuntimeError("that was enough")
 
         manager = DeploymentManager(on_event=stop)

@@ -24,7 +24,7 @@ image=$(cloud_request -H 'Authorization: AWS4-HMAC-SHA256 Credential=test/202601
 report=$test_dir/report.json
 # moto decodes the user data of ModifyInstanceAttribute twice, so the step "change" fails: a finding for the replay.
 expect 1 memories doctor aws --trial --yes --set image="$image" --report "$report"
-contains "$out" "left: nothing with its marks is there any more"
+contains "$out" "left: no resource with the deployment's tags remains"
 lacks -e 123456789012 -e '54[.-]214[.-]' -e "$image" -e AKIA -e H4sI <"$report"
 
 expect 1 sh "$srcdir/tests/replay/replay.sh" "$report"

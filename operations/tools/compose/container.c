@@ -33,8 +33,8 @@ void container_note_no_image(struct import_service *service)
 {
     struct import *import = service->import;
     container_set_placeholder(service);
-    import_note(import, import_format(import, "%s.image", service->key), "name it in the configuration",
-                "the service has no image, or its name is not one");
+    import_note(import, import_format(import, "%s.image", service->key), "set the image in the configuration",
+                "the service has no image, or the image name is invalid");
 }
 
 /* NULL also for words that are none, with a note. */
@@ -44,7 +44,7 @@ static json_object *take_words(struct import_service *service, const char *name)
     json_object *value = import_take(import, service->from, name), *words = compose_words(import, value);
     if (value && !words)
         import_note_wrong(import, import_format(import, "%s.%s", service->key, name),
-                          "a list of words, or a text whose quotes are closed");
+                          "a list of words, or a string without unclosed quotes");
     return words;
 }
 
@@ -59,7 +59,8 @@ static void carry_command(struct import_service *service)
         service->entrypoint_words = json_count(entrypoint);
     } else if (entrypoint || command) {
         import_note(import, import_format(import, "%s.%s", service->key, entrypoint ? "entrypoint" : "command"),
-                    "write the program with its arguments as command", "it can't be empty: the image's own is used");
+                    "write the program with its arguments as command",
+                    "an empty entrypoint is not supported, so the image's entrypoint is used");
     }
 }
 

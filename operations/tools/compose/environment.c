@@ -31,8 +31,8 @@ static void read_files(struct import_service *service, json_object *variables)
             import_note_wrong(import, key, "the path of a file");
         else if (!variables_read_file(import, import_path(import, path), is_raw, variables) &&
                  (!required || compose_is_true(required)))
-            import_note(import, key, "create it and import again", "there is no file %s, so its variables are missing",
-                        import_path(import, path));
+            import_note(import, key, "create the file and import again",
+                        "there is no file %s, so its variables are missing", import_path(import, path));
     }
 }
 
@@ -51,7 +51,7 @@ static void drop_wrong_names(struct import *import, json_object *variables, cons
     json_each_string(names, name) {
         if (is_variable(name))
             continue;
-        import_note_wrong(import, key, "NAME=VALUE for each");
+        import_note_wrong(import, key, "NAME=VALUE for each variable");
         json_object_object_del(variables, name);
     }
 }
@@ -70,7 +70,8 @@ void environment_take(struct import *import, json_object *mapping, const char *k
             import_note_wrong(import, import_format(import, "%s.%s.%s", key, member, name), "a text");
         else
             import_note(import, import_format(import, "%s.%s.%s", key, member, name),
-                        "if the service needs it, add it under environment", "it has no value here, and is left out");
+                        "if the service needs the variable, add it under environment",
+                        "the variable has no value, and is not imported");
     }
 
     drop_wrong_names(import, variables, import_format(import, "%s.%s", key, member));

@@ -20,8 +20,8 @@ static json_object *prepare_services(struct import *import)
     json_object *services = json_get_object(import->root, "services");
     int count = services ? json_object_object_length(services) : 0;
     if (!count || count > SERVICES_MAX)
-        import_fail(import, "services", "give a Compose file; a configuration of memories needs no import",
-                    "expected a mapping of 1 to %d services by their names", SERVICES_MAX);
+        import_fail(import, "services", "give a Compose file; a memories configuration does not need to be imported",
+                    "expected a mapping of 1 to %d services, keyed by name", SERVICES_MAX);
     variables_read_file(import, import_path(import, ".env"), false, import->dotenv);
     json_each_member(import->root, key, value) {
         if (strncmp(key, "x-", 2) != 0)
@@ -29,7 +29,8 @@ static json_object *prepare_services(struct import *import)
     }
     json_each_member(services, name, service) {
         if (!json_object_is_type(service, json_type_object) || strlen(name) > NAME_LENGTH_MAX)
-            import_fail(import, import_format(import, "services.%.200s", name), "write its keys below a short name",
+            import_fail(import, import_format(import, "services.%.200s", name),
+                        "write the service's keys below a short service name",
                         "expected a service: a mapping with an image");
         environment_normalize(import, service, "environment");
     }
@@ -43,7 +44,7 @@ static void note_overrides(struct import *import)
     const char *path =
         dot ? import_format(import, "%.*s.override%s", (int)(dot - import->file), import->file, dot) : "";
     if (!access(import_locate(import, path), F_OK))
-        import_note(import, path, "merge both with `docker compose config`, and import what that prints",
+        import_note(import, path, "merge both files with `docker compose config`, and import its output",
                     "this file is not read");
 }
 
@@ -109,7 +110,8 @@ static void begin(struct import *import, const char *path)
     const char *slash = strrchr(path, '/');
     import->directory = import_format(import, "%.*s", slash ? (int)(slash + 1 - path) : 0, path);
     if (utf8_valid_bytes(import->directory, strlen(import->directory)) != strlen(import->directory))
-        import_fail(import, "", "import it from within its directory", "the name of its directory is not UTF-8");
+        import_fail(import, "", "run the import from within the file's directory",
+                    "the name of the file's directory is not UTF-8");
     size_t bytes = 0;
     AUTO_FREE char *text =
         import->error ? NULL : file_read(import_locate(import, path), CONFIG_BYTES_MAX, &bytes, &import->error);

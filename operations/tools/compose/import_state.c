@@ -33,8 +33,8 @@ void import_note(struct import *import, const char *key, const char *hint, const
 
 void import_note_wrong(struct import *import, const char *key, const char *expected)
 {
-    import_note(import, key, "correct it and import again, or write it into the configuration",
-                "it is left out: expected %s", expected);
+    import_note(import, key, "correct the value and import again, or write it into the configuration",
+                "not imported: expected %s", expected);
 }
 
 bool import_spend(struct import *import, const char *key, size_t bytes)

@@ -7,16 +7,18 @@
 #define SECTIONS "deploy resources limits reservations placement"
 
 static const struct advice common_advices[] = {
-    { "container_name hostname domainname links external_links", "a service is reached by its own name only",
-      "use that name in the other services" },
-    { "labels label_file annotations", "services and containers get no labels of your own",
-      "configure a program that reads them, such as a proxy, by a file under files" },
-    { "volumes_from", "the volumes of another service are not mounted", "name the same volumes in both services" },
+    { "container_name hostname domainname links external_links", "a service can only be reached by its service name",
+      "use the service name in the other services" },
+    { "labels label_file annotations", "custom labels on services and containers are not supported",
+      "if a program such as a proxy reads the labels, configure that program with a file under files" },
+    { "volumes_from", "mounting the volumes of another service is not supported",
+      "name the same volumes in both services" },
     { "extends include", "other Compose files are not read",
-      "merge them with `docker compose config`, and import what that prints" },
-    { "driver driver_opts external", "a volume is a directory of its node, and empty at first",
-      "copy its data in with memories exec" },
-    { "tty stdin_open develop", "it is for work at a terminal", "use memories exec and memories update" },
+      "merge the files with `docker compose config`, and import its output" },
+    { "driver driver_opts external", "a volume is always a directory on its node, and is initially empty",
+      "copy the volume's data in with memories exec" },
+    { "tty stdin_open develop", "this key is only for interactive development",
+      "use memories exec and memories update" },
     { 0 },
 };
 
@@ -32,10 +34,10 @@ static void note_key(struct import *import, const char *key, const char *name)
 {
     const struct advice *advice = find_advice(import->target->advices, name) ?: find_advice(common_advices, name);
     if (advice)
-        import_note(import, key, advice->hint, "it is left out: %s", advice->text);
+        import_note(import, key, advice->hint, "not imported: %s", advice->text);
     else
-        import_note(import, key, "see whether the service works without",
-                    "it is left out: the topology %s has nothing for it", import->target->topology);
+        import_note(import, key, "check whether the service works without this key",
+                    "not imported: the topology %s has no equivalent", import->target->topology);
 }
 
 static bool is_empty(json_object *value)

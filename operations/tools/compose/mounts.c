@@ -37,8 +37,8 @@ static const char *claim(const struct mount *mount, const char *path)
         return NULL;
     }
     if (json_get(mount->targets, target)) {
-        import_note(import, mount->key, "if both are needed, give each a path of its own",
-                    "it is left out: something else is mounted at %s", target);
+        import_note(import, mount->key, "if both mounts are needed, give each its own path",
+                    "not imported: something else is mounted at %s", target);
         return NULL;
     }
     import_check(import, json_set_bool(mount->targets, target, true));
@@ -78,7 +78,8 @@ static json_object *add_source(const struct mount *mount, const char *source, co
     struct import *import = mount->service->import;
     struct stat status;
     if (stat(import_locate(import, source), &status) != 0 || !S_ISREG(status.st_mode)) {
-        import_note(import, mount->key, "create it and import again", "it is left out: there is no file %s", source);
+        import_note(import, mount->key, "create the file and import again", "not imported: there is no file %s",
+                    source);
         return NULL;
     }
     if (!fits(mount, source, status.st_size))
@@ -158,17 +159,20 @@ static void carry_directory(const struct mount *mount, const char *written, cons
          !list_files(import, import_locate(import, source), "", files, &room)) ||
         !written[strspn(written, "./")]) {
         import_note(import, mount->key, "put programs into the image, data into a volume, and settings under files",
-                    "it is left out: the nodes don't have the directory %s", source);
+                    "not imported: the nodes don't have the directory %s", source);
     } else if (!json_count(files) && is_read_only) {
-        import_note(import, mount->key, "create it and import again", "it is left out: %s is missing or empty", source);
+        import_note(import, mount->key, "create the file and import again", "not imported: %s is missing or empty",
+                    source);
     } else if (!json_count(files)) {
         add_volume(mount, written, target, false);
         import_note(import, mount->key, "if the service needs files there, create them and import again",
-                    "%s is missing or empty here, and has become a volume", source);
+                    "%s is missing or empty on this machine, and was imported as a volume", source);
     } else {
         add_directory(mount, source, target, files);
-        import_note(import, mount->key, "if the service keeps data there, write a volume in their place",
-                    "the files in %s are carried over one by one, and can't be written to", source);
+        import_note(import, mount->key,
+                    "if the service stores data in that directory, use a volume instead of these "
+                    "files",
+                    "the files in %s are imported individually, and are read-only", source);
     }
 }
 
@@ -177,8 +181,8 @@ static void carry_bind(const struct mount *mount, const char *source, const char
     struct import *import = mount->service->import;
     struct stat status;
     if (*source == '/' || *source == '~')
-        import_note(import, mount->key, "write a volume for data, and one of files for settings",
-                    "it is left out: containers don't get paths of their node, such as %s", source);
+        import_note(import, mount->key, "use a volume for data, and an entry under files for settings",
+                    "not imported: containers can't mount paths of their node, such as %s", source);
     else if (!stat(import_locate(import, import_path(import, source)), &status) && !S_ISDIR(status.st_mode))
         add_source(mount, import_path(import, source), target);
     else
@@ -217,9 +221,8 @@ static void carry_volume(const struct mount *mount, json_object *entry)
     } else if (!strcmp(volume.type, "bind") && volume.source) {
         carry_bind(mount, volume.source, volume.target, volume.is_read_only);
     } else if (strcmp(volume.type, "volume") != 0 || !volume.source) {
-        import_note(import, mount->key,
-                    "if what is written there has to outlive a container, write a volume with a name",
-                    "it is left out: only volumes with a name, and files, are mounted");
+        import_note(import, mount->key, "if data written to this path must outlive the container, use a named volume",
+                    "not imported: only named volumes and files can be mounted");
     } else {
         add_volume(mount, volume.source, volume.target, volume.is_read_only);
     }
@@ -249,8 +252,8 @@ static json_object *add_config(const struct mount *mount, json_object *definitio
         passwords_remember(import, variable, content);
     if (content)
         return fits(mount, "it", (long long)strlen(content)) ? add_file(mount, target, "content", content) : NULL;
-    import_note(import, mount->key, "write it under files, with content or source",
-                "it is left out: its content is not known here");
+    import_note(import, mount->key, "add the file under files, with content or source",
+                "not imported: the file's content is not available to the import");
     return NULL;
 }
 
@@ -262,7 +265,7 @@ static void carry_grant(const struct mount *mount, json_object *entry, const cha
     const char *target = import_take_text(import, entry, "target");
     json_object *definition = name ? json_get_object(json_get(import->root, kind), name) : NULL;
     if (!definition) {
-        import_note_wrong(import, mount->key, import_format(import, "the name of one of the file's %s", kind));
+        import_note_wrong(import, mount->key, import_format(import, "the name of one of the Compose file's %s", kind));
         return;
     }
     json_object *file = strcmp(kind, "secrets") ? add_config(mount, definition, target ? target : name)

@@ -64,7 +64,7 @@ static bool publish(struct import_service *service, const struct import_port *po
         owner = target->reserved_by;
     if (owner) {
         import_note(import, port->key, import_format(import, "publish another port under %s", target->ports_key),
-                    "it is left out: port %s is used by %s", name, owner);
+                    "not imported: port %s is used by %s", name, owner);
         return true;
     }
 
@@ -86,10 +86,10 @@ static void publish_range(struct import_service *service, struct import_port por
 static void note_unpublished(struct import *import, const char *key, const char *reason)
 {
     const char *hint = import_format(import,
-                                     "other services reach it all the same; for clients outside, add it under %s, and "
-                                     "name who may connect under network.security.rules",
+                                     "other services can still reach the port; for outside clients, add it under %s, "
+                                     "and allow them under network.security.rules",
                                      import->target->ports_key);
-    import_note(import, key, hint, "it is not published: %s", reason);
+    import_note(import, key, hint, "the port is not published: %s", reason);
 }
 
 /* A published port is open to everybody. So one that was meant for one address, or was not chosen, stays closed. */
@@ -105,9 +105,9 @@ static void carry_port(struct import_service *service, json_object *entry, const
     if (!read_range(import, port.target, &target) || (port.protocol && !compose_is_among(port.protocol, "tcp udp")))
         import_note_wrong(import, key, "a port such as 8080:80 or 53:53/udp");
     else if (!is_for_all && !is_local)
-        note_unpublished(import, key, "a node publishes a port at all of its addresses");
+        note_unpublished(import, key, "a node can only publish a port on all of its addresses");
     else if (!port.published || !*port.published || !strcmp(port.published, "0"))
-        note_unpublished(import, key, "no port of the node is named");
+        note_unpublished(import, key, "no host port is specified");
     else if (!read_range(import, port.published, &published) || target.last - target.first >= RANGE_PORTS_MAX ||
              (target.last > target.first && target.last - target.first != published.last - published.first))
         import_note_wrong(import, key, "two ports, or two ranges of the same length, of at most 100");

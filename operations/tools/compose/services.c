@@ -17,8 +17,9 @@ static bool is_enabled(struct import *import, json_object *from, const char *key
         is_chosen = profile && strstr(chosen, import_format(import, ",%s,", profile));
     }
     if (!is_chosen)
-        import_note(import, import_format(import, "%s.profiles", key), "name it in COMPOSE_PROFILES, and import again",
-                    "the service is left out: none of its profiles is chosen");
+        import_note(import, import_format(import, "%s.profiles", key),
+                    "add one of the service's profiles to COMPOSE_PROFILES, and import again",
+                    "the service is not imported: none of its profiles is enabled");
     return is_chosen;
 }
 

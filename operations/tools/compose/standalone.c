@@ -8,37 +8,44 @@
 #define OWN_PREFIX "memories-"
 
 static const struct advice advices[] = {
-    { "healthcheck", "depends_on waits until a service listens, and only web is checked, by HTTP",
-      "name a page of web as health.path, and give it time with health.start_period_s" },
-    { "networks", "all services reach each other, by their own names only",
-      "use these names in place of aliases and addresses" },
-    { "network_mode", "each container has a network of its own",
+    { "healthcheck",
+      "depends_on only waits until a service listens, and only the service web has a health check, by "
+      "HTTP",
+      "set health.path to a page of the service web, and allow time to start with health.start_period_s" },
+    { "networks", "all services can reach each other, but only by their service names",
+      "use the service names instead of aliases and addresses" },
+    { "network_mode", "each container has its own network",
       "reach other services by their names and the node as host.containers.internal, and list ports under publish" },
-    { "extra_hosts dns dns_search dns_opt", "containers resolve names as their node does",
+    { "extra_hosts dns dns_search dns_opt", "containers use their node's name resolution",
       "write the address into the service's settings; the node is host.containers.internal" },
-    { "replicas scale mode placement constraints preferences endpoint_mode", "each service runs once, on the one node",
+    { "replicas scale mode placement constraints preferences endpoint_mode",
+      "each service has one instance, on the single node",
       "copy the service under another name, or import the file for the topology swarmed" },
-    { "restart restart_policy", "only its own end starts a service again, without a limit or a delay of your own",
-      "choose always, on-failure or never as restart" },
-    { "logging", "memories keeps the output of each service", "read it with memories logs" },
+    { "restart restart_policy",
+      "a service is only restarted when it exits, and restart limits and delays can't be "
+      "configured",
+      "set restart to always, on-failure or never" },
+    { "logging", "memories keeps the output of each service", "read the output with memories logs" },
     { "privileged cap_add cap_drop security_opt devices device_cgroup_rules gpus sysctls pid ipc uts userns_mode "
       "cgroup cgroup_parent runtime read_only group_add use_api_socket",
-      "containers have podman's default rights, and no devices or namespaces of their node",
-      "if the program needs more, install it under packages, and run it as a service without an image" },
+      "containers have podman's default privileges, and no access to their node's devices or namespaces",
+      "if the program needs more privileges, install it under packages, and run it as a service without an image" },
     { "cpus memory mem_limit mem_reservation ulimits shm_size pids pids_limit memswap_limit mem_swappiness cpu_shares "
       "cpuset oom_score_adj",
-      "a container has no limits or reservations of its own",
+      "resource limits and reservations per container are not supported",
       "choose a machine that is large enough for all services" },
-    { "tmpfs", "what a container writes outside of volumes is on the node's disk, until the container ends",
-      "see whether the service's user may write there" },
+    { "tmpfs",
+      "files that a container writes outside of volumes are stored on the node's disk until the container "
+      "stops",
+      "check whether the service's user may write to that path" },
     { "init", "the image's entry point is the container's first process",
-      "if the program needs an init process, begin entrypoint with one that the image has" },
+      "if the program needs an init process, start entrypoint with an init program from the image" },
     { "update_config rollback_config", "a failed update is rolled back",
-      "set for how long a new version is watched with update.watch_s" },
+      "set how long a new version is monitored with update.watch_s" },
     { "platform pull_policy", "the node pulls the image for its own architecture, and pins its digest",
-      "memories update --rebuild fetches a newer one" },
-    { "pre_start post_start pre_stop", "a service has no hooks",
-      "write a command for each new version as release, or put it into entrypoint" },
+      "memories update --rebuild fetches a newer image" },
+    { "pre_start post_start pre_stop", "lifecycle hooks are not supported",
+      "set release to a command that runs for each new version, or put the command into entrypoint" },
     { 0 },
 };
 
@@ -58,8 +65,9 @@ static void carry_name(struct import_service *service)
     }
 
     const char *name = services_name(service, import_label(import, import_format(import, "my-%s", service->name), ""));
-    import_note(import, service->key, "use the new name wherever another service names this one",
-                "it is called %s: a name has at most %d letters, digits and . _ -, and does not begin with " OWN_PREFIX,
+    import_note(import, service->key, "use the new name wherever another service refers to this service",
+                "the service is renamed to %s: a name has at most %d letters, digits and . _ -, and does not begin "
+                "with " OWN_PREFIX,
                 name, NAME_LENGTH_MAX);
 }
 

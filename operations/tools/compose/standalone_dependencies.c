@@ -44,9 +44,9 @@ static const char *find_obstacle(const struct import_service *service, const str
     if (!other)
         return "there is no such service";
     if (!json_get_bool(finished, other->name, true))
-        return "they would wait for each other";
+        return "the services would wait for each other";
     if (json_count(json_get(service->to, "depends_on")) >= DEPENDENCIES_MAX)
-        return "a service can't wait for so many";
+        return "the service has too many dependencies";
     return NULL;
 }
 
@@ -65,8 +65,9 @@ static void settle(const struct import_workload *workload, struct import_service
 
         const char *obstacle = find_obstacle(service, other, finished);
         if (obstacle) {
-            import_note(import, dependencies_key(service), "see that the service can start without it",
-                        "it does not wait for %.200s: %s", name, obstacle);
+            import_note(import, dependencies_key(service),
+                        "make sure that the service can start without this dependency",
+                        "the service does not wait for %.200s: %s", name, obstacle);
             continue;
         }
 

@@ -36,15 +36,15 @@ static const char *directory_of(struct import *import, const char *context)
 static const char *find_obstacle(struct import *import, json_object *from, const char *context, const char *dockerfile)
 {
     if (strstr(context, "://") || text_after(context, "git@"))
-        return "its context is not a directory of this machine";
+        return "the build context is not a directory on this machine";
     if (json_get(from, "dockerfile_inline"))
-        return "its Dockerfile is not a file";
+        return "the build's Dockerfile is not a file";
     if (*dockerfile == '/' || strstr(dockerfile, "..") || strchr(dockerfile, '%'))
-        return "its Dockerfile is not a plain path within its context";
+        return "the Dockerfile is not a plain path within the build context";
 
     const char *stage = json_get_string(from, "target");
     if (stage && (!compose_is_word(stage, "._-") || strlen(stage) > STAGE_LENGTH_MAX))
-        return "its target is not the name of a stage";
+        return "the build target is not the name of a stage";
 
     const char *path = import_format(import, "%s/%s", directory_of(import, context), dockerfile);
     struct stat status;
@@ -67,8 +67,8 @@ static void read_arguments(struct import_service *service, json_object *from, js
         const char *text = json_object_get_string(value);
         if (passwords_are_in(import, name, text))
             import_note(import, import_format(import, "%s.args.%s", build_key(service), name),
-                        "write it under build.secrets, and read it with RUN --mount=type=secret",
-                        "it is left out: it looks like a password, and a build's variables are not kept secret");
+                        "add the value under build.secrets, and read it with RUN --mount=type=secret",
+                        "not imported: the value looks like a password, and build variables are not kept secret");
         else
             import_check(import, json_set_string(json_ensure_object(build, "environment"), name,
                                                  standalone_escape(import, text)));
@@ -86,7 +86,7 @@ static void read_build(struct import_service *service, json_object *from)
 
     const char *obstacle = find_obstacle(import, from, context, dockerfile);
     if (obstacle) {
-        import_note(import, build_key(service), BUILD_IT_YOURSELF, "it is left out: %s", obstacle);
+        import_note(import, build_key(service), BUILD_IT_YOURSELF, "not imported: %s", obstacle);
         return;
     }
 
@@ -146,7 +146,7 @@ static void settle_image(struct import_service *service, const struct import_ser
 
     if (builder && json_get(service->to, "build"))
         import_note(import, build_key(service), BUILD_IT_YOURSELF,
-                    "it is left out: the node builds one image, that of %s", builder->key);
+                    "not imported: the node builds only one image, which is the image of %s", builder->key);
     if (!json_get(service->to, "image"))
         container_set_placeholder(service);
 }

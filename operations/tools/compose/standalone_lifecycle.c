@@ -63,13 +63,13 @@ static const char *find_obstacle(const struct import_workload *workload, const s
                                  const struct import_service *owner)
 {
     if (json_get(workload->to, "release"))
-        return "another command is `release` already";
+        return "another command is already used as `release`";
     if (owner->runs_once || !has_same(service, owner, "image"))
-        return "`release` can't run in its image";
+        return "`release` can't run in this service's image";
     if (!has_same(service, owner, "entrypoint"))
-        return "`release` can't have its entry point";
+        return "`release` can't use this service's entry point";
     if (!json_get(service->to, "command"))
-        return "it has no command that could be `release`";
+        return "the service has no command that could be used as `release`";
     return NULL;
 }
 
@@ -78,8 +78,8 @@ static void note_difference(const struct import_service *service, const struct i
     struct import *import = service->import;
     const char *owner_name = json_get_string_or(owner->to, "name", "");
     import_note(import, import_format(import, "%s.%s", service->key, name),
-                import_format(import, "if the command needs it, give it to %s", owner_name),
-                "it is left out: `release` has the settings of %s, which differ", owner_name);
+                import_format(import, "if the command needs this setting, add it to %s", owner_name),
+                "not imported: `release` uses the settings of %s, which differ", owner_name);
 }
 
 static void note_differences(const struct import_service *service, const struct import_service *owner)
@@ -108,14 +108,16 @@ bool standalone_make_release(struct import_workload *workload, struct import_ser
     const char *obstacle = find_obstacle(workload, service, owner);
     if (obstacle) {
         set_restart(service, "on-failure");
-        import_note(import, service->key, "see that the others can start before it has ended",
-                    "it runs at each start until it succeeds, and no service waits for it: %s", obstacle);
+        import_note(
+            import, service->key, "make sure that the other services can start before this service has finished",
+            "the service runs at each start until it succeeds, and no other service waits for it: %s", obstacle);
         return false;
     }
 
     import_check(import, json_set(workload->to, "release", json_ref(json_get(service->to, "command"))));
-    import_note(import, service->key, "see that it can be repeated",
-                "its command has become `release`, which runs once for each version, in a container of %s",
+    import_note(import, service->key, "make sure that the command is safe to run repeatedly",
+                "the service's command was imported as `release`, which runs once for each version, in a container "
+                "of %s",
                 json_get_string_or(owner->to, "name", ""));
     note_differences(service, owner);
     return true;

@@ -21,8 +21,8 @@ static bool add_entry(struct import_service *service, const char *key, const cha
         return false;
     }
     if (json_count(volumes) >= VOLUMES_MAX) {
-        import_note(import, key, "mount a directory in place of several files",
-                    "it is left out: a service has at most %d volumes", VOLUMES_MAX);
+        import_note(import, key, "mount a directory instead of several files",
+                    "not imported: a service can have at most %d volumes", VOLUMES_MAX);
         return false;
     }
 
@@ -58,6 +58,6 @@ void standalone_carry_permissions(struct import *import, const char *key, json_o
     for (size_t i = 0; i < ARRAY_COUNT(names); i++)
         if (import_take(import, entry, names[i]))
             import_note(import, import_format(import, "%s.%s", key, names[i]),
-                        "if the program insists on an owner or a mode, let entrypoint copy the file",
-                        "it is left out: all users of the container can read the file, and none can change it");
+                        "if the program requires a specific owner or mode, copy the file in entrypoint",
+                        "not imported: all users of the container can read the file, and none can change it");
 }

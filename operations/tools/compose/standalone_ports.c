@@ -32,22 +32,24 @@ bool standalone_add_port(struct import_service *service, const struct import_por
 {
     struct import *import = service->import;
     if (port->is_udp) {
-        import_note(import, port->key, "if clients need it, import the file for the topology swarmed",
-                    "it is left out: only TCP ports are published");
+        import_note(import, port->key, "if clients need the port, import the file for the topology swarmed",
+                    "not imported: only TCP ports are published");
         return false;
     }
     if (json_count(json_get(service->to, "ports")) >= PUBLISHED_MAX ||
         json_object_object_length(import->published) >= ALL_PUBLISHED_MAX) {
-        import_note(import, port->key, "let the program use fewer ports",
-                    "it is left out from port %lld on: a service publishes at most %d, and all together %d",
+        import_note(import, port->key, "configure the program to use fewer ports",
+                    "ports from %lld on are not imported: a service can publish at most %d ports, and all services "
+                    "together %d",
                     (long long)port->published, PUBLISHED_MAX, ALL_PUBLISHED_MAX);
         return false;
     }
 
     if (!port->is_local && is_among(port->target, STORE_PORTS))
         import_note(import, port->key,
-                    "other services reach it without that: take it out of publish, or begin it with 127.0.0.1:",
-                    "the port of a database or cache is open to everybody");
+                    "other services don't need the port to be published: remove it from publish, or prefix it with "
+                    "127.0.0.1:",
+                    "the port of a database or cache is publicly accessible");
 
     json_object *entry = import_append(import, service->to, "ports");
     import_check(import, json_fill(entry, JSON_INT("published", port->published), JSON_INT("target", port->target),
@@ -93,10 +95,13 @@ static void expose(struct import_workload *workload, const struct import_service
         port++;
 
     import_check(import, json_add(json_set_new_array(workload->to, "ports"), json_object_new_int(port)));
-    import_note(
-        import, web->key,
-        import_format(import, "to keep it private, rename it here and in %s, and take out workload.ports", client->key),
-        "unlike in Compose, it is open to everybody, at port %d: a service named " WEB_SERVICE " always is", port);
+    import_note(import, web->key,
+                import_format(import,
+                              "to keep the service private, rename it here and in %s, and remove workload.ports",
+                              client->key),
+                "unlike in Compose, the service is publicly accessible on port %d: a service named " WEB_SERVICE
+                " is always public",
+                port);
 }
 
 /* For a service named `web` that publishes no HTTP. false: it keeps that name. */
@@ -109,8 +114,10 @@ static bool give_up_name(struct import_workload *workload, struct import_service
     }
 
     const char *name = services_name(web, WEB_SERVICE "-app");
-    import_note(workload->import, web->key, "to give it the node's port and a domain, name it " WEB_SERVICE " again",
-                "it is called %s: a service named " WEB_SERVICE " is open to everybody, and this one is not", name);
+    import_note(
+        workload->import, web->key, "to give the service the node's port and a domain, name it " WEB_SERVICE " again",
+        "the service is renamed to %s: a service named " WEB_SERVICE " is always public, and this service is private",
+        name);
     return true;
 }
 
@@ -121,16 +128,21 @@ static bool take_name(struct import_workload *workload, struct import_service *s
     const struct import_service *client = standalone_find_client(workload, service);
     if (client) {
         import_note(import, service->key,
-                    "for these, name it " WEB_SERVICE " here and wherever it is used, and move its port from publish "
+                    "to get a domain and a health check, name the service " WEB_SERVICE
+                    " here and wherever it is used, and move its port from publish "
                     "to port and workload.ports",
-                    "it gets no domain and no health check: only " WEB_SERVICE " does, and %s seems to need its name",
+                    "the service gets no domain and no health check: only " WEB_SERVICE
+                    " gets them, and %s seems to depend on the current service name",
                     client->key);
         return false;
     }
 
     import_check(import, json_set_string(service->to, "name", WEB_SERVICE));
-    import_note(import, service->key, "if it does not speak HTTP, give it its name back, and its port under publish",
-                "it is called " WEB_SERVICE ", so that it gets the node's port, a domain and the health check");
+    import_note(import, service->key,
+                "if the service does not speak HTTP, restore its name, and list its port under "
+                "publish",
+                "the service is renamed to " WEB_SERVICE
+                ", so that it gets the node's port, a domain and the health check");
     return true;
 }
 

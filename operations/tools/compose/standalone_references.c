@@ -114,8 +114,8 @@ static void note_alias(const struct import_workload *workload, const struct impo
     for (size_t i = 0; i < workload->count; i++) {
         const struct import_service *other = &workload->services[i];
         if (other != service && uses_host(other, alias))
-            import_note(import, other->key, import_format(import, "write %s in its place", name),
-                        "it seems to use the host %s, which will not be found", alias);
+            import_note(import, other->key, import_format(import, "use %s instead", name),
+                        "the value seems to use the host name %s, which will not resolve", alias);
     }
 }
 

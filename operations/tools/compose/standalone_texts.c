@@ -64,7 +64,7 @@ static void settle_command(struct import_service *service)
     else if (has_secret_within(arguments, 1))
         import_note(import, import_format(import, "%s.command", service->key),
                     "write `entrypoint: []`, and the image's program with its arguments as command",
-                    "it is left out: its first word holds a password, and can't be a secret");
+                    "not imported: the first word contains a password, and can't be replaced by a secret");
     else
         import_check(import, json_set_optional_ref(service->to, "command", arguments));
 }

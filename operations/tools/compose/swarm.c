@@ -5,29 +5,31 @@
 
 static const struct advice advices[] = {
     { "depends_on", "all services start at the same time",
-      "a task that ends is started again; give a slow one time with health.start_period_s" },
-    { "restart restart_policy", "a task that ends is always started again",
-      "take a service that runs only once out, and run its command with memories exec" },
-    { "networks network_mode", "all services are in one network, in which each has its own name only",
-      "use the names of the services, and publish what clients outside need under ports" },
-    { "extra_hosts dns dns_search dns_opt", "containers resolve names as their node does",
+      "a task that exits is restarted; give a slow service more time with health.start_period_s" },
+    { "restart restart_policy", "a task that exits is always restarted",
+      "remove a service that should run only once, and run its command with memories exec" },
+    { "networks network_mode", "all services share one network, and can only be reached by their service names",
+      "use the service names, and list the ports that outside clients need under ports" },
+    { "extra_hosts dns dns_search dns_opt", "containers use their node's name resolution",
       "write the address into the service's settings" },
-    { "logging", "each container keeps 30 MB of its output", "read it with memories logs" },
+    { "logging", "each container keeps 30 MB of its output", "read the output with memories logs" },
     { "privileged cap_add cap_drop security_opt devices device_cgroup_rules gpus sysctls pid ipc uts userns_mode "
       "cgroup cgroup_parent runtime read_only group_add",
-      "containers have Docker's default rights, and no devices or namespaces of their node",
-      "run a program that needs others as a workload of the topology standalone" },
+      "containers have Docker's default privileges, and no access to their node's devices or namespaces",
+      "run a program that needs more privileges as a workload of the topology standalone" },
     { "ulimits shm_size tmpfs pids pids_limit memswap_limit mem_swappiness cpu_shares cpuset oom_score_adj",
       "only CPUs and memory can be limited; a container has 65536 open files, and 64 MB in /dev/shm",
-      "see whether the program works with that" },
-    { "init", "a task's first process is the image's own",
-      "begin the image's entry point with an init program if it needs one" },
+      "check whether the program works with these limits" },
+    { "init", "the image's entry point is the first process of a task",
+      "if the program needs an init process, start the image's entry point with an init program" },
     { "update_config rollback_config", "tasks are replaced one at a time, and a failed update is rolled back",
-      "set for how long each is watched with update.watch_s" },
-    { "mode endpoint_mode", "a service runs all the time, and only nodes with one of its tasks publish its ports",
-      "memories services prints their addresses" },
+      "set how long each new task is monitored with update.watch_s" },
+    { "mode endpoint_mode",
+      "a service runs continuously, and its ports are published only on nodes that run one of "
+      "its tasks",
+      "memories services prints the addresses of these nodes" },
     { "platform pull_policy", "a node pulls the image for its own architecture when a task starts",
-      "choose the machines under node_specs, and give each version a tag of its own" },
+      "choose the machines under node_specs, and give each version its own tag" },
     { 0 },
 };
 
@@ -36,8 +38,8 @@ static void carry_name(struct import_service *service)
     struct import *import = service->import;
     const char *name = services_name(service, import_label(import, service->name, "service"));
     if (strcmp(name, service->name) != 0)
-        import_note(import, service->key, "use the new name wherever another service names this one",
-                    "it is called %s: a name has only lower-case letters, digits and hyphens", name);
+        import_note(import, service->key, "use the new name wherever another service refers to this service",
+                    "the service is renamed to %s: a name has only lower-case letters, digits and hyphens", name);
 }
 
 static void carry_image(struct import_service *service)
@@ -74,8 +76,11 @@ static void hold_back(struct import_service *service)
 {
     struct import *import = service->import;
     import_check(import, json_set_int(service->to, "replicas", 0));
-    import_note(import, service->key, "run its command with memories exec, or at the start of a service that needs it",
-                "it has no replicas: it is meant to run once, and a task that ends is started again");
+    import_note(import, service->key,
+                "run the service's command with memories exec, or at the start of a service that "
+                "depends on it",
+                "the service is imported with no replicas: it is meant to run once, but a swarm restarts a task that "
+                "exits");
 }
 
 static void carry_service(struct import_service *service)

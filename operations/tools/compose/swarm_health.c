@@ -56,8 +56,8 @@ void swarm_carry_health(struct import_service *service)
     const char *key = import_format(import, "%s.healthcheck", service->key);
     json_object *command = health_command(import, import_take(import, check, "test"));
     if (compose_is_true(import_take_text(import, check, "disable")) || !command) {
-        import_note(import, key, "write a command of its own under health",
-                    "the image's health check, if it has one, can't be changed or switched off");
+        import_note(import, key, "write a health check command under health",
+                    "the image's own health check, if any, can't be changed or disabled");
         return;
     }
     json_object *health = json_set_new_object(service->to, "health");

@@ -14,8 +14,8 @@ bool swarm_takes_size(struct import *import, const char *key, const char *what, 
     if (bytes >= 1 && bytes <= FILE_BYTES_MAX)
         return true;
 
-    import_note(import, key, "put it into the image", "%s is left out: it has %lld bytes, and Docker takes 1 to %d",
-                what, bytes, FILE_BYTES_MAX);
+    import_note(import, key, "put the file into the image",
+                "%s is not imported: it has %lld bytes, and Docker accepts 1 to %d", what, bytes, FILE_BYTES_MAX);
     return false;
 }
 
@@ -39,7 +39,8 @@ void swarm_add_volume(struct import_service *service, const char *key, const cha
     json_object *volume = import_append(import, service->to, "volumes");
     import_check(import, json_set_string(volume, "name", name) || json_set_string(volume, "path", path));
     if (is_read_only)
-        import_note(import, key, "take it out if the service must not write there", "the volume is not read-only");
+        import_note(import, key, "remove the volume if the service must not write to it",
+                    "the volume is mounted writable, not read-only");
 }
 
 void swarm_carry_permissions(struct import *import, const char *key, json_object *entry, json_object *file)

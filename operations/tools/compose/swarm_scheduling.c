@@ -87,8 +87,8 @@ static void carry_constraints(struct import_service *service)
                                                                                             : NULL;
         if (!role && !is_about_platform(text)) {
             import_note(import, import_format(import, "%s.deploy.placement.constraints[%zu]", service->key, i),
-                        "write placement.node; or label the nodes, and add it under placement.constraints",
-                        "it is left out: the nodes of a new swarm have other names, and no labels");
+                        "set placement.node; or label the nodes, and add the constraint under placement.constraints",
+                        "not imported: the nodes of a new swarm have different names, and no labels");
             continue;
         }
         json_object *placement = json_ensure_object(service->to, "placement");
@@ -114,9 +114,9 @@ static int64_t place(struct import_service *service, int64_t replicas, const cha
     if (!json_get(service->to, "ports"))
         return replicas;
     if (replicas > room) {
-        import_note(import, key, "publish the port by a proxy in front of the service",
-                    "it is lowered to %lld: each task needs a node of its own for its port%s", (long long)room,
-                    has_volumes ? ", and the volumes are on one" : "");
+        import_note(import, key, "publish the port through a proxy in front of the service",
+                    "the number of replicas is lowered to %lld: each task needs its own node for its port%s",
+                    (long long)room, has_volumes ? ", and the volumes are on a single node" : "");
         replicas = room;
     }
     int64_t *nodes = on_managers ? &import->managers : &import->workers;

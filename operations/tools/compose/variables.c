@@ -23,7 +23,7 @@ const char *variables_get(struct import *import, const char *name)
 {
     const char *value = secure_getenv(name);
     if (value && utf8_valid_bytes(value, strlen(value)) != strlen(value))
-        import_fail(import, "", "set it to UTF-8 text", "the value of the variable %s is not UTF-8", name);
+        import_fail(import, "", "set the variable to UTF-8 text", "the value of the variable %s is not UTF-8", name);
     if (!value)
         value = json_get_string(import->dotenv, name);
     return value && import_spend(import, "", strlen(value)) ? value : NULL;
@@ -46,7 +46,7 @@ static const char *look_up(void *context, const char *name)
 static void put_missing(void *context, const char *name, bool is_required, struct buffer *result)
 {
     struct expansion *expansion = context;
-    const char *hint = "set it in the environment or in .env, and import again";
+    const char *hint = "set the variable in the environment or in .env, and import again";
     if (passwords_is_name(name))
         buffer_printf(result, "${%s}", name);
     else if (is_required)
@@ -68,14 +68,15 @@ static void refuse(void *context, const char *name, enum notation_flaw flaw, str
     case NOTATION_UNKNOWN_FORM:
         import_fail(expansion->import, expansion->key,
                     "write ${NAME}, ${NAME:-default}, ${NAME:+other} or ${NAME:?error}, and $$ for a dollar sign",
-                    "what follows ${%s is not a variable as Compose has them", name);
+                    "the text after ${%s is not valid Compose variable syntax", name);
         break;
     case NOTATION_UNCLOSED:
-        import_fail(expansion->import, expansion->key, "close it, or write $$ for a dollar sign", "a ${ is not closed");
+        import_fail(expansion->import, expansion->key, "add the closing brace, or write $$ for a dollar sign",
+                    "a ${ is not closed");
         break;
     case NOTATION_TOO_DEEP:
-        import_fail(expansion->import, expansion->key, "write the value out", "variables are nested more than %d deep",
-                    NOTATION_NESTING_MAX);
+        import_fail(expansion->import, expansion->key, "write the value literally",
+                    "variables are nested more than %d deep", NOTATION_NESTING_MAX);
         break;
     }
 }
@@ -112,7 +113,7 @@ static const char *read_value(struct import *import, const struct dotenv_value *
                               json_object *earlier)
 {
     if (!written->is_closed)
-        import_fail(import, key, "close it", "a quotation mark is not closed");
+        import_fail(import, key, "add the closing quotation mark", "a quotation mark is not closed");
 
     struct buffer text = { 0 };
     dotenv_unescape(written, &text);
@@ -132,7 +133,8 @@ static void scan_line(struct import *import, const char **at, const char *path, 
     else if (*name && (!**at || **at == '\n'))
         value = variables_get(import, name);
     else
-        import_fail(import, path, "write NAME=VALUE on each line, and # before comments", "a line sets no variable");
+        import_fail(import, path, "write NAME=VALUE on each line, and # before comments",
+                    "a line is not a variable assignment");
 
     if (value) {
         import_check(import, json_set_string(variables, name, value));
@@ -152,7 +154,7 @@ bool variables_read_file(struct import *import, const char *path, bool is_raw, j
     AUTO_FREE char *text = bytes && import_spend(import, path, count) ? encoding_read_lines(bytes, &count) : NULL;
     import_check(import, !text);
     if (text && (strlen(text) != count || utf8_valid_bytes(text, count) != count))
-        import_fail(import, path, "save it as UTF-8", "this is not UTF-8 text");
+        import_fail(import, path, "save the file as UTF-8", "the file is not UTF-8 text");
     for (const char *at = text; at && *at && !import->error; at += strcspn(at, "\n")) {
         at += strspn(at, " \t\n");
         if (*at && *at != '#')

@@ -37,12 +37,12 @@ static const char *take_parts(struct fault_request *request, char *parts)
     if (!slot || slot->shape == INVOCATION_CLOSE)
         return "the second part is not a slot that can fail: create, read, plan, … (memories/plugin.h)";
     if (*number < '0' || *number > '9' || *end || !request->number)
-        return "the third part is not a number from 1 on";
+        return "the third part is not a positive number";
     if (!request->code)
         return "the last part is not an error: failed, denied, transient, … (memories/plugin.h)";
     if (parts && strcmp(parts, "after"))
-        return "behind the error there can only be \":after\"";
-    return parts && slot->shape != INVOCATION_BATCH ? "\":after\" is for slots that get batches" : NULL;
+        return "only \":after\" may follow the error";
+    return parts && slot->shape != INVOCATION_BATCH ? "\":after\" is only valid for slots that receive batches" : NULL;
 }
 
 struct fault_request *fault_parse(const char *text, memories_error **error)
@@ -82,7 +82,7 @@ static int32_t fail_call(const struct fault_request *request, struct memories_ca
     AUTO_FREE char *message =
         text_format("%s number %lu of %s %s was made to fail (%s)", request->slot, request->number,
                     plugin_kind_name(call->plugin->kind), call->plugin->name, memories_code_name(request->code));
-    AUTO_FREE char *hint = text_format("the fault %s was asked for", request->text);
+    AUTO_FREE char *hint = text_format("the fault %s was requested", request->text);
     const struct memories_error_detail detail = {
         .size = sizeof detail, .code = request->code, .message = message, .hint = hint
     };

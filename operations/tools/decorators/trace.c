@@ -422,7 +422,7 @@ static int32_t trace_call(struct decorator *decorator, const struct invocation *
 static struct decorator *make_trace(const struct plugin *plugin, void *data, memories_error **error)
 {
     if (trace_of(plugin)) {
-        error_set(error, MEMORIES_CONFLICT, "%s %s is traced already", plugin_kind_name(plugin->kind), plugin->name);
+        error_set(error, MEMORIES_CONFLICT, "%s %s is already traced", plugin_kind_name(plugin->kind), plugin->name);
         return NULL;
     }
     struct trace *trace = calloc(1, sizeof *trace);

@@ -47,7 +47,7 @@ static bool replace_by_node(const struct carrier *carrier, const char *image, js
         return false;
     }
 
-    project_say(project, carrier->compose->file, "the node provides %s in place of the image %s", name, image);
+    project_say(project, carrier->compose->file, "the node provides %s instead of the image %s", name, image);
     json_object_object_del(carrier->variables, name);
     return true;
 }
@@ -84,7 +84,7 @@ static const char *carry_store_variables(const struct carrier *carrier, const ch
             variables_sounds_secret(project, name) && !rules_match(project, value, "^(yes|no|true|false)$");
         if (!*value && json_get(variable, "missing") && rules_match(project, name, "_(USER|USERNAME|DB|DATABASE)$"))
             topics_add(project, TOPIC_REQUIRED, carrier->compose->file, name,
-                       project_format(project, "for the service %s; the application needs the same", label));
+                       project_format(project, "for the service %s; the application needs the same value", label));
         if ((json_get(variable, "is_example") && !is_for_image(project, name, image)) || (!is_secret && !*value))
             continue;
 
@@ -207,7 +207,7 @@ static void carry_store(const struct carrier *carrier, const char *name, json_ob
     }
 
     image_add_process(project, label, to);
-    project_say(project, file, "%s runs beside it, from the image %s", label, image);
+    project_say(project, file, "%s runs alongside the application, from the image %s", label, image);
     if (rules_match(project, image, "{database_image}")) {
         project_state(project, "database_service", label);
         project_state(project, "database_secret", secret);
@@ -220,7 +220,9 @@ static void carry_store(const struct carrier *carrier, const char *name, json_ob
         settle(carrier, "DB_HOST", label);
     else if (!rules_hold(project,
                          project_format(project, "{shipped_settings} ~ (//|\\$\\{\\w+:-?)%s(:[0-9]+)?[}/]", label)))
-        project_ask(project, file, "no variable leads to %s; see that the application looks for it at the host %s",
+        project_ask(project, file,
+                    "no variable points to %s; make sure that the application connects to it at the "
+                    "host %s",
                     name, label);
 }
 
@@ -253,7 +255,7 @@ static void ask_for_premises(const struct carrier *carrier, const char *store, c
         else if (store && rules_match(project, line, "^\\w*BUCKET(_NAME)?=."))
             premise = project_format(project, "a bucket in %s, which init does not create", store);
         else if (!store && rules_match(project, key, "{database_part}") && !json_says(variable, "value", "app"))
-            premise = "a role or name other than the node's, which is app";
+            premise = "a database role or name other than app, which the node provides";
 
         if (premise)
             topics_add(project, TOPIC_STORE, carrier->compose->file, key, premise);

@@ -140,10 +140,12 @@ void carry_command(const struct carrier *carrier, json_object *from, json_object
     const char *missing = NULL;
     syntax_substitute(project, command ? json_object_get_string(command) : "", carrier->compose->values, &missing);
     if (missing)
-        project_ask(project, carrier->compose->file, "a command in `services` uses %s, which has no value; complete it",
-                    missing);
+        project_ask(project, carrier->compose->file,
+                    "a command in `services` uses %s, which has no value; complete the command", missing);
     if (rules_match(project, text, "://[^/ ]*:[^/ ]*@|--passw"))
-        project_ask(project, carrier->compose->file, "a command in `services` has a password; have it read a variable");
+        project_ask(project, carrier->compose->file,
+                    "a command in `services` contains a password; make the command read it from a "
+                    "variable");
     if (json_get(from, "entrypoint"))
         project->no_memory |= json_set(to, "entrypoint", words_of(carrier, json_get(from, "entrypoint"))) != 0;
     if (json_get_string(from, "command") && rules_match(project, text, "^[[:alnum:] _./:=,-]+$") && !strchr(text, '\n'))
@@ -160,13 +162,16 @@ void carrier_ask_for_rest(const struct carrier *carrier, const char *name, json_
 
     for (const char *const *key = keys; *key; key++) {
         if (json_get(service, *key))
-            project_ask(project, compose->file, "`%s` of %s is not taken; see whether the service works without", *key,
-                        name);
+            project_ask(project, compose->file,
+                        "`%s` of %s is not imported; check whether the service works without it", *key, name);
     }
 
     const char *written = json_object_get_string(json_get(service, "environment")) ?: "";
     if (json_get(service, "secrets") && !strstr(written, "_FILE"))
-        project_ask(project, compose->file, "`secrets` of %s is not taken; give it \"secret:NAME\" in variables", name);
+        project_ask(project, compose->file,
+                    "`secrets` of %s is not imported; pass the secrets to the service as "
+                    "\"secret:NAME\" in variables",
+                    name);
 
     const char *file = composition_env_file(project, compose, service);
     if (file && (!compose->example || json_count(json_get(service, "env_file")) > 1))
@@ -206,19 +211,19 @@ static void carry_other(const struct carrier *carrier, const char *name, json_ob
 
     if (rules_match(project, image, "{proxy_image}") && shares_files(carrier, service))
         project_ask(project, compose->file,
-                    "%s is left out, but has served files of the application; see that the application serves them, or "
-                    "add %s to `services` as web",
+                    "%s is left out, but it served files of the application; make sure that the application serves "
+                    "these files, or add %s to `services` as web",
                     name, name);
     else if (rules_match(project, image, "{proxy_image}"))
-        project_say(project, compose->file, "%s is left out; the node's gateway takes its place", name);
+        project_say(project, compose->file, "%s is left out; the node's gateway replaces it", name);
     else if (rules_match(project, image, "{tool_image}") ||
              (!is_needed && rules_match(project, name, "{development_name}")) ||
              (json_get(service, "profiles") && !json_count(references)))
-        project_say(project, compose->file, "%s is left out, as a tool or an option", name);
+        project_say(project, compose->file, "%s is left out, because it is a tool or an optional service", name);
     else if (json_get(service, "build") || !*image)
         project_ask(project, compose->file,
-                    "%s is not deployed, since it has a build of its own; build and push its "
-                    "image, and add it to `services`",
+                    "%s is not deployed, because it has its own build; build and push its image, and add it to "
+                    "`services`",
                     name);
     else if (!is_needed)
         project_ask(project, compose->file,
@@ -228,7 +233,7 @@ static void carry_other(const struct carrier *carrier, const char *name, json_ob
 
     if (rules_match(project, image, "{tool_image}")) {
         json_each_string(references, key) {
-            project_ask(project, compose->file, "%s led to %s; set it to a real server", key, name);
+            project_ask(project, compose->file, "%s pointed to %s; set the variable to a real server", key, name);
             json_object_object_del(carrier->variables, key);
         }
     }
@@ -258,7 +263,8 @@ static void carry_own_variables(const struct carrier *carrier, const char *name,
         if (json_equal(value, json_get(shared, key)) || !*text)
             continue;
         if (variables_sounds_secret(project, key) || strchr(text, '@'))
-            project_ask(project, carrier->compose->file, "%s has a %s of its own; add it to that service", name, key);
+            project_ask(project, carrier->compose->file, "%s has its own %s; add the setting to that service", name,
+                        key);
         else
             project->no_memory |=
                 json_set_string(json_ensure_object(to, "environment"), key, project_escape(project, text)) != 0;
@@ -275,7 +281,7 @@ static void carry_arguments(const struct carrier *carrier, json_object *service)
         if (!*text || variables_sounds_secret(project, name))
             continue;
         if (rules_match(project, text, "{placeholder}"))
-            project_ask(project, carrier->compose->file, "%s in `build.environment` has an example's value", name);
+            project_ask(project, carrier->compose->file, "%s in `build.environment` has an example value", name);
 
         const char *dockerfile = project->declared->dockerfile.file;
         if (json_get_string(project->workload, "build"))
@@ -303,11 +309,14 @@ static void carry_process(const struct carrier *carrier, const char *name, json_
     if (!is_main && runs_once(carrier, name)) {
         json_object *command = json_get(to, "command");
         if (!command || json_get(to, "entrypoint") || json_get(project->workload, "release")) {
-            project_ask(project, file, "%s runs once before the others, and is left out; add it to `release`", name);
+            project_ask(project, file,
+                        "%s runs once before the other services, and is left out; add its command to "
+                        "`release`",
+                        name);
             return;
         }
         project->no_memory |= json_set(project->workload, "release", json_ref(command)) != 0;
-        project_say(project, file, "%s is `release`, which runs before each new version starts", name);
+        project_say(project, file, "%s is used as `release`, which runs before each new version starts", name);
         return;
     }
 

@@ -151,7 +151,7 @@ static const char *find_development_sign(struct project *project, const struct d
     if (declared->compose.is_for_development && !json_has_string(dockerfile->sources, ".") &&
         text_equals(declared->compose.dockerfile, dockerfile->file) &&
         !rules_match(project, syntax_join(project, dockerfile->sources, "\n", SIZE_MAX), "^(src|app)$"))
-        return project_format(project, "it lacks the sources, which %s mounts", declared->compose.file);
+        return project_format(project, "it does not contain the source code, which %s mounts", declared->compose.file);
     return NULL;
 }
 
@@ -190,7 +190,7 @@ static const char *find_flaw(struct project *project, const struct declared *dec
 
     *flaw = "stage";
     if (has_side_stage(project, dockerfile))
-        return project_format(project, "its last stage, %s, is not one for production", dockerfile->stage);
+        return project_format(project, "its last stage, %s, is not a production stage", dockerfile->stage);
 
     *flaw = "development";
     const char *sign = find_development_sign(project, declared);
@@ -211,7 +211,7 @@ static const char *find_flaw(struct project *project, const struct declared *dec
         return project_format(project, "its context is %s, not this directory", folder);
 
     *flaw = "artefact";
-    return missing ? project_format(project, "it copies %s, which has to be built outside of it", missing) : NULL;
+    return missing ? project_format(project, "it copies %s, which must be built beforehand", missing) : NULL;
 }
 
 /* The first one without a flaw, or else the first. */

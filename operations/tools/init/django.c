@@ -42,7 +42,9 @@ static void add_requirements(struct project *project, const char *package)
     project_add_file(
         project, "requirements.txt",
         project_format(project, "Django%s%.*s\ngunicorn\nwhitenoise\n", length ? "~=" : "", length, version));
-    project_say(project, MANAGE, "the new requirements.txt has Django, gunicorn and whitenoise; add what else you use");
+    project_say(project, MANAGE,
+                "the new requirements.txt has Django, gunicorn and whitenoise; add any other "
+                "packages that you use");
 }
 
 static bool requires(struct project *project, const char *package)
@@ -61,7 +63,8 @@ static void add_extras(struct project *project)
         return;
     project_add_step(project, project_format(project, "python -m pip install -t " EXTRAS "%s", extras), EXTRAS);
     project_set_variable(project, "PYTHONPATH", "%p/" EXTRAS, "%p/" EXTRAS);
-    project_say(project, MANAGE, "`build` installs, for each version, what the requirements lack:%s", extras);
+    project_say(project, MANAGE, "for each version, `build` also installs packages that the requirements lack:%s",
+                extras);
 }
 
 /* Not by `release`: that can write only among the data, where a rollback would find the files of the later version. */
@@ -71,7 +74,8 @@ static void add_static_files(struct project *project, const char *package)
     if (strstr(read_settings(project, package), "\nCOMPRESS_OFFLINE = True"))
         project_add_step(project, "python manage.py compress", NULL);
     project_say(project, MANAGE,
-                "`build` collects the static files; variables that the settings demand need a value there too");
+                "`build` collects the static files; variables that the Django settings require need a value in the "
+                "build too");
 }
 
 /* A version's directory is read-only. */
@@ -91,7 +95,7 @@ static void drop_collectstatic(struct project *project)
 
     const char *shorter = project_format(project, "%.*s%s", (int)(start - web), web, end + strspn(end, "&; "));
     project->no_memory |= json_set_string(services, "web", shorter) != 0;
-    project_say(project, "Procfile", "web does not run collectstatic, since the build does");
+    project_say(project, "Procfile", "the service web does not run collectstatic, because the build does");
 }
 
 static void add_settings(struct project *project, const char *module)
@@ -106,13 +110,13 @@ static void add_settings(struct project *project, const char *module)
                                       mark + strlen(MODULE_MARK));
     if (project_add_file(project, SETTINGS ".py", text))
         project_say(project, MANAGE,
-                    SETTINGS ".py lies over %s: no DEBUG (and so no welcome page), a random SECRET_KEY, and a new "
-                             "database and uploads that outlast updates",
+                    SETTINGS ".py overrides %s: no DEBUG (and so no welcome page), a random SECRET_KEY, and a new "
+                             "database and uploads that persist across updates",
                     module);
     else
-        project_say(project, SETTINGS ".py", "it is used as it is");
+        project_say(project, SETTINGS ".py", "the existing file is used unchanged");
     if (!project->domain)
-        project_ask(project, MANAGE, "when it gets a domain, add that to ALLOWED_HOSTS in `environment`");
+        project_ask(project, MANAGE, "when the site gets a domain, add the domain to ALLOWED_HOSTS in `environment`");
 }
 
 void guess_django(struct project *project)
@@ -123,8 +127,8 @@ void guess_django(struct project *project)
     if (!module) {
         if (*source)
             project_ask(project, MANAGE,
-                        "it names no DJANGO_SETTINGS_MODULE, so nothing is set up for Django: set that variable, run "
-                        "collectstatic in `build.command`, and name MEDIA_ROOT in `keep`");
+                        "the file does not set DJANGO_SETTINGS_MODULE, so nothing is set up for Django: set that "
+                        "variable, run collectstatic in `build.command`, and list MEDIA_ROOT in `keep`");
         return;
     }
     const char *package = project_format(project, "%.*s", (int)strcspn(module, "."), module);

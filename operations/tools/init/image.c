@@ -32,7 +32,7 @@ void image_keep(struct project *project, const char *file, const char *path)
     bool looks_like_file = strchr(syntax_last_name(path) + 1, '.') && !rules_match(project, path, "{file_name}");
     json_object *keep = json_ensure_array(project->workload, "keep");
     project->no_memory |= json_add_format(keep, "%s%s", path, looks_like_file ? "/" : "") != 0;
-    project_say(project, file, "it declares %s, which is therefore in `keep` and in backups", path);
+    project_say(project, file, "the image declares %s, so that path is in `keep` and in backups", path);
 }
 
 /* ---- Processes ---- */

@@ -69,15 +69,15 @@ static json_object *of_compose(struct project *project, const char *directory, c
         (project_has(project, ".env") && (strchr(source, '$') || strstr(source, "environment")))) {
         project_fail(
             project,
-            project_format(
-                project, "look for secrets in the result of `memories import %s`, and save it as " PROJECT_FILE, file),
+            project_format(project,
+                           "check the output of `memories import %s` for secrets, and save it as " PROJECT_FILE, file),
             "%s may take values from .env or an env_file, which init does not copy", file);
         return NULL;
     }
     AUTO_FREE char *text = compose_import(directory, file, error);
     json_object *answer = text ? project_keep(project, json_tokener_parse(text)) : NULL;
     project_say(project, file,
-                "its images run in a swarm; to deploy the code of this directory instead, write a Procfile");
+                "the file's images run in a swarm; to deploy the code of this directory instead, write a Procfile");
     json_each(json_get(answer, "notes"), note)
         project_say(project, file, "%s: %s; %s", json_get_string(note, "key"), json_get_string(note, "text"),
                     json_get_string(note, "hint"));
@@ -229,8 +229,9 @@ static int check_directory(int fd, const char *name, memories_error **error)
     if (fd < 0)
         return error_set(error, MEMORIES_FAILED, "can't enter %s: %s", name, strerrordesc_np(errno));
     if (!fstatat(fd, PROJECT_FILE, &(struct stat){ 0 }, AT_SYMLINK_NOFOLLOW))
-        return error_with_hint(error, MEMORIES_FAILED, "deploy it, or move it away to get a new one",
-                               "%s/" PROJECT_FILE " is there already", name);
+        return error_with_hint(error, MEMORIES_FAILED,
+                               "deploy the existing file, or move it away to generate a new one",
+                               "%s/" PROJECT_FILE " already exists", name);
     return 0;
 }
 

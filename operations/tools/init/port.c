@@ -47,7 +47,7 @@ static void set_port(struct project *project, const char *file, json_object *can
     if (json_count(candidates) == 1)
         project_say(project, file, "web listens on port %s", port);
     else
-        project_say(project, file, "port %s is a guess, since the site may be on any of %s", port,
+        project_say(project, file, "port %s is a guess, because the site may listen on any of %s", port,
                     syntax_join(project, candidates, ", ", SIZE_MAX));
 }
 
@@ -83,7 +83,7 @@ void guess_port(struct project *project, bool is_built)
 
     if (port && json_count(exposed) && !json_has_string(exposed, port))
         project_ask(project, compose->file,
-                    "it gives web the port %s, but %s exposes %s; see which of the two files is "
+                    "this file gives the service web the port %s, but %s exposes %s; check which of the two files is "
                     "current, also for the command and volumes",
                     port, dockerfile->file, syntax_join(project, exposed, ", ", SIZE_MAX));
 

@@ -27,7 +27,9 @@ static bool add_process(struct project *project, const char *name, const char *c
                                       : "is a service that listens on $PORT");
     if (gunicorn_is_synchronous(command) && !project_has(project, "gunicorn.conf.py") &&
         project_set(project, "environment", "GUNICORN_CMD_ARGS", GUNICORN_THREADS))
-        project_say(project, PROCFILE, "gunicorn gets threads, or one slow visitor would keep all others waiting");
+        project_say(project, PROCFILE,
+                    "gunicorn is given threads, because otherwise one slow visitor would block all "
+                    "others");
     return project_set(project, is_release ? NULL : "services", name, escaped);
 }
 
@@ -54,12 +56,13 @@ void guess_procfile(struct project *project)
         int length = (int)strspn(line, WORD_CHARACTERS "-");
         const char *command = text_after(line + length + strspn(line + length, " \t"), ":");
         if (!utf8_is_valid(line, strlen(line)))
-            project_fail(project, "save it as UTF-8", PROCFILE ":%u: the line is not UTF-8", number);
+            project_fail(project, "save the file as UTF-8", PROCFILE ":%u: the line is not UTF-8", number);
         else if (!isalnum((unsigned char)*line) || !command || !*command)
-            project_fail(project, "write each on one line, as in web: python3 server.py",
+            project_fail(project, "write each process on one line, as in web: python3 server.py",
                          PROCFILE ":%u: expected NAME: COMMAND", number);
         else if (!add_process(project, project_format(project, "%.*s", length, line), command + strspn(command, " \t")))
-            project_fail(project, "remove one of them", PROCFILE ":%u: %.*s is there twice", number, length, line);
+            project_fail(project, "remove one of the two lines", PROCFILE ":%u: %.*s is defined twice", number, length,
+                         line);
     }
 
     find_web(project);

@@ -131,7 +131,7 @@ const char *project_read(struct project *project, const char *file)
         return "";
     }
     if (strlen(text) != count)
-        project_fail(project, "save it as UTF-8", "%s has NUL characters in it", file);
+        project_fail(project, "save the file as UTF-8", "%s contains NUL characters", file);
     for (char *at = text; (at = strchr(at, '\r'));)
         *at = '\n';
     return project_format(project, "%s", text);

@@ -23,7 +23,9 @@ static const char *nested_ignore_lines(struct project *project)
                                      pattern + (*pattern == '/'));
         }
         if (strlen(all) >= NESTED_BYTES_MAX)
-            project_say(project, file, "not all of it is in " IGNORE_FILE ", which would be too long");
+            project_say(project, file,
+                        "only some of this file's patterns are copied to " IGNORE_FILE
+                        ", which would otherwise be too long");
     }
     return all;
 }
@@ -78,23 +80,23 @@ static const char *add_copied(struct project *project, const char *lines, bool i
             continue;
 
         if (rules_match(project, path, "^\\.git(/|$)")) {
-            project_ask(project, dockerfile->file, "it copies .git, which is never shipped; remove that step");
+            project_ask(project, dockerfile->file, "the image copies .git, which is never shipped; remove that step");
             continue;
         }
         if (rules_match(project, path, "{secret_file}")) {
             project_ask(project, dockerfile->file,
-                        "it copies %s, which is not shipped; remove that step, or add !/%s to " IGNORE_FILE, path,
-                        path);
+                        "the image copies %s, which is not shipped; remove that step, or add !/%s to " IGNORE_FILE,
+                        path, path);
             continue;
         }
         if (find_ignored(project, dockerignore, path))
-            project_ask(project, dockerfile->file, "it copies %s, which .dockerignore leaves out", path);
+            project_ask(project, dockerfile->file, "the image copies %s, which .dockerignore excludes", path);
 
         const char *ignored = find_ignored(project, lines, path);
         if (!ignored)
             continue;
         if (is_theirs) {
-            project_ask(project, dockerfile->file, "it copies %s; add !/%s to " IGNORE_FILE, path, ignored);
+            project_ask(project, dockerfile->file, "the image copies %s; add !/%s to " IGNORE_FILE, path, ignored);
             continue;
         }
 
@@ -141,8 +143,8 @@ static const char *add_committed(struct project *project, const char *lines, con
     json_object *dropped = list_dropped(project, lines, own_lines, committed ?: project->paths);
     if (!committed && json_count(dropped))
         project_say(project, ".gitignore",
-                    "init can't tell whether these files are committed, and " IGNORE_FILE " leaves them out; add a "
-                    "line !/FILE for each one that is needed: %s",
+                    "init can't determine whether these files are committed, and " IGNORE_FILE
+                    " excludes them; add a line !/FILE for each file that is needed: %s",
                     syntax_join(project, dropped, ", ", NAMES_SHOWN));
 
     size_t bytes_max = strlen(lines) + EXCEPTIONS_BYTES_MAX;
@@ -151,7 +153,7 @@ static const char *add_committed(struct project *project, const char *lines, con
         for (const char *ignored; (ignored = find_ignored(project, lines, file));) {
             const char *pattern = as_pattern(project, ignored);
             if (strlen(lines) > bytes_max || project->no_memory) {
-                project_ask(project, IGNORE_FILE, "it leaves out %s and further committed files; remove their lines",
+                project_ask(project, IGNORE_FILE, "this file excludes %s and other committed files; remove their lines",
                             as_pattern(project, file));
                 return lines;
             }
@@ -202,5 +204,7 @@ void guess_shipping(struct project *project)
     ask_for_settings(project, lines);
 
     if (!project_add_file(project, IGNORE_FILE, lines))
-        project_say(project, IGNORE_FILE, "it is used as it is; see that it names .env and other files with secrets");
+        project_say(project, IGNORE_FILE,
+                    "the existing file is used unchanged; make sure that it lists .env and other "
+                    "files with secrets");
 }

@@ -8,55 +8,60 @@
 static const struct {
     const char *name, *text;
 } topics[TOPIC_COUNT] = {
-    [TOPIC_REQUIRED] = { "required", "the project asks for these variables, some perhaps only for a feature; set those "
-                                     "that apply in `environment`" },
-    [TOPIC_DIRECTORY] = { "directory", "it may write to these directories, which are read-only or end with each "
-                                       "update; add those with data to `keep`" },
-    [TOPIC_PLACE] = { "place", "these settings may say where data go; see that each leads into a directory of `keep`" },
-    [TOPIC_DATABASE] = { "database", "these settings may not lead to the database that it gets; set the host, role, "
-                                     "name and kind in those that it uses" },
-    [TOPIC_SERVER] = { "server", "it gets no server for these; if it needs one, add `database: postgresql`, "
-                                 "`cache: redis` or a service with its `image`, and set what leads there" },
-    [TOPIC_STORE] = { "store", "these settings depend on what a store may lack; provide that, or change them" },
+    [TOPIC_REQUIRED] = { "required", "the project requires these variables, some perhaps only for an optional "
+                                     "feature; set the variables that apply in `environment`" },
+    [TOPIC_DIRECTORY] = { "directory", "the application may write to these directories, which are read-only or lost at "
+                                       "each update; add the directories that hold data to `keep`" },
+    [TOPIC_PLACE] = { "place", "these settings may define where data is stored; make sure that each points into a "
+                               "directory of `keep`" },
+    [TOPIC_DATABASE] = { "database", "these settings may not point to the database that is deployed; set the host, "
+                                     "role, name and type in the settings that the application uses" },
+    [TOPIC_SERVER] = { "server", "no server is deployed for these dependencies; if the application needs one, add "
+                                 "`database: postgresql`, `cache: redis` or a service with its `image`, and set the "
+                                 "connection variables" },
+    [TOPIC_STORE] = { "store", "these settings assume features that the database, cache or storage may lack; provide "
+                               "the features, or change the settings" },
     [TOPIC_FRONT_END] = { "front end",
-                          "these front ends are not built; for those that the application serves, give `build` "
-                          "the `tools` { node: project }, and a `command` that runs npm install && npm run build in "
-                          "their directories" },
-    [TOPIC_TOOL] = { "tool", "the authors also use these tools, which this build may lack; add those that it needs to "
-                             "`build.tools` or `packages`, or take a Dockerfile with --use" },
+                          "these front ends are not built; if the application serves them, give `build` the `tools` "
+                          "{ node: project }, and a `command` that runs npm install && npm run build in their "
+                          "directories" },
+    [TOPIC_TOOL] = { "tool", "the project also uses these tools, which this build may lack; add the required tools "
+                             "to `build.tools` or `packages`, or select a Dockerfile with --use" },
     [TOPIC_IGNORED] = { "ignored",
-                        "the application may need these files, which .memoriesignore leaves out; write those "
-                        "that it needs, and add a line !/FILE for each" },
-    [TOPIC_FILE] = { "file", "the authors provide for these files, and the application does not get them; write those "
-                             "that it needs and ship them, for an image with \"%p/FILE:PATH\" in `volumes`" },
-    [TOPIC_WRITTEN_KEY] = { "written key", "these keys and passwords have a value that all readers of the project "
-                                           "know; replace each, in a variable with \"secret:NAME\"" },
-    [TOPIC_OWN_KEY] = { "own key", "these secrets are not set, so a default or none applies; setting one may switch a "
-                                   "feature on. \"secret:NAME\" is random, so for a value that another party issues, "
-                                   "also deploy with --secret NAME=FILE" },
-    [TOPIC_KEY_FORM] = { "key form", "these keys get 32 random letters and digits; if they need another form, such as "
-                                     "a hash or 64 hexadecimal digits, deploy with --secret NAME=FILE" },
-    [TOPIC_ACCESS] = { "access", "the site is public from its first minute; take the first account at once, replace "
-                                 "default passwords, and close what is open" },
-    [TOPIC_ADDRESS] = { "address", "these settings have names like those for a site's public address; see what each is "
-                                   "for before you set it" },
-    [TOPIC_START] = { "start", "the command of web is a guess, and the authors start the application in another way; "
-                               "if it needs their arguments or steps, correct `services`" },
-    [TOPIC_TIMER] = { "timer", "the authors have cron call these, and here nothing does; add those that it needs to "
-                               "`jobs`, a URL with curl" },
-    [TOPIC_STEP] = { "step", "memories.yaml does not seem to cover these steps of the authors' instructions" },
-    [TOPIC_COMMAND] = { "command", "init has found nothing that runs these commands of the authors; add those that it "
-                                   "needs to `services`, "
-                                   "`release` or `jobs`, or run them once with `memories run`" },
-    [TOPIC_PORT] = { "port", "these ports are closed; if the site is on one, name it as `port`, and for another that "
-                             "is needed, give web `publish: [\"OUTER:PORT\"]`" },
-    [TOPIC_FOREIGN_KEY] = { "foreign key", "these keys are not set, and may be those of other services; uncomment "
-                                           "those that it needs, and deploy with "
-                                           "--secret NAME=FILE" },
-    [TOPIC_TAKEN] = { "taken", "these settings have the authors' values; see that they suit your site" },
-    [TOPIC_OPTION] = { "option", "the authors' instructions have these variables, which are not set; set those that "
-                                 "you use" },
-    [TOPIC_FEATURE] = { "feature", "init guesses that these are optional, and does not set them" },
+                        "the application may need these files, which .memoriesignore excludes; create the required "
+                        "files, and add a line !/FILE for each" },
+    [TOPIC_FILE] = { "file", "the project expects these files, but they are not deployed; create the required files "
+                             "and ship them, for an image with \"%p/FILE:PATH\" in `volumes`" },
+    [TOPIC_WRITTEN_KEY] = { "written key",
+                            "these keys and passwords have a value that anyone who reads the project knows; "
+                            "replace each value, in a variable with \"secret:NAME\"" },
+    [TOPIC_OWN_KEY] = { "own key", "these secrets are not set, so they have a default or no value; setting one may "
+                                   "enable a feature. \"secret:NAME\" generates a random value, so for a value that "
+                                   "a third party issues, also deploy with --secret NAME=FILE" },
+    [TOPIC_KEY_FORM] = { "key form", "these keys get 32 random letters and digits; if they need another format, such "
+                                     "as a hash or 64 hexadecimal digits, deploy with --secret NAME=FILE" },
+    [TOPIC_ACCESS] = { "access", "the site is public as soon as it is deployed; register the first account at once, "
+                                 "replace default passwords, and restrict open access" },
+    [TOPIC_ADDRESS] = { "address", "the names of these settings suggest that they hold the site's public address; "
+                                   "check what each is for before you set it" },
+    [TOPIC_START] = { "start", "the command of the service web is a guess, and the project's own files start the "
+                               "application differently; if the application needs those arguments or steps, correct "
+                               "`services`" },
+    [TOPIC_TIMER] = { "timer", "the project expects cron to call these commands or URLs, but nothing is scheduled; "
+                               "add the required ones to `jobs`, using curl for a URL" },
+    [TOPIC_STEP] = { "step", "memories.yaml does not seem to cover these steps of the project's instructions" },
+    [TOPIC_COMMAND] = { "command",
+                        "init found nothing that runs these commands of the project; add the required "
+                        "commands to `services`, `release` or `jobs`, or run them once with `memories run`" },
+    [TOPIC_PORT] = { "port", "these ports are closed; if the site listens on one of them, set it as `port`; to open "
+                             "another port, give the service web `publish: [\"OUTER:PORT\"]`" },
+    [TOPIC_FOREIGN_KEY] = { "foreign key",
+                            "these keys are not set, and may belong to third-party services; uncomment the "
+                            "keys that the application needs, and deploy with --secret NAME=FILE" },
+    [TOPIC_TAKEN] = { "taken", "these settings have the project's own values; make sure that they suit your site" },
+    [TOPIC_OPTION] = { "option", "the project's instructions mention these variables, which are not set; set the "
+                                 "variables that you use" },
+    [TOPIC_FEATURE] = { "feature", "init guesses that these variables are optional, and does not set them" },
 };
 
 void topics_add(struct project *project, enum topic topic, const char *file, const char *name, const char *detail)

@@ -322,7 +322,9 @@ static void decide_secret(const struct variable *variable)
         bool is_guess = !is_called_for(variable) && variables_is_own_key(project, name);
         project_say(project, variable->file, "%s is a secret: random, unless you deploy with --secret %s=FILE%s", name,
                     name,
-                    is_guess ? "; init guesses that it is needed, so remove it if it only switches a feature on" : "");
+                    is_guess ? "; init guesses that the variable is needed, so remove it if it only enables an "
+                               "optional feature"
+                             : "");
         bool is_unexplained = !text_or_null(variable->remark) && rules_match(project, name, "{cipher_key}");
         if (is_unexplained || variables_names_form(project, name, variable->remark))
             ask(variable, TOPIC_KEY_FORM);
@@ -418,12 +420,13 @@ static bool decide_store(const struct variable *variable)
         value = json_get_string_or(json_get(project->workload, "environment"), "DATABASE_URL", "postgresql:///app");
     if (value && !is_native && variable->is_listed && !rules_hold(project, "$known ~ ^DATABASE_URL="))
         project_ask(project, variable->file,
-                    "an image gets the database only as DATABASE_URL; have the application read that");
+                    "an image gets the database connection only as DATABASE_URL; make the application read that "
+                    "variable");
     if (!value || !is_native)
         return false;
 
     project_set_variable(project, name, value, strchr(value, '%') ? UNUSED_VALUE : value);
-    project_say(project, variable->file, "%s is that of the node's database", name);
+    project_say(project, variable->file, "%s is set for the node's database", name);
     return true;
 }
 
@@ -517,7 +520,7 @@ static void ask_for_database_password(struct project *project)
     }
     if (secret)
         project_ask(project, json_get_string(project->variables, "compose_file"),
-                    "no variable has the database's new password; give the application \"secret:%s\"", secret);
+                    "no variable contains the database's new password; give the application \"secret:%s\"", secret);
 }
 
 static bool is_required(json_object *entry)
@@ -551,5 +554,5 @@ void guess_variables(struct project *project)
     ask_for_literal_keys(project);
     ask_for_database_password(project);
     if (json_count(project->comments))
-        project_say(project, "memories.yaml", "variables that are not set are comments in `environment`");
+        project_say(project, "memories.yaml", "variables that are not set are listed as comments in `environment`");
 }

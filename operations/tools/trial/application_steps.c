@@ -26,7 +26,7 @@ int trial_visit(struct trial *trial, char **text, memories_error **error)
         return MEMORIES_FAILED;
     const char *number = text_after(page, VISIT_GREETING);
     if (!number)
-        return error_set(error, MEMORIES_FAILED, "the page " VISIT_PATH " has no number of visitors: %.100s", page);
+        return error_set(error, MEMORIES_FAILED, "the page " VISIT_PATH " shows no visitor count: %.100s", page);
     int64_t expected = trial->rows + 1;
     trial->rows = strtoll(number, NULL, 10);
     trial->has_data = true;
@@ -61,7 +61,7 @@ static int run_for_number(struct trial *trial, const char *line, int64_t *number
     if (trial_is_cancelled(trial))
         return error_set(error, MEMORIES_CANCELLED, "stopped on request");
     if (result.end != CHILD_WELL || !buffer_text(&output)) {
-        error_set(error, MEMORIES_FAILED, "a command on the node has failed (%s): %s", result.how, line);
+        error_set(error, MEMORIES_FAILED, "a command on the node failed (%s): %s", result.how, line);
         error_cause(error, "%s", result.words);
         return MEMORIES_FAILED;
     }

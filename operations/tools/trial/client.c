@@ -44,7 +44,7 @@ int client_open(struct client *client, const struct trial *trial, memories_error
     const char *url = json_get_string(variables, "MEMORIES_SERVER_URL");
     const char *token = json_get_string(variables, "MEMORIES_SERVER_TOKEN");
     if (!url || !token || !client->authority)
-        return error_set(error, MEMORIES_FAILED, "the deployment has no Memories Server that a client could ask");
+        return error_set(error, MEMORIES_FAILED, "the deployment has no Memories Server that a client could query");
     client->url = strdup(url);
     client->authorization = text_format("Authorization: Bearer %s", token);
     return client->url && client->authorization ? 0 : error_no_memory(error);
@@ -64,10 +64,11 @@ static int read_reply(const struct memories_http_request *request, const struct 
                       char **body, memories_error **error)
 {
     if (!response->status)
-        return error_set(error, MEMORIES_FAILED, "%s %s got no answer: %s", request->method, request->url,
+        return error_set(error, MEMORIES_FAILED, "%s %s got no response: %s", request->method, request->url,
                          response->error);
     if (response->status / 100 != 2) {
-        error_set(error, MEMORIES_FAILED, "%s %s got the status %d", request->method, request->url, response->status);
+        error_set(error, MEMORIES_FAILED, "%s %s returned the status %d", request->method, request->url,
+                  response->status);
         error_cause(error, "%.300s", response->body);
         return MEMORIES_FAILED;
     }
@@ -120,7 +121,7 @@ int client_ask_engine(struct client *client, json_object *member, const char *me
 {
     const char *name = json_get_string(member, "name"), *address = json_get_string(member, "address");
     if (!address || strncmp(address, SCHEME, strlen(SCHEME)) != 0)
-        return error_set(error, MEMORIES_FAILED, "the engine of %s has no address", name);
+        return error_set(error, MEMORIES_FAILED, "the Docker Engine of %s has no address", name);
     /* All workers share a certificate. */
     AUTO_FREE char *url = text_format(SCHEME "%s%s", json_says(member, "role", "worker") ? "worker" : name, path);
     const struct memories_http_request request = {
@@ -139,7 +140,7 @@ char *client_read_page(const struct trial *trial, const char *path, memories_err
         return NULL;
     json_object *site = json_at(json_get_array(record_result(record), "dns_records"), 0);
     if (!site || !client.authority) {
-        error_set(error, MEMORIES_FAILED, "the deployment has no site that a client could ask");
+        error_set(error, MEMORIES_FAILED, "the deployment has no site that a client could request");
         return NULL;
     }
     AUTO_FREE char *url = text_format(SCHEME DEFAULT_CERTIFICATE_NAME "%s", path);

@@ -30,10 +30,10 @@ int trial_status(struct trial *trial, char **text, memories_error **error)
         if (!status)
             return MEMORIES_FAILED;
         if (json_says(status, "status", "running"))
-            return trial_saw(text, error, "it is running");
+            return trial_saw(text, error, "the deployment is running");
         const char *message = json_get_string(status, "message");
         if (!trial_pause(trial, deadline_ms))
-            return error_set(error, MEMORIES_FAILED, "it is %s: %s", json_get_string(status, "status"),
+            return error_set(error, MEMORIES_FAILED, "the deployment is %s: %s", json_get_string(status, "status"),
                              message ? message : "no reason is given");
     }
 }
@@ -65,13 +65,13 @@ static int await_line(struct trial *trial, const char *part, memories_error **er
 
 int trial_logs(struct trial *trial, char **text, memories_error **error)
 {
-    return FIRST_FAILURE(await_line(trial, "", error), trial_saw(text, error, "the node's lines have arrived"));
+    return FIRST_FAILURE(await_line(trial, "", error), trial_saw(text, error, "the node's log lines have arrived"));
 }
 
 int trial_way_out(struct trial *trial, char **text, memories_error **error)
 {
     int failed = await_line(trial, TRIAL_WAY_OUT_LINE, error);
-    return failed ? failed : trial_saw(text, error, "the node has installed a package, and its lines have arrived");
+    return failed ? failed : trial_saw(text, error, "the node has installed a package, and its log lines have arrived");
 }
 
 static int on_console_line(const struct memories_log_line *line, void *user_data)

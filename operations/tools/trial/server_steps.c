@@ -155,7 +155,7 @@ static int restart_network_of(struct client *client, json_object *member, memori
         return MEMORIES_FAILED;
     int64_t code = json_get_int(end, "StatusCode", -1);
     if (code)
-        return error_set(error, MEMORIES_FAILED, "systemctl restart has ended with %" PRId64 " on %s", code,
+        return error_set(error, MEMORIES_FAILED, "systemctl restart exited with code %" PRId64 " on %s", code,
                          json_get_string(member, "name"));
     return 0;
 }
@@ -170,7 +170,8 @@ int trial_restart_network(struct trial *trial, char **text, memories_error **err
 {
     /* Nodes that are not machines may share the systemd of their host. */
     if (!json_get_bool(trial->described, "networkd", false))
-        return error_set(error, MEMORIES_UNSUPPORTED, "the provider does not say that nodes have their own networkd");
+        return error_set(error, MEMORIES_UNSUPPORTED,
+                         "the provider does not declare that its nodes run their own networkd");
     AUTO_CLIENT struct client client = { 0 };
     AUTO_JSON json_object *status = trial_ask_status(trial, error);
     json_object *members = json_get_array(status, "members");

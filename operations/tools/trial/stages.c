@@ -12,48 +12,48 @@
 
 /* clang-format off */
 #define FIRST_STEPS(what) \
-    { "deploy", "deploying " what "; the first answer about each type of resource is lost on purpose", trial_deploy, \
+    { "deploy", "deploying " what "; the first response for each resource type is dropped on purpose", trial_deploy, \
       TRIAL_DEPLOYS, TRIAL_MAIN }, \
-    { "marks", "looking for what bears the deployment's marks", trial_marks, TRIAL_USES, TRIAL_MAIN }
+    { "marks", "listing the resources that carry the deployment's tags", trial_marks, TRIAL_USES, TRIAL_MAIN }
 #define LAST_STEPS \
-    { "delete", "removing it", trial_delete, TRIAL_REMOVES, TRIAL_MAIN }, \
-    { "left", "looking whether anything is left", trial_look_again, TRIAL_LOOKS_BACK, TRIAL_MAIN }, \
+    { "delete", "deleting the deployment", trial_delete, TRIAL_REMOVES, TRIAL_MAIN }, \
+    { "left", "checking for leftover resources", trial_look_again, TRIAL_LOOKS_BACK, TRIAL_MAIN }, \
     { 0 }
 /* clang-format on */
 
 const struct trial_step trial_short_steps[] = {
     FIRST_STEPS("one node"),
-    { "stop", "switching the node off", trial_stop, TRIAL_USES, TRIAL_MAIN },
-    { "start", "switching it on again", trial_start, TRIAL_USES, TRIAL_MAIN },
-    { "change", "changing what it runs", trial_change, TRIAL_USES, TRIAL_MAIN },
-    { "recover", "finding it with an empty store", trial_recover, TRIAL_USES, TRIAL_MAIN },
+    { "stop", "stopping the node", trial_stop, TRIAL_USES, TRIAL_MAIN },
+    { "start", "starting the node again", trial_start, TRIAL_USES, TRIAL_MAIN },
+    { "change", "changing the node's workload", trial_change, TRIAL_USES, TRIAL_MAIN },
+    { "recover", "recovering the deployment with an empty store", trial_recover, TRIAL_USES, TRIAL_MAIN },
     LAST_STEPS,
 };
 
 static const struct trial_step server_steps[] = {
     FIRST_STEPS("the server"),
     { "note", "storing a note, and searching for it", trial_store_note, TRIAL_USES, TRIAL_MAIN },
-    { "update", "updating the server under requests", trial_update, TRIAL_USES_DATA, TRIAL_MAIN },
+    { "update", "updating the server under load", trial_update, TRIAL_USES_DATA, TRIAL_MAIN },
     { "logs", "waiting for the node's logs", trial_logs, TRIAL_USES, TRIAL_MAIN },
-    { "metrics", "asking for its metrics", trial_metrics, TRIAL_USES, TRIAL_MAIN },
-    { "stop", "switching the node off", trial_stop, TRIAL_USES, TRIAL_MAIN },
-    { "start", "switching it on again", trial_start, TRIAL_USES, TRIAL_MAIN },
-    { "reconfigure", "changing its settings", trial_reconfigure, TRIAL_USES, TRIAL_MAIN },
+    { "metrics", "querying the node's metrics", trial_metrics, TRIAL_USES, TRIAL_MAIN },
+    { "stop", "stopping the node", trial_stop, TRIAL_USES, TRIAL_MAIN },
+    { "start", "starting the node again", trial_start, TRIAL_USES, TRIAL_MAIN },
+    { "reconfigure", "changing the node's settings", trial_reconfigure, TRIAL_USES, TRIAL_MAIN },
     { "kept", "searching for the note again", trial_find_note, TRIAL_USES_DATA, TRIAL_MAIN },
-    { "status", "asking for the status", trial_status, TRIAL_USES, TRIAL_MAIN },
-    { "backup", "making a backup", trial_back_up, TRIAL_USES, TRIAL_MAIN },
-    { "recover", "finding it with an empty store", trial_recover, TRIAL_USES, TRIAL_MAIN },
+    { "status", "querying the status", trial_status, TRIAL_USES, TRIAL_MAIN },
+    { "backup", "creating a backup", trial_back_up, TRIAL_USES, TRIAL_MAIN },
+    { "recover", "recovering the deployment with an empty store", trial_recover, TRIAL_USES, TRIAL_MAIN },
     LAST_STEPS,
 };
 
 static const struct trial_step swarm_steps[] = {
     FIRST_STEPS("a swarm"),
     { "note", "storing a note, and searching for it", trial_store_note, TRIAL_USES, TRIAL_MAIN },
-    { "drain", "restarting a worker under requests", trial_drain, TRIAL_USES_DATA, TRIAL_MAIN },
-    { "backup", "making a backup", trial_back_up, TRIAL_USES, TRIAL_MAIN },
+    { "drain", "restarting a worker under load", trial_drain, TRIAL_USES_DATA, TRIAL_MAIN },
+    { "backup", "creating a backup", trial_back_up, TRIAL_USES, TRIAL_MAIN },
     { "network", "applying sysctl and restarting networkd on each node", trial_restart_network, TRIAL_USES_DATA,
       TRIAL_MAIN },
-    { "status", "asking for the status", trial_status, TRIAL_USES, TRIAL_MAIN },
+    { "status", "querying the status", trial_status, TRIAL_USES, TRIAL_MAIN },
     LAST_STEPS,
 };
 
@@ -62,42 +62,43 @@ static const struct trial_step cluster_steps[] = {
     { "note", "storing a note, and searching for it", trial_store_note, TRIAL_USES, TRIAL_MAIN },
     { "replace", "replacing a member", trial_replace, TRIAL_USES, TRIAL_MAIN },
     { "kept", "searching for the note again", trial_find_note, TRIAL_USES_DATA, TRIAL_MAIN },
-    { "status", "asking for the status", trial_status, TRIAL_USES, TRIAL_MAIN },
-    { "backup", "making a backup", trial_back_up, TRIAL_USES, TRIAL_MAIN },
+    { "status", "querying the status", trial_status, TRIAL_USES, TRIAL_MAIN },
+    { "backup", "creating a backup", trial_back_up, TRIAL_USES, TRIAL_MAIN },
     LAST_STEPS,
 };
 
 static const struct trial_step private_steps[] = {
     FIRST_STEPS("a private node"),
-    { "logs", "waiting until its log says that it has reached its mirror", trial_way_out, TRIAL_USES, TRIAL_MAIN },
-    { "reconfigure", "changing its settings", trial_reconfigure, TRIAL_USES, TRIAL_MAIN },
+    { "logs", "waiting until the node's log shows that it has reached its package mirror", trial_way_out, TRIAL_USES,
+      TRIAL_MAIN },
+    { "reconfigure", "changing the node's settings", trial_reconfigure, TRIAL_USES, TRIAL_MAIN },
     LAST_STEPS,
 };
 
 static const struct trial_step application_steps[] = {
     FIRST_STEPS("an application with its build and database"),
     { "row", "writing a row", trial_visit, TRIAL_USES, TRIAL_MAIN },
-    { "backup", "making a backup", trial_back_up, TRIAL_USES_DATA, TRIAL_MAIN },
+    { "backup", "creating a backup", trial_back_up, TRIAL_USES_DATA, TRIAL_MAIN },
     { "run", "counting the rows by a command on the node", trial_run, TRIAL_USES_DATA, TRIAL_MAIN },
-    { "grow", "giving it a larger disk", trial_grow, TRIAL_USES, TRIAL_MAIN },
+    { "grow", "giving the node a larger disk", trial_grow, TRIAL_USES, TRIAL_MAIN },
     { "grown", "counting the rows on the larger disk", trial_visit, TRIAL_USES_DATA, TRIAL_MAIN },
-    { "replace", "replacing its machine", trial_replace, TRIAL_USES, TRIAL_MAIN },
+    { "replace", "replacing the node's machine", trial_replace, TRIAL_USES, TRIAL_MAIN },
     { "kept", "counting the rows on the new machine", trial_visit, TRIAL_USES_DATA, TRIAL_MAIN },
     { "restore", "restoring the backup", trial_restore, TRIAL_USES_DATA, TRIAL_MAIN },
-    { "status", "asking for the status", trial_status, TRIAL_USES, TRIAL_MAIN },
+    { "status", "querying the status", trial_status, TRIAL_USES, TRIAL_MAIN },
     LAST_STEPS,
 };
 
 static const struct trial_step postgres_steps[] = {
     FIRST_STEPS("PostgreSQL"),
-    { "app-deploy", "deploying an application that uses it", trial_deploy, TRIAL_DEPLOYS, TRIAL_APP },
+    { "app-deploy", "deploying an application that uses the database", trial_deploy, TRIAL_DEPLOYS, TRIAL_APP },
     { "row", "writing a row through the application", trial_visit, TRIAL_USES, TRIAL_APP },
-    { "backup", "making a backup of the database", trial_back_up, TRIAL_USES, TRIAL_MAIN },
+    { "backup", "creating a backup of the database", trial_back_up, TRIAL_USES, TRIAL_MAIN },
     { "replace", "replacing a node of the database", trial_replace, TRIAL_USES, TRIAL_MAIN },
-    { "status", "asking for the status", trial_status, TRIAL_USES, TRIAL_MAIN },
+    { "status", "querying the status", trial_status, TRIAL_USES, TRIAL_MAIN },
     { "kept", "counting the rows again", trial_visit, TRIAL_USES_DATA, TRIAL_APP },
     { "app-delete", "removing the application", trial_delete, TRIAL_REMOVES, TRIAL_APP },
-    { "app-left", "looking whether anything of it is left", trial_look_again, TRIAL_LOOKS_BACK, TRIAL_APP },
+    { "app-left", "checking for leftover resources of the application", trial_look_again, TRIAL_LOOKS_BACK, TRIAL_APP },
     LAST_STEPS,
 };
 
@@ -126,7 +127,7 @@ const struct stage trial_stages[TRIAL_STAGES] = {
     },
     {
         .name = "cluster",
-        .summary = "a consensus of three members, of which one is replaced",
+        .summary = "a consensus cluster of three members, of which one is replaced",
         .deployments = { { .topology = "consensus",
                            .config = "{server: {}, node_specs: [{id: node1}, {id: node2}, {id: node3}]}" } },
         .steps = cluster_steps,

@@ -80,9 +80,9 @@ static const char *reason_to_skip(struct trial *trial, const struct trial_step *
     if (trial_is_cancelled(trial))
         return "stopped on request";
     if (clock_monotonic_ms() >= trial->until_ms)
-        return "the time for the trial is over";
+        return "the trial's time limit was reached";
     if (step->phase == TRIAL_DEPLOYS)
-        return trial->used && !trial->used->works ? "the deployment that it would use does not work" : NULL;
+        return trial->used && !trial->used->works ? "the deployment that this stage depends on does not work" : NULL;
     if (!trial->works)
         return "the deployment does not work";
     return step->phase == TRIAL_USES_DATA && !trial->has_data ? "nothing was stored" : NULL;
@@ -257,7 +257,7 @@ static int try_stage(struct run *run, const struct stage *stage, json_object *en
     if (run->is_cancelled || atomic_load(&run->context->cancel))
         error_set(&obstacle, MEMORIES_CANCELLED, "stopped on request");
     else if (run->until_ms && clock_monotonic_ms() >= run->until_ms)
-        error_set(&obstacle, MEMORIES_TIMEOUT, "the time for the trial is over");
+        error_set(&obstacle, MEMORIES_TIMEOUT, "the trial's time limit was reached");
     if (obstacle)
         return note_not_tried(entry, error_to_json(obstacle), error);
     json_object *described = trial_described(run->target, stage, json_get(entry, "fallback_reason") != NULL);

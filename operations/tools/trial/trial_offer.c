@@ -36,7 +36,7 @@ static int check_given(const memories_config *config, memories_error **error)
         return 0;
     error_set(error, MEMORIES_INVALID, "a trial deploys one node that runs memories-server");
     error_where(error, "%s", is_other ? "topology" : "config.workload");
-    error_hint(error, "leave it out: only the provider, the place and the machine can be chosen");
+    error_hint(error, "remove this key: only the provider, the location and the machine can be chosen");
     return MEMORIES_INVALID;
 }
 
@@ -82,8 +82,7 @@ int trial_target_open(struct trial_target *target, memories_context *context, co
     if (!config || check_given(config, error))
         return MEMORIES_INVALID;
     if (!config->provider)
-        return error_with_hint(error, MEMORIES_INVALID, "name the one that is to be tried",
-                               "the provider is not known");
+        return error_with_hint(error, MEMORIES_INVALID, "name the provider to test", "the provider is not known");
     target->provider = context_provider(context, config->provider, config->config, error);
     if (!target->provider)
         return MEMORIES_FAILED;
@@ -191,8 +190,7 @@ static int refuse_former(memories_context *context, const memories_config *confi
         return MEMORIES_FAILED;
     if (!name || strcmp(name, config->name) != 0)
         return 0;
-    error_set(error, MEMORIES_CONFLICT, "there is a deployment \"%s\" already, maybe of a trial that was cut off",
-              name);
+    error_set(error, MEMORIES_CONFLICT, "a deployment \"%s\" already exists, possibly from an interrupted trial", name);
     error_hint(error, "remove it with: memories delete %s", name);
     return MEMORIES_CONFLICT;
 }

@@ -150,7 +150,8 @@ static int await_marks(struct trial *trial, size_t *marked, memories_error **err
             return 0;
         if (clock_monotonic_ms() - began_ms >= patience_ms || trial_is_cancelled(trial))
             return error_set(error, MEMORIES_FAILED, "%s: %s",
-                             json_count(recorded) ? "not there once each, by its marks" : "still there", differences);
+                             json_count(recorded) ? "not found exactly once by the deployment's tags" : "still there",
+                             differences);
         clock_wait(LOOK_MS, &context->cancel);
     }
 }
@@ -178,7 +179,8 @@ static int check_node(struct trial *trial, memories_deployment *deployment, cons
     const char *instance = memories_deployment_instance_id(deployment);
     int failed = deployment ? 0 : MEMORIES_FAILED;
     if (!failed && instance && trial->instance && strcmp(instance, trial->instance) != 0)
-        failed = error_set(error, MEMORIES_FAILED, "the node is another one: %s was %s", instance, trial->instance);
+        failed = error_set(error, MEMORIES_FAILED, "the node was replaced: its instance is %s, and was %s", instance,
+                           trial->instance);
     memories_deployment_free(deployment);
     return failed ? failed : trial_saw(text, error, "%s", done);
 }
@@ -204,7 +206,7 @@ int trial_deploy(struct trial *trial, char **text, memories_error **error)
         return error_no_memory(error);
     if (!deployment)
         return error_move(error, STEAL(problem));
-    return trial_saw(text, error, "it works, although %zu answer%s lost on purpose", lost,
+    return trial_saw(text, error, "the deployment works, although %zu response%s dropped on purpose", lost,
                      lost == 1 ? " was" : "s were");
 }
 
@@ -213,7 +215,7 @@ int trial_marks(struct trial *trial, char **text, memories_error **error)
     size_t marked;
     int failed = await_marks(trial, &marked, error);
     return failed ? failed
-                  : trial_saw(text, error, "%zu resource%s found by marks, once each", marked, marked == 1 ? "" : "s");
+                  : trial_saw(text, error, "%zu resource%s found by tags, once each", marked, marked == 1 ? "" : "s");
 }
 
 int trial_stop(struct trial *trial, char **text, memories_error **error)
@@ -224,7 +226,7 @@ int trial_stop(struct trial *trial, char **text, memories_error **error)
     const char *status = memories_deployment_status(seen);
     int failed = seen ? 0 : MEMORIES_FAILED;
     if (seen && strcmp(status, "stopped") != 0)
-        failed = error_set(error, MEMORIES_FAILED, "it was switched off, and is %s", status);
+        failed = error_set(error, MEMORIES_FAILED, "the node was stopped, but its status is %s", status);
     memories_deployment_free(seen);
     return failed ? failed : trial_saw(text, error, "the node is off");
 }
@@ -243,7 +245,7 @@ int trial_change(struct trial *trial, char **text, memories_error **error)
         json_set_new(trial->config->config, "update", json_parse("{\"watch_s\": 0}", "a trial's update", NULL)))
         return error_no_memory(error);
     return check_node(trial, memories_update(trial->context, trial->id, trial->config, 0, error),
-                      "the same node runs something else", text, error);
+                      "the same node runs the new workload", text, error);
 }
 
 int trial_reconfigure(struct trial *trial, char **text, memories_error **error)
@@ -254,7 +256,7 @@ int trial_reconfigure(struct trial *trial, char **text, memories_error **error)
     trial->config = trial->changed;
     trial->changed = former;
     return check_node(trial, memories_update(trial->context, trial->id, trial->config, 0, error),
-                      "the same node has other settings", text, error);
+                      "the same node has the new settings", text, error);
 }
 
 static char *temporary_directory(memories_error **error)
@@ -265,7 +267,7 @@ static char *temporary_directory(memories_error **error)
         return error_null(error);
     if (mkdtemp(directory))
         return STEAL(directory);
-    error_set_errno(error, errno, "cannot make a temporary directory");
+    error_set_errno(error, errno, "cannot create a temporary directory");
     return NULL;
 }
 
@@ -290,9 +292,9 @@ int trial_back_up(struct trial *trial, char **text, memories_error **error)
     if (!backup)
         return MEMORIES_FAILED;
     if (trial->has_data && (json_get_bool(backup, "empty", false) || json_get_bool(backup, "lost", false)))
-        return error_set(error, MEMORIES_FAILED, "the backup lacks the data that were stored");
+        return error_set(error, MEMORIES_FAILED, "the backup lacks the data that was stored");
     trial->backup.rows = trial->rows;
-    return trial_saw(text, error, "it has %lld bytes", (long long)json_get_int(backup, "bytes", 0));
+    return trial_saw(text, error, "the backup has %lld bytes", (long long)json_get_int(backup, "bytes", 0));
 }
 
 /* Replaces the last node. */
@@ -337,10 +339,11 @@ static int recover_with(struct trial *trial, memories_context *context, char **t
     if (!plan)
         return MEMORIES_FAILED;
     if (json_count(json_get_array(plan, "operations")))
-        return error_set(error, MEMORIES_FAILED, "what was found differs from what was deployed: an update would %s %s",
+        return error_set(error, MEMORIES_FAILED,
+                         "the recovered deployment differs from the deployed one: an update would %s %s",
                          json_get_string(json_object_array_get_idx(json_get_array(plan, "operations"), 0), "operation"),
                          json_get_string(json_object_array_get_idx(json_get_array(plan, "operations"), 0), "key"));
-    return trial_saw(text, error, "found with an empty store, as it was deployed");
+    return trial_saw(text, error, "the deployment was recovered with an empty store, and is unchanged");
 }
 
 int trial_recover(struct trial *trial, char **text, memories_error **error)
@@ -360,12 +363,12 @@ int trial_delete(struct trial *trial, char **text, memories_error **error)
     if (trial_outcome(memories_delete(trial->context, trial->id, 0, error)))
         return MEMORIES_FAILED;
     trial->is_removed = true;
-    return trial_saw(text, error, "all that is on record is removed");
+    return trial_saw(text, error, "all recorded resources are removed");
 }
 
 int trial_look_again(struct trial *trial, char **text, memories_error **error)
 {
     size_t marked;
     int failed = await_marks(trial, &marked, error);
-    return failed ? failed : trial_saw(text, error, "nothing with its marks is there any more");
+    return failed ? failed : trial_saw(text, error, "no resource with the deployment's tags remains");
 }

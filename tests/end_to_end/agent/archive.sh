@@ -28,7 +28,7 @@ contains "$(memories backups one)" "Restore Test Passed: none"
 echo "a restore test that fails is an incident, until one passes"
 touch poison
 on_day 0
-await "failed in testing the restore of $test_dir/archive"
+await "failed while testing the restore of $test_dir/archive"
 rm poison
 on_day 1 --listen 8642
 await "tested $test_dir/archive: "

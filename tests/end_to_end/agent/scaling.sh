@@ -28,11 +28,11 @@ echo "a person's change begins the cooldown too"
 expect 0 memories update one --set fake_nodes=3 --set fake_nodes_max=8
 wait_until 20 events_say_over one "it has no maximum number of nodes" # so the agent has had a decision
 expect 0 memories update one --set scaling.scale_up_cooldown=0
-wait_until 20 events_have one "the load is 80.0 % and its target 50 %, but the configuration allows no more than these 8"
+wait_until 20 events_have one "the load is 80.0 % and the target is 50 %, but the configuration allows no more than these 8"
 has_nodes one 8 || fail "not 8 nodes: $out"
 equal "$(memories events one | grep -o -e 'scale_up_cooldown' -e 'scaling the .*' | uniq)" "scale_up_cooldown
-scaling the member nodes from 3 to 5, because the load is 80.0 % and its target 50 %
-scaling the member nodes from 5 to 8, because the load is 80.0 % and its target 50 %"
+scaling the member nodes from 3 to 5, because the load is 80.0 % and the target is 50 %
+scaling the member nodes from 5 to 8, because the load is 80.0 % and the target is 50 %"
 
 echo "nodes that can't leave are asked at growing intervals, which hold up none that are needed"
 wait_until 20 events_have stuck "the next attempt is in 8m"

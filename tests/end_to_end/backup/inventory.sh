@@ -15,7 +15,7 @@ echo rows >"$directory/table"
 
 echo "files beside the code are named, also with --quiet"
 memories run a -- sh -c 'echo signed >uploads/contract.pdf; touch debug.log'
-upload="(node1): the application has written uploads/contract.pdf beside its code"
+upload="(node1): the application has written uploads/contract.pdf into its code directory"
 expect 0 memories status a --exit-code
 contains "$out" "Not Backed Up: files (node1): no backup is known"
 contains "$out" "$upload"

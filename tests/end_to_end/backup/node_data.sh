@@ -201,7 +201,7 @@ contains "$(cat "$test_dir/err")" "the disk is full"
 rm "$test_dir/bin/stat"
 if [ "$(id -u)" -eq 0 ] && mknod "$test_dir/restored/null" c 1 3 2>"$test_dir/err"; then
     if archive restored | step 0 receive; then fail "a device was taken"; fi
-    contains "$(cat "$test_dir/err")" "has device files in it"
+    contains "$(cat "$test_dir/err")" "contains device files"
 else
     skip_part "only root can create a device"
 fi
@@ -221,8 +221,8 @@ watch 10 "$up NRestarts=0" "$up NRestarts=2" "$up NRestarts=2" "$up NRestarts=2"
 watch 10 "ActiveState=activating NRestarts=0" "ActiveState=activating NRestarts=0" "$up NRestarts=0" "$up NRestarts=0" ||
     fail "it has started late: $(cat "$test_dir/err")"
 if watch 0 "$up NRestarts=0" "$up NRestarts=2"; then fail "it keeps ending"; fi
-contains "$(cat "$test_dir/err")" "keep ending"
+contains "$(cat "$test_dir/err")" "keep exiting"
 if watch 10 "$up NRestarts=0" "$up NRestarts=2" "$up NRestarts=2" "$up NRestarts=3"; then fail "it still keeps ending"; fi
 sound=" Id=memories-two.service $up NRestarts=1"
 if watch 9999 "$up NRestarts=0 $sound" "ActiveState=failed ExecMainStatus=3 NRestarts=0 $sound"; then fail "it has failed for good"; fi
-equal "$(sed 's/.*keep ending: //' "$test_dir/err")" "memories-one.service (failed, exit status 3, restarts: 0)"
+equal "$(sed 's/.*keep exiting after they were started: //' "$test_dir/err")" "memories-one.service (failed, exit status 3, restarts: 0)"

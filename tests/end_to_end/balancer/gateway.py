@@ -533,7 +533,7 @@ class Settings(Case):
 
     def test_bad_settings_change_nothing(self):
         gateway, target = self.start(), self.target("a").start()
-        gateway.await_message("can't read the file of routes")
+        gateway.await_message("can't read the routes file")
         self.assertEqual(gateway.get("/healthz"), (503, {"state": "waiting"}))
         gateway.set(self.route(target))
         gateway.await_route(working=1)
@@ -543,7 +543,7 @@ class Settings(Case):
                               ("targets: expected a list", [{"port": self.port}]),
                               ("protocol: expected", [self.route(protocol="udp")]),
                               ("check: expected", [self.route(check="/a\n b")]),
-                              ("it needs a check", [self.route(protocol="tcp", primary_check_port=1)]),
+                              ("requires a check", [self.route(protocol="tcp", primary_check_port=1)]),
                               ("check_steps: expected", [self.route(protocol="tcp", check_steps=[{"send": "a"}])]),
                               *((f"item {index + 1} is not one of", [self.route(
                                   protocol="tcp", primary_check_port=1, check_steps=[{"send": "a"}] * index + [step])])

@@ -284,7 +284,7 @@ class Http2(PublicCase):
             self.a.kill()
         self.a.may_answer.set()
         self.assertNotEqual(client.returncode, 0)
-        return self.line_of(path="/drip", cause="The answer has been cut off.")["protocol"]
+        return self.line_of(path="/drip", cause="The response was truncated.")["protocol"]
 
     def test_an_answer_that_is_cut_off_looks_so(self):
         self.need_haproxy_3("ends it like a whole one")

@@ -65,5 +65,5 @@ say "a later boot has the devices before the service"
 warnings() { memories status gpu --json | jq -r '.host_changes // [] | .[].warning'; }
 equal "$(warnings)" ""
 in_machine node1 sh -c 'echo "No devices were found" >/gpu/answer'
-contains "$(warnings)" "node1: its GPU does not answer: nvidia-smi lists 0 of 1, and says: No devices were found;"
+contains "$(warnings)" "node1: the GPU does not respond: nvidia-smi lists 0 of 1, and says: No devices were found;"
 gone gpu

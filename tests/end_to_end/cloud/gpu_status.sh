@@ -57,7 +57,7 @@ warnings() { memories status group --json | jq -r '.host_changes // [] | .[].war
 # tells LINE PART
 tells() {
     change node4 "$1"
-    contains "$(warnings)" "node4: its GPU does not answer: $2"
+    contains "$(warnings)" "node4: the GPU does not respond: $2"
 }
 
 equal "$(warnings)" ""
@@ -66,7 +66,7 @@ echo "each node is asked"
 for node in node1 node2 node3 node4 node5; do change $node 'rm -r sys/bus/pci/devices/*'; done
 expect 0 memories status group
 for node in node1 node2 node3 node4 node5; do
-    contains "$(echo "$out$err" | tr -s '\n ' ' ')" "$node: its GPU does not answer: the machine has no GPU of NVIDIA on its PCI bus;"
+    contains "$(echo "$out$err" | tr -s '\n ' ' ')" "$node: the GPU does not respond: the machine has no NVIDIA GPU on its PCI bus;"
 done
 contains "$(warnings)" "--node node5"
 
@@ -85,7 +85,7 @@ tells 'rm nvidia-smi run/memories-gpus' "NVIDIA's driver is not installed"
 echo "a second nvidia-smi does not join one that hangs"
 mkfifo hang
 change node4 'tool nvidia-smi "echo >>$test_dir/started; timeout 600 cat $test_dir/hang"'
-tells_of_hang() { warnings | finds "node4: its GPU does not answer: nvidia-smi has not ended within 5 s"; }
+tells_of_hang() { warnings | finds "node4: the GPU does not respond: nvidia-smi timed out after 5 s"; }
 wait_until 30 tells_of_hang # on a busy machine, the login's own time limit may come first
 wait_until 30 tells_of_hang
 equal "$(wc -l <started)" 1

@@ -54,7 +54,7 @@ echo kept >data/row
 fills 1
 enlarge 2
 mount -o remount,ro data
-fails_with "\`resize2fs $disk\` has failed: resize2fs: "
+fails_with "\`resize2fs $disk\` failed: resize2fs: "
 mount -o remount,rw data
 case $(setpriv --dump --dump | matching '^Effective') in
 *sys_resource*) fills 2 ;;

@@ -76,7 +76,7 @@ cloud_steer settings '{"quotas": {"CPUS": 4}}'
 cloud_steer faults '[{"action": "firewalls.insert", "kind": "refuse", "count": 0}]'
 try_stages 1 postgres
 equal "$(told 'steps("postgres", "failed"), steps("postgres", "ok")')" "('deploy', 'delete left')"
-contains "$out" "app-deploy: the deployment that it would use does not work"
+contains "$out" "app-deploy: the deployment that this stage depends on does not work"
 
 cloud_steer faults '[{"action": "entries.list", "kind": "refuse", "count": 0}]'
 cloud_steer settings '{"console": "[ 9.1] memories: apt-get failed\r\nkey of somebody\r\n"}'

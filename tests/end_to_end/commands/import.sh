@@ -27,7 +27,7 @@ expect 3 memories validate half.yaml
 contains "$err" "config.services"
 
 expect 0 memories import shop/named.yaml
-contains "$err" "services.web.depends_on, services.worker.depends_on: it is left out: all services start at the same time"
+contains "$err" "services.web.depends_on, services.worker.depends_on: not imported: all services start at the same time"
 contains "$err" "deploy with --secret db-password=FILE"
 contains "$out" "source: shop/web.conf"
 case $out$err in *hunter2*) fail "the password is printed" ;; esac
@@ -39,7 +39,7 @@ expect 0 memories import shop/named.yaml --json
 equal "$err" ""
 contains "$out" '"key":"services.web.depends_on"'
 expect 3 memories import memories.yaml
-contains "$err" "a configuration of memories needs no import"
+contains "$err" "a memories configuration does not need to be imported"
 
 echo "the same file becomes a standalone"
 expect 0 memories import shop/named.yaml --topology standalone

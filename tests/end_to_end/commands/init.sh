@@ -25,11 +25,11 @@ refused() {
 }
 
 project wrong
-refused "tells what to start"
+refused "defines what to start"
 printf 'web: a\nworker b\n' >Procfile
 refused "Procfile:2: expected NAME: COMMAND"
 printf 'web: a\n\nweb: b' >Procfile
-refused "Procfile:3: web is there twice"
+refused "Procfile:3: web is defined twice"
 rm Procfile
 echo '{"scripts":' >package.json
 refused "package.json is not a JSON object"
@@ -112,7 +112,7 @@ echo '{"scripts": {"start": "node a.js", "migrate": "knex migrate:latest"}, "dep
     >package.json
 printf '%s\n' DB_HOST=localhost DB_USER=me >.example.env
 writes "release: npm run migrate" "DB_HOST: %d/.database/live" "DB_USER: app"
-contains "$out" "that file in \`keep\`"
+contains "$out" "the database file in \`keep\`"
 rm memories.yaml
 sed -i 's/knex migrate:latest/prisma migrate dev/' package.json
 writes

@@ -73,11 +73,11 @@ if command -v git >/dev/null; then
         '!/about.html !/index.html !/themes /themes/* !/themes/plain /themes/plain/* !/themes/plain/a?b.css '
     truncate -s 100 .git/index
     writes
-    contains "$result" "init can't tell whether these files are committed"
+    contains "$result" "init can't determine whether these files are committed"
 fi
 
 project odd-names
 echo 'app = Flask(__name__)' | tee '$(reboot).py' '%d.py' >./-x.py
 echo flask >requirements.txt
 expect 3 memories init
-contains "$err" "tells what to start"
+contains "$err" "no file such as main.py or app.py to start"

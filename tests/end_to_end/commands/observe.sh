@@ -92,11 +92,11 @@ wrong() { # FAULT WORDS
 wrong fake 'a fault has four parts, separated by colons'
 wrong fake:crate:1:denied 'the second part is not a slot that can fail'
 wrong fake:close:1:denied 'the second part is not a slot that can fail'
-wrong fake:create:0:denied 'the third part is not a number from 1 on'
-wrong fake:create:x:denied 'the third part is not a number from 1 on'
+wrong fake:create:0:denied 'the third part is not a positive number'
+wrong fake:create:x:denied 'the third part is not a positive number'
 wrong fake:create:1:sad 'the last part is not an error'
-wrong fake:create:1:denied:before 'behind the error there can only be ":after"'
-wrong fake:plan:1:denied:after '":after" is for slots that get batches'
+wrong fake:create:1:denied:before 'only ":after" may follow the error'
+wrong fake:plan:1:denied:after '":after" is only valid for slots that receive batches'
 expect 4 memories list --fault fkae:create:1:denied
 contains "$err" 'there is no provider "fkae"'
 expect 4 memories list --trace-plugin topology-local

@@ -41,7 +41,7 @@ echo "$out" | lacks 'restart is required'
 follow_to update
 equal "$(orders)" "$saved"
 expect 0 memories status shop
-contains "$out$err" "it has started with debian 12, Python 3.11, and now has debian 13, Python 3.13; reboot"
+contains "$out$err" "the node was set up on debian 12, Python 3.11, and now runs debian 13, Python 3.13; reboot"
 
 echo "the reboot"
 on_host 1 systemctl --no-block poweroff

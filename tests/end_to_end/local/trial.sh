@@ -24,9 +24,9 @@ contains "$err" "cannot write the report"
 nothing_left
 
 expect 0 memories doctor local --trial --yes --set isolation=process
-contains "$out" "deploy: it works, although 2 answers were lost on purpose"
-contains "$out" "recover: found with an empty store"
-contains "$out" "left: nothing with its marks is there any more"
+contains "$out" "deploy: the deployment works, although 2 responses were dropped on purpose"
+contains "$out" "recover: the deployment was recovered with an empty store"
+contains "$out" "left: no resource with the deployment's tags remains"
 contains "$err" "memories-trial-local.json"
 python3 -c 'import json; assert json.load(open("memories-trial-local.json"))["well"]'
 nothing_left
@@ -40,7 +40,7 @@ if command -v haproxy >/dev/null; then
     contains "$err" "The trial costs nothing."
     contains "$out" "update: none of "
     contains "$out" "kept: a search at the clients' address finds the note"
-    contains "$out" "backup: it has "
+    contains "$out" "backup: the backup has "
     contains "$out" "Stage private: not tried"
     nothing_left
 else
@@ -58,7 +58,7 @@ contains "$err" "The cost is unknown"
 # Asked to stop, it removes what it made, also when it had come to its end just before.
 memories doctor local --trial --yes --events --set isolation=process >found 2>events &
 trial=$!
-wait_until 60 grep -q "switching the node off" events
+wait_until 60 grep -q "stopping the node" events
 kill -TERM $trial || true
 code=0
 wait $trial || code=$?

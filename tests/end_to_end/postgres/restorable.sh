@@ -44,7 +44,7 @@ sql 'CREATE DATABASE closed ALLOW_CONNECTIONS false'
 expect 0 memories backup db db.backup --json
 warnings=$(printf %s "$out" | jq -r '.warnings[]')
 contains "$warnings" "needs postgres.trust_backups: only a superuser can create function public.key(text)"
-contains "$warnings" "index public.by_rate in the database 'app' reads the table rates of another role"
+contains "$warnings" "index public.by_rate in the database 'app' reads the table rates, which another role owns"
 contains "$warnings" "column price of table public.prices in the database 'app' reads the table rates"
 contains "$warnings" "PostgreSQL 17 or later may fail: index public.by_key in the database 'app' calls a function that names unaccent"
 contains "$warnings" "omits the database 'closed'"

@@ -74,7 +74,7 @@ case $(uname -m) in x86_64) other='\267' ;; *) other='\076' ;; esac
 # shellcheck disable=SC2059 # an octal escape
 printf "$other" | dd of=app/serve bs=1 seek=18 conv=notrunc 2>/dev/null
 expect 1 memories update site site.yaml
-contains "$err" processor
+contains "$err" "another CPU architecture"
 serves version two || fail "the running version has gone"
 
 echo "a start and a new node need nothing of the directory"

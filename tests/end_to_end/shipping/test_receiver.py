@@ -169,9 +169,9 @@ class WayIn(Case):
         self.assert_refused(node.ask("PUT", "bundles/../state.json", b""), 400, "digest")
         self.assert_refused(node.ask("PUT", "bundles/" + sha256(b"x"), other.manifest), 422, "a different digest")
         digest = sha256(b"x")
-        self.assert_refused(node.ask("POST", "objects", f"{digest} 1\nx".encode()), 409, "announced")
+        self.assert_refused(node.ask("POST", "objects", f"{digest} 1\nx".encode()), 409, "not listed")
         digest, = node.announce(other)[1]["missing"]
-        self.assert_refused(node.ask("POST", "objects", f"{digest} 1\nx".encode()), 409, "announced")
+        self.assert_refused(node.ask("POST", "objects", f"{digest} 1\nx".encode()), 409, "not listed")
         self.assert_refused(node.ask("POST", "objects", other.stream([digest])[:-1] + b"x"), 422, "a different digest")
         self.assertEqual(node.offer(settings(other))[1]["bundles"], [other.digest])
         self.assertEqual(os.listdir(node.private / "incoming"), [])
@@ -350,7 +350,7 @@ class Versions(Case):
         for bundle in first, third:
             status, answer = node.settle(settings(bundle), bundle)
             if bundle is first:
-                self.assertIn("has written lib/large, lib/small beside its code", answer["warnings"][0])
+                self.assertIn("has written lib/large, lib/small into its code directory", answer["warnings"][0])
                 self.assertEqual(node.offer(settings(first))[1]["warnings"], answer.pop("warnings"))
                 self.assertEqual(node.ask("PUT", "warned", b"{}"), (200, {}))
             self.assertEqual((status, answer), done("web"))
@@ -614,7 +614,7 @@ class Release(Case):
             node.send(third)
             self.assertEqual(node.offer(settings(third))[1], {
                 "done": False, "message": "waiting for the release command of an earlier update; "
-                f"to end it, kill process {node.lines('tries')[0]} of the node"})
+                f"to abort that update, kill process {node.lines('tries')[0]} on the node"})
             self.assertEqual(answer.result(), (200, {"done": False, "message": "running the release command"}))
         self.assertEqual(node.ask("PUT", "updater", UPDATER.read_bytes() + b"\n"), (200, {}))  # It does not interrupt.
         self.assert_untouched()
@@ -687,7 +687,7 @@ class Build(Case):
         self.assertEqual(self.builds(), list("0123"))
         pid, hopeless = node.pid("web"), Bundle({}, [["file", "a", 200 << 20, sha256(b"")]])
         self.assert_refused(node.announce(hopeless), 507, "needs 217 MiB of disk and a reserve of 2 MiB,")
-        self.assertRegex(node.announce(hopeless)[1]["message"], r"has \d+ MiB .*holds: releases and builds \d+MiB")
+        self.assertRegex(node.announce(hopeless)[1]["message"], r"has \d+ MiB .*usage: releases and builds \d+MiB")
         self.assertEqual(self.builds(), list("0123"))
         for more_mib, left in (4, "123"), (44, "3"):
             size = shutil.disk_usage(node.top).free - (18 << 20) + (more_mib << 20) - (more_mib > 4) * (14 << 20)
@@ -712,7 +712,7 @@ class Build(Case):
         self.leave_free(8)
         answer = self.build(version("3"), "exit 1", 4)
         self.assert_refused(answer, 507, "the build needs 11 MiB")
-        self.assertIn("holds: data ", answer[1]["message"])
+        self.assertIn("usage: data ", answer[1]["message"])
         self.assertEqual((node.pid("web"), self.builds()), (pid, ["3"]))
 
     @unittest.skipUnless("OWN_MOUNTS" in os.environ, "needs the right to mount")

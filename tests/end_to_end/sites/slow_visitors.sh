@@ -18,7 +18,7 @@ def application(environ, start):
     return [b"%d" % len(environ["wsgi.input"].read())]
 END
 expect 0 memories init
-contains "$out" "gunicorn gets threads"
+contains "$out" "gunicorn is given threads"
 
 echo "without them there is a warning"
 expect 0 memories plan memories.yaml --set workload.environment=null

@@ -55,10 +55,10 @@ tells_nothing
 echo "apt keeps what the node relies on"
 on_host 1 dpkg --remove postgresql
 would_autoremove | lacks 'postgresql\|nftables\|haproxy'
-tells "node1: packages that it needs were removed: postgresql; to reinstall them, run: memories restart "
+tells "node1: required packages were removed: postgresql; to reinstall them, run: memories restart "
 
 on_host 1 'rm /etc/apt/apt.conf.d/memories_*' # as on a node of an earlier release
-tells "apt may remove the PostgreSQL of the data; run there: apt-mark manual postgresql-15"
+tells "apt may remove the PostgreSQL version that the data needs; run on the node: apt-mark manual postgresql-15"
 expect 0 memories update shop --set 'network.operators=[10.0.0.1/32]' # its first update changes only the firewall too
 equal "$(on_host 1 'head -n 1 /etc/apt/apt.conf.d/memories_*')" '// system'
 would_autoremove | lacks 'postgresql\|nftables\|haproxy'
@@ -85,7 +85,7 @@ on_host 1 sed -i s/^VERSION_ID=.*/VERSION_ID=100/ /usr/lib/os-release
 expect 0 memories heal shop
 on_host 1 'cmp /etc/os-release /etc/memories_*/app/built-on'
 serves shop.test shop
-tells "it has started with debian 99, Python 3.11, and now has debian 100, Python 3.11; reboot"
+tells "the node was set up on debian 99, Python 3.11, and now runs debian 100, Python 3.11; reboot"
 
 echo "a host that answers too slowly is not taken for unchanged"
 on_host 1 'sed -i "1a sleep 30" /usr/local/lib/memories_*/changes'
@@ -94,9 +94,9 @@ on_host 1 'sed -i 2d /usr/local/lib/memories_*/changes'
 
 echo "the database's version"
 on_host 1 'install -D /dev/null /usr/lib/postgresql/99/bin/postgres'
-tells "the data stay with PostgreSQL 15, though 99 is installed"
+tells "the database stays on PostgreSQL 15, although 99 is installed"
 on_host 1 mv /usr/lib/postgresql/15 /usr/lib/postgresql/gone
-tells "the data need PostgreSQL 15, which was removed; run there: apt-get install postgresql-15"
+tells "the data needs PostgreSQL 15, which was removed; run on the node: apt-get install postgresql-15"
 echo "$told" | lacks reboot
 
 expect 0 memories delete shop

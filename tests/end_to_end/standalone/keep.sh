@@ -18,19 +18,19 @@ echo "without the key, written files are named and saved"
 inside 'echo first >"public/uploads/a b"; mkdir __pycache__; touch __pycache__/x debug.log'
 version 2
 expect 0 memories update a a.yaml
-contains "$err" "has written public/uploads/a b beside its code"
+contains "$err" "has written public/uploads/a b into its code directory"
 inside 'echo second >public/uploads/c; echo rows >db.sqlite3; echo latest >db.sqlite3-wal'
 
 echo "an attempt that fails leaves no stale copy"
 expect 1 memories update a a.yaml --set 'workload.keep=[db.sqlite3, public]' \
     --set 'workload.release=echo latest >"%c/app/db.sqlite3-wal"'
-contains "$err" "has written db.sqlite3-wal beside its code since the copy"
+contains "$err" "has written db.sqlite3-wal into its code directory since the copy"
 inside 'echo later rows >db.sqlite3'
 
 echo "the key brings them back, with those of the running version and the shipped ones"
 configure "$worker" "$release" "keep: [public/uploads, db.sqlite3, later.db, .next/cache]" "cache: redis"
 expect 0 memories update a a.yaml
-echo "$err" | lacks "beside its code"
+echo "$err" | lacks "into its code directory"
 equal "$(inside 'cat public/uploads/* db.sqlite3 ~/.kept/db.sqlite3-wal' | xargs)" "first second shipped later rows latest"
 inside 'echo new >later.db; touch .next/cache/x; rm "public/uploads/a b"'
 
@@ -48,7 +48,7 @@ echo "with the key, an update that would lose a file is refused"
 inside 'mkdir reports; echo x >reports/may.pdf'
 version 3
 expect 1 memories update a a.yaml
-contains "$err" "has written reports/may.pdf beside its code, which the new version would not have"
+contains "$err" "has written reports/may.pdf into its code directory, which the new version would not have"
 equal "$(inside 'cat version reports/may.pdf' | xargs)" "2 x"
 expect 0 memories update a a.yaml --allow-data-loss
 kept() { equal "$(inside 'cat version public/uploads/* later.db' | xargs)" "$1 second shipped new"; }
@@ -77,7 +77,7 @@ configure "$worker" "keep: []" "cache: redis" 'build: {command: "mkdir site .nex
 expect 0 memories update a a.yaml
 inside 'for each in site/new uploads/cache .next/server var/cache; do mkdir -p $each; echo $each >$each/a; done'
 inside 'echo rows | tee site/built.db >var/cache/app.sqlite3'
-written="has written site/built.db, site/new/a, uploads/cache/a, var/cache/app.sqlite3 beside its code"
+written="has written site/built.db, site/new/a, uploads/cache/a, var/cache/app.sqlite3 into its code directory"
 expect 0 memories status a
 contains "$out" "Not Backed Up: caches (node1): .next, var/cache;"
 contains "$out" "$written"
@@ -97,7 +97,7 @@ equal "$(cat "$directory/.left-behind/site/built.db")" rows
 echo "a new kept path below a cache gets its files"
 inside 'mkdir -p tmp/storage; echo upload >tmp/storage/a; echo junk >tmp/other'
 expect 0 memories update a --set 'workload.keep=[tmp/storage]'
-echo "$err" | lacks -e tmp/other -e "beside its code"
+echo "$err" | lacks -e tmp/other -e "into its code directory"
 contains "$err" "starts without the caches in tmp,"
 equal "$(inside 'cat tmp/storage/a')" upload
 expect 0 memories delete a

@@ -19,7 +19,7 @@ expect 0 memories update shop --set network.load_balancer.hold_s=600
 echo local >app/version
 sed -i 's/hold_s: 30/hold_s: 600/' shop.yaml
 expect 1 memories update shop shop.yaml
-contains "$err" "the new version of web can't be reached (it listens on port "
+contains "$err" "the new version of web can't be reached (the service listens on port "
 contains "$err" "of localhost only; make it listen on 0.0.0.0"
 
 for word in first second; do

@@ -44,7 +44,7 @@ halt worker-1 --ingress
 is_named "memories-gateway on worker-1"
 agent_clock 60
 agent_start
-await_remark swarm "restarting memories-gateway on worker-1, which has not answered for"
+await_remark swarm "restarting memories-gateway on worker-1, which has not responded for"
 wait_until 120 is_running
 agent_stop
 memories events swarm --json | lacks '"event":"restart"'

@@ -304,17 +304,17 @@ END_TEST
 static const struct {
     const char *compose, *dotenv, *message;
 } wrong[] = {
-    { "services: [a]", "", "expected a mapping of 1 to 1000 services by their names" },
+    { "services: [a]", "", "expected a mapping of 1 to 1000 services, keyed by name" },
     { "services: {web: a}", "", "expected a service: a mapping with an image" },
     { WEB("<<: a"), "", "a merge key (<<) needs a mapping, or a list of mappings" },
     { WEB("user: '${T_UNSET:?}'"), "", "the variable T_UNSET needs a value" },
     { WEB("user: '${A'"), "", "a ${ is not closed" },
-    { WEB("user: '${A/b/c}'"), "", "what follows ${A is not a variable as Compose has them" },
-    { WEB("extends: web"), "", "service web extends itself, or too many others" },
+    { WEB("user: '${A/b/c}'"), "", "the text after ${A is not valid Compose variable syntax" },
+    { WEB("extends: web"), "", "service web extends itself, or too many other services" },
     { WEB("extends: a"), "", "there is no service a" },
     { WEB(""), "A='b\n", "a quotation mark is not closed" },
-    { WEB(""), "a b\n", "a line sets no variable" },
-    { WEB(""), "A=\xFF\n", "this is not UTF-8 text" },
+    { WEB(""), "a b\n", "a line is not a variable assignment" },
+    { WEB(""), "A=\xFF\n", "the file is not UTF-8 text" },
     { WEB(""),
       "A=0123456789\nA=$A$A$A$A$A$A$A$A$A$A$A$A$A$A$A$A\nA=$A$A$A$A$A$A$A$A$A$A$A$A$A$A$A$A\n"
       "A=$A$A$A$A$A$A$A$A$A$A$A$A$A$A$A$A\nA=$A$A$A$A$A$A$A$A$A$A$A$A$A$A$A$A\nA=$A$A$A$A$A$A$A$A$A$A$A$A$A$A$A$A\n",
