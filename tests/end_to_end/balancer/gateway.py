@@ -549,7 +549,7 @@ class Settings(Case):
                                   protocol="tcp", primary_check_port=1, check_steps=[{"send": "a"}] * index + [step])])
                                 for index, step in enumerate([{"sned": "a"}, {"send_hex": "00\n0"}, {"send": "\0"},
                                                               {"expect": ""}, {"send": "a", "expect": "b"}])),
-                              ("it excludes", [self.route(protocol="tcp", check="/", primary_check_port=1, tls=True)]),
+                              ("be combined", [self.route(protocol="tcp", check="/", primary_check_port=1, tls=True)]),
                               ("certificate: can't read", [self.route(certificate=self.directory + "/none")]),
                               ("certificate: expected a file with", [self.route(certificate=gateway.file)]),
                               ("at most 16 routes", [self.route()] * 17),
