@@ -373,7 +373,7 @@ int project_complete(struct program *program)
 
     int code = EXIT_OK;
     if (gaps & (GAP_ID | GAP_LAST_ID)) {
-        bool exists;
+        bool exists = false;
         code = choose_deployment(program, gaps, &exists);
         if (code != EXIT_OK)
             return code;
