@@ -53,7 +53,7 @@ equal "$(variable KEY)" 'hush$1%a#'
 equal "$(variable PEM | tr '\n' '|')" 'hush one|hush two||'
 equal "$(variable URL)" 'db://u:hush%40%2F@h'
 equal "$(shipped)" ""
-grep -r -l -a 'hush two' "$MEMORIES_STATE_DIR"/memories.db* && fail "the store has a value in plain text"
+lacks -a 'hush two' "$MEMORIES_STATE_DIR"/memories.db*
 
 echo "a later update needs no file, and does not ship it even after an edit"
 echo 'NEW=hush' >>production.txt

@@ -57,7 +57,8 @@ echo "$screen" | finds '^Other logs: .*supervisor'
 echo "a plan of another build names the programs that an update replaces"
 on_terminal plan shop | finds ': no changes$'
 mkdir ../plugins
-{ cat "$builddir/plugins/topologies/standalone/.libs/topology-standalone.so" && echo; } >../plugins/topology-standalone.so
+cat "$builddir/plugins/topologies/standalone/.libs/topology-standalone.so" >../plugins/topology-standalone.so
+echo >>../plugins/topology-standalone.so
 screen=$(MEMORIES_PLUGIN_PATH=$test_dir/plugins:$MEMORIES_PLUGIN_PATH on_terminal plan shop)
 echo "$screen" | finds '^the update replaces these programs.*: memories-gateway$'
 echo "$screen" | lacks 'no changes\|0 operations'
