@@ -143,7 +143,7 @@ contains "$err" "$id has no node node9"
 python3 "$srcdir/tests/end_to_end/commands/at_terminal.py" "service etcd ended" memories logs one --node node3 --follow --lines 1 \
     >"$test_dir/followed" &
 follower=$!
-is_following() { grep -q "==> supervisor <==" "$test_dir/followed"; }
+is_following() { grep -q "[0-9]:[0-9][0-9].*supervisor *|" "$test_dir/followed"; }
 wait_until 60 is_following
 kill -9 "$(pgrep -f "etcd --name node3 .*$test_dir.*$id")"
 wait "$follower" || fail "following ended with $?: $(cat "$test_dir/followed")"

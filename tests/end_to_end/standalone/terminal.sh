@@ -20,6 +20,7 @@ release = json.load(sys.stdin)["current_release"]
 print(release["number"], release["git"]["commit"], release["git"].get("dirty"))')" "$*"
 }
 
+# shellcheck disable=SC2016 # for the node's shell
 echo 'echo "the shop is open"; sleep 1; exec python3 -m http.server "$PORT"' >web.sh
 cat >../shop.yaml <<END
 topology: standalone
