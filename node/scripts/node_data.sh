@@ -344,7 +344,7 @@ set_aside() {
     if [ ! -e "$kept" ] || rmdir "$kept" 2>/dev/null; then return; fi
     remove "$live.former"
     mv -T "$kept" "$live.former"
-    printf %s "the former data are kept in $1.former until the next restore"
+    printf %s "the previous data is kept in $1.former until the next restore"
 }
 
 case $step in

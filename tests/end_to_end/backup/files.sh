@@ -51,7 +51,7 @@ runs
 equal "$(tree "$directory")" "$before"
 [ "$(du -k "$directory/sparse" | cut -f 1)" -lt 1000 ] || fail "the hole has been filled"
 equal "$(find "$directory/.." -maxdepth 1 -name 'data.*' -printf %f)" data.former
-contains "$err" "the former data are kept in $directory.former"
+contains "$err" "the previous data is kept in $directory.former"
 equal "$(cat "$directory.former/other")" other
 
 echo "such copies don't pile up"

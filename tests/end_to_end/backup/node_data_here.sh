@@ -88,6 +88,6 @@ fi
 for name in put set_aside forget; do
     PATH=$test_dir/bin:$PATH CUT=0 $as_user sh -c "$script" sh $name "$test_dir/lock" "$test_dir/node/data" >>"$test_dir/warned"
 done
-equal "$(cat "$test_dir/warned")" "the former data are kept in $test_dir/node/data.former until the next restore"
+equal "$(cat "$test_dir/warned")" "the previous data is kept in $test_dir/node/data.former until the next restore"
 equal "$(cd "$test_dir/node"; echo *) $(cat "$test_dir/node/data/common")" "data data.former new"
 chmod -R u+w "$test_dir/node"
