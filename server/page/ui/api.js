@@ -68,7 +68,7 @@ export async function ask(method, path, { parameters = {}, body, headers = {}, s
         written = 0; // a restored backup may never get there
         return ask(method, path, { parameters: { ...parameters, revision: 0 }, body, headers, signal });
     }
-    const message = answer?.error?.message ?? `the server answers with HTTP status ${response.status} and no reason`;
+    const message = answer?.error?.message ?? `the server returned HTTP status ${response.status} and no reason`;
     throw new ApiError(response.status, message.replace(/^[a-z](?=[a-z']* )/, letter => letter.toUpperCase()),
                        answer?.error?.option);
 }

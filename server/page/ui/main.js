@@ -252,7 +252,7 @@ function openNote(wanted) {
     const note = result.notes.find(({ id }) => id === wanted.id) ?? wanted;
     if (!result.notes.includes(note)) {
         result.notes = [note, ...result.notes];
-        show("With a note of the plot");
+        show("Including a note from the plot");
     }
     select(note);
     list.scrollTo(note);

@@ -20,7 +20,7 @@ function describePixels({ pixels, clear, error }) {
 
 function describeMask(mask) {
     if (!mask)
-        return "none: clouds count too";
+        return "none: cloudy pixels are included";
     const { asset, classes, bits } = mask;
     return `${asset}: ${classes ? `classes ${classes.join(", ")} are` : `bits ${bits.join(", ")} are not`} clear`;
 }

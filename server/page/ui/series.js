@@ -101,7 +101,7 @@ export class Series {
         if ($("measure").value)
             this.#load(this.#loadNotes());
         else
-            $("series-state").replaceChildren(makeRemark("This source has no measure that gives numbers."));
+            $("series-state").replaceChildren(makeRemark("This source has no numeric measure."));
     }
 
     // The button that has asked for it goes away.

@@ -15,7 +15,7 @@ function showForm({ token = "", space = "" }, message = "") {
 
 async function check({ token, space }) {
     if (!/^[!-~]+$/.test(token))
-        throw new Error("A token has only ASCII letters, digits and signs, and no spaces.");
+        throw new Error("A token contains only ASCII letters, digits and punctuation, and no spaces.");
     useCredentials(token, space);
     return ask("GET", "/v1/token");
 }
@@ -30,7 +30,7 @@ async function offerSpaces(token, current) {
         new Option(`Space: ${current}`, current),
         ...others.map(({ name, count }) => new Option(`${name} (${count.toLocaleString()})`, name)));
     if (after)
-        $("spaces").append(html("option", { disabled: true }, "For others, sign in with their name"));
+        $("spaces").append(html("option", { disabled: true }, "For other spaces, enter the name when you sign in"));
     $("spaces").addEventListener("change", () => {
         keepCredentials({ token, space: $("spaces").value });
         location.reload();

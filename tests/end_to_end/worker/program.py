@@ -39,7 +39,7 @@ class Mistakes(unittest.TestCase):
         for settings, message in (
                 ({"models": [MODEL, MODEL]}, 'models[1].name: "large" appears twice'),
                 ({"models": [{**MODEL, "key_file": "/nonexistent"}]}, "models[0].key_file: can't read the key"),
-                ({"sources": [{"name": "memories", "kind": "vector"}]}, "sources[0].name: the collection of notes")):
+                ({"sources": [{"name": "memories", "kind": "vector"}]}, "sources[0].name: this name is reserved")):
             self.worker.configure(settings)
             self.refused(1, f"--settings {self.worker.settings_path}: {message}")
 

@@ -302,7 +302,8 @@ START_TEST(a_check_tells_how_the_server_is)
 
     ck_assert_int_eq(rmdir(data), 0);
     ck_assert_int_eq(check(said, sizeof said), 1);
-    snprintf(expected, sizeof expected, "memories-server: 127.0.0.1 port %d is unhealthy: HTTP/1.", port);
+    snprintf(expected, sizeof expected, "memories-server: 127.0.0.1 port %d is %s: HTTP/1.", port,
+             as_script ? "not well" : "unhealthy");
     ck_assert_msg(!strncmp(said, expected, strlen(expected)), "%s", said);
     ck_assert_ptr_nonnull(strstr(said, " 503 "));
 
@@ -401,7 +402,7 @@ static const struct {
 
 START_TEST(options_are_checked)
 {
-    char said[2048];
+    char said[8192];
     struct process process = start(options[_i].arguments);
     ck_assert_int_eq(finish(&process, said, sizeof said), options[_i].code);
     const char *expected = as_script && options[_i].by_script ? options[_i].by_script : options[_i].said;

@@ -113,7 +113,7 @@ START_TEST(forgotten_deletions_send_back_only_those_who_need_them)
         OK(change_one(store, deleting(ids[i])));
 
     FAILS(read_page(store, &before, 9), 410, "up to revision 13 are no longer recorded");
-    FAILS(read_page(store, &slow, 9), 410, "forgotten");
+    FAILS(read_page(store, &slow, 9), 410, "no longer recorded");
     expect_changes(store, &(struct checkpoint){ "", 13 }, "14.0 default/i\n15.0 default/j\n");
     for (int page = 0; page < 7; page++)
         OK(read_page(store, &at, 1));
@@ -135,7 +135,7 @@ START_TEST(a_replica_does_not_vouch_for_the_time_before_its_copy)
     store = open_store("store", STORE_REPLICA);
     expect_changes(store, &beginning, "5.0 default/a 'text'\n");
     expect_changes(store, &(struct checkpoint){ "log", 9 }, "");
-    FAILS(read_page(store, &(struct checkpoint){ "log", 8 }, 9), 410, "forgotten");
+    FAILS(read_page(store, &(struct checkpoint){ "log", 8 }, 9), 410, "no longer recorded");
     OK(store_reset(store, &problem));
     ck_assert(!*store_checkpoint(store).history && !store_checkpoint(store).revision && !store_figures(store).notes);
     expect_changes(store, &beginning, "");
