@@ -3,9 +3,9 @@
  *
  * The format has no specification, so python-dotenv, Docker Compose and Node's dotenv decide:
  *
- *     all three agree, or the value is in single quotes    the value is taken
- *     two of them agree                                    their value is taken, with a warning
- *     it depends on more than that                         the entry is refused
+ *     all three agree                                      the value is taken
+ *     two agree, and the third's value could be meant      the value of the two is taken, with a warning
+ *     the writer may well have meant something else        the entry is refused, as for $NAME
  *
  * Such a file also has entries for other programs. So an entry only notes its warning or refusal, which counts if the
  * configuration uses the entry (operations/packing/secret_entries.c). No text here quotes the file.

@@ -287,6 +287,33 @@ class PackageTest(unittest.TestCase):
         self.assertRaises(NotFound, deployment.get_secret, "other")
         self.assertRaisesRegex(TypeError, "the secret pw must be", deployment.update, secrets={"pw": 1234})
 
+    def test_secrets_from_a_dotenv_file(self):
+        file = self.directory() / ".env"
+        file.write_text("PW='hunter$2'\nOTHER=x\n")
+        deployment = self.deployed({"fake_content": "secret:PW"})
+        with self.assertLogs("memories", logging.WARNING) as logs:
+            deployment.update(secrets_file=file)
+        self.assertIn("does not use them: OTHER", "".join(logs.output))
+        self.assertEqual(deployment.get_secret("PW"), "hunter$2")
+        deployment.update(secrets_file=[file, io.StringIO("PW=second")])
+        self.assertEqual(deployment.get_secret("PW"), "second")
+        with self.assertRaisesRegex(Invalid, "secrets_file:2") as caught:
+            deployment.plan_update(secrets_file=io.BytesIO(b"PW=a\nhunter2"))
+        self.assertNotIn("hunter2", str(caught.exception))
+
+    def test_a_dropped_change_is_named(self):
+        deployment = self.deployed({"fake_nodes": 1})
+        deployment.update(changes={"fake_content": "hunter2"})
+        with self.assertLogs("memories", logging.WARNING) as logs:
+            deployment.update()
+        self.assertIn("drops the value of fake_content that was given with `changes`", "".join(logs.output))
+
+    def test_a_maintenance_page_needs_a_gateway(self):
+        deployment = self.deployed()
+        self.assertRaisesRegex(Unsupported, "requires a gateway", deployment.set_maintenance, True, message="soon")
+        self.assertRaises(TypeError, deployment.set_maintenance, "off")
+        self.assertEqual(deployment.set_maintenance(False)["changed"], False)
+
     def test_the_load_decides(self):
         scaling = {"target_cpu_utilization": 50}
         with self.assertLogs("memories", logging.WARNING):  # no agent runs

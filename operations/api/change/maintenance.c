@@ -99,7 +99,7 @@ static json_object *ask_gateways(struct session *session, memories_error **error
     return resources ? gateways_ask(session, nodes, resources, error) : NULL;
 }
 
-/* Only an update replaces the gateways' program. */
+/* Only an update replaces the gateways' program, and a node runs the new one after a restart. */
 static int refuse_older_gateways(const struct session *session, json_object *entries, memories_error **error)
 {
     json_each(entries, entry) {
@@ -107,7 +107,10 @@ static int refuse_older_gateways(const struct session *session, json_object *ent
             continue;
         error_set(error, MEMORIES_UNSUPPORTED, "the gateway on node %s is too old to serve a maintenance page",
                   json_get_string(entry, "node"));
-        error_hint(error, "first install the current gateway with: memories update %s", session->id);
+        error_hint(
+            error,
+            "install the current gateway with `memories update %s`, and then start it with `memories restart %s`",
+            session->id, session->id);
         return MEMORIES_UNSUPPORTED;
     }
     return 0;
@@ -165,7 +168,8 @@ static int ship_change(struct session *session, const struct update *update, mem
 static int record_and_realize(struct session *session, json_object *page, memories_error **error)
 {
     AUTO_JSON json_object *config = maintenance_omitted(session->record);
-    AUTO_JSON json_object *detail = json_build(JSON_TEXT("maintenance", page ? "on" : "off"));
+    AUTO_JSON json_object *detail =
+        json_build(JSON_TEXT("message", page ? "maintenance page on" : "maintenance page off"));
     if (!config || !detail || json_set_optional_ref(config, MAINTENANCE_KEY, page))
         return error_no_memory(error);
 

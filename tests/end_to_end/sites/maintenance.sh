@@ -73,6 +73,7 @@ equal "$(unchanged)" "$before"
 expect 0 memories plan --detailed-exitcode
 equal "$(memories run shop -- echo works </dev/null)" works
 memories export shop | lacks maintenance
+contains "$(memories events shop)" "maintenance page on"
 
 echo "it outlasts a restart, an update that orders a certificate, a rollback, and heal"
 expect 0 memories stop shop
